@@ -10,5 +10,6 @@ export const VERSION = '0.1.0';
  * services (`services:`, and what programs register), the cluster runs tasks, and agents run commands for each other.
  * Level 8: they report copies that are not fit. Level 9: tasks may have `instances`. Level 10: the times in the state
  * follow the clock of the leader when that is set, and the state says what a node that is down may still run.
+ * Level 11: see the table of formats in docs/operations.md.
  */
-export const FEATURE_LEVEL = 10;
+export const FEATURE_LEVEL = 11;
