@@ -20,7 +20,7 @@ import { parseUtc, utcText } from '../utc-time.ts';
 import { isRecord, readMap } from './fields.ts';
 import type { Place } from './findings.ts';
 import type { Plain } from './plain.ts';
-import { amounts, type Shape, text } from './shape-parts.ts';
+import { amounts, type Shape, since, text } from './shape-parts.ts';
 import { shown } from './shown.ts';
 import { checkName, readTexts } from './texts.ts';
 
@@ -33,7 +33,7 @@ export function shapeOf(settings: Settings): Shape {
   const shape: Record<string, z.ZodType> = {};
   const inner: Record<string, Record<string, z.ZodType>> = {};
   for (const [name, setting] of Object.entries(settings)) {
-    const type = typeOf(setting).meta({ description: meaningOf(setting) });
+    const type = typeOf(setting).meta({ description: meaningOf(setting), ...since(setting.since) });
     const [key = name, part] = pathOf(name, setting);
     if (part === undefined) shape[key] = type;
     else {
@@ -49,7 +49,7 @@ function typeOf(setting: Setting): z.ZodType {
   if ('choices' in setting) return z.array(z.enum(setting.choices)).min(1);
   if ('map' in setting) return mapOf(setting.map);
   if ('maps' in setting) return z.array(mapOf(setting.maps));
-  if ('duration' in setting) return durationType(setting.words);
+  if ('duration' in setting) return durationType(setting.words, setting.wordsSince);
   if ('amount' in setting) {
     const error = `must be ${amountHint(setting.amount)}`;
     return z.string({ error }).regex(amountPattern(setting.amount), { error });
@@ -64,7 +64,7 @@ function typeOf(setting: Setting): z.ZodType {
     const whole = z.int().min(min).max(max);
     if (setting.words === undefined) return whole;
     const error = `must be a whole number from ${min} to ${max}, or ${setting.words.join(' or ')}`;
-    return z.union([whole, z.literal(setting.words)], { error });
+    return z.union([whole, z.literal(setting.words).meta(since(setting.wordsSince))], { error });
   }
   const { type, minLength, maxLength } = setting;
   return simpleTypes[type].check(
@@ -73,13 +73,14 @@ function typeOf(setting: Setting): z.ZodType {
   );
 }
 
-function durationType(words: readonly string[] | undefined): z.ZodType {
+function durationType(words: readonly string[] | undefined, level: number | undefined): z.ZodType {
   const error =
     words === undefined
       ? 'must be a duration with its unit, such as 500ms, 5s, 2min or 1h'
       : `must be a duration such as 5s, 2min or 1h, or ${words.join(' or ')}`;
   const duration = z.string({ error }).regex(durationPattern, { error });
-  return words === undefined ? duration : z.union([duration, z.literal(words)], { error });
+  if (words === undefined) return duration;
+  return z.union([duration, z.literal(words).meta(since(level))], { error });
 }
 
 const simpleTypes: Readonly<Record<SimpleType, z.ZodType>> = {

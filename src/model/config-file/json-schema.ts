@@ -23,7 +23,7 @@ import {
   whenShape,
 } from './resource-schema.ts';
 import { ruleShapes, setShape } from './rule-schema.ts';
-import type { Shape } from './shape-parts.ts';
+import { type Shape, since } from './shape-parts.ts';
 
 /** A strict object in which only the named keys must be there. */
 function strict(shape: Shape, required: readonly string[] = []): z.ZodType {
@@ -93,11 +93,11 @@ export function configJsonSchema(): unknown {
         devices: z.record(z.string(), strict(fenceDeviceShape, ['agent', 'nodes'])),
       }).optional(),
       alerts: mapOf(shapeOf(alertSettings), []),
-      coordination: strict(shapeOf(coordinationSettings)).optional(),
-      services: mapOf(shapeOf(serviceSettings), []),
-      discovery: strict(shapeOf(discoverySettings)).optional(),
-      farms: mapOf(farmShape, farmKeys),
-      tasks: mapOf(shapeOf(taskSettings), ['run']),
+      coordination: strict(shapeOf(coordinationSettings)).optional().meta(since(6)),
+      services: mapOf(shapeOf(serviceSettings), []).meta(since(7)),
+      discovery: strict(shapeOf(discoverySettings)).optional().meta(since(7)),
+      farms: mapOf(farmShape, farmKeys).meta(since(7)),
+      tasks: mapOf(shapeOf(taskSettings), ['run']).meta(since(7)),
     })
     .meta({ title: 'holdfast configuration' });
   return z.toJSONSchema(whole, { io: 'input', reused: 'inline' });

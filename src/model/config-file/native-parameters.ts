@@ -39,6 +39,12 @@ export const nativeParameters: Readonly<
   },
 };
 
+/** Parameters that the first release did not have: the feature level from which every node knows each. */
+export const parameterLevels: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+  // The agent itself is new, and cannot do without this one.
+  check: { command: 6 },
+};
+
 type Native = Extract<AgentSpec, { readonly kind: keyof typeof nativeParameters }>;
 
 /** The parameters of monitoring plugins are not checked: released versions accepted any. */

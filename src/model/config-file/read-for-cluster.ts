@@ -1,18 +1,10 @@
 import type { ClusterConfig } from '../config.ts';
-import { PARTS_LEVEL, unitOfTask } from '../tasks.ts';
-import { type LateProblem, problemsAt } from './problem-at.ts';
+import { newerSettings } from './newer-settings.ts';
+import { problemsAt } from './problem-at.ts';
 import { type ReadConfig, readConfig } from './read-config.ts';
 
 /** The feature level from which every node knows the defaults for two nodes that fence each other. */
 const TWO_NODE_LEVEL = 5;
-/** Top-level keys that came later: the feature level from which every node knows each. */
-const keyLevels: readonly (readonly [key: keyof ClusterConfig, level: number])[] = [
-  ['coordination', 6],
-  ['services', 7],
-  ['discovery', 7],
-  ['farms', 7],
-  ['tasks', 7],
-];
 
 /** The cluster for which a text is read. */
 export interface PresentCluster {
@@ -32,31 +24,12 @@ export interface PresentCluster {
  */
 export function readForCluster(text: string, present: PresentCluster): ReadConfig {
   const read = readConfig(text);
-  const { level = 1 } = present;
-  const tooNew = read.kind === 'valid' ? keysAbove(level, read.config) : [];
+  const tooNew = read.kind === 'valid' ? newerSettings(text, present) : [];
   if (tooNew.length > 0) return { kind: 'invalid', problems: problemsAt(text, tooNew) };
   const isAffected = read.kind === 'valid' && read.config.options.twoNode;
   return isAffected && hasFormerDefaults(present)
     ? readConfig(text, undefined, 'cluster', 'former')
     : read;
-}
-
-function keysAbove(level: number, config: ClusterConfig): readonly LateProblem[] {
-  const known = keyLevels.filter(([key]) => config[key] !== undefined);
-  const needs: readonly (readonly [path: readonly string[], level: number])[] = [
-    ...known.map(([key, needed]) => [[key], needed] as const),
-    ...(config.tasks ?? []).flatMap((task) => {
-      const unit = unitOfTask(task) === undefined ? [] : ['run'];
-      const keys = task.instances === undefined ? unit : ['instances'];
-      return keys.map((key) => [['tasks', task.id, key], PARTS_LEVEL] as const);
-    }),
-  ];
-  return needs.flatMap(([path, needed]) => {
-    if (needed <= level) return [];
-    const message = `needs feature level ${needed}, and the cluster has level ${level}`;
-    const hint = 'upgrade all nodes, then: holdfast cluster upgrade --finish';
-    return [{ path, message, hint }];
-  });
 }
 
 function hasFormerDefaults({ config, source, level = 1, size = 1 }: PresentCluster): boolean {

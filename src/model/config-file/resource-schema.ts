@@ -3,7 +3,7 @@ import { bundleSettings, cloneSettings } from '../settings/copies.ts';
 import { guestSettings, monitorSettings, operationSettings } from '../settings/operations.ts';
 import { resourceSettings } from '../settings/resources.ts';
 import { mapOf, shapeOf } from './declared-settings.ts';
-import { amounts, name, type Shape, text } from './shape-parts.ts';
+import { amounts, name, type Shape, since, text } from './shape-parts.ts';
 
 const { timeoutMs, onFail } = operationSettings;
 const operation = mapOf(operationSettings);
@@ -37,7 +37,7 @@ export const templateShape: Shape & { readonly agent: z.ZodString; readonly uses
     notify: mapOf(
       { timeoutMs },
       'must be { timeout }; whether copies are notified is a setting of the clone',
-    ),
+    ).meta(since(5)),
   };
 
 const variants = z

@@ -43,3 +43,11 @@ export const role: z.ZodType<RoleWord> = z.enum(roleWords);
 export const when: z.ZodString = z.string().meta({
   description: 'on each node for which this holds: `rack = r1 and memory >= 64`',
 });
+
+/** The keyword of the JSON schema for the feature level from which every node can read a key or a word. */
+export const LEVEL_KEYWORD = 'x-feature-level';
+
+/** Metadata for a key or a word that the first release did not have. */
+export function since(level: number | undefined): Readonly<Record<string, number>> {
+  return level === undefined ? {} : { [LEVEL_KEYWORD]: level };
+}

@@ -66,6 +66,7 @@ export const clusterSettings = {
     type: 'flag',
     default: false,
     omitted: true,
+    since: 6,
     means:
       '`true`: it is accepted that the failure of one node stops all services ([more](two-nodes.md#accept-the-risk)). `status` does not mention it any more',
   },
@@ -78,11 +79,13 @@ export const clusterSettings = {
   },
   reach: {
     type: 'text',
+    since: 6,
     means:
       'IP addresses that a node must reach, such as the gateway: `192.0.2.1` is pinged, `192.0.2.7:443` must accept TCP connections. If none of them answers a node, [floating addresses move](concepts.md#lost-connections) to one that reaches them',
   },
   disks: {
     type: 'text',
+    since: 8,
     means:
       'directories with commas between them, such as `/srv, /var/lib/postgresql`: their file systems count for the attribute [`load-disk`](#conditions), beside that of `/var/lib/holdfast`. A node ignores those that it does not have',
   },
@@ -168,6 +171,7 @@ export const clusterSettings = {
     key: 'shutdown-lock',
     duration: ['1s', '366d'],
     words: ['off', 'forever'],
+    wordsSince: 5,
     default: 'off',
     means:
       'how long a resource that runs once waits for its node after a clean shutdown (`holdfast leave`): a duration, or `forever`; `holdfast resource cleanup NAME` ends the wait',

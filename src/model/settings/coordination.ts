@@ -66,6 +66,7 @@ export const coordinationSettings = {
     key: 'read-only',
     type: 'flag',
     default: false,
+    since: 7,
     means:
       'without a majority, clients that accept it (`readOnly`, `read_only`) can still read on each node, possibly old data',
   },
@@ -102,6 +103,7 @@ export const coordinationSettings = {
     key: 'sasl-users',
     type: 'text',
     otherwise: 'SASL is refused',
+    since: 7,
     means:
       'path of a file on each node with a line `NAME:PASSWORD` for each user. Clients authenticate as these by SASL (DIGEST-MD5), and have the identity `sasl`',
   },

@@ -23,6 +23,7 @@ export const cloneSettings = {
     key: 'replace-after',
     duration: ['1s', '366d'],
     otherwise: 'immediately',
+    since: 9,
     means:
       'for copies with [data of their own](#copies-with-data): another node gets a new copy when one has been missing this long. Needs `max`',
   },

@@ -68,12 +68,14 @@ export const resourceSettings = {
     type: 'flag',
     default: false,
     omitted: true,
+    since: 5,
     means:
       '`true`: it may start on another node without [fencing](concepts.md#what-the-end-of-the-lease-cannot-stop), although a node that is cut off cannot stop it',
   },
   overlap: {
     choice: ['allowed', 'never'],
     default: 'never',
+    since: 5,
     means:
       '`allowed`: two nodes may run it for a moment, so another node starts it as soon as its node is lost, without waiting until that one has stopped it ([more](two-nodes.md#stateless-services)). Only for services that write no shared data',
   },
@@ -145,9 +147,11 @@ export const resourceSettings = {
         type: 'flag',
         default: true,
         omitted: true,
+        since: 10,
         means: '`false`: a promoted copy that is not fit remains promoted',
       },
     },
+    since: 8,
     means:
       'conditions for each copy: one that does not meet them gets no clients, and is not promoted ([more](fit.md))',
   },

@@ -19,6 +19,13 @@ export type Setting = SettingType & {
   readonly otherwise?: string;
   /** The name of the setting in Pacemaker, which the scheduler uses. */
   readonly pacemaker?: string;
+  /**
+   * The feature level from which every node can read it. A cluster below that level refuses it, because its older nodes
+   * could not change the configuration any more. Every new setting has one.
+   */
+  readonly since?: number;
+  /** The same for `words` that are newer than their setting. */
+  readonly wordsSince?: number;
   /** What it does, in Markdown: for the reference, and as the description that editors show. */
   readonly means: string;
 };

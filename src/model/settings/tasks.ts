@@ -50,6 +50,7 @@ export const taskSettings = {
   instances: {
     integer: [1, 10_000],
     otherwise: 'one run on one node',
+    since: 9,
     means:
       'the command runs that many times, as the parts 1, 2, 3 … of one run, on all nodes ([more](tasks.md#many-parts))',
   },
@@ -57,10 +58,12 @@ export const taskSettings = {
     key: 'per-node',
     integer: [1, 200],
     otherwise: 'the processors of the node',
+    since: 9,
     means: 'with `instances`: parts that a node runs at the same time',
   },
   uses: {
     type: 'amounts',
+    since: 10,
     means:
       'its share of the [capacity](#capacity) of the node, with `instances` that of each part: `{ cpu: 1, memory: 2000 }`',
   },

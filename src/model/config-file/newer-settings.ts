@@ -1,0 +1,106 @@
+import { parseDocument } from 'yaml';
+import { PARTS_LEVEL, unitOfTask } from '../tasks.ts';
+import { FEATURE_LEVEL } from '../version.ts';
+import { isRecord } from './fields.ts';
+import type { Path } from './findings.ts';
+import { configJsonSchema } from './json-schema.ts';
+import { parameterLevels } from './native-parameters.ts';
+import type { LateProblem } from './problem-at.ts';
+import { LEVEL_KEYWORD } from './shape-parts.ts';
+
+/** The parts of a JSON schema that lead to its keys and words. */
+interface Schema {
+  readonly [LEVEL_KEYWORD]?: number;
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly additionalProperties?: Schema | boolean;
+  readonly items?: Schema;
+  readonly anyOf?: readonly Schema[];
+  readonly enum?: readonly unknown[];
+  readonly const?: unknown;
+}
+
+interface Need {
+  readonly path: Path;
+  readonly level: number;
+}
+
+/**
+ * The settings of a valid text that a node of the cluster's feature level may not know. Every change by a command edits
+ * the stored text and reads it again, so such a node could change nothing any more, not even remove the setting.
+ * Settings that the present text (`source`) has already are no obstacle: an earlier release has accepted them.
+ */
+export function newerSettings(
+  text: string,
+  {
+    level = 1,
+    source,
+  }: { readonly level?: number | undefined; readonly source?: string | undefined },
+): readonly LateProblem[] {
+  if (level >= FEATURE_LEVEL) return [];
+  const needs = needsAbove(level, text);
+  if (needs.length === 0) return [];
+  const present = source === undefined ? [] : needsAbove(level, source);
+  const accepted = new Set(present.map(({ path }) => path.join('\n')));
+  return needs
+    .filter(({ path }) => !accepted.has(path.join('\n')))
+    .map(({ path, level: needed }) => ({
+      path,
+      message: `needs feature level ${needed}, and the cluster has level ${level}`,
+      hint: 'upgrade all nodes, then: holdfast cluster upgrade --finish',
+    }));
+}
+
+/** Of a key that is too new, the keys below it are not listed. */
+function needsAbove(level: number, text: string): readonly Need[] {
+  const file: unknown = parseDocument(text, { logLevel: 'silent', uniqueKeys: false }).toJS();
+  const keys = keysAbove(level, configJsonSchema() as Schema, file, []);
+  const isBelowKey = ({ path }: Need): boolean =>
+    keys.some((key) => key.path.every((part, at) => path[at] === part));
+  const values = [...taskNeeds(file), ...parameterNeeds(file)];
+  return [...keys, ...values.filter((need) => need.level > level && !isBelowKey(need))];
+}
+
+function keysAbove(level: number, schema: Schema, value: unknown, path: Path): readonly Need[] {
+  const words = schema.enum ?? (schema.const === undefined ? undefined : [schema.const]);
+  if (value === undefined || words?.includes(value) === false) return [];
+  const needed = schema[LEVEL_KEYWORD] ?? 1;
+  if (needed > level) return [{ path, level: needed }];
+  const { anyOf = [], items, properties = {}, additionalProperties: others } = schema;
+  if (anyOf.length > 0) return anyOf.flatMap((form) => keysAbove(level, form, value, path));
+  if (Array.isArray(value)) {
+    if (items === undefined) return [];
+    return value.flatMap((item, at) => keysAbove(level, items, item, [...path, at]));
+  }
+  return entriesOf(value).flatMap(([key, item]) => {
+    const inner = Object.hasOwn(properties, key) ? properties[key] : others;
+    return typeof inner === 'object' ? keysAbove(level, inner, item, [...path, key]) : [];
+  });
+}
+
+/** Tasks that start a systemd unit. */
+function taskNeeds(file: unknown): readonly Need[] {
+  return entriesOf(fieldOf(file, 'tasks'))
+    .filter(([, task]) => unitOfTask({ run: String(fieldOf(task, 'run')) }) !== undefined)
+    .map(([id]) => ({ path: ['tasks', id, 'run'], level: PARTS_LEVEL }));
+}
+
+/** Parameters of the agents that are part of holdfast: the reader refuses those that it does not know. */
+function parameterNeeds(file: unknown): readonly Need[] {
+  return ['templates', 'resources'].flatMap((section) =>
+    entriesOf(fieldOf(file, section)).flatMap(([id, resource]) => {
+      const template = fieldOf(fieldOf(file, 'templates'), String(fieldOf(resource, 'template')));
+      const agent = fieldOf(resource, 'agent') ?? fieldOf(template, 'agent');
+      return Object.entries(parameterLevels[String(agent)] ?? {})
+        .filter(([key]) => fieldOf(fieldOf(resource, 'with'), key) !== undefined)
+        .map(([key, level]) => ({ path: [section, id, 'with', key], level }));
+    }),
+  );
+}
+
+function entriesOf(value: unknown): readonly (readonly [string, unknown])[] {
+  return isRecord(value) ? Object.entries(value) : [];
+}
+
+function fieldOf(value: unknown, key: string): unknown {
+  return isRecord(value) ? value[key] : undefined;
+}
