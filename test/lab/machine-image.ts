@@ -131,9 +131,10 @@ rm /started /usr/sbin/policy-rc.d
   await inSystem(fresh, script);
 }
 
+/** Runs a script in a system, which has its own /proc meanwhile: the scripts of packages such as PostgreSQL need it. */
 async function inSystem(root: string, script: string): Promise<void> {
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive', LC_ALL: 'C' };
-  await runOrThrow([...apart, 'chroot', root, '/bin/sh', '-c', script], {
+  await runOrThrow([...apart, `--root=${root}`, '/bin/sh', '-c', script], {
     env,
     timeoutMs: buildTimeoutMs,
   });
