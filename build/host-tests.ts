@@ -45,6 +45,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/status-page.test.ts',
   'test/e2e/unfencing.test.ts',
   'test/e2e/witness.test.ts',
+  'test/e2e/wrong-clocks.test.ts',
   'test/lab/lab.test.ts',
   'test/lab/observer.test.ts',
   'test/lab/runtime/link-changes.test.ts',

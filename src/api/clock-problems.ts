@@ -3,7 +3,7 @@ import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
 /** `holdfast doctor` measures the clocks more exactly, and reports smaller differences. */
-const CLOCK_WARNING_MS = 10_000;
+export const CLOCK_WARNING_MS = 10_000;
 
 /** Nodes whose wall clock differs from that of most others. */
 export function clockProblems(status: StatusReport): readonly StatusProblem[] {

@@ -12,7 +12,7 @@ export interface TlsMaterial {
 /** The certificate of this node, for other servers. Throws a `CredentialError` or an error of `node:fs`. */
 export function ownCredentials({ credentialsDirectory }: CoordinationFile): NodeCredentials {
   const bySystemd = process.env.CREDENTIALS_DIRECTORY;
-  if (bySystemd === undefined) return loadCredentials(credentialsDirectory, Date.now());
+  if (bySystemd === undefined) return loadCredentials(credentialsDirectory);
   // Only this process can read them, but their access list looks like a mode that is too open.
   const read = (name: string): string => readFileSync(join(bySystemd, name), 'utf8');
   return {

@@ -7,11 +7,17 @@ import { writeAtomically } from '../runtime/pki/secure-files.ts';
  * gives a number where the directory was emptied, and the file where the clock was set back.
  */
 export function nextRun(dataDirectory: string): number {
-  const path = join(dataDirectory, 'run');
-  const run = Math.max(lastRun(path) + 1, Date.now());
-  writeAtomically(path, `${run}\n`, 0o600);
+  const run = Math.max(lastRun(runPath(dataDirectory)) + 1, Date.now());
+  noteRun(dataDirectory, run);
   return run;
 }
+
+/** The next start takes a greater number than this one. */
+export function noteRun(dataDirectory: string, run: number): void {
+  writeAtomically(runPath(dataDirectory), `${run}\n`, 0o600);
+}
+
+const runPath = (dataDirectory: string): string => join(dataDirectory, 'run');
 
 function lastRun(path: string): number {
   try {

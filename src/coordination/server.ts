@@ -22,7 +22,7 @@ import { Connections } from './connections.ts';
 import { clientTls, ownCredentials } from './credentials.ts';
 import { answerWord } from './four-letter-words.ts';
 import { clientText, noteText } from './note-text.ts';
-import { nextRun } from './run-number.ts';
+import { nextRun, noteRun } from './run-number.ts';
 import type { ServerView } from './server-view.ts';
 import { serviceSettings } from './settings-file.ts';
 import { readSnapshot, sendSnapshot, writeSnapshot } from './snapshots.ts';
@@ -30,6 +30,8 @@ import { TurnDriver } from './turn-driver.ts';
 
 /** EX_IOERR: systemd starts it again. */
 const EXIT_IO = 74;
+/** EX_TEMPFAIL: systemd starts it again. */
+const EXIT_AGAIN = 75;
 const logBytesMin = 16 << 20;
 
 type SendPiece = Extract<CoordinationEffect, { readonly kind: 'send-piece' }>;
@@ -46,6 +48,7 @@ export class CoordinationServer {
   #file: CoordinationFile;
   readonly #callbacks: ServerCallbacks;
   readonly #log: RecordLog;
+  readonly #run: number;
   readonly #machine: CoordinationMachine;
   readonly #driver: TurnDriver;
   readonly #connections: Connections;
@@ -86,6 +89,7 @@ export class CoordinationServer {
       settings: serviceSettings(file),
       logBytesMin,
     };
+    this.#run = start.run;
     this.#machine = new CoordinationMachine(start, this.#clock.now());
     this.#driver = new TurnDriver(this.#machine, (effect) => this.#perform(effect), this.#clock);
     this.#connections = new Connections({
@@ -171,7 +175,24 @@ export class CoordinationServer {
       if (tls !== undefined) this.#connections.renewTls(clientTls(tls, file));
       this.#peers.follow(file);
     }
+    this.#checkRun();
     this.#listen();
+  }
+
+  /**
+   * With an empty directory the number of the run comes from the wall clock. If that is behind the clock of an earlier
+   * run, the tree would ignore all writes of this server.
+   */
+  #checkRun(): void {
+    const { node, dataDirectory } = this.#file;
+    const last = this.#machine.state.tree.lastRun(node);
+    if (last <= this.#run) return;
+    journal(
+      'notice',
+      'the clock is behind that of an earlier start of this server: starting again',
+    );
+    noteRun(dataDirectory, last);
+    this.#callbacks.onBroken(EXIT_AGAIN);
   }
 
   #listen(): void {

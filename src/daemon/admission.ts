@@ -15,7 +15,6 @@ import type { JoinAttempt } from './audit.ts';
 
 /** How long this member waits until the newcomer is in its own applied state. */
 const APPLY_MS = 5000;
-const CERTIFICATE_DAYS = 10 * 365;
 const NOTHING_ASKED =
   'it disconnected without a request: its token is for another cluster, or it is another program';
 
@@ -68,7 +67,6 @@ export class Admission {
       clusterUuid: clusterId,
       node,
       requestPem: request.requestPem,
-      days: CERTIFICATE_DAYS,
     });
     const marks = tokenMarks(request.secret);
     const answer = await this.#options.ask({
@@ -117,6 +115,7 @@ export class Admission {
           admittedAt,
           seeds: peers,
           secrets,
+          wallMs: Date.now(),
         };
       }
       if (performance.now() > endsAt) {

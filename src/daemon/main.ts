@@ -18,7 +18,7 @@ async function main(): Promise<void> {
   const directories = nodeDirectories(process.env);
   keepJournal(directories.run, 'agent');
   const node = loadNodeFile(directories);
-  const credentials = loadCredentials(directories.etc, Date.now());
+  const credentials = loadCredentials(directories.etc);
   if (
     credentials.identity.node !== node.node ||
     credentials.identity.clusterUuid !== node.clusterId

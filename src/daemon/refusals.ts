@@ -21,11 +21,15 @@ export const refusalWords: Readonly<Record<StreamRefusal, string>> = {
 
 const unproven: readonly StreamRefusal[] = ['no-certificate', 'foreign-authority', 'no-identity'];
 
+const datesAdvice = 'correct the clock of the refusing node, or upgrade holdfast there';
+
 /** Advice for the node that was refused. */
 const advice: Partial<Readonly<Record<StreamRefusal, string>>> = {
   'not-a-member': 'to join again, move its directories away and use a new token',
   'certificate-replaced': 'to join again, move its directories away and use a new token',
-  'certificate-expired': 'remove the node and let it join again',
+  // Only nodes of older versions check dates.
+  'certificate-expired': datesAdvice,
+  'certificate-not-yet-valid': datesAdvice,
 };
 
 /** Logs refused streams, without repetitions. */

@@ -36,7 +36,7 @@ export function nextRun({ state, run: runDirectory }: NodeDirectories): NextRun 
   const now = monotonicMs();
   let run = (last?.run ?? bound) + 1;
   if (run > bound) {
-    run = Math.max(run, bound + 1, Math.floor(Date.now() / 1000) - epochSeconds);
+    run = Math.max(run, bound + 1, runByClock());
     writeAtomically(path, `${run + reserved}\n`, 0o600);
   }
   try {
@@ -48,6 +48,12 @@ export function nextRun({ state, run: runDirectory }: NodeDirectories): NextRun 
   }
   const crashedBeganMsAgo = last?.beganAtMs === undefined ? undefined : now - last.beganAtMs;
   return { run, crashedBeganMsAgo };
+}
+
+/** A clock far in the future would use up the 32 bits of the number, and the node could never start again. */
+function runByClock(): number {
+  const seconds = Math.floor(Date.now() / 1000) - epochSeconds;
+  return seconds < 2 ** 31 ? seconds : 0;
 }
 
 /** Another machine used this number in the name of this node: the next run takes a higher one. */

@@ -29,7 +29,6 @@ import { storeAuthority, storeCredentials } from '../runtime/pki/node-credential
 import { explained, refuseForeignAddresses } from './local-trouble.ts';
 import { type InitOptions, type InitReport, LocalError } from './local-types.ts';
 import {
-  CERTIFICATE_DAYS,
   createLog,
   makeDirectories,
   memberAddresses,
@@ -60,7 +59,6 @@ async function makeCluster(options: InitOptions): Promise<InitReport> {
     clusterUuid: clusterId,
     node,
     requestPem: request.requestPem,
-    days: CERTIFICATE_DAYS,
   });
   const secrets: ClusterSecrets = {
     datagramKeys: [{ generation: 1, secretBase64: randomBytes(32).toString('base64') }],

@@ -4,6 +4,7 @@ import { ControlClient } from '../client/control-client.ts';
 import { nodeId } from '../model/ids.ts';
 import { numberLinks } from '../model/member-links.ts';
 import type { MemberStatus } from '../model/status.ts';
+import { utcText } from '../model/utc-time.ts';
 import { type JoinReply, type JoinRequest, tokenMarks } from '../runtime/identity/join-messages.ts';
 import {
   hasNodeFile,
@@ -102,7 +103,8 @@ async function join(options: JoinOptions): Promise<JoinReport> {
   const request: JoinRequest = { secret: token.secret, node, links, requestPem };
   const admitted = await askMembers(token, request, options.timeoutMs);
   const { authorityPem, certificatePem, cluster, clusterId, number, seeds, secrets } = admitted;
-  const { admittedAt = 0 } = admitted;
+  const { admittedAt = 0, wallMs } = admitted;
+  const clock = wallMs === undefined ? {} : { clockAheadMs: Date.now() - wallMs };
   const others = seeds.map(({ addresses }) => addresses);
   const known = { number, admittedAt, links: numberLinks(links, others), seeds, secrets };
   const file = { format: 1, cluster, clusterId, node, ...known } as const;
@@ -118,6 +120,7 @@ async function join(options: JoinOptions): Promise<JoinReport> {
     node,
     links: options.links,
     admittedBy: admitted.by,
+    ...clock,
     changed: true,
   };
 }
@@ -133,7 +136,7 @@ function readToken(text: string): JoinToken {
 function sameNode(options: JoinOptions, token: JoinToken): JoinReport {
   const { directories } = options;
   const file = loadNodeFile(directories);
-  const { authorityPem } = loadCredentials(directories.etc, Date.now());
+  const { authorityPem } = loadCredentials(directories.etc);
   if (fingerprint(authorityPem) !== token.authority) throw memberAlready(directories, file);
   refuseOtherNode(options, file);
   return {
@@ -181,12 +184,18 @@ async function askMembers(
     }
   }
   // The cluster's clock decides where the cluster can be asked; this machine's may be wrong.
+  const unasked = `no member could be asked: ${failures.join('; ')}`;
   if (token.expiresAtMs <= Date.now()) {
-    throw new LocalError('bad-token', 'the join token has expired', newTokenHint);
+    const clock = `by the clock of this host (${utcText(Math.floor(Date.now() / 1000) * 1000)})`;
+    throw new LocalError(
+      'bad-token',
+      `the join token has expired ${clock}, and ${unasked}`,
+      newTokenHint,
+    );
   }
   throw new LocalError(
     'unavailable',
-    `no member could be asked: ${failures.join('; ')}`,
+    unasked,
     'is the agent running there, and is the port (TCP) open?',
   );
 }

@@ -56,6 +56,8 @@ export interface JoinReport {
   readonly links: readonly LocalLink[];
   /** The member that signed this node's certificate. */
   readonly admittedBy: string;
+  /** How far the wall clock of this host is ahead of that member's, in ms; absent if that is not known. */
+  readonly clockAheadMs?: number;
   readonly changed: boolean;
 }
 

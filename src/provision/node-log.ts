@@ -9,9 +9,6 @@ import { logDirectory, type NodeFile } from '../runtime/identity/node-file.ts';
 import { secureDirectory } from '../runtime/pki/secure-files.ts';
 import { type InitOptions, LocalError, type LocalLink } from './local-types.ts';
 
-/** A node's certificate is renewed by joining again; long, because its expiry is not monitored yet. */
-export const CERTIFICATE_DAYS: number = 10 * 365;
-
 export function memberAddresses(links: readonly LocalLink[]): readonly MemberAddress[] {
   return links.map(({ link, host, port }) => ({ link: linkId(link), host, port }));
 }

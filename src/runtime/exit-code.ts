@@ -8,7 +8,5 @@ export function exitCodeOf(error: unknown): 70 | 74 | 78 {
     const mayPass = error.kind === 'full' || error.kind === 'in-use' || error.kind === 'device';
     return mayPass ? 74 : 78;
   }
-  // At boot a machine without a battery for its clock has the wrong date until it has asked for the time.
-  if (error instanceof CredentialError) return error.kind === 'expired' ? 74 : 78;
-  return error instanceof PortError ? 78 : 70;
+  return error instanceof CredentialError || error instanceof PortError ? 78 : 70;
 }

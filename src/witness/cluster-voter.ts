@@ -168,7 +168,7 @@ export class ClusterVoter {
   static async start(options: ClusterVoterOptions): Promise<ClusterVoter> {
     const { directories } = options;
     const node = loadNodeFile(directories);
-    const credentials = loadCredentials(directories.etc, Date.now());
+    const credentials = loadCredentials(directories.etc);
     let voter: ClusterVoter | undefined;
     const feed = (input: NodeInput): void => voter?.feed(input);
     const log = await FileLog.open({

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { instant } from '../../src/base/instant.ts';
 import type { HeartMemory } from '../../src/core/membership/heart-machine.ts';
 import { FormerAgent } from '../../src/heart/former-agent.ts';
@@ -101,6 +101,12 @@ describe('the number of a run', () => {
       seen.add(readFileSync(path, 'utf8'));
     }
     expect(seen.size).toBe(2);
+  });
+
+  it('fits into the 32 bits of a datagram, whatever the clock says', () => {
+    const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.UTC(2200, 0));
+    onTestFinished(() => clock.mockRestore());
+    expect(nextRun(directories()).run).toBeLessThan(2 ** 31);
   });
 
   it('tells of a run that crashed, and of none that ended in order', () => {

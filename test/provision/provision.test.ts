@@ -61,7 +61,7 @@ describe('a new cluster', () => {
     expect(report).toMatchObject({ cluster: 'lab', node: 'alpha', changed: true });
     expect(report.warnings).toHaveLength(1);
     const file = loadNodeFile(options.directories);
-    const { certificatePem, identity } = loadCredentials(options.directories.etc, Date.now());
+    const { certificatePem, identity } = loadCredentials(options.directories.etc);
     expect(identity).toMatchObject({ node: 'alpha', clusterUuid: file.clusterId });
     const store = await LogStore.open({
       directory: join(options.directories.state, 'log'),

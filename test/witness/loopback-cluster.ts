@@ -47,7 +47,7 @@ export async function createLoopbackCluster(
   const certificates = await Promise.all(
     names.map(async (node) => {
       const { keyPem, requestPem } = await createRequest(node);
-      const about = { authority, clusterUuid: clusterId, node, requestPem, days: 30 };
+      const about = { authority, clusterUuid: clusterId, node, requestPem };
       return { keyPem, certificatePem: await signRequest(about) };
     }),
   );

@@ -95,6 +95,8 @@ export interface ReplicatedTree {
   sessions(): Iterable<Session>;
   /** The number of the last batch of this server that was applied; 0 if its run is another one. */
   lastBatch(server: string, run: number): number;
+  /** The newest run of a server that has written anything; 0: none. */
+  lastRun(server: string): number;
 
   /**
    * The session is one of this tree, or for a client that only reads one that is in no tree. `deliver` gets each event for

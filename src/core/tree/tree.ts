@@ -74,6 +74,10 @@ export class Tree implements ReplicatedTree {
     return this.#state.sessions.values();
   }
 
+  lastRun(server: string): number {
+    return this.#state.batches.get(server)?.run ?? 0;
+  }
+
   lastBatch(server: string, run: number): number {
     const last = this.#state.batches.get(server);
     return last?.run === run ? last.batch : 0;

@@ -23,6 +23,8 @@ export type JoinReply =
       readonly admittedAt?: number;
       readonly seeds: NodeFile['seeds'];
       readonly secrets: NodeFile['secrets'];
+      /** The wall clock of the member when it answered; absent: an old member answered. */
+      readonly wallMs?: number;
     }
   | {
       readonly kind: 'refused';

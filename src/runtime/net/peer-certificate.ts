@@ -1,4 +1,4 @@
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { NodeId } from '../../model/ids.ts';
 import { identityOf } from '../pki/node-credentials.ts';
@@ -6,6 +6,7 @@ import type { StreamMember, StreamRefusal } from './stream-contract.ts';
 
 export interface CertificateRules {
   readonly clusterUuid: string;
+  readonly authorityPem: string;
   readonly self: NodeId;
   readonly members: ReadonlyMap<NodeId, StreamMember>;
   /** The node that must be at the other end; undefined where any member may. */
@@ -37,7 +38,9 @@ export function judgeCertificate(
   if (certificate === undefined) return refuse('no-certificate', undefined);
   const identity = identityOf(certificate);
   const claimed = identity?.node;
-  if (trouble !== undefined) return refuse(chainRefusal(trouble), claimed);
+  if (trouble !== undefined && !isOnlyOutOfDate(certificate, trouble, rules.authorityPem)) {
+    return refuse('foreign-authority', claimed);
+  }
   if (identity === undefined) return refuse('no-identity', undefined);
   if (identity.clusterUuid !== rules.clusterUuid) return refuse('other-cluster', claimed);
   if (identity.node === rules.self) return refuse('own-identity', claimed);
@@ -64,10 +67,17 @@ function refuse(refusal: StreamRefusal, claimed: NodeId | undefined): Certificat
   return { kind: 'refused', refusal, claimed };
 }
 
-function chainRefusal(code: string): StreamRefusal {
-  if (code === 'CERT_HAS_EXPIRED') return 'certificate-expired';
-  if (code === 'CERT_NOT_YET_VALID') return 'certificate-not-yet-valid';
-  return 'foreign-authority';
+/**
+ * Dates do not count, because the wall clock may be wrong (ADR 65). OpenSSL names only its last objection, and checks dates
+ * last: they can hide a wrong signature, so that is verified here.
+ */
+function isOnlyOutOfDate(
+  certificate: X509Certificate,
+  code: string,
+  authorityPem: string,
+): boolean {
+  const isDate = code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID';
+  return isDate && certificate.verify(new X509Certificate(authorityPem).publicKey);
 }
 
 /** Node gives the code itself or an error that has it, depending on the side. */

@@ -202,7 +202,8 @@ export class Streams {
       return { kind: 'refused', refusal: 'wrong-protocol', claimed: undefined };
     }
     const { self, clusterUuid } = this.#settings;
-    return judgePeer(socket, { self, clusterUuid, members: this.#members, expected });
+    const { authorityPem } = this.#credentials;
+    return judgePeer(socket, { self, clusterUuid, authorityPem, members: this.#members, expected });
   }
 
   #refused(about: Refusing, verdict: CertificateVerdict & { readonly kind: 'refused' }): void {

@@ -5,10 +5,17 @@ import { identityUri } from './identity-uri.ts';
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 const signingAlgorithm = { name: 'ECDSA', hash: 'SHA-256' } as const;
-const dayMs = 86_400_000;
-/** A newcomer's clock may be behind: its certificate is valid from before it was made. */
-const backdatedDays = 2;
-const authorityDays = 30 * 365;
+
+export interface Validity {
+  readonly notBefore: Date;
+  readonly notAfter: Date;
+}
+
+/**
+ * Valid by every clock, also for older nodes and other programs, which check dates (ADR 65). The end is the date that RFC
+ * 5280 reserves for "no expiration".
+ */
+const always: Validity = { notBefore: new Date(0), notAfter: new Date('9999-12-31T23:59:59Z') };
 
 export interface CertificateAndKey {
   readonly certificatePem: string;
@@ -35,13 +42,16 @@ async function library(): Promise<typeof x509> {
   return loaded;
 }
 
-export async function createAuthority(clusterUuid: string): Promise<CertificateAndKey> {
+export async function createAuthority(
+  clusterUuid: string,
+  validity: Validity = always,
+): Promise<CertificateAndKey> {
   const lib = await library();
   const keys = await generateKeys();
   const certificate = await lib.X509CertificateGenerator.createSelfSigned({
     serialNumber: serialNumber(),
     name: [{ CN: [`holdfast cluster ${clusterUuid}`] }],
-    ...validity(authorityDays),
+    ...validity,
     signingAlgorithm,
     keys,
     extensions: [
@@ -70,7 +80,8 @@ export interface Signing {
   /** The owner of the certificate, as the cluster decided. The name in the request is ignored. */
   readonly node: NodeId;
   readonly requestPem: string;
-  readonly days: number;
+  /** Default: always. */
+  readonly validity?: Validity;
 }
 
 /** Signs a newcomer's key. Throws a `RequestError` where the request is not one, or not of a P-256 key. */
@@ -83,7 +94,7 @@ export async function signRequest(signing: Signing): Promise<string> {
     serialNumber: serialNumber(),
     subject: [{ CN: [signing.node] }],
     issuer: issuer.subjectName,
-    ...validity(signing.days),
+    ...(signing.validity ?? always),
     signingAlgorithm,
     publicKey,
     signingKey: await signingKey(signing.authority.keyPem),
@@ -143,12 +154,4 @@ function serialNumber(): string {
   const bytes = randomBytes(16);
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40;
   return bytes.toString('hex');
-}
-
-function validity(days: number): { readonly notBefore: Date; readonly notAfter: Date } {
-  const now = Date.now();
-  return {
-    notBefore: new Date(now - backdatedDays * dayMs),
-    notAfter: new Date(now + days * dayMs),
-  };
 }

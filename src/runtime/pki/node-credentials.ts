@@ -14,7 +14,6 @@ export interface NodeCredentials {
 
 export interface LoadedCredentials extends NodeCredentials {
   readonly identity: CertificateIdentity;
-  readonly expiresAtMs: number;
 }
 
 const authorityFile = 'authority.pem';
@@ -72,9 +71,9 @@ export function authorityCertificate(directory: string): string {
 
 /**
  * Loads and checks a node's credentials: no other user can read the key, key and certificate belong together, the
- * authority signed it, it names a node and is valid at `nowMs` (wall clock). Throws a `CredentialError` otherwise.
+ * authority signed it, and it names a node. Its dates do not count (ADR 65). Throws a `CredentialError` otherwise.
  */
-export function loadCredentials(directory: string, nowMs: number): LoadedCredentials {
+export function loadCredentials(directory: string): LoadedCredentials {
   const authorityPath = join(directory, authorityFile);
   const certificatePath = join(directory, certificateFile);
   const keyPath = join(directory, keyFile);
@@ -92,9 +91,7 @@ export function loadCredentials(directory: string, nowMs: number): LoadedCredent
   if (identity === undefined) {
     throw new CredentialError('malformed', `${certificatePath} has no node name`);
   }
-  checkDates(certificate, certificatePath, nowMs);
-  const expiresAtMs = certificate.validToDate.getTime();
-  return { authorityPem, certificatePem, keyPem, identity, expiresAtMs };
+  return { authorityPem, certificatePem, keyPem, identity };
 }
 
 /** The identity that a certificate names: it must be its only subject alternative name. */
@@ -125,14 +122,4 @@ function checkKey(certificate: X509Certificate, key: KeyObject, keyPath: string)
     'mismatch',
     `${keyPath} does not match the certificate in the same directory`,
   );
-}
-
-function checkDates(certificate: X509Certificate, path: string, nowMs: number): void {
-  if (nowMs > certificate.validToDate.getTime()) {
-    throw new CredentialError('expired', `${path} expired at ${certificate.validTo}`);
-  }
-  if (nowMs < certificate.validFromDate.getTime()) {
-    const message = `${path} is valid from ${certificate.validFrom} on; check this machine's clock`;
-    throw new CredentialError('expired', message);
-  }
 }

@@ -24,8 +24,7 @@ export type CredentialProblem =
   /** The contents do not match the name. */
   | 'malformed'
   /** Key, certificate and authority do not belong together. */
-  | 'mismatch'
-  | 'expired';
+  | 'mismatch';
 
 /** A key or certificate file that cannot be used; the message names it and says what to do. */
 export class CredentialError extends Error {

@@ -105,7 +105,7 @@ export async function startHoldfast(): Promise<Ensemble> {
     const own = join(directory, node);
     mkdirSync(own);
     const { requestPem, keyPem } = await createRequest(node);
-    const asked = { authority, clusterUuid: clusterId, node, requestPem, days: 2 };
+    const asked = { authority, clusterUuid: clusterId, node, requestPem };
     const certificatePem = await signRequest(asked);
     const credentials = { authorityPem: authority.certificatePem, certificatePem, keyPem };
     storeCredentials(join(own, 'credentials'), credentials);

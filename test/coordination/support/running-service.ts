@@ -58,7 +58,7 @@ export class RunningService {
     const members: CoordinationMember[] = [];
     for (const [at, node] of names.slice(0, count).entries()) {
       const { keyPem, requestPem } = await createRequest(node);
-      const about = { authority, clusterUuid: clusterId, node, requestPem, days: 30 };
+      const about = { authority, clusterUuid: clusterId, node, requestPem };
       const certificatePem = await signRequest(about);
       const credentials = { authorityPem: authority.certificatePem, keyPem, certificatePem };
       storeCredentials(join(directory, node, 'etc'), credentials);

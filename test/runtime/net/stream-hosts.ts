@@ -12,6 +12,7 @@ import { Streams } from '../../../src/runtime/net/streams.ts';
 import {
   type CertificateAndKey,
   createRequest,
+  type Signing,
   signRequest,
 } from '../../../src/runtime/pki/authority.ts';
 import type { NodeCredentials } from '../../../src/runtime/pki/node-credentials.ts';
@@ -33,17 +34,16 @@ export const quickLimits: Partial<StreamLimits> = {
 export async function makeCredentials(
   authority: CertificateAndKey,
   name: string,
-  days: number = 30,
-  uuid: string = clusterUuid,
+  changes: Partial<Pick<Signing, 'clusterUuid' | 'validity'>> = {},
 ): Promise<NodeCredentials> {
   const node = nodeId(name);
   const { requestPem, keyPem } = await createRequest(node);
   const certificatePem = await signRequest({
     authority,
-    clusterUuid: uuid,
+    clusterUuid,
     node,
     requestPem,
-    days,
+    ...changes,
   });
   return { authorityPem: authority.certificatePem, certificatePem, keyPem };
 }

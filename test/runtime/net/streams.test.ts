@@ -9,6 +9,7 @@ import {
   type CertificateAndKey,
   createAuthority,
   fingerprint,
+  type Validity,
 } from '../../../src/runtime/pki/authority.ts';
 import type { NodeCredentials } from '../../../src/runtime/pki/node-credentials.ts';
 import {
@@ -301,6 +302,27 @@ describe('streams and links', () => {
 });
 
 describe('streams and certificates', () => {
+  /** The dates that older versions gave a certificate, by the clock of the signing node. */
+  const madeIn = (year: number): Validity => ({
+    notBefore: new Date(year, 0),
+    notAfter: new Date(year + 10, 0),
+  });
+
+  it.each([
+    [1990, 1990],
+    [2200, 2200],
+    [1990, 2200],
+    [2200, 1990],
+  ])('connect with an authority from %i and certificates from %i', async (first, second) => {
+    const dated = await createAuthority(clusterUuid, madeIn(first));
+    const dates = { validity: madeIn(second) };
+    const a = await host('alpha', await makeCredentials(dated, 'alpha', dates));
+    const b = await host('beta', await makeCredentials(dated, 'beta', dates));
+    introduce(a, b);
+    await until(() => a.events.length > 0 && b.events.length > 0);
+    expect([...a.refused, ...b.refused]).toEqual([]);
+  });
+
   /** Alpha calls beta, which shows these credentials, or the other way round; what each said about it. */
   async function meeting(own: { readonly a?: NodeCredentials; readonly b?: NodeCredentials }) {
     const a = await host('alpha', own.a);
@@ -315,7 +337,8 @@ describe('streams and certificates', () => {
   it.each([
     ['of another authority', 'foreign-authority'],
     ['of another cluster', 'other-cluster'],
-    ['that has expired', 'certificate-expired'],
+    ['of another authority that has expired', 'foreign-authority'],
+    ['of a node that is no member, and has expired', 'not-a-member'],
     ['that the authority of another cluster signed for this one', 'foreign-authority'],
     ['of a node that is no member', 'not-a-member'],
     ['of the node itself', 'own-identity'],
@@ -323,11 +346,12 @@ describe('streams and certificates', () => {
     const foreign = await createAuthority(clusterUuid);
     const other = 'c1b8b6a2-0000-4000-8000-000000000002';
     const make = async (name: string): Promise<NodeCredentials> => {
-      if (what.includes('expired')) return makeCredentials(authority, name, -1);
-      if (what === 'of another cluster') return makeCredentials(authority, name, 30, other);
-      if (what.includes('authority')) return makeCredentials(foreign, name);
+      const dates = what.includes('expired') ? { validity: madeIn(1990) } : {};
+      if (what === 'of another cluster')
+        return makeCredentials(authority, name, { clusterUuid: other });
+      if (what.includes('authority')) return makeCredentials(foreign, name, dates);
       if (what.includes('itself')) return of(name === 'alpha' ? 'beta' : 'alpha');
-      return makeCredentials(authority, 'mallory');
+      return makeCredentials(authority, 'mallory', dates);
     };
     // The stranger knows this cluster's real authority: it does accept the others.
     const stranger = async (name: string): Promise<NodeCredentials> => ({

@@ -21,6 +21,7 @@ import {
   fingerprint,
   RequestError,
   signRequest,
+  type Validity,
 } from '../../../src/runtime/pki/authority.ts';
 import {
   loadAuthority,
@@ -33,7 +34,6 @@ import { writeAtomically } from '../../../src/runtime/pki/secure-files.ts';
 
 const clusterUuid = 'c1b8b6a2-0000-4000-8000-000000000001';
 const alpha = nodeId('alpha');
-const dayMs = 86_400_000;
 
 let authority: CertificateAndKey;
 let foreign: CertificateAndKey;
@@ -41,10 +41,13 @@ let alphaCredentials: NodeCredentials;
 let betaCredentials: NodeCredentials;
 let directory = '';
 
-async function credentials(name: string, days = 30): Promise<NodeCredentials> {
+async function credentials(
+  name: string,
+  dates: { validity?: Validity } = {},
+): Promise<NodeCredentials> {
   const node = nodeId(name);
   const { requestPem, keyPem } = await createRequest(node);
-  const certificatePem = await signRequest({ authority, clusterUuid, node, requestPem, days });
+  const certificatePem = await signRequest({ authority, clusterUuid, node, requestPem, ...dates });
   return { authorityPem: authority.certificatePem, certificatePem, keyPem };
 }
 
@@ -63,7 +66,7 @@ afterEach(() => {
 });
 
 const file = (name: string): string => join(directory, name);
-const load = (nowMs = Date.now()) => loadCredentials(directory, nowMs);
+const load = () => loadCredentials(directory);
 
 describe('authority', () => {
   it('signs a certificate that names cluster and node, for both ends of a stream', () => {
@@ -74,9 +77,16 @@ describe('authority', () => {
     expect(certificate.verify(new X509Certificate(authority.certificatePem).publicKey)).toBe(true);
   });
 
+  it('makes certificates that are valid by every clock, for nodes and programs that check dates', () => {
+    for (const pem of [authority.certificatePem, alphaCredentials.certificatePem]) {
+      const { validFromDate, validToDate } = new X509Certificate(pem);
+      expect([validFromDate.getTime(), validToDate.getUTCFullYear()]).toEqual([0, 9999]);
+    }
+  });
+
   it('gives the name that the cluster decided, whatever the request says', async () => {
     const { requestPem } = await createRequest(nodeId('mallory'));
-    const signing = { authority, clusterUuid, node: alpha, requestPem, days: 1 };
+    const signing = { authority, clusterUuid, node: alpha, requestPem };
     const certificate = new X509Certificate(await signRequest(signing));
     expect([certificate.subject, certificate.subjectAltName]).toEqual([
       'CN=alpha',
@@ -85,7 +95,7 @@ describe('authority', () => {
   });
 
   it('refuses what is not a request', async () => {
-    const signing = { authority, clusterUuid, node: alpha, days: 1 };
+    const signing = { authority, clusterUuid, node: alpha };
     const { requestPem } = await createRequest(alpha);
     const lines = requestPem.split('\n');
     lines.splice(3, 1, [...(lines[3] ?? '')].reverse().join(''));
@@ -109,10 +119,9 @@ describe('authority', () => {
 });
 
 describe('node credentials', () => {
-  it('come back with identity and end', () => {
+  it('come back with the identity', () => {
     const loaded = load();
     expect(loaded).toMatchObject({ ...alphaCredentials, identity: { clusterUuid, node: 'alpha' } });
-    expect(loaded.expiresAtMs - Date.now()).toBeGreaterThan(29 * dayMs);
   });
 
   it('are stored with modes that keep the key secret', () => {
@@ -179,10 +188,10 @@ describe('node credentials', () => {
     expect(load).toThrow(/has no node name/);
   });
 
-  it('are refused after their end, and before their beginning', () => {
-    expect(() => load(Date.now() + 31 * dayMs)).toThrow(/expired at/);
-    expect(() => load(Date.now() - 3 * dayMs)).toThrow(/check this machine's clock/);
-    expect(() => load(Date.now() - dayMs)).not.toThrow();
+  it.each([1990, 2200])('count although an older version made them in %i', async (year) => {
+    const validity = { notBefore: new Date(year, 0), notAfter: new Date(year + 10, 0) };
+    storeCredentials(directory, await credentials('alpha', { validity }));
+    expect(load().identity.node).toBe('alpha');
   });
 
   it('replace older ones whole: a leftover of a crash does no harm', () => {

@@ -1,5 +1,7 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
+import { CLOCK_WARNING_MS } from '../../../api/clock-problems.ts';
+import { clockDifferenceText } from '../../../model/duration.ts';
 import type { JoinReport } from '../../../provision/local-types.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { readInput } from '../../config-input.ts';
@@ -35,6 +37,14 @@ export default class ClusterJoin extends ClusterCommand {
         ? `${report.node} is admitted to cluster ${report.cluster} by ${report.admittedBy}`
         : `unchanged: ${report.node} is already a node of cluster ${report.cluster}`,
     );
+    const { clockAheadMs: aheadMs = 0, admittedBy } = report;
+    if (Math.abs(aheadMs) >= CLOCK_WARNING_MS) {
+      const side = aheadMs > 0 ? 'ahead of' : 'behind';
+      process.stderr.write(
+        `warning: the clock of this host is ${clockDifferenceText(aheadMs)} ${side} that of ${admittedBy}. The node works, ` +
+          'but tasks and rules with dates follow the clock of the leader: timedatectl set-ntp true\n',
+      );
+    }
     this.log('next: systemctl enable --now holdfast');
     return report;
   }
