@@ -11,12 +11,15 @@ if (major < 24) {
 
 /** Tests of pure code. */
 const pure = ['test/{core,model,forecast}/**/*.test.ts'];
+/** Lets `npm test` end and name a test file that hangs. */
+const progress = 'test/progress-note.ts';
 const unit = {
+  setupFiles: [progress],
   // Bound what hangs; they say nothing about speed, because the machine may be busy.
   testTimeout: 120_000,
   hookTimeout: 120_000,
   expect: { poll: { timeout: 60_000 } },
-} as const;
+};
 
 const config: ViteUserConfig = defineConfig({
   test: {
@@ -45,7 +48,7 @@ const config: ViteUserConfig = defineConfig({
           // Hosts, addresses and processor time are shared: one scenario at a time.
           fileParallelism: false,
           globalSetup: ['test/e2e/programs.ts'],
-          setupFiles: ['test/e2e/tell-failures.ts'],
+          setupFiles: [progress, 'test/e2e/tell-failures.ts'],
           // Bound what hangs; they say nothing about speed, for the machine may be busy.
           testTimeout: 300_000,
           hookTimeout: 300_000,
@@ -57,7 +60,7 @@ const config: ViteUserConfig = defineConfig({
           name: 'machines',
           include: ['test/machines/**/*.test.ts'],
           fileParallelism: false,
-          setupFiles: ['test/e2e/tell-failures.ts'],
+          setupFiles: [progress, 'test/e2e/tell-failures.ts'],
           testTimeout: 600_000,
           // The system that machines boot from is made once.
           hookTimeout: 900_000,

@@ -21,6 +21,8 @@ export interface Part {
   readonly minutesMax: number;
   /** Counts its checks by what it wrote. Default: it is one check, judged by its exit code. */
   readonly count?: (end: PartEnd) => Outcome;
+  /** Runs beside the program until the returned function is called, and may add lines to its output. */
+  readonly watch?: (say: (line: string) => void) => () => void;
   /** What one has to know to repeat it, in a few words. */
   readonly note?: string;
 }
@@ -85,7 +87,9 @@ export class PartRunner {
       show(text);
     };
     const limits = { timeoutMs: minutesMax * 60_000, graceMs: killDelayMs };
+    const stopWatching = part.watch?.(take);
     const end = await runProgram(argv, { env, ...limits, onLine: take });
+    stopWatching?.();
     if (end.exitCode === undefined) take(`${name} ${howEnded(end)}\n`);
     log.end();
     const seconds = (performance.now() - began) / 1000;

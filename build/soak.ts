@@ -88,9 +88,9 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
       ...vitestPart({
         ...{ name: 'properties', project: 'unit', report: reportOf('properties') },
         files: propertyFiles(),
+        env: { HOLDFAST_RUNS: '1500' },
         minutesMax: 60,
       }),
-      env: { HOLDFAST_RUNS: '1500' },
       packages: [],
     },
     {

@@ -2,6 +2,7 @@ import { globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { run } from '../test/lab/command.ts';
+import { Lab } from '../test/lab/lab.ts';
 import { checkRequirements } from '../test/lab/requirements.ts';
 import { leftToSoak, measuring } from './host-tests.ts';
 import { countSeeds } from './outcomes.ts';
@@ -20,6 +21,8 @@ const results: string = join(root, '.cache/test');
 const seeds = 100;
 /** Files of tests on hosts that run side by side; one of them uses about one processor. */
 const filesAtOnce = 2;
+/** The longest file needs about two minutes. One that needs this long hangs. */
+const fileMinutesMax = 7;
 
 /** Why this machine cannot have the hosts that the tests need; undefined where it can. */
 async function reasonAgainstHosts(): Promise<string | undefined> {
@@ -45,7 +48,9 @@ function partsOnHosts(filters: readonly string[]): readonly Part[] {
   const alone = files.filter((file) => measuring.includes(file));
   const others = files.filter((file) => !measuring.includes(file));
   const beside = ['--fileParallelism', `--maxWorkers=${filesAtOnce}`];
-  const lab = { project: 'lab', minutesMax: 60 } as const;
+  // Files that are asked for by name may be the long ones of `npm run soak`.
+  const limit = filters.length === 0 ? { fileMinutesMax } : {};
+  const lab = { project: 'lab', minutesMax: 60, ...limit } as const;
   return [
     { ...lab, name: 'tests on hosts', report: reportOf('lab'), files: others, flags: beside },
     { ...lab, name: 'tests on hosts that measure', report: reportOf('lab-alone'), files: alone },
@@ -68,6 +73,7 @@ async function main(filters: readonly string[]): Promise<number> {
     // By default vitest leaves one processor free.
     flags: [`--maxWorkers=${availableParallelism()}`],
     minutesMax: 30,
+    fileMinutesMax,
   });
   const parts = [await runner.run(unit)];
   if (filters.length === 0) {
@@ -79,6 +85,8 @@ async function main(filters: readonly string[]): Promise<number> {
   const against = missing.length > 0 ? `missing: ${missing.join(' ')}` : await reasonAgainstHosts();
   if (against === undefined) {
     for (const part of partsOnHosts(filters)) parts.push(await runner.run(part));
+    // A file that was ended leaves its hosts behind.
+    await Lab.downStale();
   } else {
     console.log(`Left out: the tests on real hosts (${against}).`);
     // Where a change is judged, what cannot be tested has not passed.
