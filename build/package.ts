@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { quotedWord } from '../src/import/quoted-word.ts';
 import { VERSION } from '../src/model/version.ts';
 import { runProgram } from '../src/programs/run-program.ts';
 import { makeDeb, makeTarball } from './package/archives.ts';
@@ -83,8 +84,8 @@ function nextSteps({ deb }: PackageFiles): string {
   return `
 Both packages are in ${dirname(deb)}. What to do next:
 
-  apt-get install ${deb}
-  holdfast cluster create -f examples/web-site.yaml --nodes root@SERVER,root@SERVER,root@SERVER --package ${deb}
+  apt-get install ${quotedWord(deb)}
+  holdfast cluster create -f examples/web-site.yaml --nodes root@SERVER,root@SERVER,root@SERVER --package ${quotedWord(deb)}
 
 The first command is for this machine, the second makes a cluster of three servers over SSH: docs/install.md`;
 }

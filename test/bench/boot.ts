@@ -1,8 +1,6 @@
-import { join } from 'node:path';
 import { agentUnit, TestCluster } from '../e2e/cluster.ts';
 import { startBurners } from '../lab/burners.ts';
 import type { Host } from '../lab/host.ts';
-import { projectRoot } from '../lab/project.ts';
 import type { Unit } from '../lab/unit.ts';
 import { measurement } from './measurement.ts';
 import type { BenchOptions } from './options.ts';
@@ -112,7 +110,7 @@ async function bootOnce(
 
 async function watchedUnit(): Promise<Unit> {
   const unit = await agentUnit();
-  const watch = `--import=${join(projectRoot, 'test/bench/loop-watch.mjs')}`;
+  const watch = `--import=${new URL('loop-watch.mjs', import.meta.url)}`;
   const profile =
     process.env.LOOP_PROFILE === undefined ? {} : { LOOP_PROFILE: process.env.LOOP_PROFILE };
   return { ...unit, env: { ...unit.env, NODE_OPTIONS: watch, ...profile } };

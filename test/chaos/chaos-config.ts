@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
+import { quotedWord } from '../../src/import/quoted-word.ts';
 import { floatingIp } from '../e2e/cluster.ts';
 import { type ConfigPart, exampleHosts, examplePart } from '../e2e/services/example.ts';
 import { filesAddress, sharedDiskPart } from '../e2e/services/shared-disk.ts';
@@ -137,7 +138,8 @@ export function chaosConfig(load: Load): string {
 /** Addresses, programs, copies, OCF agents, and one writer of data. */
 function ownPart(load: Load): ConfigPart {
   const many = manyAddresses(load);
-  const writer = `perl ${join(projectRoot, 'test/chaos/ledger.pl')} ${ledgerPath(load.directory)}`;
+  const script = join(projectRoot, 'test/chaos/ledger.pl');
+  const writer = ['perl', script, ledgerPath(load.directory)].map(quotedWord).join(' ');
   const program = (command: string): unknown => ({ agent: 'process', with: { command } });
   return {
     resources: {

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { quotedWord } from '../../src/import/quoted-word.ts';
 import type { CommandResult } from '../lab/command.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
@@ -65,7 +66,7 @@ async function expectItStarts(): Promise<void> {
   }
 }
 
-const untilMember = `until ${holdfast} status | grep -q 'single point of failure'; do sleep 0.1; done`;
+const untilMember = `until holdfast status | grep -q 'single point of failure'; do sleep 0.1; done`;
 
 describe('an agent that cannot work here says why in one line, and ends for good', () => {
   const cases: readonly (readonly [what: string, damage: string, message: RegExp])[] = [
@@ -121,7 +122,7 @@ describe('an agent that cannot work here says why in one line, and ends for good
     ],
     [
       'its log is of a newer version',
-      `${nodePath} -e 'new (require("node:sqlite").DatabaseSync)("/var/lib/holdfast/log/log.db").exec("PRAGMA user_version = 99")'`,
+      `${quotedWord(nodePath)} -e 'new (require("node:sqlite").DatabaseSync)("/var/lib/holdfast/log/log.db").exec("PRAGMA user_version = 99")'`,
       /agent: .*log.db: it has format 99, but this version reads only formats up to 1; install the version/,
     ],
     [
@@ -183,7 +184,7 @@ describe('an agent that cannot work here says why in one line, and ends for good
       const { exitCode, stderr } = await start();
       expect(stderr).toContain('heart: another agent of this node is already running');
       expect(exitCode).toBe(exitConfig);
-      const { stdout } = await shell(alpha, `${holdfast} status`);
+      const { stdout } = await shell(alpha, 'holdfast status');
       expect(stdout).toContain('single point of failure');
     } finally {
       await alpha.stopUnit(unit.name);
@@ -200,10 +201,10 @@ describe('an agent that can work does so', () => {
     await alpha.startUnit({ ...unit, env, restart: 'no' });
     try {
       await alpha.execOrThrow(['timeout', '15', 'sh', '-c', untilMember]);
-      await shell(alpha, `${holdfast} resource create vip address ip=10.77.0.120/24 --wait`);
+      await shell(alpha, 'holdfast resource create vip address ip=10.77.0.120/24 --wait');
       const nap = 'resource create nap process command="/bin/sleep 99" --wait';
-      expect((await shell(alpha, `${holdfast} ${nap}`)).exitCode).toBe(0);
-      const why = await shell(alpha, `${holdfast} why vip`);
+      expect((await shell(alpha, `holdfast ${nap}`)).exitCode).toBe(0);
+      const why = await shell(alpha, 'holdfast why vip');
       expect(why.stdout).toContain('the command ip is missing: install iproute2');
     } finally {
       await alpha.stopUnit(unit.name);

@@ -84,7 +84,7 @@ it('what simulate says of the loss of a node is what then happens, and it can be
   expect(await command(asked, 'decision', 'list')).toContain(decision);
   expect(await command(survivor, 'events')).toContain(`(decision ${decision})`);
   expect(await command(asked, 'decision', 'show', decision)).toContain(`start web on ${target}`);
-  await asked.execOrThrow(['sh', '-c', `${holdfast} decision export ${decision} > /tmp/bug.json`]);
+  await asked.execOrThrow(['sh', '-c', `holdfast decision export ${decision} > /tmp/bug.json`]);
   const replayed = await asked.execOrThrow([
     'env',
     'HOLDFAST_SOCKET=/no/such/socket',

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { quotedWord } from '../../src/import/quoted-word.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
 import { labFile, nodePath } from '../lab/project.ts';
@@ -10,6 +11,7 @@ import type { ClientReport } from './farm-client.ts';
 export const farmAddresses = ['10.77.0.101', '10.77.0.102'] as const;
 
 const program = (name: string): string => labFile(`../e2e/${name}`);
+const backEnd = [nodePath, program('farm-back-ends.ts'), '8080'].map(quotedWord).join(' ');
 
 /** Three hosts with a back end each, two of them with a balancer. */
 export function farmConfig(more = ''): string {
@@ -17,7 +19,7 @@ export function farmConfig(more = ''): string {
 resources:
   back-end:
     agent: process
-    with: { command: "${nodePath} ${program('farm-back-ends.ts')} 8080", ready: "8080" }
+    with: { command: ${JSON.stringify(backEnd)}, ready: "8080" }
 clones:
   back-ends: { of: back-end }
 services:

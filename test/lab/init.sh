@@ -1,7 +1,7 @@
 #!/bin/sh
 # The first process of a lab host: makes the private parts of its file system, starts the supervisor and reaps
 # what the dead leave behind (Node.js as process 1 would not). The host ends when this process ends.
-# Environment: LAB_HOST, LAB_STATE (directory of the host's state), LAB_KEEP (colon list of directories that must
+# Environment: LAB_HOST, LAB_STATE (directory of the host's state), LAB_PROJECT (the checkout, which must
 # stay visible), LAB_NODE, LAB_SUPERVISOR, LAB_PATH (search path), LAB_CONFINE (command that takes
 # dangerous rights away), LAB_OVERLAY (further overlay options),
 # LAB_CGROUP (set if there are control groups).
@@ -14,11 +14,8 @@ echo "init $outer"
 hostname "$LAB_HOST"
 ip link set lo up
 
-# What a disk keeps: survives a power-off. The machine's own directories are the lower layer.
-for top in etc var; do
-  mount -n -t overlay overlay -o \
-    "lowerdir=/$top,upperdir=$LAB_STATE/$top,workdir=$LAB_STATE/$top.work,index=off$LAB_OVERLAY" "/$top"
-done
+# The working directory stays reachable when its path is covered.
+cd "$LAB_PROJECT"
 
 # New file systems are made aside and moved into place, since what they need may lie below the old place.
 aside=$LAB_STATE/mount
@@ -44,18 +41,25 @@ mkdir "$aside/lab" "$aside/lock"
 mkdir -m 1755 "$aside/resource-agents" # As systemd-tmpfiles does for the package of that name.
 mount -n --bind "$LAB_STATE/control" "$aside/lab"
 mount -n --move "$aside" /run
-mount -n -t tmpfs -o mode=1777 tmpfs "$aside"
-IFS=:
-for directory in $LAB_KEEP; do
-  case $directory in
-    /tmp/*)
-      mkdir -p "$aside/${directory#/tmp/}"
-      mount -n --rbind "$directory" "$aside/${directory#/tmp/}"
-      ;;
-  esac
+
+# What a disk keeps: survives a power-off. The machine's own directories are the lower layer. After the last
+# other use of the state, which may lie below /var.
+for top in etc var; do
+  mount -n -t overlay overlay -o \
+    "lowerdir=/$top,upperdir=$LAB_STATE/$top,workdir=$LAB_STATE/$top.work,index=off$LAB_OVERLAY" "/$top"
 done
-unset IFS
-mount -n --move "$aside" /tmp
+
+# Lost at a power-off too.
+mount -n -t tmpfs -o mode=1777 tmpfs /tmp
+
+# Every user of the host finds the project at its usual path: also below /tmp, and in a private home directory.
+above=$LAB_PROJECT
+while above=${above%/*} && [ -n "$above" ]; do
+  if [ -n "$(find "$above" -maxdepth 0 ! -perm -o=x 2> /dev/null)" ]; then private=$above; fi
+done
+if [ -n "${private-}" ]; then mount -n -t tmpfs -o mode=0755 tmpfs "$private"; fi
+(umask 022 && mkdir -p "$LAB_PROJECT")
+mount -n --no-canonicalize --rbind . "$LAB_PROJECT"
 
 mount -n -t sysfs sysfs /sys
 mount -n -t proc proc /proc

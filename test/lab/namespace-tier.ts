@@ -1,5 +1,5 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { ensureCgroup, killCgroup } from './cgroup.ts';
 import type { HostTier, MachineCommand } from './host-tier.ts';
 import { LabError } from './lab-error.ts';
@@ -67,7 +67,7 @@ export class NamespaceTier implements HostTier {
       env: {
         LAB_HOST: host,
         LAB_STATE: directory,
-        LAB_KEEP: `${projectRoot}:${dirname(nodePath)}`,
+        LAB_PROJECT: projectRoot,
         LAB_NODE: nodePath,
         LAB_SUPERVISOR: labFile('supervisor.ts'),
         LAB_OVERLAY: context.privileged ? '' : ',userxattr',

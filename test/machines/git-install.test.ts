@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runOrThrow } from '../lab/command.ts';
 import { projectRoot } from '../lab/project.ts';
@@ -12,7 +13,11 @@ afterAll(() => project?.remove());
 
 // npm fetches all that the build needs first, which takes minutes.
 it('npm installs the last commit from a git URL, built and with its own Node.js', async () => {
-  const said = await project.npm('install', '--prefer-offline', `git+file://${projectRoot}`);
+  const said = await project.npm(
+    'install',
+    '--prefer-offline',
+    `git+${pathToFileURL(projectRoot)}`,
+  );
   expect(said).not.toContain('EBADENGINE');
   const example = `${projectRoot}/examples/nginx-pair/cluster.yaml`;
   expect(await runOrThrow([project.command, 'config', 'check', example])).toContain('is valid');

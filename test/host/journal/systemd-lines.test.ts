@@ -6,7 +6,7 @@ import type { JournalPage, JournalQuery } from '../../../src/api/host-questions.
 import { readSystemdLines } from '../../../src/host/journal/systemd-lines.ts';
 
 /** Speaks as journalctl(1) does, from a file of entries: place, direction and following, no matches. */
-const program = `#!${process.execPath}
+const program = `#!/usr/bin/env node
 const { readFileSync } = require('node:fs');
 const argv = process.argv.slice(2);
 const value = (name) => argv.find((word) => word.startsWith(name + '='))?.slice(name.length + 1);

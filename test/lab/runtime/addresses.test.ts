@@ -155,7 +155,7 @@ describe('addresses that the heart holds', () => {
 
   test('one floating IP that goes does not take another of its network along', () => {
     const script = `
-      import { Addresses } from '${import.meta.dirname}/../../../src/runtime/gate/addresses.ts';
+      import { Addresses } from ${JSON.stringify(new URL('../../../src/runtime/gate/addresses.ts', import.meta.url))};
       const held = (n) => ({ instance: 'vip', address: '10.97.0.' + n, prefix: 24, device: 'net0' });
       const addresses = new Addresses();
       addresses.set(held(5), () => addresses.set(held(6), () => addresses.remove(held(5), () => addresses.close())));`;

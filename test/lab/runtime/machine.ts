@@ -1,9 +1,12 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { projectRoot } from '../project.ts';
 import { temporaryDirectory, until } from './support.ts';
 
 const path = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+/** The time limit of a test cannot interrupt a command that blocks its process. */
+const commandMs = 120_000;
 
 /**
  * A machine of its own with systemd as its first process, on the files of this one: what it writes
@@ -39,6 +42,8 @@ export class SystemdMachine {
           '--register=no',
           '--keep-unit',
         ],
+        // The machine has its own /tmp, and sees only the root file system of this one.
+        `--bind-ro=${projectRoot.replaceAll(/[\\:]/g, '\\$&')}`,
         ...['--private-network', `--machine=holdfast-${process.pid}`, '--console=read-only'],
       ],
       { stdio: ['pipe', 'ignore', 'ignore'], detached: true },
@@ -60,7 +65,12 @@ export class SystemdMachine {
 
   run(...command: readonly string[]): string {
     const [file, ...argv] = this.in(...command);
-    return execFileSync(file, argv, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] }).trim();
+    const limit = { timeout: commandMs, killSignal: 'SIGKILL' } as const;
+    return execFileSync(file, argv, {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'pipe'],
+      ...limit,
+    }).trim();
   }
 
   tryRun(...command: readonly string[]): boolean {

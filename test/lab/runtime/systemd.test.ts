@@ -83,7 +83,8 @@ describe('units of a booted systemd', () => {
   async function call(name: string, ...args: unknown[]): Promise<unknown> {
     worker.stdin?.write(`${JSON.stringify({ call: name, args })}\n`);
     const count = answers.length + 1;
-    await until(() => answers.length >= count, 2 * busyMs);
+    await until(() => answers.length >= count || worker.exitCode !== null, 2 * busyMs);
+    if (answers.length < count) throw new Error(`the worker ended with ${worker.exitCode}`);
     return answers.at(-1);
   }
 
