@@ -4,7 +4,8 @@ import { gateNumber } from '../model/gate-number.ts';
 import { instanceId, type ResourceId } from '../model/ids.ts';
 import { isKept } from '../model/lease-lost.ts';
 import { allPrimitives } from '../model/resources.ts';
-import { type GatedUnit, unitName } from '../runtime/resources/systemd.ts';
+import { unitName } from '../model/unit-name.ts';
+import type { GatedUnit } from '../runtime/resources/systemd.ts';
 
 /** The systemd units of a configuration, with the gates that bound their starts on a node. */
 export function clusterUnits(

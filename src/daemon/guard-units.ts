@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import type { AgentToHeart, GuardEntry } from '../core/membership/heart-protocol.ts';
 import { type InstanceId, instanceId } from '../model/ids.ts';
+import { unitName } from '../model/unit-name.ts';
 import { findUnifiedMount } from '../runtime/gate/control-group.ts';
 import { journal } from '../runtime/journal.ts';
-import { unitName } from '../runtime/resources/systemd.ts';
 
 type Guard = AgentToHeart & { readonly kind: 'guard' };
 

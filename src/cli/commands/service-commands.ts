@@ -5,6 +5,7 @@ import { sortedTexts } from '../../base/order.ts';
 import type { Catalog, ServiceInstance } from '../../model/catalog.ts';
 import { nodeId } from '../../model/ids.ts';
 import { addressText } from '../../model/service.ts';
+import { cut } from '../../screen/safe-text.ts';
 import type { Row } from '../../screen/table.ts';
 import {
   type Maintenance,
@@ -49,13 +50,36 @@ class ServiceList extends ClusterCommand {
       }));
     const rows = services.flatMap(({ service, instances }): readonly Row[] =>
       instances.length === 0
-        ? [[service, { text: 'no instance', mood: 'bad' }, '-', '-', '-', '-']]
+        ? [[service, { text: 'no instance', mood: 'bad' }, '-', '-', '-', '-', '-']]
         : instances.map(instanceRow),
     );
-    const head = ['SERVICE', 'STATE', 'NODE', 'ADDRESS', 'TAGS', 'REASON'];
-    this.table(head, rows, 'no services yet: `services:` in the configuration');
+    const head = ['SERVICE', 'STATE', 'NODE', 'ADDRESS', 'TAGS', 'REASON', 'ID'];
+    this.table(
+      head,
+      withRoomForIds(head, rows, this.width),
+      'no services yet: `services:` in the configuration',
+    );
     return { services };
   }
+}
+
+const REASON_MIN_CHARS = 20;
+
+/** A long reason must not push the last column off the terminal. */
+function withRoomForIds(
+  head: readonly string[],
+  rows: readonly Row[],
+  width: number,
+): readonly Row[] {
+  const reason = head.indexOf('REASON');
+  const textOf = (cell: Row[number] = ''): string => (typeof cell === 'string' ? cell : cell.text);
+  const used = head
+    .map((_, at) =>
+      at === reason ? 0 : 2 + Math.max(...[head, ...rows].map((row) => textOf(row[at]).length)),
+    )
+    .reduce((sum, chars) => sum + chars);
+  const room = Math.max(REASON_MIN_CHARS, width - used);
+  return rows.map((row) => row.with(reason, cut(textOf(row[reason]), room)));
 }
 
 function instanceRow(instance: ServiceInstance): Row {
@@ -68,6 +92,7 @@ function instanceRow(instance: ServiceInstance): Row {
     addressText(instance),
     tags.length === 0 ? '-' : tags.join(' '),
     troubleOf(instance) ?? warning ?? '-',
+    instance.id,
   ];
 }
 
@@ -90,7 +115,10 @@ class ServiceMaintenance extends ChangeCommand {
   static override args = { service: string({ description: 'service' }) };
   static override flags = {
     node: text({ description: 'only the instances on this node' }),
-    id: text({ description: 'only the instance with this id (see --json)', helpValue: 'ID' }),
+    id: text({
+      description: 'only the instance with this ID (see `service list`)',
+      helpValue: 'ID',
+    }),
     reason: text({ description: 'reason, which the list shows', helpValue: 'TEXT' }),
     off: switchFlag('end the maintenance'),
   };

@@ -4,6 +4,7 @@ import { type HostCommandEnd, type HostCommandState, programOf } from '../../api
 import { BoundedOutput } from '../../base/bounded-output.ts';
 import type { Cell } from '../../runtime/gate/gate.ts';
 import { signalProcess } from '../../runtime/gate/proc.ts';
+import { notExecutedCodes, programTrouble } from '../../runtime/resources/program-trouble.ts';
 import { programPath } from '../../runtime/run-program.ts';
 
 export interface HostCommandOptions {
@@ -32,7 +33,7 @@ const KILL_MAX_MS = 2000;
 export class HostCommand {
   readonly #cell: Cell;
   readonly #child: ChildProcess;
-  readonly #output = new BoundedOutput(HEAD_MAX, TAIL_MAX);
+  #output = new BoundedOutput(HEAD_MAX, TAIL_MAX);
   readonly #begunMs = performance.now();
   readonly #ended = Promise.withResolvers<void>();
   readonly #timer: NodeJS.Timeout | undefined;
@@ -43,10 +44,11 @@ export class HostCommand {
   constructor({ argv, timeoutMs, cell, environment }: HostCommandOptions) {
     this.#cell = cell;
     const [file, ...args] = cell.enter(programOf(argv), false);
+    const env = { PATH: programPath, LANG: 'C.UTF-8', HOME: '/root', ...environment };
     const child = spawn(file, args, {
       cwd: '/',
       detached: true,
-      env: { PATH: programPath, LANG: 'C.UTF-8', HOME: '/root', ...environment },
+      env,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     this.#child = child;
@@ -58,7 +60,9 @@ export class HostCommand {
     child.once('exit', (code, signal) => {
       const end: HostCommandEnd =
         code === null ? { kind: 'signalled', signal: String(signal) } : { kind: 'exited', code };
-      void Promise.race([closed, pause(LAST_WORDS_MS)]).then(() => this.#finish(end));
+      void Promise.race([closed, pause(LAST_WORDS_MS)])
+        .then(() => this.#explain(code, programOf(argv), env.PATH))
+        .then(() => this.#finish(end));
     });
     if (timeoutMs !== undefined) this.#timer = setTimeout(() => this.end('timed-out'), timeoutMs);
   }
@@ -96,6 +100,19 @@ export class HostCommand {
     // `su` may have moved processes into a control group of logind; they are still in the process group.
     if (pid !== undefined) signalGroup(pid, signal);
     for (const inside of this.#cell.processes()) signalProcess(inside, signal);
+  }
+
+  /** If the program could not be executed, the output is a message of the script that enters the control group. */
+  async #explain(
+    code: number | null,
+    [program = '']: readonly string[],
+    path: string,
+  ): Promise<void> {
+    if (code === null || !notExecutedCodes.includes(code)) return;
+    const trouble = await programTrouble(program, { path });
+    if (trouble === undefined) return;
+    this.#output = new BoundedOutput(HEAD_MAX, TAIL_MAX);
+    this.#output.add(`${trouble}\n`, true);
   }
 
   async #finish(end: HostCommandEnd): Promise<void> {

@@ -1,6 +1,7 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { allPrimitives, primitivesOf, resourceById } from '../../model/resources.ts';
+import { unitName } from '../../model/unit-name.ts';
 
 /** The unit of the node itself: heart, agent, and the resource agents that it runs. */
 export const ownUnit = 'holdfast.service';
@@ -29,9 +30,7 @@ export function journalScope(
   const own = [...new Set(instances)].filter((instance) => ids.has(primitiveOf(instance)));
   return {
     units: primitives.flatMap(({ agent }) =>
-      agent.kind === 'systemd'
-        ? [agent.unit.includes('.') ? agent.unit : `${agent.unit}.service`]
-        : [],
+      agent.kind === 'systemd' ? [unitName(agent.unit)] : [],
     ),
     identifiers: [...new Set([...ids, ...own])].map((name) => `holdfast/${name}`),
     names: resource === undefined ? undefined : [resource, ...ids],

@@ -1,7 +1,9 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { JournalLine, JournalPage, JournalQuery } from '../../api/host-questions.ts';
+import { type InstanceId, instanceId, primitiveOf } from '../../model/ids.ts';
 import { namesOneOf } from '../../model/names-in-text.ts';
+import { instanceOfGroup } from '../../runtime/gate/group-instance.ts';
 import { type JournalScope, ownUnit } from './journal-scope.ts';
 
 /** Maximum number of characters of a page, however few lines these are. */
@@ -21,7 +23,10 @@ const timePrefix = 'time:';
 interface Entry {
   readonly cursor: string;
   readonly line: JournalLine;
+  /** It is from the unit of the node, and not the output of a process of a resource. */
   readonly isOwn: boolean;
+  /** The instance whose process has written it, inside the unit of the node. */
+  readonly instance: InstanceId | undefined;
 }
 
 /** One page of the journal of systemd. */
@@ -99,10 +104,7 @@ function collect(query: JournalQuery, scope: JournalScope, search: Search): Prom
     if (entry === undefined || found.length >= query.limit || chars > PAGE_MAX_CHARS) return;
     first ??= entry.cursor;
     cursor = entry.cursor;
-    const { names } = scope;
-    const { source, text: words } = entry.line;
-    if (entry.isOwn && sessionPattern.test(words)) return;
-    if (names !== undefined && entry.isOwn && !namesOneOf(`${source} ${words}`, names)) return;
+    if (!isWanted(entry, scope)) return;
     found.push(entry);
     chars += entry.line.text.length;
     if (found.length >= query.limit || chars > PAGE_MAX_CHARS) stop();
@@ -120,13 +122,31 @@ function collect(query: JournalQuery, scope: JournalScope, search: Search): Prom
   });
 }
 
+function isWanted({ line, isOwn, instance }: Entry, { names }: JournalScope): boolean {
+  if (isOwn && sessionPattern.test(line.text)) return false;
+  if (names === undefined) return true;
+  if (instance !== undefined) return names.includes(primitiveOf(instance));
+  return !isOwn || namesOneOf(`${line.source} ${line.text}`, names);
+}
+
 /** Matches for the lines of its units and processes, and those of systemd about them. */
-function matches({ units, identifiers }: JournalScope): readonly string[] {
-  const fields = [
-    ...[ownUnit, ...units].flatMap((unit) => [`_SYSTEMD_UNIT=${unit}`, `UNIT=${unit}`]),
-    ...identifiers.map((name) => `SYSLOG_IDENTIFIER=${name}`),
+function matches({ units, identifiers, names }: JournalScope): readonly string[] {
+  const own = `_SYSTEMD_UNIT=${ownUnit}`;
+  // For one resource, the output of the others is not even read: it can be so much that the search ends before its goal.
+  const ofNode =
+    names === undefined
+      ? [[own]]
+      : [
+          [own, 'SYSLOG_IDENTIFIER=holdfast'],
+          [own, '_TRANSPORT=syslog', '_TRANSPORT=journal'],
+        ];
+  const groups = [
+    ...ofNode,
+    [`UNIT=${ownUnit}`],
+    ...units.flatMap((unit) => [[`_SYSTEMD_UNIT=${unit}`], [`UNIT=${unit}`]]),
+    ...identifiers.map((name) => [`SYSLOG_IDENTIFIER=${name}`]),
   ];
-  return fields.flatMap((field, i) => (i === 0 ? [field] : ['+', field]));
+  return groups.flatMap((fields, i) => (i === 0 ? fields : ['+', ...fields]));
 }
 
 function readEntry(text: string): Entry | undefined {
@@ -141,9 +161,12 @@ function readEntry(text: string): Entry | undefined {
   if (cursor === undefined) return undefined;
   const unit = field('_SYSTEMD_UNIT') ?? field('UNIT');
   const source = field('SYSLOG_IDENTIFIER') ?? field('_COMM') ?? unit ?? 'unknown';
+  const named = /^holdfast\/(.+)$/.exec(source)?.[1];
+  const inside = unit === ownUnit ? instanceOfGroup(field('_SYSTEMD_CGROUP') ?? '') : undefined;
   return {
     cursor,
-    isOwn: unit === ownUnit && !source.startsWith('holdfast/'),
+    isOwn: unit === ownUnit && named === undefined,
+    instance: named === undefined ? inside : instanceId(named),
     line: {
       atMs: Math.floor(Number(field('__REALTIME_TIMESTAMP')) / 1000),
       priority: Number(field('PRIORITY') ?? 6),

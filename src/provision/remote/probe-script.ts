@@ -1,4 +1,5 @@
 import type { AgentSpec } from '../../model/agent-spec.ts';
+import { unitName } from '../../model/unit-name.ts';
 import { quoted } from './shell-words.ts';
 
 export interface ProbeQuestion {
@@ -39,7 +40,7 @@ function agentCheck(agent: AgentSpec): readonly string[] {
       return needs(`[ -x ${quoted(file)} ]`, `ocf:${agent.provider}:${agent.type}`);
     }
     case 'systemd': {
-      const unit = agent.unit.includes('.') ? agent.unit : `${agent.unit}.service`;
+      const unit = unitName(agent.unit);
       return needs(`systemctl cat ${quoted(unit)} >/dev/null 2>&1`, `systemd:${agent.unit}`);
     }
     case 'lsb':

@@ -9,7 +9,7 @@ import { type CommandOutcome, pause, runCommand } from './command.ts';
 import { type AgentPlaces, agentPlaces, isProgram, writableByOthers } from './find-agents.ts';
 import type { Launcher } from './launcher.ts';
 import { commandResult, gateShut, ocf, result } from './result.ts';
-import { asUser, lookUpUser, servicePath } from './service-command.ts';
+import { lookUpUser, servicePath } from './service-command.ts';
 import { splitWords } from './words.ts';
 
 /** The result for the node, after `rise` or `fall` equal results. */
@@ -175,7 +175,8 @@ export class Checks {
     const outcome = await runCommand({
       launcher: this.#options.launcher,
       cell,
-      argv: asUser(runAs, argv),
+      argv,
+      runAs,
       environment: { PATH: servicePath, LC_ALL: 'C.UTF-8' },
       timeoutMs,
       outputDirectory,

@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { type Cell, gateShutCode, gateShutText } from '../gate/gate.ts';
 import { processStat, signalProcess } from '../gate/proc.ts';
 import type { Launched, Launcher } from './launcher.ts';
+import { notExecutedCodes, programTrouble } from './program-trouble.ts';
+import { asUser, type RunAs } from './service-command.ts';
 import type { LaunchEnd } from './start-command.ts';
 
 /** One command to be run in a cell of a gate. */
@@ -10,6 +12,8 @@ export interface Command {
   readonly launcher: Launcher;
   readonly cell: Cell;
   readonly argv: readonly string[];
+  /** Default: the user of this process. */
+  readonly runAs?: RunAs | undefined;
   /** False: what it starts must not inherit a login id. */
   readonly isMarked?: boolean;
   readonly environment: Readonly<Record<string, string>>;
@@ -52,15 +56,16 @@ export async function runCommand(command: Command): Promise<CommandOutcome> {
   const output = new OutputFiles(join(command.outputDirectory, command.cell.fileName));
   try {
     const launched = await command.launcher.launch({
-      argv: command.cell.enter(command.argv, command.isMarked),
+      argv: command.cell.enter(asUser(command.runAs, command.argv), command.isMarked),
       directory: command.directory ?? '/',
       environment: command.environment,
       stdout: output.stdout,
       stderr: output.stderr,
     });
-    const end = await waitForEnd(launched, command);
+    const end = await explained(await waitForEnd(launched, command), command);
     const stdout = output.readStdout(command.stdoutBytesMax ?? outputBytesMax);
-    const stderr = output.readStderr();
+    // Without a program, only the shell that enters the cell has written something.
+    const stderr = end.kind === 'not-run' ? '' : output.readStderr();
     const shut =
       end.kind === 'exited' && end.code === gateShutCode && stderr.includes(gateShutText);
     const durationMs = Math.round(performance.now() - begun);
@@ -69,6 +74,18 @@ export async function runCommand(command: Command): Promise<CommandOutcome> {
     output.close();
     if (command.cell.remove()) output.remove();
   }
+}
+
+/** The end of a command whose program could not be executed says why. */
+async function explained(end: CommandEnd, command: Command): Promise<CommandEnd> {
+  if (end.kind !== 'exited' || !notExecutedCodes.includes(end.code)) return end;
+  const {
+    argv: [program = ''],
+    environment,
+    directory,
+  } = command;
+  const error = await programTrouble(program, { path: environment.PATH, directory });
+  return error === undefined ? end : { kind: 'not-run', error };
 }
 
 async function waitForEnd({ pid, ended }: Launched, command: Command): Promise<CommandEnd> {

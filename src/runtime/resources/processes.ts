@@ -7,7 +7,6 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { connect } from 'node:net';
 import { join } from 'node:path';
 import { gateOf } from '../../model/gate-number.ts';
 import type { InstanceId } from '../../model/ids.ts';
@@ -22,14 +21,23 @@ import {
   signalProcess,
 } from '../gate/proc.ts';
 import { pause, reasonLine, runCommand } from './command.ts';
+import { causeInJournal, causeLine } from './last-words.ts';
 import type { Launched, Launcher } from './launcher.ts';
 import {
   type ProcessParameters,
   type ReadyCheck,
   readProcessParameters,
 } from './process-parameters.ts';
+import { programTrouble } from './program-trouble.ts';
+import { portProblem, urlProblem } from './ready-checks.ts';
 import { leaseEnded, ocf, result } from './result.ts';
-import { lookUpUser, type RunAs, serviceCommand, servicePath } from './service-command.ts';
+import {
+  journalName,
+  lookUpUser,
+  type RunAs,
+  serviceCommand,
+  servicePath,
+} from './service-command.ts';
 import type { LaunchEnd } from './start-command.ts';
 
 export interface ProcessOptions {
@@ -121,6 +129,7 @@ export class Processes {
     const { gate } = this.#options;
     const cell = gate.makeCell(gateOf(operation), instance, `start-${operation.id}`);
     if (cell === undefined) return [ocf.error, leaseEnded, 'refused'];
+    const sinceMs = Date.now();
     const { pid, ended } = await this.#spawn(instance, cell, parameters, runAs);
     const record = pid === undefined ? undefined : recordOf(pid);
     if (record !== undefined) this.#writeRecord(instance, record);
@@ -137,22 +146,41 @@ export class Processes {
       signal,
     );
     if (early === undefined) return [ocf.ok, `process ${pid} runs`];
-    if (early.kind === 'ended') return this.#failedStart(cell, instance, early.how);
-    const why =
-      early.kind === 'aborted'
-        ? 'cancelled'
-        : `not ready within ${operation.timeoutMs / 1000} s: ${early.last}`;
-    return [ocf.error, why, early.kind === 'aborted' ? 'cancelled' : 'timed-out'];
+    if (early.kind === 'aborted') return [ocf.error, 'cancelled', 'cancelled'];
+    if (early.kind === 'ended') {
+      cell.remove();
+      this.#removeRecord(instance);
+      return await this.#failedStart(instance, parameters, early.how, sinceMs);
+    }
+    const words = await this.#lastWords(instance, sinceMs);
+    const wrote = words === undefined ? '' : `; it wrote: ${words}`;
+    const why = `not ready within ${operation.timeoutMs / 1000} s: ${early.last}${wrote}`;
+    return [ocf.error, why, 'timed-out'];
   }
 
-  #failedStart(cell: Cell, instance: InstanceId, how: string): Answer {
-    cell.remove();
-    this.#removeRecord(instance);
+  async #failedStart(
+    instance: InstanceId,
+    { argv: [program = ''], environment, directory }: ProcessParameters,
+    how: string,
+    sinceMs: number,
+  ): Promise<Answer> {
     if (how === `exit code ${gateShutCode}`) return [ocf.error, leaseEnded, 'refused'];
-    const log = reasonLine((readText(this.#logPath(instance)) ?? '').slice(-4096));
     if (how === 'exit code 0')
       return [ocf.error, 'ended immediately: the command must stay in the foreground'];
-    return [ocf.error, `ended immediately, ${how}${log === undefined ? '' : `: ${log}`}`];
+    const path = environment.PATH ?? servicePath;
+    const trouble = await programTrouble(program, { path, directory });
+    if (trouble !== undefined) return [ocf.error, trouble];
+    const words = await this.#lastWords(instance, sinceMs);
+    return [ocf.error, `ended immediately, ${how}${words === undefined ? '' : `: ${words}`}`];
+  }
+
+  /** What a program has written since its start: to the journal, or to its file before that and on hosts without one. */
+  async #lastWords(instance: InstanceId, sinceMs: number): Promise<string | undefined> {
+    const inFile = causeLine((readText(this.#logPath(instance)) ?? '').slice(-4096));
+    const name = journalName(instance);
+    if (inFile !== undefined || name === undefined) return inFile;
+    const since = `--since=@${(sinceMs / 1000).toFixed(3)}`;
+    return await causeInJournal(['--boot', since, `SYSLOG_IDENTIFIER=${name}`]);
   }
 
   async #spawn(
@@ -232,6 +260,7 @@ export class Processes {
       outputDirectory,
     });
     if (end.kind === 'exited' && end.code === 0) return undefined;
+    if (end.kind === 'not-run') return end.error;
     return reasonLine(stderr) ?? (end.kind === 'exited' ? `exit code ${end.code}` : end.kind);
   }
 
@@ -351,46 +380,3 @@ type NotReady =
 
 /** A process without a ready check counts as started after this time. */
 const settleMs = 50;
-
-/** Why nothing accepts connections on a port, or undefined if something does. */
-async function portProblem(
-  host: string,
-  port: number,
-  timeoutMs: number,
-): Promise<string | undefined> {
-  const { promise, resolve } = Promise.withResolvers<string | undefined>();
-  const socket = connect({ host, port });
-  const timer = setTimeout(() => resolve('no answer'), timeoutMs);
-  socket.once('connect', () => resolve(undefined));
-  socket.once('error', (error) => resolve(error.message));
-  const problem = await promise;
-  clearTimeout(timer);
-  socket.destroy();
-  return problem;
-}
-
-/**
- * Why a URL does not answer with success, or undefined if it does. Redirects are an answer of their
- * own and are not followed, so that a service cannot send the check elsewhere.
- */
-async function urlProblem(
-  url: string,
-  timeoutMs: number,
-  place: { readonly socketPath?: string } = {},
-): Promise<string | undefined> {
-  const { get } = url.startsWith('https:')
-    ? process.getBuiltinModule('node:https')
-    : process.getBuiltinModule('node:http');
-  const { promise, resolve } = Promise.withResolvers<string | undefined>();
-  const request = get(url, { agent: false, ...place }, (response) => {
-    response.destroy();
-    const code = response.statusCode ?? 0;
-    resolve(code >= 200 && code < 400 ? undefined : `HTTP status ${code}`);
-  });
-  const timer = setTimeout(() => resolve('no answer'), timeoutMs);
-  request.on('error', (error) => resolve(error.message));
-  const problem = await promise;
-  clearTimeout(timer);
-  request.destroy();
-  return problem;
-}

@@ -11,7 +11,7 @@ import type { Cell, Gate } from '../gate/gate.ts';
 import { readText } from '../gate/proc.ts';
 import { journal } from '../journal.ts';
 import { AddressAgent, type HeartAddresses } from './address-agent.ts';
-import { AgentLog } from './agent-log.ts';
+import { AgentLog, withProgramError } from './agent-log.ts';
 import { builtInMetadata } from './built-in-metadata.ts';
 import { type CheckOptions, Checks } from './check.ts';
 import { pause, tidyOutput } from './command.ts';
@@ -272,6 +272,10 @@ export class Resources {
     const answer = await this.#dispatch(operation, signal);
     const { exitCode, status } = answer;
     const works = status === 'done' && working.includes(exitCode);
+    if (action === 'start' && !works && ['ocf', 'lsb'].includes(operation.agent.kind)) {
+      this.#agentLog.startFailed(instance, answer);
+      return withProgramError(answer);
+    }
     if (action === 'stop' && works) {
       this.#systemd.abandon(this.#gate.releaseUnits(instance));
       return await this.#endLeftovers(operation, answer);

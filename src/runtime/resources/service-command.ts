@@ -48,13 +48,18 @@ export function serviceCommand(
   runAs: RunAs | undefined,
   limits: readonly string[] = [],
 ): readonly string[] {
-  const journal =
-    existsSync(journalSocket) && existsSync(journalProgram)
-      ? [journalProgram, '-t', `holdfast/${instance}`, '--']
-      : [];
+  const name = journalName(instance);
+  const journal = name === undefined ? [] : [journalProgram, '-t', name, '--'];
   // Before the identity changes: only root may raise a limit.
   const limited = limits.length === 0 ? [] : ['prlimit', ...limits, '--'];
   return [...journal, ...limited, ...asUser(runAs, argv)];
+}
+
+/** Under which the journal has the output of a service; undefined: this host has no journal. */
+export function journalName(instance: InstanceId): string | undefined {
+  return existsSync(journalSocket) && existsSync(journalProgram)
+    ? `holdfast/${instance}`
+    : undefined;
 }
 
 /** The command with the identity of a user; undefined: that of this process. */

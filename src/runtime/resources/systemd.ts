@@ -4,10 +4,10 @@ import { type GateNumber, gateOf } from '../../model/gate-number.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import { missingAgentText } from '../../model/missing-agent.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
+import { unitName } from '../../model/unit-name.ts';
 import type { Gate } from '../gate/gate.ts';
-import { runProgram } from '../run-program.ts';
-import { linesOf, pause } from './command.ts';
 import { type AgentPlaces, agentPlaces, findUnits } from './find-agents.ts';
+import { causeInJournal } from './last-words.ts';
 import { leaseEnded, ocf, result } from './result.ts';
 import { isDown, SystemdBus, type UnitState } from './systemd-bus.ts';
 import { type BusSocket, NoAnswer, type Patience, patienceOf } from './systemd-connection.ts';
@@ -48,14 +48,6 @@ const answerMs = 20_000;
 const lastLookMs = 5_000;
 /** A unit that is in one of these works (systemd, unit-def.h); `refreshing` since version 257. */
 const working: readonly string[] = ['active', 'reloading', 'refreshing'];
-
-/** The cause comes first; after it many programs say only that they have failed. */
-const causePattern = /\b(?:emerg|alert|crit|critical|error|fatal|panic)\b/i;
-/** Times, which the journal shows by itself, and which would make the same failure another text each time. */
-const timePattern = /^\[?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z| ?[+-]\d\d:?\d\d)?\]? *(?:UTC )?/;
-const linesMax = 50;
-/** The journal takes up the last words of a program after its end; on a busy host that takes some tenths of a second. */
-const [tries, retryMs] = [10, 50] as const;
 
 /** The class `systemd`: units that systemd runs and holdfast decides about. */
 export class SystemdUnits {
@@ -377,13 +369,6 @@ export class SystemdUnits {
 
 type Answer = readonly [exitCode: number, reason: string, status?: OperationResult['status']];
 
-/** The full name: `nginx` is `nginx.service`. */
-export function unitName(name: string): string {
-  return /\.(service|socket|mount|timer|target|path|swap|scope|device|automount|slice)$/.test(name)
-    ? name
-    : `${name}.service`;
-}
-
 function givenUp(operation: Operation, state: UnitState): Answer {
   const at = `${state.activeState} (${state.subState})`;
   return [
@@ -401,26 +386,10 @@ function failureOf(unit: string, end: string, state: UnitState, words?: string):
 }
 
 /**
- * Why a unit has failed, from the journal: the first line of that run with an error, else the last one. Undefined: it
- * logged nothing, or there is no journal (journalctl(1)).
+ * Why a unit has failed, from the journal.
  * @param invocation the id of that run (systemd.exec(5), `INVOCATION_ID`)
  */
 async function unitWords(invocation: string): Promise<string | undefined> {
   if (invocation === '') return undefined;
-  const field = `_SYSTEMD_INVOCATION_ID=${invocation}`;
-  const argv = ['journalctl', '--quiet', '--output=cat', `--lines=${linesMax}`, field];
-  for (let left = tries; left > 0; left -= 1) {
-    const { exitCode, stdout } = await runProgram(argv);
-    if (exitCode !== 0) return undefined;
-    const words = causeLine(stdout);
-    if (words !== undefined) return words;
-    await pause(retryMs);
-  }
-  return undefined;
-}
-
-/** The line in the output of a program that names the cause of its failure. */
-export function causeLine(text: string): string | undefined {
-  const lines = linesOf(text).map((line) => line.replace(timePattern, ''));
-  return lines.find((line) => causePattern.test(line)) ?? lines.at(-1);
+  return await causeInJournal([`_SYSTEMD_INVOCATION_ID=${invocation}`]);
 }

@@ -127,6 +127,7 @@ describe('service discovery in a cluster', { timeout: 120_000 }, () => {
     expect((await other.exec([...put, ...headers])).stdout).toBe('');
     const list = await holdfast(other, ['service', 'list', 'mail', '--json']);
     expect(JSON.parse(list).services[0].instances).toMatchObject([{ node: first.name, port: 25 }]);
+    expect(await holdfast(other, ['service', 'list', 'mail'])).toMatch(/ ID\nmail .* mail\n$/);
   });
 
   it('never shows an empty list while agents restart and leaders fail', async () => {

@@ -21,3 +21,8 @@ test('of one resource: its unit, its processes, and where the node names it or i
     names: ['proxy', 'haproxy'],
   });
 });
+
+test('a unit with a version in its name is a service', () => {
+  const config = configOf('cluster: shop\nresources:\n  php: { agent: "systemd:php8.2-fpm" }\n');
+  expect(journalScope(config, [], resourceId('php')).units).toEqual(['php8.2-fpm.service']);
+});

@@ -105,6 +105,20 @@ describe('the journal of systemd', () => {
     expect(texts(await read({ limit: 2 }))).toEqual(['bad\u{fffd}', 'of web']);
   });
 
+  test('has of one resource only the output of its own processes, whatever the others write', async () => {
+    const inCell = (instance: string) => ({
+      SYSLOG_IDENTIFIER: 'daemon',
+      _SYSTEMD_CGROUP: `/system.slice/holdfast.service/e7/${instance}/start-12`,
+    });
+    say('cannot bind', { SYSLOG_IDENTIFIER: 'holdfast/web:1' });
+    say('by syslog', inCell('web:1'));
+    say('GET /web', inCell('app'));
+    for (const other of ['app', 'web-2', 'app:0'])
+      say('GET /web', { SYSLOG_IDENTIFIER: `holdfast/${other}` });
+    expect(texts(await read({ limit: 2 }, ['web']))).toEqual(['cannot bind', 'by syslog']);
+    expect(texts(await read({}))).toHaveLength(6);
+  });
+
   test('leaves out the sessions that PAM opens for the commands of agents', async () => {
     const opened = 'session opened for user postgres(uid=107) by (uid=0)';
     say(`pam_unix(runuser:session): ${opened}`, { SYSLOG_IDENTIFIER: 'runuser' });

@@ -434,7 +434,31 @@ for (const { kind, make } of gateKinds()) {
     test('a program that does not exist is a failed start', async () => {
       const answer = await perform('start', process_, { command: '/nowhere/at-all' });
       expect(answer.exitCode).toBe(1);
-      expect(answer.reason).toMatch(/not found/);
+      expect(answer.reason).toBe('the program /nowhere/at-all does not exist');
+    });
+
+    test('a check and an agent say why their program cannot be executed', async () => {
+      const missing = 'the program no-such-program does not exist';
+      const check = { kind: 'check', program: '' } as const;
+      for (const more of [{}, { user: 'nobody' }]) {
+        const parameters = { command: 'no-such-program -x', attribute: 'well', ...more };
+        expect(await perform('start', check, parameters)).toMatchObject({ reason: missing });
+      }
+      const script = join(directory.path, 'script');
+      writeFileSync(script, '#!/nowhere/python\n', { mode: 0o755 });
+      expect(await perform('start', { kind: 'lsb', script }, {})).toMatchObject({
+        exitCode: 1,
+        reason: `the interpreter /nowhere/python of ${script} does not exist`,
+        stderr: '',
+      });
+    });
+
+    test('a failed start of an agent names the error of its program', async () => {
+      const script = join(directory.path, 'script');
+      const lines = ['echo "[emerg] no port 80" >&2', 'echo "ERROR: not started" >&2', 'exit 1'];
+      writeFileSync(script, `#!/bin/sh\n${lines.join('\n')}\n`, { mode: 0o755 });
+      const { reason } = await perform('start', { kind: 'lsb', script }, {});
+      expect(reason).toBe('ERROR: not started; its program wrote: [emerg] no port 80');
     });
 
     test('a process that ignores its stop signal is killed within the timeout', async () => {

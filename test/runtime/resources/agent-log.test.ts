@@ -34,6 +34,15 @@ describe('what an agent logs', () => {
     ]);
   });
 
+  it('is followed by the last lines of its tools after a failed start', () => {
+    const stderr = 'INFO: starting\npg_ctl: could not start server\nocf-exit-reason:no start\n';
+    log.startFailed(db, { stdout: 'waiting\n', stderr });
+    expect(written).toEqual([
+      'warning db:0: waiting',
+      'warning db:0: pg_ctl: could not start server',
+    ]);
+  });
+
   it('is written once where each monitor says the same', () => {
     expect(ended('monitor', 'INFO: waits\nINFO: lag 1\n')).toHaveLength(2);
     expect(ended('monitor', 'INFO: waits\nINFO: lag 2\n')).toEqual(['info db:0: lag 2']);

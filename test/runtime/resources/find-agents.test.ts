@@ -2,8 +2,8 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { unitName } from '../../../src/model/unit-name.ts';
 import { findAgents, writableByOthers } from '../../../src/runtime/resources/find-agents.ts';
-import { unitName } from '../../../src/runtime/resources/systemd.ts';
 import { slicePath } from '../../../src/runtime/resources/unit-groups.ts';
 
 describe('agents of this host', () => {

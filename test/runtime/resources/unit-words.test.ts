@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { causeLine } from '../../../src/runtime/resources/systemd.ts';
+import { causeLine } from '../../../src/runtime/resources/last-words.ts';
 
 test.each([
   [

@@ -7,7 +7,10 @@ export default class ServiceDeregister extends ClusterCommand {
   static override summary = 'Remove an instance that a program on this node has registered.';
   static override examples: string[] = ['service deregister web'];
   static override args: ArgInput<{ id: string }> = {
-    id: string({ description: 'instance, by default named as its service', required: true }),
+    id: string({
+      description: 'ID that `service list` shows; by default the name of its service',
+      required: true,
+    }),
   };
 
   async run(): Promise<{ readonly id: string }> {
