@@ -1,7 +1,6 @@
 import { sortedTexts } from '../base/order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { spanText } from '../model/duration.ts';
-import { exceptText } from '../model/event-text.ts';
 import { listText } from '../model/reason-text.ts';
 import { partsOf } from '../model/resource-settings.ts';
 import type { MemberStatus } from '../model/status.ts';
@@ -10,22 +9,22 @@ import { unsteadyNodes } from '../model/unsteady.ts';
 import { clockProblems } from './clock-problems.ts';
 import { connectionProblems } from './connection-problems.ts';
 import { coordinationProblems } from './coordination-problems.ts';
+import { downProblem } from './down-problem.ts';
 import { farmProblems } from './farm-problems.ts';
 import { fencingProblems } from './fencing-problems.ts';
 import { linkProblems } from './link-problems.ts';
+import { interimProblem, ownProblems } from './own-problems.ts';
 import { survivalProblems } from './present-survival.ts';
 import { isStalled, muteVoters, quorumState, votersInReach } from './quorum.ts';
 import { missingNodeProblems } from './redundancy.ts';
-import type { InterimReport, StatusReport } from './requests.ts';
+import type { StatusReport } from './requests.ts';
 import { promotionProblems, resourceProblems } from './resource-problems.ts';
+import { seenStatus } from './seen-status.ts';
 import { serviceProblems } from './service-problems.ts';
 import { problem, type Severity, type StatusProblem } from './status-problem.ts';
 import { taskProblems } from './task-problems.ts';
 import { twoNodeText } from './two-node-report.ts';
-import { exceptions, unstoppableProblems } from './unstoppable-problems.ts';
-
-/** A node that joins has its first lease long before this, or something is wrong. */
-const FIRST_LEASE_MS = 5000;
+import { unstoppableProblems } from './unstoppable-problems.ts';
 
 /** After a start the voters wait for `detect.max` before they declare a node lost, and then need this long at most. */
 const FIRST_LOSSES_MS = 5000;
@@ -36,7 +35,8 @@ const BOOT_MS = 300_000;
 const severityOrder: readonly Severity[] = ['critical', 'warning', 'note'];
 
 /** Everything that a person should know about the cluster, worst first. */
-export function problemsOf(status: StatusReport): readonly StatusProblem[] {
+export function problemsOf(report: StatusReport): readonly StatusProblem[] {
+  const status = seenStatus(report);
   const found = [
     ...quorumProblems(status),
     ...haltProblems(status),
@@ -66,7 +66,8 @@ function quorumProblems(status: StatusReport): readonly StatusProblem[] {
   const alone = twoNodeProblem(status);
   if (alone !== undefined) return [alone];
   const state = quorumState(status);
-  if (status.interim !== undefined) return [interimProblem(status, status.interim)];
+  const interim = interimProblem(status);
+  if (interim !== undefined) return [interim];
   if (state === 'quorate') return [];
   if (state === 'electing') {
     const text = 'no leader: the voters are electing one; this status may be out of date';
@@ -86,17 +87,6 @@ function quorumProblems(status: StatusReport): readonly StatusProblem[] {
     `no quorum: ${self} reaches ${reached.length} of ${raft.voters.length} voters and needs ` +
     `${needed} (no contact: ${silent}); nothing can be started or changed, and this status may be out of date`;
   return [problem('critical', 'no-quorum', undefined, text, 'holdfast link status')];
-}
-
-function interimProblem(
-  { raft, self, wallMs }: StatusReport,
-  { sinceMs, resources }: InterimReport,
-): StatusProblem {
-  const peer = raft.voters.filter((voter) => voter !== self).join(', ');
-  const text =
-    `no quorum: ${self} has heard nothing of ${peer} for ${spanText(wallMs - sinceMs)}, and continues alone with ` +
-    `${listText(resources) || 'nothing'}; ${peer} may run the same. Nothing else can be started or changed`;
-  return problem('critical', 'no-quorum', undefined, text, 'holdfast link status');
 }
 
 function haltProblems({ facts, wallMs }: StatusReport): readonly StatusProblem[] {
@@ -135,28 +125,6 @@ function twoNodeProblem({ raft, self, twoNode }: StatusReport): StatusProblem | 
   return problem('critical', 'no-quorum', undefined, `no quorum: ${self} ${what}: ${text}`, next);
 }
 
-function ownProblems(status: StatusReport): StatusProblem[] {
-  const { trouble, lease, self, options, facts, raft, wallMs } = status;
-  const found = trouble.map((text) =>
-    problem('critical', 'own-trouble', self, `${self}: ${text}`, 'journalctl -u holdfast -e'),
-  );
-  const own = facts.members.find(({ node }) => node === self);
-  if (lease.standing || own?.presence !== 'joined') return found;
-  if (raft.quorate && Math.abs(wallMs - own.sinceMs) < FIRST_LEASE_MS) {
-    const text = `${self} has just joined and has no lease yet: it starts no resources before that`;
-    found.push(problem('note', 'lease-awaited', self, text));
-  } else {
-    const what = {
-      keep: 'keeps its resources running',
-      demote: 'has demoted its promoted copies and stopped all other resources',
-      stop: 'has stopped its resources',
-    }[options.onLeaseLost];
-    const text = `${self} has lost its lease and ${what}${exceptions(status)}: too few voters receive its heartbeats`;
-    found.push(problem('critical', 'lease-lost', self, text, 'holdfast link status'));
-  }
-  return found;
-}
-
 /** An administrator who relies on alerts must see that they fail. */
 function alertProblems({ alerts = [], wallMs }: StatusReport): readonly StatusProblem[] {
   return alerts.flatMap(({ id, status }) => {
@@ -185,6 +153,10 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
     const text = `${node}, a witness, has been away for ${since}: nothing stops, but its vote is missing if a node fails`;
     return [problem('warning', 'node-lost', node, text, look)];
   }
+  if (isAway && node === status.self && !status.lease.standing) {
+    const text = `${node} was lost ${since} ago, and has not joined again yet`;
+    return [problem('critical', 'node-lost', node, text, 'holdfast link status')];
+  }
   if (presence === 'lost') {
     const how =
       status.options.takeover === 'fencing'
@@ -197,7 +169,7 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
       : look;
     return [problem('critical', 'node-lost', node, text, next)];
   }
-  if (presence === 'down') return [downProblem(member, since)];
+  if (presence === 'down') return [downProblem(status, member)];
   if (presence === 'absent') {
     const text = `${node} was added to the cluster, but has never joined`;
     return [problem('note', 'node-absent', node, text, `on ${node}: systemctl start holdfast`)];
@@ -221,18 +193,6 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
   if (peer.agent) return [];
   const text = `the agent of ${node} does not answer; its resources keep running`;
   return [problem('warning', 'agent-down', node, text, `on ${node}: journalctl -u holdfast -e`)];
-}
-
-function downProblem({ node, outlasting = [] }: MemberStatus, since: string): StatusProblem {
-  const text = `${node} has been down for ${since}; its resources have stopped`;
-  const [rest, next] =
-    outlasting.length === 0
-      ? [' there', `on ${node}: systemctl status holdfast`]
-      : [
-          `${exceptText(outlasting)}: switch ${node} off`,
-          `once it is off: holdfast fence confirm ${node}`,
-        ];
-  return problem('critical', 'node-lost', node, `${text}${rest}`, next);
 }
 
 /**
@@ -327,7 +287,8 @@ function protectionProblems(status: StatusReport): readonly StatusProblem[] {
   }
   const single = joined.filter(({ addresses }) => addresses.length < 2).map(({ node }) => node);
   if (single.length > 0 && known.length > 1) {
-    const text = `${single.join(', ')} has a single network path: one faulty cable or switch can cut it off`;
+    const [has, it] = single.length === 1 ? ['has', 'it'] : ['have', 'a node'];
+    const text = `${listText(single)} ${has} a single network path: one faulty cable or switch can cut ${it} off`;
     found.push(problem('note', 'single-path', undefined, text, 'holdfast link status'));
   }
   const exposed = resources

@@ -19,6 +19,7 @@ import type { FarmReport } from './farm-problems.ts';
 import type { FencingReport } from './fencing-report.ts';
 import type { BegunCommand } from './host-commands.ts';
 import type { HostResponse } from './host-questions.ts';
+import type { OwnReport } from './seen-status.ts';
 import type { ServiceReport } from './service-problems.ts';
 import type { TaskReport } from './task-problems.ts';
 import type { TwoNodeReport } from './two-node-report.ts';
@@ -292,6 +293,8 @@ export interface StatusReport {
      * How long nothing has been committed although entries are waiting; absent: none are waiting, or an older agent.
      */
     readonly stalledMs?: number;
+    /** The facts may be old: this node has not caught up since its start, or nothing was committed for seconds. */
+    readonly outdated?: true;
   };
   readonly lease: {
     readonly standing: boolean;
@@ -311,6 +314,8 @@ export interface StatusReport {
   readonly resources: ClusterConfig['resources'];
   readonly defaults?: DefaultsConfig;
   readonly facts: ClusterStatus;
+  /** Set while the asked node knows more about its own resources than the facts (`seenStatus`). */
+  readonly own?: OwnReport | undefined;
   /**
    * Members that are leaving and still move their resources away. Undefined: an older agent, which does not report it.
    */

@@ -14,6 +14,7 @@ import { banProblems } from './ban-problems.ts';
 import { copyProblems } from './copy-problems.ts';
 import { fitnessProblems } from './fitness-problems.ts';
 import type { StatusReport } from './requests.ts';
+import { isOutdated } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
 /** Maximum number of resources that are reported with all causes; the others with the decisive one. */
@@ -21,10 +22,13 @@ const EXPLAINED_MAX = 50;
 
 /** What does not run as it should, and where something cannot run any more. */
 export function resourceProblems(status: StatusReport): readonly StatusProblem[] {
+  const planned =
+    status.facts.halt === undefined ? [...assignmentProblems(status), ...copyProblems(status)] : [];
+  // By old facts nothing can be said about what runs on other nodes.
+  const isOld = isOutdated(status) && status.facts.members.length > 1;
   return [
     ...instanceProblems(status),
-    ...(status.facts.halt === undefined ? assignmentProblems(status) : []),
-    ...(status.facts.halt === undefined ? copyProblems(status) : []),
+    ...planned.filter(({ code }) => !isOld || code !== 'resource-not-running'),
     ...banProblems(status),
   ];
 }

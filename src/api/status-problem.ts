@@ -20,6 +20,8 @@ export type ProblemCode =
   | 'no-quorum'
   | 'two-node'
   | 'no-leader'
+  | 'outdated'
+  | 'peer-back'
   | 'own-trouble'
   | 'lease-awaited'
   | 'lease-lost'

@@ -1,7 +1,3 @@
-import { primitiveOf } from '../model/ids.ts';
-import { outlasting } from '../model/outlasting.ts';
-import { listText } from '../model/reason-text.ts';
-import { primitivesOf } from '../model/resources.ts';
 import { type Unstoppable, unstoppable } from '../model/unstoppable.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
@@ -17,19 +13,6 @@ export function unstoppableProblems(status: StatusReport): readonly StatusProble
   const why = whys.size === 1 ? first.why : [...whys].join('; ');
   const text = `split brain is possible: after a network partition two nodes may run ${names}, because ${why}, and the end of the lease does not stop it`;
   return [problem('note', 'unstoppable', first.resource, text, 'holdfast help protection')];
-}
-
-/** Resources that this node still has though it has stopped the others, for the end of a sentence. */
-export function exceptions(status: StatusReport): string {
-  const own = new Set(
-    status.facts.instances
-      .filter(({ node, assignment }) => node === status.self && assignment !== undefined)
-      .map(({ instance }) => primitiveOf(instance)),
-  );
-  const running = status.resources.flatMap(primitivesOf).filter(({ id }) => own.has(id));
-  const member = status.facts.members.find(({ node }) => node === status.self);
-  const left = outlasting(status, running, member?.keeps);
-  return left.length === 0 ? '' : ` except ${listText(left)}`;
 }
 
 function unstoppableOf(status: StatusReport): readonly Unstoppable[] {

@@ -1,18 +1,19 @@
 import type { StatusReport } from '../api/requests.ts';
+import { isRunAlone } from '../api/seen-explanation.ts';
 import { resourceId } from '../model/ids.ts';
 import { chainSettings, chainTo } from '../model/resource-settings.ts';
 
 /**
  * Whether this node knows the present state of its own resources. Without a lease its view is old: it has stopped its
  * exclusive resources, and they may already run elsewhere. Other copies of clones, and resources that are kept without
- * a lease, continue.
+ * a lease, continue, and so do those with which it continues alone.
  */
 export function hasCurrentView(
   status: StatusReport,
   resource: string,
   isPromoted: boolean,
 ): boolean {
-  if (status.lease.standing) return true;
+  if (status.lease.standing || isRunAlone(status, resourceId(resource))) return true;
   const chain = chainTo(status.resources, resourceId(resource));
   const onLeaseLost = chainSettings(status, chain).onLeaseLost ?? status.options.onLeaseLost;
   return onLeaseLost === 'keep' || (!isPromoted && chain.some(({ kind }) => kind === 'clone'));

@@ -33,7 +33,7 @@ const resources: Readonly<Record<ResourceState, string>> = {
   failed: 'an operation failed, or its process died. The cluster is recovering it.',
   blocked:
     'it could not be stopped and may still be running, so it is started nowhere. Stop it by hand, then run holdfast resource cleanup.',
-  unknown: 'it ran on a node that is lost, and may still be running there.',
+  unknown: 'it may be running on a node of which this one has no news.',
 };
 
 const tickets: Readonly<Record<Exclude<TicketView['state'], 'standby'>, string>> = {
@@ -72,6 +72,8 @@ const problems: Readonly<Record<ProblemCode, string>> = {
   'no-quorum': 'too few voters are reachable, or able to write: nothing can be started or changed.',
   'two-node': 'of two voters, the loss of the other one would stop this one too.',
   'no-leader': 'the voters are electing a leader, which takes about a second.',
+  outdated: 'this node has a leader, but its copy of the log is some seconds old.',
+  'peer-back': 'this node has continued alone, and the other one has just returned.',
   'own-trouble': 'this node itself has a problem, such as a full disk.',
   'lease-awaited': 'this node has just joined and holds no lease yet.',
   'lease-lost': 'this node holds no lease and has stopped its exclusive resources.',

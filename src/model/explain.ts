@@ -294,7 +294,7 @@ function explainRemoved(input: ExplainInput, resource: ResourceId): Explanation 
   return explained('changing', action.reason, text, 'holdfast config show');
 }
 
-function explained(
+export function explained(
   state: Explanation['state'],
   reason: Reason | undefined,
   text: string,

@@ -166,6 +166,14 @@ export function works({
   return role !== 'stopped' && failed === undefined && blocked === undefined;
 }
 
+/** Whether an instance is there as far as is known: it was started, and has not been found dead since. */
+export function isAlive({ role, failed }: Pick<InstanceStatus, 'role' | 'failed'>): boolean {
+  return role !== 'stopped' && failed?.action !== 'exit' && failed?.exitCode !== NOT_RUNNING;
+}
+
+/** OCF exit code of a monitor. */
+const NOT_RUNNING = 7;
+
 /** Name of the attribute that holds a promotion score: of a resource, or of one copy of a unique clone. */
 export function promotionAttribute(resource: ResourceId | InstanceId): string {
   return `promotion-${resource}`;

@@ -1,9 +1,9 @@
 import type { StatusReport } from '../api/requests.ts';
+import { type Sight, seenStatus, sightsOf } from '../api/seen-status.ts';
 import { sortedBy, sortedTexts } from '../base/order.ts';
 import { primitiveOf } from '../model/ids.ts';
 import { loadIn, type NodeLoad } from '../model/load.ts';
-import type { InstanceStatus, MemberStatus } from '../model/status.ts';
-import { seenInstances } from './seen-instances.ts';
+import { type InstanceStatus, isAlive, type MemberStatus } from '../model/status.ts';
 
 /** How a node is, in one word of the glossary. */
 export type NodeState =
@@ -23,6 +23,8 @@ export interface NodeView {
   readonly state: NodeState;
   readonly vote: 'leader' | 'voter' | 'learner' | 'witness' | '-';
   readonly runs: readonly string[];
+  /** The asked node has no news of it: `runs` is empty, and it may run anything. */
+  readonly runsUnknown?: true;
   readonly sinceMs: number;
   /** Links to it that are up, of all; undefined for this node itself. */
   readonly links: { readonly up: number; readonly all: number } | undefined;
@@ -33,23 +35,26 @@ export interface NodeView {
 }
 
 /** The nodes of a cluster with their state, by name. */
-export function nodeViews(status: StatusReport): readonly NodeView[] {
+export function nodeViews(report: StatusReport): readonly NodeView[] {
+  const status = seenStatus(report);
+  const sights = sightsOf(status);
   return sortedBy(status.facts.members, ({ node }) => node).map((member) =>
-    nodeView(status, member),
+    nodeView(status, member, sights.get(member.node)),
   );
 }
 
-function nodeView(status: StatusReport, member: MemberStatus): NodeView {
+function nodeView(status: StatusReport, member: MemberStatus, sight: Sight | undefined): NodeView {
   const { node } = member;
   const links = status.links.filter(({ peer }) => peer === node);
-  const started = seenInstances(status).filter((i) => i.node === node && i.role !== 'stopped');
-  const here = member.presence === 'joined';
+  const started = status.facts.instances.filter((item) => item.node === node && isAlive(item));
+  const here = sight === 'known';
   return {
     node,
     self: node === status.self,
     state: stateOf(status, member),
     vote: voteOf(status, member),
     runs: here ? sortedTexts(new Set(started.map(runningName))) : [],
+    ...(sight === 'unknown' ? { runsUnknown: true } : {}),
     sinceMs: member.sinceMs,
     links:
       node === status.self

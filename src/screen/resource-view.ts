@@ -1,11 +1,11 @@
 import type { StatusReport } from '../api/requests.ts';
+import { isOutdated, type Sight, seenStatus, sightsOf } from '../api/seen-status.ts';
 import { sortedTexts } from '../base/order.ts';
 import { agentName } from '../model/agent-spec.ts';
 import type { PrimitiveConfig, ResourceConfig } from '../model/config.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
 import { chainSettings, partsOf as partsOfResource } from '../model/resource-settings.ts';
-import type { InstanceStatus } from '../model/status.ts';
-import { seenInstances } from './seen-instances.ts';
+import { type InstanceStatus, type Order, works } from '../model/status.ts';
 
 /** How a resource is, in one word of the glossary. */
 export type ResourceState =
@@ -27,6 +27,8 @@ export interface ResourceView {
   readonly state: ResourceState;
   /** Where it runs, or is about to. */
   readonly nodes: readonly string[];
+  /** Those of them where it is known to run without a failure; of a group, with all its members. */
+  readonly runningOn: readonly string[];
   /** Those of them where it is promoted. */
   readonly promoted: readonly string[];
   /** Wall clock, ms since 1970; undefined where it has no single answer. */
@@ -36,9 +38,14 @@ export interface ResourceView {
   readonly managed: boolean;
 }
 
+interface Seen extends StatusReport {
+  readonly sights: ReadonlyMap<NodeId, Sight>;
+  readonly isOld: boolean;
+}
+
 /** The resources of a cluster with their state, in the order of the configuration. */
 export function resourceViews(report: StatusReport): readonly ResourceView[] {
-  const status = { ...report, facts: { ...report.facts, instances: seenInstances(report) } };
+  const status = { ...seenStatus(report), sights: sightsOf(report), isOld: isOutdated(report) };
   return status.resources.flatMap((resource) => viewsOf(status, resource, []));
 }
 
@@ -56,7 +63,7 @@ function heldBy(status: StatusReport, chain: readonly ResourceConfig[]): Held {
 
 /** `holders`: its groups and clones, innermost first. */
 function viewsOf(
-  status: StatusReport,
+  status: Seen,
   resource: ResourceConfig,
   holders: readonly ResourceConfig[],
 ): readonly ResourceView[] {
@@ -70,19 +77,27 @@ function viewsOf(
 }
 
 function primitiveView(
-  status: StatusReport,
+  status: Seen,
   { id, agent }: PrimitiveConfig,
   depth: number,
   held: Held,
 ): ResourceView {
   const facts = status.facts.instances.filter(({ instance }) => primitiveOf(instance) === id);
-  const orders = status.facts.orders.filter(({ instance }) => primitiveOf(instance) === id);
-  const state = stateOf(status, facts, orders);
+  const all = status.facts.orders.filter(({ instance }) => primitiveOf(instance) === id);
   const members = new Map(status.facts.members.map((member) => [member.node, member]));
-  const mayRunOn = (node: NodeId): boolean => {
-    const presence = members.get(node)?.presence;
-    return presence === 'joined' || (presence === 'lost' && state !== 'running');
-  };
+  const isKnown = ({ node }: { readonly node: NodeId }): boolean =>
+    status.sights.get(node) === 'known';
+  const isUnknown = (node: NodeId): boolean =>
+    status.sights.get(node) === 'unknown' ||
+    (status.sights.get(node) === 'gone' && members.get(node)?.outlasting?.includes(id) === true);
+  const orders = all.filter(isKnown);
+  const mayRunElsewhere =
+    (status.isOld && members.size > 1 && !held.stoppedByWish && status.facts.halt === undefined) ||
+    facts.some(({ role, node }) => role !== 'stopped' && isUnknown(node)) ||
+    all.some(({ action, node }) => action === 'start' && isUnknown(node));
+  const state = stateOf(facts, facts.filter(isKnown), orders, mayRunElsewhere);
+  const mayRunOn = (node: NodeId): boolean =>
+    isKnown({ node }) || (isUnknown(node) && state !== 'running');
   const started = facts.filter(({ role, node }) => role !== 'stopped' && mayRunOn(node));
   // Instances that a node took down with it stopped then, and not when it was started.
   const times = facts.map(({ role, node, sinceMs }) =>
@@ -100,6 +115,14 @@ function primitiveView(
     agent: agentName(agent),
     state,
     nodes: sortedTexts(new Set(places.map(({ node }) => node))),
+    runningOn: sortedTexts(
+      new Set(
+        facts
+          .filter(isKnown)
+          .filter(works)
+          .map(({ node }) => node),
+      ),
+    ),
     promoted: sortedTexts(
       new Set(started.filter(({ role }) => role === 'promoted').map(({ node }) => node)),
     ),
@@ -112,20 +135,20 @@ function newestOf(times: readonly number[]): number | undefined {
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
+/** `known` and `orders`: of the nodes whose state is known. */
 function stateOf(
-  status: StatusReport,
   facts: readonly InstanceStatus[],
-  orders: StatusReport['facts']['orders'],
+  known: readonly InstanceStatus[],
+  orders: readonly Order[],
+  mayRunElsewhere: boolean,
 ): ResourceState {
   if (facts.some(({ blocked }) => blocked !== undefined)) return 'blocked';
   if (orders.some(({ action }) => action === 'start')) return 'starting';
   if (orders.some(({ action }) => action === 'stop')) return 'stopping';
-  const started = facts.filter(({ role }) => role !== 'stopped');
+  const started = known.filter(({ role }) => role !== 'stopped');
   if (started.some(({ failed }) => failed !== undefined)) return 'failed';
-  const members = new Map(status.facts.members.map((m) => [m.node, m.presence]));
-  const seen = started.filter(({ node }) => members.get(node) === 'joined');
-  if (seen.length > 0) return 'running';
-  if (started.some(({ node }) => members.get(node) === 'lost')) return 'unknown';
+  if (started.length > 0) return 'running';
+  if (mayRunElsewhere) return 'unknown';
   return facts.some(({ failed }) => failed !== undefined) ? 'failed' : 'stopped';
 }
 
@@ -154,6 +177,9 @@ function holderView(
     agent: undefined,
     state: worst.find((state) => states.has(state)) ?? 'stopped',
     nodes: sortedTexts(new Set(parts.flatMap(({ nodes }) => nodes))),
+    runningOn: (parts[0]?.runningOn ?? []).filter((node) =>
+      parts.every(({ runningOn }) => runningOn.includes(node)),
+    ),
     promoted: sortedTexts(new Set(parts.flatMap(({ promoted }) => promoted))),
     sinceMs: undefined,
     ...held,

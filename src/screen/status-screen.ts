@@ -2,8 +2,8 @@ import { servingNodes } from '../api/coordination-problems.ts';
 import { isAtRisk, presentSurvival } from '../api/present-survival.ts';
 import { problemsOf } from '../api/problems.ts';
 import { quorumState } from '../api/quorum.ts';
-import { presentNodes } from '../api/redundancy.ts';
 import type { StatusReport } from '../api/requests.ts';
+import { nodesInReach } from '../api/seen-status.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
 import { spanText } from '../model/duration.ts';
 import { highestLoad, loadText } from '../model/load.ts';
@@ -73,7 +73,7 @@ export interface Headline {
 
 /** `urgent`: number of problems that are more than notes. */
 export function headlineOf(status: StatusReport, urgent: number): Headline {
-  const here = presentNodes(status).length;
+  const here = nodesInReach(status).length;
   const all = status.facts.members.length;
   const survival = presentSurvival(status);
   const points = survival !== undefined && isAtRisk(survival) ? survival.pointsOfFailure : [];
@@ -81,8 +81,9 @@ export function headlineOf(status: StatusReport, urgent: number): Headline {
     here === all ? calmText(points) : `${counted(all - here, 'node is', 'nodes are')} missing`;
   const problems = urgent === 0 ? calm : counted(urgent, 'problem', 'problems');
   const leader = status.raft.leader === undefined ? 'no leader' : `leader ${status.raft.leader}`;
+  const alone = status.interim === undefined ? '' : `, ${status.self} continues alone`;
   return {
-    state: quorumState(status) === 'lost' ? 'no quorum' : problems,
+    state: quorumState(status) === 'lost' ? `no quorum${alone}` : problems,
     mood: urgent > 0 ? 'bad' : here === all && points.length === 0 ? 'good' : 'warn',
     rest: `${here} of ${all} nodes, ${leader}, configuration ${status.configVersion}`,
   };
@@ -189,7 +190,7 @@ export function nodeTable(status: StatusReport): Table {
       node.links === undefined ? '-' : `${node.links.up}/${node.links.all}`,
       node.sinceMs > 0 ? spanText(status.wallMs - node.sinceMs) : '-',
       loadText(highestLoad(node.load)) || '-',
-      node.runs.length === 0 ? '-' : node.runs.join(' '),
+      node.runsUnknown ? 'unknown' : node.runs.join(' ') || '-',
     ],
   );
   return { head: ['NODE', 'STATE', 'VOTE', 'LINKS', 'SINCE', 'LOAD', 'RUNS'], rows };

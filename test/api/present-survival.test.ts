@@ -3,10 +3,10 @@ import { presentSurvival } from '../../src/api/present-survival.ts';
 import { problemsOf } from '../../src/api/problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
 import type { TwoNodeWhy } from '../../src/api/two-node-report.ts';
-import { checkedCluster } from '../../src/cli/commands/check.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import { plainPaint } from '../../src/screen/paint.ts';
+import { checkedCluster } from '../../src/screen/plugin-result.ts';
 import { statusScreen } from '../../src/screen/status-screen.ts';
 import { calm, configOf, member, peer } from '../cli/support/status-fixture.ts';
 

@@ -437,7 +437,7 @@ rules: [{ ticket: { name: west, resource: shop } }]
       ({ about }) => about === 'bravo',
     );
     expect(found).toMatchObject({
-      text: 'bravo has been down for 2 h 3 min; its resources have stopped except vm, which may still run there: switch bravo off',
+      text: 'bravo has been down for 2 h 3 min; its resources count as stopped except vm, which may still run there: switch bravo off',
       next: 'once it is off: holdfast fence confirm bravo',
     });
   });
@@ -450,7 +450,7 @@ rules: [{ ticket: { name: west, resource: shop } }]
     const found = problemsOf({ ...base, resources, facts }).find(
       ({ code }) => code === 'lease-lost',
     );
-    expect(found?.text).toContain('has stopped its resources except vm:');
+    expect(found?.text).toContain('has stopped its exclusive resources except vm:');
   });
 
   test('a database without a primary is told first, then what waits for it', () => {
@@ -470,7 +470,7 @@ rules: [{ ticket: { name: west, resource: shop } }]
     const found = problemsOf(report()).filter(({ severity }) => severity === 'critical');
     expect(found.map(({ text, next }) => `${text} → ${next}`)).toEqual([
       'no copy of database is promoted: the agent does not allow postgres to be promoted on bravo and charlie (promotion score -INFINITY) → holdfast logs --resource=postgres',
-      'alpha has been down for 59 s; its resources have stopped there → on alpha: systemctl status holdfast',
+      'alpha has been down for 59 s. If it is off or cut off, its exclusive resources have stopped; if holdfast was killed there, they keep running until holdfast starts again → on alpha: systemctl status holdfast',
       'no copy of database is promoted, so address does not run → holdfast why database',
     ]);
     expect(resourceViews(report()).find(({ name }) => name === 'address')).toMatchObject({

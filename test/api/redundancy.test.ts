@@ -2,12 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
 import { redundancyOf } from '../../src/api/redundancy.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
-import { checkedCluster } from '../../src/cli/commands/check.ts';
 import { quorumLines, quorumView } from '../../src/cli/render/quorum-view.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { MemberStatus } from '../../src/model/status.ts';
 import { nodeViews } from '../../src/screen/node-view.ts';
 import { plainPaint } from '../../src/screen/paint.ts';
+import { checkedCluster } from '../../src/screen/plugin-result.ts';
 import { headLine } from '../../src/screen/status-screen.ts';
 import { calm, member, peer, wallMs } from '../cli/support/status-fixture.ts';
 

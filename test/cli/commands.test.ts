@@ -3,10 +3,10 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { apiError } from '../../src/api/api-error.ts';
 import type { ApiResponse } from '../../src/api/requests.ts';
-import type { PluginResult } from '../../src/cli/commands/check.ts';
 import { checkKnown } from '../../src/cli/known-names.ts';
 import { instanceId, nodeId, resourceId } from '../../src/model/ids.ts';
 import type { InstanceStatus } from '../../src/model/status.ts';
+import type { PluginResult } from '../../src/screen/plugin-result.ts';
 import { FakeAgent } from './support/fake-agent.ts';
 import { type CommandEnd, runAtTerminal, runCommand } from './support/run-command.ts';
 import {

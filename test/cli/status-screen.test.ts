@@ -123,7 +123,7 @@ describe('status', () => {
       { ...running('haproxy', 'alpha', 10_000), instance: instanceId('haproxy:0') },
     ];
     const text = statusScreen({ ...base, facts: { ...base.facts, instances } }, screen);
-    expect(text).toMatch(/^ {2}web +stopped +-/m);
+    expect(text).toMatch(/^ {2}web +unknown +-/m); // The other nodes may have started it.
     expect(text).toMatch(/^alpha \(here\) .* haproxy$/m);
   });
 

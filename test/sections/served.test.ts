@@ -2,8 +2,8 @@ import './with-counter.ts';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { metricsText } from '../../src/cli/exporter/metrics-text.ts';
 import { ControlClient } from '../../src/client/control-client.ts';
+import { metricsText } from '../../src/screen/metrics-text.ts';
 import { ServedCluster } from '../cli/support/served-cluster.ts';
 
 let served: ServedCluster;

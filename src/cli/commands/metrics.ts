@@ -20,7 +20,7 @@ export default class Metrics extends ClusterCommand {
   async run(): Promise<void> {
     const { flags } = await this.parse(Metrics);
     if (flags.listen === undefined) {
-      const { metricsText } = await import('../exporter/metrics-text.ts');
+      const { metricsText } = await import('../../screen/metrics-text.ts');
       const status = await this.client.status().catch(() => undefined);
       process.stdout.write(metricsText(status));
       return;

@@ -1,10 +1,10 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { StatusReport } from '../../api/requests.ts';
 import { isName } from '../../model/ids.ts';
+import { metricsText } from '../../screen/metrics-text.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
 import { hasCurrentView } from '../has-current-view.ts';
 import { UserError } from '../user-error.ts';
-import { metricsText } from './metrics-text.ts';
 
 export interface ListenAddress {
   readonly host: string;

@@ -1,7 +1,8 @@
 import { problemsOf } from '../../api/problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { seenStatus, sightsOf } from '../../api/seen-status.ts';
 import { spanText } from '../../model/duration.ts';
-import { primitiveOf } from '../../model/ids.ts';
+import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import { loadText } from '../../model/load.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { nodeViews } from '../../screen/node-view.ts';
@@ -34,7 +35,7 @@ export function nodeDetail(status: StatusReport, name: string, screen: Screen): 
         ['node', view.self ? `${view.node} (here)` : view.node],
         ['state', `${view.state} for ${since}`],
         ['vote', view.vote],
-        ['runs', view.runs.length === 0 ? 'nothing' : view.runs.join(', ')],
+        ['runs', view.runsUnknown ? 'unknown' : view.runs.join(', ') || 'nothing'],
         ...(loadText(view.load) === '' ? [] : [['load', loadText(view.load)] as const]),
         ['addresses', view.addresses.join(', ')],
         ...(view.links === undefined
@@ -60,8 +61,6 @@ export function resourceDetail(status: StatusReport, name: string, screen: Scree
   const end = after.findIndex(({ depth }) => depth <= view.depth);
   const parts = [view, ...(end < 0 ? after : after.slice(0, end))].map((part) => part.name);
   const facts = placesOf(status, parts);
-  const lost = new Set<string>();
-  for (const { node, presence } of status.facts.members) if (presence === 'lost') lost.add(node);
   const failures = status.facts.failures.filter(({ instance }) =>
     parts.includes(primitiveOf(instance)),
   );
@@ -77,7 +76,7 @@ export function resourceDetail(status: StatusReport, name: string, screen: Scree
         ['node', placesText(view, ', ')],
         ...facts.map((fact): Fact => {
           const since = fact.sinceMs > 0 ? ` for ${spanText(status.wallMs - fact.sinceMs)}` : '';
-          const doubt = lost.has(fact.node) ? ' (last known state: the node is lost)' : '';
+          const doubt = doubtText(status, fact.node);
           return [`  ${fact.instance}`, `${fact.role} on ${fact.node}${since}${doubt}`];
         }),
         ...failures.map((failure): Fact => {
@@ -92,14 +91,20 @@ export function resourceDetail(status: StatusReport, name: string, screen: Scree
   ].join('\n');
 }
 
+function doubtText(status: StatusReport, node: NodeId): string {
+  if (sightsOf(status).get(node) !== 'unknown') return '';
+  const isLost = status.facts.members.some(
+    (item) => item.node === node && item.presence === 'lost',
+  );
+  return isLost ? ' (last known state: the node is lost)' : ' (last known state)';
+}
+
 /** Where a resource runs or may run. If it runs nowhere, only its last place. */
 function placesOf(status: StatusReport, parts: readonly string[]): readonly InstanceStatus[] {
-  const here = new Set<string>();
-  for (const { node, presence } of status.facts.members) {
-    if (presence === 'joined' || presence === 'lost') here.add(node);
-  }
-  const facts = status.facts.instances.filter(
-    ({ instance, node }) => here.has(node) && parts.includes(primitiveOf(instance)),
+  const sights = sightsOf(status);
+  const facts = seenStatus(status).facts.instances.filter(
+    ({ instance, node }) =>
+      (sights.get(node) ?? 'gone') !== 'gone' && parts.includes(primitiveOf(instance)),
   );
   const matters = ({ role, failed, blocked }: InstanceStatus): boolean =>
     role !== 'stopped' || failed !== undefined || blocked !== undefined;

@@ -1,6 +1,9 @@
 import { type Instant, msBetween } from '../../base/instant.ts';
 import type { Raft } from '../raft/raft.ts';
 
+/** An election, or a write to a busy disk, takes less. */
+const OUTDATED_MS = 2000;
+
 /**
  * Notices that nothing is committed although something waits for it: a majority of the voters may be reachable and
  * unable to write, and Raft alone would not depose their leader.
@@ -8,6 +11,8 @@ import type { Raft } from '../raft/raft.ts';
 export class CommitWatch {
   #commit = 0;
   #since: Instant | undefined;
+  /** Since its start this node has once had a leader, and nothing that waited for its commit. */
+  #wasCurrent = false;
 
   /** To be called after every step. */
   look(raft: Pick<Raft, 'leader' | 'configurationStatus'>, now: Instant): void {
@@ -16,6 +21,12 @@ export class CommitWatch {
     if (!isWaiting) this.#since = undefined;
     else if (this.#since === undefined || commit !== this.#commit) this.#since = now;
     this.#commit = commit;
+    this.#wasCurrent ||= !isWaiting;
+  }
+
+  /** Whether the applied state may lack what has happened some seconds ago. */
+  isOutdated(now: Instant): boolean {
+    return !this.#wasCurrent || (this.stalledMs(now) ?? 0) >= OUTDATED_MS;
   }
 
   /** How long entries have been waiting for their commit; undefined: none are waiting. */

@@ -1,11 +1,19 @@
 import type { HeartToAgent } from '../membership/heart-protocol.ts';
 
+/**
+ * What has ended on this node without an order. gate: what needs a lease. incarnation: also what is kept without one.
+ * everything: also copies of clones, because the node has been no member since its boot.
+ */
+export type Stopped = 'nothing' | 'gate' | 'incarnation' | 'everything';
+
 /** What the heart has reported about the gates of this node's incarnations. */
 export class GateWatch {
   /** The incarnation whose gate is open; 0 while none is. */
   #open = 0;
   /** The incarnation whose gate the heart has shut since this agent started; 0: none. */
   #shut = 0;
+  /** The newest incarnation of this boot that is over; undefined: the heart has not reported that. */
+  #retired: number | undefined;
 
   /** Forgets everything. If a gate is open, the heart reports that next. */
   heartHello(): void {
@@ -18,8 +26,16 @@ export class GateWatch {
     this.#shut = open ? 0 : incarnation;
   }
 
-  allDown(): void {
+  allDown(retired: number): void {
     this.#open = 0;
+    this.#retired = retired;
+  }
+
+  /** `incarnation`: the present one of this node; 0 while it is no member. */
+  stopped(incarnation: number): Stopped {
+    if (incarnation !== 0) return this.isOpen(incarnation) ? 'nothing' : 'gate';
+    if (this.#retired === undefined) return this.#open === 0 ? 'gate' : 'nothing';
+    return this.#retired === 0 ? 'everything' : 'incarnation';
   }
 
   isOpen(incarnation: number): boolean {

@@ -11,6 +11,7 @@ import {
 } from '../../model/ids.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { allPrimitives } from '../../model/resources.ts';
+import { isAlive } from '../../model/status.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
 import { Executor } from '../executor/executor.ts';
 import type { Duties, ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
@@ -116,8 +117,8 @@ export class InterimWork implements NodePart {
   report({ self }: NodeContext): InterimReport | undefined {
     if (this.#interim === undefined) return undefined;
     const { state, sinceMs } = this.#interim;
-    const own = state.facts().instances.filter(({ instance, node, role }) => {
-      return node === self && role !== 'stopped' && this.mayOverlap(instance, state);
+    const own = state.facts().instances.filter((item) => {
+      return item.node === self && isAlive(item) && this.mayOverlap(item.instance, state);
     });
     return { sinceMs, resources: own.map(({ instance }) => primitiveOf(instance)) };
   }

@@ -1,4 +1,4 @@
-import type { ApiRequest, ApiResponse, SectionQuestion, StatusReport } from '../../api/requests.ts';
+import type { ApiRequest, ApiResponse, SectionQuestion } from '../../api/requests.ts';
 import { assert, unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
@@ -38,6 +38,7 @@ import { openRaft } from './open-raft.ts';
 import { OwnLinks } from './own-links.ts';
 import { OwnLoad } from './own-load.ts';
 import { OwnMembership } from './own-membership.ts';
+import { ownReport } from './own-report.ts';
 import { OwnWork } from './own-work.ts';
 import { PairController } from './pair-controller.ts';
 import { PeerBook } from './peer-book.ts';
@@ -52,6 +53,7 @@ import {
   sectionAnswer,
   sectionRefusal,
 } from './section-controller.ts';
+import type { OwnKnowledge } from './status-report.ts';
 import { TaskWork } from './task-work.ts';
 import { WitnessRole } from './witness-role.ts';
 
@@ -222,6 +224,15 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#work.assertInvariants();
   }
 
+  /** The answer to a request that only reads, without a step: the simulator can ask and leave its run as it is. */
+  peek(request: ApiRequest, now: Instant): ApiResponse | undefined {
+    const before = this.#now;
+    this.#now = now;
+    const answer = this.#read(request);
+    this.#now = before;
+    return answer;
+  }
+
   /** For tests and the simulator. */
   get state(): ClusterState {
     return this.#log.state;
@@ -365,7 +376,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'address-done':
         break; // For the address agent; the runtime passes it on.
       case 'all-down':
-        this.#gates.allDown();
+        this.#gates.allDown(message.retired);
         this.#membership.allDown(message.retired, this.#context);
         break;
       case 'ping':
@@ -501,11 +512,6 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   // --- Requests --------------------------------------------------------------------------------------------------
 
   #request(id: number, request: ApiRequest): void {
-    const { incarnation } = this.#membership;
-    const modes = (): Pick<StatusReport, 'twoNode' | 'interim'> => ({
-      twoNode: this.#pair.report(this.#context),
-      interim: this.#interim.report(this.#context),
-    });
     if (request.kind === 'config') {
       const respond = (isCurrent: boolean): void =>
         this.#respond(id, configAnswer(this.#context, isCurrent));
@@ -525,7 +531,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       const refusal = sectionRefusal(request.section, this.#context);
       if (refusal !== undefined) return this.#respond(id, refusal);
     }
-    const read = readAnswer(request, incarnation, this.#trouble, modes, this.#context);
+    const read = this.#read(request);
     if (read !== undefined) return this.#respond(id, read);
     if (request.kind === 'local') {
       return this.#respond(id, { kind: 'local', local: this.#attributes.report(this.#context) });
@@ -546,6 +552,19 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#isDirty = true;
     const { index } = this.#log.state;
     this.#respond(id, { kind: 'done', changed: true, index, plan: undefined });
+  }
+
+  #read(request: ApiRequest): ApiResponse | undefined {
+    const { incarnation } = this.#membership;
+    const sources = { gates: this.#gates, interim: this.#interim, proposals: this.#proposals };
+    const modes = (): OwnKnowledge => ({
+      twoNode: this.#pair.report(this.#context),
+      interim: this.#interim.report(this.#context),
+      own: ownReport(sources, this.#context),
+      isOutdated: this.#commits.isOutdated(this.#now),
+      assumed: this.#interim.state,
+    });
+    return readAnswer(request, incarnation, this.#trouble, modes, this.#context);
   }
 
   /** Never from an old state: a lock that another client holds by now must not look free. */

@@ -1,4 +1,4 @@
-import { addMs, earliest, type Instant } from '../../base/instant.ts';
+import { addMs, earliest, type Instant, msBetween } from '../../base/instant.ts';
 import type { Command } from '../../model/command.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
@@ -11,6 +11,7 @@ interface Proposal {
   readonly command: Command;
   /** Whether the log shows the effect, so that no repetition is needed. */
   readonly settled: (state: ClusterState) => boolean;
+  readonly addedAt: Instant;
   sendAt: Instant;
 }
 
@@ -37,7 +38,7 @@ export class PendingProposals implements NodePart {
     now: Instant,
   ): void {
     if (this.#proposals.has(key)) return;
-    this.#proposals.set(key, { command, settled, sendAt: now });
+    this.#proposals.set(key, { command, settled, addedAt: now, sendAt: now });
   }
 
   drop(key: string): void {
@@ -50,6 +51,14 @@ export class PendingProposals implements NodePart {
 
   has(key: string): boolean {
     return this.#proposals.has(key);
+  }
+
+  /** The commands that the log does not show yet, oldest first. */
+  waiting(now: Instant): readonly { readonly command: Command; readonly forMs: number }[] {
+    return [...this.#proposals.values()].map(({ command, addedAt }) => ({
+      command,
+      forMs: msBetween(addedAt, now),
+    }));
   }
 
   /** Drops the proposals whose effect is in the state. Returns whether there were any. */

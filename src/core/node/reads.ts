@@ -1,4 +1,5 @@
 import type { ApiRequest, ApiResponse, StatusReport } from '../../api/requests.ts';
+import { isRunAlone, seenExplanation } from '../../api/seen-explanation.ts';
 import { explain } from '../../model/explain.ts';
 import { canBeFenced } from '../../model/fencing.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
@@ -16,7 +17,7 @@ import type { NodeContext } from './context.ts';
 import { placeBeside } from './place-beside.ts';
 import { snapshotNow } from './planning.ts';
 import { savedState } from './saved-state.ts';
-import { linkReports, statusReport } from './status-report.ts';
+import { linkReports, type OwnKnowledge, statusReport } from './status-report.ts';
 
 /**
  * The answer to a request that only reads, from this node's own applied
@@ -26,7 +27,7 @@ export function readAnswer(
   request: ApiRequest,
   incarnation: number,
   trouble: readonly string[],
-  modes: () => Pick<StatusReport, 'twoNode' | 'interim'>,
+  modes: () => OwnKnowledge,
   context: NodeContext,
 ): ApiResponse | undefined {
   const { state } = context;
@@ -39,8 +40,11 @@ export function readAnswer(
       return revisionsAnswer(state);
     case 'revision':
       return revisionAnswer(state, request.version);
-    case 'why':
-      return whyAnswer(request.resource, context);
+    case 'why': {
+      const known = modes();
+      const status = statusReport(context, incarnation, trouble, known);
+      return whyAnswer(request.resource, status, known.assumed, context);
+    }
     case 'state':
       return context.state.config === undefined
         ? noConfiguration
@@ -55,23 +59,30 @@ export function readAnswer(
 }
 
 /** Why a resource runs where it runs, with everything that was considered. */
-function whyAnswer(resource: ResourceId, context: NodeContext): ApiResponse {
+function whyAnswer(
+  resource: ResourceId,
+  status: StatusReport,
+  assumed: ClusterState | undefined,
+  context: NodeContext,
+): ApiResponse {
   const snapshot = snapshotNow(context);
   if (snapshot === undefined) return noConfiguration;
-  const { config, status: facts } = snapshot;
+  const { config } = snapshot;
   if (tasksById(config).has(resource)) {
     return whyTask(resource, snapshot, context.state.sections.of(tasks).active());
   }
-  const { assignments, actions } = schedule(snapshot);
-  const placements = placementsOf(snapshot);
+  const alone = isRunAlone(status, resource) ? assumed?.schedulerInput(context.wallMs) : undefined;
+  const { assignments, actions } = alone === undefined ? status : schedule(alone);
+  const placements = placementsOf(alone ?? snapshot);
   const input = {
     ...config,
-    ...{ assignments, actions, facts },
-    quorate: context.raft.status(context.now).leader !== undefined,
+    ...{ assignments, actions, facts: (alone ?? snapshot).status },
+    quorate: alone !== undefined || status.raft.quorate,
     placementsOf: placements,
     canBeFenced: (node: NodeId) => canBeFenced(config.fencing, node),
   };
-  const explanation = explain(input, resource);
+  const planned = explain(input, resource);
+  const explanation = planned && seenExplanation(status, resource, planned);
   if (explanation === undefined && resourceById(config, resource) === undefined) {
     return {
       kind: 'error',

@@ -20,18 +20,26 @@ import { services } from '../../sections/services/services.ts';
 import { LATE_MS } from '../../sections/tasks/task-leader.ts';
 import { tasks } from '../../sections/tasks/tasks.ts';
 import { heldByStorm } from '../fencing/fence-step.ts';
+import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
 import { coordinationPlan } from './coordination-plan.ts';
 import { farmReports } from './farm-reports.ts';
 import { mayStop } from './leave-check.ts';
 import { planNow } from './planning.ts';
 
+/** What a node knows beside its applied state. */
+export interface OwnKnowledge extends Pick<StatusReport, 'twoNode' | 'interim' | 'own'> {
+  readonly isOutdated: boolean;
+  /** The state by which it acts while it continues alone. */
+  readonly assumed: ClusterState | undefined;
+}
+
 /** Everything that `status` and similar commands show, from this node's own applied state and its heart's view. */
 export function statusReport(
   context: NodeContext,
   incarnation: number,
   trouble: readonly string[],
-  { twoNode, interim }: Pick<StatusReport, 'twoNode' | 'interim'>,
+  { twoNode, interim, own, isOutdated }: OwnKnowledge,
 ): StatusReport {
   const { state, view } = context;
   const planned = planNow(context);
@@ -46,7 +54,7 @@ export function statusReport(
     clusterId: state.clusterId,
     self: context.self,
     configVersion: state.configVersion,
-    raft: raftReport(context),
+    raft: { ...raftReport(context), ...(isOutdated ? { outdated: true } : {}) },
     lease: {
       standing: view?.leaseMs !== undefined,
       incarnation,
@@ -76,6 +84,7 @@ export function statusReport(
     trouble,
     ...(twoNode === undefined ? {} : { twoNode }),
     ...(interim === undefined ? {} : { interim }),
+    ...(own === undefined ? {} : { own }),
     wallMs: context.wallMs,
   };
 }

@@ -1,5 +1,6 @@
 import type { FarmReport } from '../../api/farm-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { isOutdated, seenStatus, sightsOf } from '../../api/seen-status.ts';
 import type { BackEnd } from '../../model/farm-status.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import type { Row } from '../../screen/table.ts';
@@ -13,16 +14,18 @@ export function farmSection(status: StatusReport): Html | undefined {
   const { farms = [] } = status;
   if (farms.length === 0) return undefined;
   const head = ['FARM', 'ADDRESS', 'BACK ENDS', 'NOT UP'];
-  const rows = farms.slice(0, FARMS_MAX).map((farm) => farmRow(farm, status));
+  const rows = farms.slice(0, FARMS_MAX).map((farm) => farmRow(farm, seenStatus(status)));
   return section('farms', 'Farms', tableHtml({ head, rows }, 'Load balancer farms', []));
 }
 
-function farmRow({ name, addresses, balancers }: FarmReport, { facts }: StatusReport): Row {
+function farmRow({ name, addresses, balancers }: FarmReport, status: StatusReport): Row {
+  const sights = sightsOf(status);
   const places = addresses.map(({ address, resource }) => {
-    const owner = facts.instances.find(
-      ({ instance, role }) => primitiveOf(instance) === resource && role !== 'stopped',
+    const owner = status.facts.instances.find(
+      ({ instance, role, node }) =>
+        primitiveOf(instance) === resource && role !== 'stopped' && sights.get(node) === 'known',
     );
-    return `${address} on ${owner?.node ?? 'no node'}`;
+    return `${address} on ${owner?.node ?? (isOutdated(status) ? 'an unknown node' : 'no node')}`;
   });
   // A back end works for clients if one balancer reaches it.
   const states = new Map<string, BackEnd>();

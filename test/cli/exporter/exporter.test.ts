@@ -3,8 +3,8 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { StatusReport } from '../../../src/api/requests.ts';
 import { healthAnswer, parseListen, startExporter } from '../../../src/cli/exporter/exporter.ts';
-import { metricsText } from '../../../src/cli/exporter/metrics-text.ts';
 import { instanceId, nodeId } from '../../../src/model/ids.ts';
+import { metricsText } from '../../../src/screen/metrics-text.ts';
 import { calm, noQuorum } from '../support/status-fixture.ts';
 
 let server: Server | undefined;

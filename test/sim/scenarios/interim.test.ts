@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
+import type { StatusReport } from '../../../src/api/requests.ts';
+import { healthAnswer } from '../../../src/cli/exporter/exporter.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
+import { metricsText } from '../../../src/screen/metrics-text.ts';
+import { plainPaint } from '../../../src/screen/paint.ts';
+import { checkedCluster } from '../../../src/screen/plugin-result.ts';
+import { statusScreen } from '../../../src/screen/status-screen.ts';
 import type { Host } from '../../../src/sim/host.ts';
 import { realMachines } from '../../../src/sim/real-machines.ts';
 import { runSeed } from '../../../src/sim/run-seed.ts';
@@ -194,5 +201,80 @@ describe('one of two nodes without a witness', () => {
     cluster.simulation.world.kill(other.index, instanceId('web'), true);
     expect(cluster.ownersOf('web')).toEqual([]);
     cluster.untilActive(['web'], 2000);
+  });
+});
+
+describe('the screens of the node that continues alone', () => {
+  const screen = { width: 200, paint: plainPaint };
+
+  function statusOf(cluster: Cluster, host: Host): StatusReport {
+    const status = cluster.status(host.index);
+    if (status === undefined) throw new Error(`${host.id} does not answer`);
+    return status;
+  }
+
+  function why(cluster: Cluster, host: Host, resource: string): string | undefined {
+    const answer = cluster.ask(host.index, { kind: 'why', resource: resourceId(resource) });
+    return answer?.kind === 'why' ? answer.explanation?.statement : undefined;
+  }
+
+  it('say that it runs the services, and what is unknown', () => {
+    const { cluster, voter, other } = pair(1);
+    moveTo(cluster, voter);
+    voter.powerOff();
+    cluster.run(3000);
+    const status = statusOf(cluster, other);
+    const text = statusScreen(status, screen);
+    expect(text).toMatch(/^simulated: no quorum, bravo continues alone \(1 of 2 nodes/);
+    expect(text).toContain('bravo continues alone and runs vip and web');
+    expect(text).toContain('holdfast quorum recover --lost alpha');
+    expect(text).not.toContain('has stopped');
+    expect(text).toMatch(/^alpha +silent .* unknown$/m);
+    expect(text).toMatch(/^bravo \(here\) .* vip web$/m);
+    expect(text).toMatch(/^ {2}web +running +bravo /m);
+    expect(text).toMatch(/^db +unknown +alpha /m);
+    expect(why(cluster, other, 'web')).toBe(
+      'bravo continues alone without alpha and web may overlap, so web runs on bravo',
+    );
+    expect(why(cluster, other, 'db')).toMatch(/^no quorum: .*; it does not run on bravo$/);
+    expect(checkedCluster(status).figures.slice(0, 2)).toMatchObject([
+      { label: 'nodes', value: 1, warning: '2:' },
+      { label: 'resources', value: 2, warning: '3:' },
+    ]);
+    expect(metricsText(status).match(/^holdfast_(?:resource_place|node_online).*/gm)).toEqual([
+      'holdfast_node_online{node="alpha"} 0',
+      'holdfast_node_online{node="bravo"} 1',
+      'holdfast_resource_place{resource="vip",node="bravo",role="started"} 1',
+      'holdfast_resource_place{resource="web",node="bravo",role="started"} 1',
+    ]);
+    expect(healthAnswer('/health/web', status)?.code).toBe(200);
+    expect(healthAnswer('/health/db', status)?.code).toBe(503);
+  });
+
+  it('name what it has stopped because it must run only once', () => {
+    const { cluster, voter, other } = pair(1);
+    moveTo(cluster, other);
+    voter.powerOff();
+    cluster.run(3000);
+    const text = statusScreen(statusOf(cluster, other), screen);
+    expect(text).toContain('! bravo has stopped db: without a lease');
+    expect(text).toMatch(/^bravo \(here\) .* {2}vip web$/m);
+  });
+
+  it('ask for no confirmation about services that may overlap', () => {
+    const resources = [frontGroup({ overlap: 'allowed' })];
+    const cluster = new Cluster({ nodes: 2, resources }).start();
+    const voter = cluster.leader();
+    const other = cluster.otherThan(voter);
+    const move = { kind: 'move', resource: resourceId('front'), to: other.id, by: 'test' } as const;
+    cluster.askAndWait(voter.index, move, 2000);
+    cluster.run(3000);
+    expect(cluster.ownerOf('web')).toBe(other);
+    other.powerOff();
+    cluster.run(4500);
+    expect(problemsOf(statusOf(cluster, voter))[0]).toMatchObject({
+      text: 'bravo has been down for 3 s: switch it on, or repair its network',
+      next: 'on bravo: systemctl status holdfast',
+    });
   });
 });

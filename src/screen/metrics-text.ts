@@ -1,11 +1,11 @@
-import { problemsOf } from '../../api/problems.ts';
-import { quorumState } from '../../api/quorum.ts';
-import type { StatusReport } from '../../api/requests.ts';
-import { fitResources } from '../../model/fitness.ts';
-import { primitiveOf } from '../../model/ids.ts';
-import { loadKinds } from '../../model/load.ts';
-import { nodeViews } from '../../screen/node-view.ts';
-import { resourceViews } from '../../screen/resource-view.ts';
+import { problemsOf } from '../api/problems.ts';
+import { quorumState } from '../api/quorum.ts';
+import type { StatusReport } from '../api/requests.ts';
+import { fitResources } from '../model/fitness.ts';
+import { primitiveOf } from '../model/ids.ts';
+import { loadKinds } from '../model/load.ts';
+import { nodeViews } from './node-view.ts';
+import { resourceViews } from './resource-view.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -83,6 +83,10 @@ function clusterMetrics(status: StatusReport): readonly Metric[] {
 
 function nodeMetrics(status: StatusReport): readonly Metric[] {
   const nodes = nodeViews(status);
+  const isGone = (name: string): boolean =>
+    nodes.some(
+      ({ node, state, runsUnknown }) => node === name && state === 'silent' && runsUnknown,
+    );
   const links = status.links.map((item) => ({
     ...item,
     labels: { peer: item.peer, link: item.link },
@@ -95,10 +99,10 @@ function nodeMetrics(status: StatusReport): readonly Metric[] {
     ),
     many(
       'node_online',
-      'whether a node is a member',
+      'whether a node is a member, and not known to be silent',
       status.facts.members.map(({ node, presence }) => ({
         labels: { node },
-        value: flag(presence === 'joined'),
+        value: flag(presence === 'joined' && !isGone(node)),
       })),
     ),
     many(
@@ -133,8 +137,8 @@ function nodeMetrics(status: StatusReport): readonly Metric[] {
 
 function resourceMetrics(status: StatusReport): readonly Metric[] {
   const views = resourceViews(status).filter(({ kind }) => kind === 'primitive');
-  const places = views.flatMap(({ name, nodes, promoted }) =>
-    nodes.map((node) => ({
+  const places = views.flatMap(({ name, runningOn, promoted }) =>
+    runningOn.map((node) => ({
       labels: { resource: name, node, role: promoted.includes(node) ? 'promoted' : 'started' },
       value: 1,
     })),
@@ -147,10 +151,10 @@ function resourceMetrics(status: StatusReport): readonly Metric[] {
   return [
     many(
       'resource_running',
-      'whether a resource runs anywhere',
-      views.map(({ name, state }) => ({
+      'whether a resource is known to run anywhere',
+      views.map(({ name, runningOn }) => ({
         labels: { resource: name },
-        value: flag(state === 'running'),
+        value: flag(runningOn.length > 0),
       })),
     ),
     many(

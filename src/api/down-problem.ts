@@ -1,0 +1,43 @@
+import { spanText } from '../model/duration.ts';
+import { exceptText } from '../model/event-text.ts';
+import type { ResourceId } from '../model/ids.ts';
+import { mustRunOnce } from '../model/outlasting.ts';
+import { settingsOf } from '../model/resource-settings.ts';
+import { primitivesOf } from '../model/resources.ts';
+import type { MemberStatus } from '../model/status.ts';
+import { mayOverlap } from '../model/takeover-needs.ts';
+import type { StatusReport } from './requests.ts';
+import { problem, type StatusProblem } from './status-problem.ts';
+
+/**
+ * Another node is down. Its silence does not show why, so the text says only as much about its resources as the proof
+ * allows, and nothing about those that may run twice.
+ */
+export function downProblem(status: StatusReport, member: MemberStatus): StatusProblem {
+  const { node, proof, watchdogMs, outlasting = [] } = member;
+  const down = `${node} has been down for ${spanText(status.wallMs - member.sinceMs)}`;
+  const look = `on ${node}: systemctl status holdfast`;
+  const said = (text: string, next: string): StatusProblem =>
+    problem('critical', 'node-lost', node, `${down}${text}`, next);
+  if (proof === 'fencing' || proof === 'confirmed') {
+    return said('; its resources have stopped there', look);
+  }
+  const isAtRisk = (id: ResourceId): boolean =>
+    mustRunOnce(status, id) && !mayOverlap(settingsOf(status, id), status.facts.level);
+  const left = outlasting.filter(isAtRisk);
+  if (left.length > 0) {
+    const text = `; its resources count as stopped${exceptText(left)}: switch ${node} off`;
+    return said(text, `once it is off: holdfast fence confirm ${node}`);
+  }
+  // Floating addresses expire in the kernel.
+  const programs = status.resources
+    .flatMap(primitivesOf)
+    .filter(({ id, agent }) => agent.kind !== 'address' && isAtRisk(id));
+  if (programs.length === 0 || watchdogMs !== undefined) {
+    return said(': switch it on, or repair its network', look);
+  }
+  const text =
+    '. If it is off or cut off, its exclusive resources have stopped; if holdfast was killed there, ' +
+    'they keep running until holdfast starts again';
+  return said(text, look);
+}

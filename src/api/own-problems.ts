@@ -1,0 +1,82 @@
+import { sortedTexts } from '../base/order.ts';
+import { spanText } from '../model/duration.ts';
+import { primitiveOf } from '../model/ids.ts';
+import { mustRunOnce } from '../model/outlasting.ts';
+import { listText } from '../model/reason-text.ts';
+import { type InstanceStatus, isAlive } from '../model/status.ts';
+import { quorumState } from './quorum.ts';
+import type { StatusReport } from './requests.ts';
+import { problem, type StatusProblem } from './status-problem.ts';
+
+/** A node that joins has its first lease long before this, or something is wrong. */
+const FIRST_LEASE_MS = 5000;
+
+/** The asked node continues alone. Undefined: it does not, or its peer is back and the quorum is not. */
+export function interimProblem(status: StatusReport): StatusProblem | undefined {
+  const { raft, self, peers, interim } = status;
+  if (interim === undefined) return undefined;
+  const peer = peers.find(({ node }) => raft.voters.includes(node));
+  if (peer === undefined) return undefined;
+  const { node, heard, forMs } = peer;
+  if (heard) {
+    if (quorumState(status) !== 'quorate') return undefined;
+    const text = `${node} is back: the cluster is deciding about the resources that ${self} has run alone`;
+    return problem('warning', 'peer-back', node, text, 'holdfast status');
+  }
+  const what = `${self} continues alone and runs ${listText(interim.resources)}`;
+  const text =
+    `no quorum: ${node} has been silent for ${spanText(forMs)}; ${what}. Nothing else can be started ` +
+    `or changed until ${node} is back: switch it on, or repair the network`;
+  const next = `if ${node} is gone for good: systemctl stop holdfast; holdfast quorum recover --lost ${node}`;
+  return problem('critical', 'no-quorum', undefined, text, next);
+}
+
+/** Problems of the asked node itself. `status`: with its own knowledge (`seenStatus`). */
+export function ownProblems(status: StatusReport): readonly StatusProblem[] {
+  const { trouble, self } = status;
+  const found = trouble.map((text) =>
+    problem('critical', 'own-trouble', self, `${self}: ${text}`, 'journalctl -u holdfast -e'),
+  );
+  return [...found, ...leaseProblems(status), ...outdatedProblems(status)];
+}
+
+function leaseProblems(status: StatusReport): readonly StatusProblem[] {
+  const { lease, self, options, facts, raft, wallMs, interim } = status;
+  const member = facts.members.find(({ node }) => node === self);
+  if (lease.standing || member?.presence !== 'joined') return [];
+  if (raft.quorate && Math.abs(wallMs - member.sinceMs) < FIRST_LEASE_MS) {
+    const text = `${self} has just joined and has no lease yet: it starts no resources before that`;
+    return [problem('note', 'lease-awaited', self, text)];
+  }
+  const owned = facts.instances.filter(
+    ({ instance, node, assignment }) =>
+      node === self && assignment !== undefined && mustRunOnce(status, primitiveOf(instance)),
+  );
+  const stopped = owned.filter(({ role }) => role === 'stopped');
+  if (interim !== undefined) {
+    if (stopped.length === 0) return [];
+    const text = `${self} has stopped ${namesOf(stopped)}: without a lease it runs only resources that may overlap`;
+    return [problem('critical', 'lease-lost', self, text)];
+  }
+  const left = owned.filter(isAlive);
+  const except = left.length === 0 ? '' : ` except ${namesOf(left)}`;
+  const what = {
+    keep: 'keeps its resources running',
+    demote: `has demoted its promoted copies and stopped its exclusive resources${except}`,
+    stop: `has stopped its exclusive resources${except}`,
+  }[options.onLeaseLost];
+  const text = `${self} has lost its lease and ${what}: too few voters receive its heartbeats`;
+  return [problem('critical', 'lease-lost', self, text, 'holdfast link status')];
+}
+
+/** Without a leader or a quorum, the problem about that says it. */
+function outdatedProblems(status: StatusReport): readonly StatusProblem[] {
+  const { raft, self } = status;
+  if (raft.outdated !== true || quorumState(status) !== 'quorate') return [];
+  const text = `${self} waits for the log of the cluster, so it does not know what runs on other nodes now. Is a disk or the network slow?`;
+  return [problem('warning', 'outdated', self, text, 'holdfast doctor')];
+}
+
+function namesOf(instances: readonly InstanceStatus[]): string {
+  return listText(sortedTexts(new Set(instances.map(({ instance }) => primitiveOf(instance)))));
+}

@@ -1,0 +1,66 @@
+import { type Explanation, explained } from '../model/explain.ts';
+import { isExclusive, primitiveOf, type ResourceId } from '../model/ids.ts';
+import { listText } from '../model/reason-text.ts';
+import { settingsOf } from '../model/resource-settings.ts';
+import { primitivesOf, resourceById } from '../model/resources.ts';
+import { type InstanceStatus, works } from '../model/status.ts';
+import { mayOverlap } from '../model/takeover-needs.ts';
+import type { StatusReport } from './requests.ts';
+import { isOutdated, seenStatus, sightsOf } from './seen-status.ts';
+
+/** Whether the asked node continues alone, and decides about this resource by itself. */
+export function isRunAlone(status: StatusReport, resource: ResourceId): boolean {
+  const config = resourceById(status, resource);
+  if (status.interim === undefined || config === undefined || config.kind === 'clone') return false;
+  return primitivesOf(config).every(({ id }) =>
+    mayOverlap(settingsOf(status, id), status.facts.level),
+  );
+}
+
+/** The explanation of a plan, corrected by what the asked node knows of itself, and does not know of others. */
+export function seenExplanation(
+  status: StatusReport,
+  resource: ResourceId,
+  planned: Explanation,
+): Explanation {
+  const { self } = status;
+  const config = resourceById(status, resource);
+  if (config === undefined) return planned;
+  const parts = primitivesOf(config).map(({ id }) => id);
+  const isPart = ({ instance }: InstanceStatus): boolean => parts.includes(primitiveOf(instance));
+  const own = seenStatus(status).facts.instances.filter(
+    (item) => item.node === self && isPart(item) && works(item),
+  );
+  const isHere = parts.every((id) => own.some(({ instance }) => primitiveOf(instance) === id));
+  const say = (state: Explanation['state'], text: string, command?: string): Explanation => ({
+    ...explained(state, planned.reason, text, command),
+    causes: state === 'running' ? [] : planned.causes,
+  });
+  if (isRunAlone(status, resource)) {
+    const alone = `${self} continues alone without ${listText(status.raft.voters)}`;
+    if (!isHere) return say(planned.state, `${alone}: ${planned.statement}`, planned.command);
+    return say('running', `${alone} and ${resource} may overlap, so ${resource} runs on ${self}`);
+  }
+  const here = own.length > 0 ? `a part of it runs on ${self}` : `it does not run on ${self}`;
+  const fact = isHere ? `it runs on ${self}` : here;
+  const isOnlyHere = isHere && own.every(({ instance }) => isExclusive(instance));
+  if (!status.raft.quorate || isOutdated(status)) {
+    const text = status.raft.quorate
+      ? `${self} has no current decision about ${resource}`
+      : planned.statement;
+    return say(isOnlyHere ? 'running' : 'unknown', `${text}; ${fact}`, 'holdfast quorum status');
+  }
+  const logged = status.facts.instances.filter((item) => isPart(item) && works(item));
+  if (logged.filter(({ node }) => node === self).length !== own.length) {
+    const text = `the log of the cluster does not show the present state of ${resource} yet; ${fact}`;
+    return say(isOnlyHere ? 'running' : 'unknown', text, 'holdfast status');
+  }
+  const sights = sightsOf(status);
+  const silent = status.facts.members
+    .filter(({ node, presence }) => presence === 'joined' && sights.get(node) === 'unknown')
+    .map(({ node }) => node)
+    .filter((node) => logged.some((item) => item.node === node));
+  if (silent.length === 0) return planned;
+  const text = `${resource} last ran on ${listText(silent)}, from which no heartbeats arrive; ${fact}`;
+  return say('unknown', text, 'holdfast link status');
+}

@@ -1,0 +1,87 @@
+/**
+ * The facts of a status are those of the log, and nothing is written there without a quorum. Screens must not repeat
+ * them as if they were the present: they show what the asked node knows of itself, and "unknown" for nodes of which it
+ * has no news.
+ */
+
+import { beyondLease } from '../model/beyond-lease.ts';
+import { isExclusive, type NodeId, primitiveOf } from '../model/ids.ts';
+import { settingsOf } from '../model/resource-settings.ts';
+import { primitiveById } from '../model/resources.ts';
+import type { InstanceStatus, MemberStatus, Order } from '../model/status.ts';
+import { quorumState } from './quorum.ts';
+import { presentNodes } from './redundancy.ts';
+import type { StatusReport } from './requests.ts';
+
+/** The instances and unanswered orders of the asked node, as it knows them itself. */
+export interface OwnReport {
+  readonly instances: readonly InstanceStatus[];
+  readonly orders: readonly Order[];
+}
+
+/** A node that is silent for this long is normally lost; the voters wait longer after their start or late heartbeats. */
+const SILENT_MS = 2000;
+
+/** The status with the asked node's own knowledge in place of what the log says about that node. */
+export function seenStatus(status: StatusReport): StatusReport {
+  const { own = guessedOwn(status), self, facts } = status;
+  if (own === undefined) return status;
+  const isOther = ({ node }: { readonly node: NodeId }): boolean => node !== self;
+  const instances = [...facts.instances.filter(isOther), ...own.instances];
+  const orders = [...facts.orders.filter(isOther), ...own.orders];
+  return { ...status, facts: { ...facts, instances, orders } };
+}
+
+/** An older agent does not report its own resources. Without a lease it has stopped the exclusive ones. */
+function guessedOwn(status: StatusReport): OwnReport | undefined {
+  const { facts, lease, raft, self, options, interim } = status;
+  if (lease.standing || raft.quorate || options.onLeaseLost === 'keep') return undefined;
+  const isEnded = ({ instance }: InstanceStatus): boolean => {
+    const id = primitiveOf(instance);
+    const isKept = settingsOf(status, id).onLeaseLost === 'keep' || interim?.resources.includes(id);
+    const primitive = primitiveById(status, id);
+    const outlasts = primitive !== undefined && beyondLease(primitive) !== undefined;
+    return isExclusive(instance) && !isKept && !outlasts;
+  };
+  const instances = facts.instances
+    .filter(({ node }) => node === self)
+    .map((item): InstanceStatus => (isEnded(item) ? { ...item, role: 'stopped' } : item));
+  return { instances, orders: facts.orders.filter(({ node }) => node === self) };
+}
+
+/** Whether the other nodes may have done things of which the asked one has not heard. */
+export function isOutdated(status: StatusReport): boolean {
+  return status.raft.outdated === true || quorumState(status) === 'lost';
+}
+
+/**
+ * How much the facts say about the resources of a node. known: they are right. unknown: they were right some time ago.
+ * gone: the node is no member, and its exclusive resources count as stopped.
+ */
+export type Sight = 'known' | 'unknown' | 'gone';
+
+export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
+  const isOld = isOutdated(status);
+  const sightOf = ({ node, presence }: MemberStatus): Sight => {
+    if (node === status.self && (status.own !== undefined || presence === 'joined')) return 'known';
+    if (presence === 'lost') return 'unknown';
+    if (presence !== 'joined') return 'gone';
+    return isOld || isSilentForAll(status, node) ? 'unknown' : 'known';
+  };
+  return new Map(status.facts.members.map((member) => [member.node, sightOf(member)]));
+}
+
+/** Members that take part now, without those that the log lists only because it cannot record their loss. */
+export function nodesInReach(status: StatusReport): readonly MemberStatus[] {
+  const sights = sightsOf(status);
+  const silent = new Set(status.peers.filter(({ heard }) => !heard).map(({ node }) => node));
+  return presentNodes(status).filter(
+    ({ node }) => sights.get(node) === 'known' || !silent.has(node),
+  );
+}
+
+function isSilentForAll({ peers }: StatusReport, node: NodeId): boolean {
+  const peer = peers.find((item) => item.node === node);
+  if (peer === undefined || peer.heard || peer.forMs < SILENT_MS) return false;
+  return !peers.some(({ heard, hears }) => heard && hears.includes(node));
+}

@@ -1,0 +1,103 @@
+import type { OwnReport } from '../../api/seen-status.ts';
+import { beyondLease } from '../../model/beyond-lease.ts';
+import { isBound } from '../../model/clone-shape.ts';
+import type { InstanceId, NodeId } from '../../model/ids.ts';
+import type { InstanceStatus } from '../../model/status.ts';
+import { ClusterState } from '../store/cluster-state.ts';
+import type { NodeContext } from './context.ts';
+import { workOf } from './duties.ts';
+import type { GateWatch, Stopped } from './gate-watch.ts';
+import type { InterimWork } from './interim-work.ts';
+import type { PendingProposals } from './pending-proposals.ts';
+
+/** The log normally shows a result within milliseconds; the state is not copied for those. */
+const LATE_MS = 1000;
+
+/** The parts of a node that know more about its resources than the log. */
+export interface OwnSources {
+  readonly gates: Pick<GateWatch, 'stopped'>;
+  readonly interim: Pick<InterimWork, 'state' | 'takes'>;
+  readonly proposals: Pick<PendingProposals, 'waiting'>;
+}
+
+/**
+ * What runs on this node, where the log may be wrong about that: its results have not reached the log, its heart has
+ * stopped resources, or it continues alone. Undefined: the log is right.
+ */
+export function ownReport(
+  { gates, interim, proposals }: OwnSources,
+  context: NodeContext,
+): OwnReport | undefined {
+  const { self, incarnation } = context;
+  const stopped = gates.stopped(incarnation);
+  const state = withLateResults(proposals, context);
+  if (state === context.state && stopped === 'nothing' && interim.state === undefined) {
+    return undefined;
+  }
+  const isInterim = ({ instance }: { readonly instance: InstanceId }): boolean =>
+    interim.takes(instance, context);
+  const usual = partOf(state, self, (item) => !isInterim(item));
+  const alone = partOf(interim.state, self, isInterim);
+  const endOf = (instance: InstanceId): End => endBy(stopped, instance, state, self);
+  return {
+    instances: [
+      ...usual.instances.map((item) => after(endOf(item.instance), item)),
+      ...alone.instances,
+    ],
+    orders: [...usual.orders.filter(({ instance }) => endOf(instance) === 'none'), ...alone.orders],
+  };
+}
+
+function withLateResults(proposals: OwnSources['proposals'], context: NodeContext): ClusterState {
+  const results = proposals
+    .waiting(context.now)
+    .filter(({ command }) => command.kind === 'result' || command.kind === 'failure');
+  if (results.every(({ forMs }) => forMs < LATE_MS)) return context.state;
+  const state = ClusterState.restore(context.state.snapshot());
+  for (const { command } of results) state.apply(command, state.index + 1);
+  return state;
+}
+
+function partOf(
+  state: ClusterState | undefined,
+  self: NodeId,
+  isWanted: (item: { readonly instance: InstanceId }) => boolean,
+): OwnReport {
+  const { instances = [], orders = [] } = state?.facts() ?? {};
+  return {
+    instances: instances.filter((item) => item.node === self && isWanted(item)),
+    orders: orders.filter((item) => item.node === self && isWanted(item)),
+  };
+}
+
+/** What has become of an instance without an order. */
+type End = 'none' | 'demoted' | 'stopped';
+
+function endBy(stopped: Stopped, instance: InstanceId, state: ClusterState, self: NodeId): End {
+  if (stopped === 'nothing') return 'none';
+  if (stopped === 'everything') return 'stopped';
+  const work = workOf(state, instance, self);
+  if (work === undefined || !isBound(instance, work.shape)) return 'none';
+  if (beyondLease(work.primitive) !== undefined) return 'none';
+  if (stopped === 'gate' && work.isKept) return 'none';
+  if (work.isOnlyDemoted) return 'demoted';
+  const isCopy = work.shape !== undefined && !work.shape.unique;
+  return isCopy && state.instance(instance, self)?.role !== 'promoted' ? 'none' : 'stopped';
+}
+
+function after(end: End, item: InstanceStatus): InstanceStatus {
+  if (end === 'none' || item.role === 'stopped') return item;
+  if (end === 'demoted') return { ...item, role: 'started' };
+  // That it has ended is no failure of its own.
+  const { instance, node, assignment } = item;
+  const sinceMs = item.failed?.atMs ?? 0; // 0: not known.
+  return {
+    instance,
+    node,
+    role: 'stopped',
+    assignment,
+    failed: undefined,
+    blocked: undefined,
+    sinceMs,
+  };
+}
