@@ -1,7 +1,8 @@
-import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type BuildOptions, build, type Metafile } from 'esbuild';
+import { type BuildOptions, build, type Metafile, type Plugin } from 'esbuild';
 import { completionTable } from '../src/cli/completion-table.ts';
+import { buildVersion, withVersion } from './version.ts';
 
 const root: string = join(import.meta.dirname, '..');
 
@@ -55,6 +56,7 @@ export async function bundle(outdir: string = join(root, 'dist')): Promise<Metaf
       js: "import{createRequire as __nodeRequire}from'node:module';const require=__nodeRequire(import.meta.url),__dirname=import.meta.dirname;",
     },
     logLevel: 'warning',
+    plugins: [versionPlugin(await buildVersion())],
   };
   const { metafile } = await build({
     ...common,
@@ -73,6 +75,17 @@ export async function bundle(outdir: string = join(root, 'dist')): Promise<Metaf
   writeFileSync(join(outdir, 'completion.json'), JSON.stringify(await completionTable()));
   cpSync(join(root, 'packaging/completion'), join(outdir, 'completion'), { recursive: true });
   return metafile;
+}
+
+function versionPlugin(version: string): Plugin {
+  return {
+    name: 'version',
+    setup: (bundler) =>
+      bundler.onLoad({ filter: /\/src\/model\/version\.ts$/ }, ({ path }) => ({
+        contents: withVersion(readFileSync(path, 'utf8'), version),
+        loader: 'ts',
+      })),
+  };
 }
 
 if (import.meta.main) {

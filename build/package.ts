@@ -1,13 +1,13 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { quotedWord } from '../src/import/quoted-word.ts';
-import { VERSION } from '../src/model/version.ts';
 import { runProgram } from '../src/programs/run-program.ts';
 import { makeDeb, makeTarball } from './package/archives.ts';
 import { makeTree } from './package/tree.ts';
 import { packagePackages, prepare } from './prepare.ts';
+import { buildVersion } from './version.ts';
 
 /*
  * `npm run package`: the Debian package and the tarball of the same tree, for the kind of machine on which it is made.
@@ -38,18 +38,19 @@ export async function makePackage(options: PackageOptions = {}): Promise<Package
   const { outdir = join(root, 'dist'), revision = 1 } = options;
   const architecture = architectures[process.arch];
   if (architecture === undefined) throw new Error(`no package for ${process.arch}`);
-  const debian = `${VERSION}-${revision}`;
+  const upstream = await buildVersion();
+  const debian = `${upstream}-${revision}`;
   const deb = join(outdir, `holdfast_${debian}_${architecture}.deb`);
-  const tarball = join(outdir, `holdfast-${VERSION}-linux-${architecture}.tar.gz`);
+  const tarball = join(outdir, `holdfast-${upstream}-linux-${architecture}.tar.gz`);
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-package-'));
   try {
     const tree = join(directory, 'tree');
     mkdirSync(tree, { mode: 0o755 });
     mkdirSync(outdir, { recursive: true });
     const epoch = await sourceDate();
-    const version = { upstream: VERSION, debian };
+    const version = { upstream, debian };
     await makeTree({ directory: tree, node: nodeFiles(), version, maintainer, epoch });
-    await makeTarball(tree, tarball, `holdfast-${VERSION}`, epoch);
+    await makeTarball(tree, tarball, `holdfast-${upstream}`, epoch);
     await makeDeb({ tree, file: deb, version: debian, architecture, maintainer, epoch });
   } finally {
     rmSync(directory, { recursive: true, force: true });
@@ -77,6 +78,15 @@ async function sourceDate(): Promise<number> {
 function checkSize(file: string): void {
   const mb = statSync(file).size / megabyte;
   if (mb > sizeMaxMb) throw new Error(`${file}: ${mb.toFixed(1)} MB, over ${sizeMaxMb} MB`);
+}
+
+/** Packages of earlier builds would match `holdfast_*.deb` too. */
+function removeOthers({ deb, tarball }: PackageFiles): void {
+  for (const name of readdirSync(dirname(deb))) {
+    const file = join(dirname(deb), name);
+    const isPackage = /^holdfast[_-]\d.*\.(?:deb|tar\.gz)$/.test(name);
+    if (isPackage && file !== deb && file !== tarball) rmSync(file);
+  }
 }
 
 /** What one does with the packages, as commands that can be copied. */
@@ -113,6 +123,7 @@ if (import.meta.main) {
   }
   if ((await prepare({ packages: packagePackages })).length > 0) process.exit(1);
   const files = await makePackage(asked);
+  if (asked.outdir === undefined) removeOthers(files);
   for (const file of Object.values(files)) {
     const mb = (statSync(file).size / megabyte).toFixed(1);
     console.log(`${relative(process.cwd(), file)}  ${mb} MB`);

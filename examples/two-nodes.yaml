@@ -1,5 +1,5 @@
 # A web server behind a floating IP on two machines, without a witness or fence devices.
-# holdfast cluster create -f two-nodes.yaml --nodes root@alpha,root@bravo --install --package holdfast_0.1.0-1_amd64.deb
+# holdfast cluster create -f two-nodes.yaml --nodes root@alpha,root@bravo --install --package holdfast_*.deb
 cluster: shop
 resources:
   ip: { agent: address, with: { ip: 192.0.2.10/24 } } # a free address of your network

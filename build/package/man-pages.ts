@@ -5,7 +5,6 @@ import { aliases, commandTable } from '../../src/cli/command-table.ts';
 import { loadCommand } from '../../src/cli/dispatch.ts';
 import { type CommandDescription, describeCommand } from '../../src/cli/help.ts';
 import { helpTopics } from '../../src/cli/help-topics.ts';
-import { VERSION } from '../../src/model/version.ts';
 import { manFromMarkdown, roff, roffExample, roffInline } from './markdown-man.ts';
 
 const root: string = join(import.meta.dirname, '../..');
@@ -124,7 +123,7 @@ function page(heading: Heading, date: string, body: readonly string[]): ManPage 
   ].filter((other) => other !== `${name}(${section})`);
   const lines = [
     '.\\" Made from the program and its documents. Do not edit.',
-    `.TH ${roff(name.toUpperCase())} ${section} "${date}" "holdfast ${VERSION}" "holdfast"`,
+    `.TH ${roff(name.toUpperCase())} ${section} "${date}" "holdfast" "holdfast"`,
     '.SH NAME',
     `${roff(name)} \\- ${roff(about)}`,
     ...body,

@@ -1,7 +1,7 @@
 cluster:
   vars:
     holdfast_cluster: demo
-    holdfast_package: ./holdfast_0.1.0-1_amd64.deb
+    holdfast_package: ./holdfast_0.2.1100-1_amd64.deb
     holdfast_config: ../web-site.yaml
   hosts:
     alpha:

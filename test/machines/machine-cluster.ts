@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { makePackage, type PackageFiles } from '../../build/package.ts';
+import { buildVersion } from '../../build/version.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
 import type { StatusProblem } from '../../src/api/status-problem.ts';
 import type { ClusterEvent } from '../../src/model/event.ts';
-import { VERSION } from '../../src/model/version.ts';
 import { runOrThrow } from '../lab/command.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab, type LabOptions } from '../lab/lab.ts';
@@ -78,10 +78,11 @@ export class TestPackages {
     const control = join(tree, 'DEBIAN/control');
     const text = readFileSync(control, 'utf8');
     writeFileSync(control, text.replace(/^Version: .*$/m, `Version: ${version}-1`));
+    const built = await buildVersion();
     const programs = join(tree, 'usr/lib/holdfast/dist');
     for (const name of readdirSync(programs).filter((it) => it.endsWith('.js'))) {
       const program = readFileSync(join(programs, name), 'utf8');
-      writeFileSync(join(programs, name), program.replaceAll(`"${VERSION}"`, `"${version}"`));
+      writeFileSync(join(programs, name), program.replaceAll(`"${built}"`, `"${version}"`));
     }
     await runOrThrow(['dpkg-deb', '--root-owner-group', '-Zzstd', '-z1', '--build', tree, file]);
     return file;

@@ -4,7 +4,7 @@ import { config, holdfast, MachineCluster, TestPackages, until } from './machine
 
 /** What a busy machine alone does to a client; a service that is touched is away for longer, or refuses. */
 const noiseMs = 150;
-const newVersion = '0.2.0';
+const newVersion = '99.0.0';
 
 interface Upgraded {
   readonly upgraded: readonly string[];

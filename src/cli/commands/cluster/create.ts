@@ -42,7 +42,7 @@ export default class ClusterCreate extends SshCommand {
     'servers by SSH, with the settings of ~/.ssh/config; users other than root need sudo without a password. Exit ' +
     'code 111: a server does not meet the requirements; 112: some servers failed.';
   static override examples: string[] = [
-    'cluster create -f cluster.yaml --nodes root@alpha,root@bravo,root@charlie --package holdfast_0.1.0-1_amd64.deb',
+    'cluster create -f cluster.yaml --nodes root@alpha,root@bravo,root@charlie --package holdfast_*.deb',
     'cluster create demo --nodes admin@192.0.2.1,admin@192.0.2.2,admin@192.0.2.3 --dry-run',
   ];
   static override args: ArgInput<{ name: string | undefined }> = {

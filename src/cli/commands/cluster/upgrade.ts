@@ -29,8 +29,8 @@ const NODE_TIMEOUT_MS = 300_000;
 export default class ClusterUpgrade extends ClusterCommand {
   static override summary = 'Upgrade all nodes one after the other, without downtime.';
   static override examples: string[] = [
-    'cluster upgrade --package ./holdfast_0.2.0-1_amd64.deb',
-    'cluster upgrade --package ./holdfast_0.2.0-1_amd64.deb --pause-after bravo --keep-level',
+    'cluster upgrade --package ./holdfast_0.2.1100-1_amd64.deb',
+    'cluster upgrade --package ./holdfast_0.2.1100-1_amd64.deb --pause-after bravo --keep-level',
     'cluster upgrade --finish',
   ];
   static override flags: FlagInput<{

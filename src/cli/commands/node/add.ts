@@ -6,7 +6,7 @@ import { AddCommand } from '../../add-command.ts';
 export default class NodeAdd extends AddCommand {
   static override summary = 'Add a server to this cluster, over SSH.';
   static override examples: string[] = [
-    'node add root@delta --package holdfast_0.1.0-1_amd64.deb',
+    'node add root@delta --package holdfast_*.deb',
     'node add root@delta --via root@alpha --dry-run',
   ];
   static override args: ArgInput<{ host: string }> = {

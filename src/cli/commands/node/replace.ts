@@ -6,7 +6,7 @@ import { AddCommand } from '../../add-command.ts';
 export default class NodeReplace extends AddCommand {
   static override summary = 'Replace a failed node by another server.';
   static override examples: string[] = [
-    'node replace charlie root@192.0.2.9 --package holdfast_0.1.0-1_amd64.deb',
+    'node replace charlie root@192.0.2.9 --package holdfast_*.deb',
     'node replace charlie delta=root@192.0.2.9 --via root@alpha',
   ];
   static override args: ArgInput<{ node: string; host: string }> = {
