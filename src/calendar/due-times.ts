@@ -1,5 +1,6 @@
 import { nextOfInterval, parseSchedule } from '../model/task-schedule.ts';
-import type { DueAnswer, DueQuestion } from '../model/tasks.ts';
+import { CRON_LEVEL, type DueAnswer, type DueQuestion } from '../model/tasks.ts';
+import { FEATURE_LEVEL } from '../model/version.ts';
 import { Pattern } from './pattern.ts';
 import { clockOf } from './zone-clock.ts';
 
@@ -12,27 +13,38 @@ const KNOWN_MAX = 20_000;
 
 /**
  * The first due time after another one. On the day on which clocks are put forward, a fixed time that does not exist is due
- * right after the gap; when they are put back, it is due once.
+ * right after the gap; when they are put back, it is due once. `level`: the feature level of the cluster, so that every
+ * node that may lead it finds the same times.
  */
-export function nextDue(schedule: string, timeZone: string, afterMs: number): number | undefined {
-  const key = `${schedule} ${timeZone}`;
-  const next = known.get(key) ?? finder(schedule, timeZone);
+export function nextDue(
+  schedule: string,
+  timeZone: string,
+  afterMs: number,
+  level: number = FEATURE_LEVEL,
+): number | undefined {
+  const isFormer = level < CRON_LEVEL;
+  const key = `${schedule} ${timeZone} ${isFormer}`;
+  const next = known.get(key) ?? finder(schedule, timeZone, isFormer);
   if (known.size >= KNOWN_MAX) known.clear();
   known.set(key, next);
   return next(afterMs);
 }
 
-function finder(schedule: string, timeZone: string): (afterMs: number) => number | undefined {
+function finder(
+  schedule: string,
+  timeZone: string,
+  isFormer: boolean,
+): (afterMs: number) => number | undefined {
   const parsed = parseSchedule(schedule);
   if (typeof parsed === 'string') return () => undefined;
   if (parsed.kind === 'interval') return (afterMs) => nextOfInterval(parsed.everyMs, afterMs);
-  const [pattern, clock] = [new Pattern(parsed.pattern), clockOf(timeZone)];
+  const [pattern, clock] = [new Pattern(parsed.pattern, isFormer), clockOf(timeZone)];
   return (afterMs) => pattern.next(clock, afterMs);
 }
 
 export function answerDue(question: DueQuestion): DueAnswer {
-  const { task, schedule, timeZone, afterMs, nowMs, pastMax } = question;
-  const next = (ms: number): number | undefined => nextDue(schedule, timeZone, ms);
+  const { task, schedule, timeZone, afterMs, nowMs, pastMax, level } = question;
+  const next = (ms: number): number | undefined => nextDue(schedule, timeZone, ms, level);
   const first = next(afterMs);
   const common = { task, schedule, afterMs, nowMs };
   if (first === undefined || first > nowMs) return { ...common, past: [], nextMs: first };

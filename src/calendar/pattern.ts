@@ -3,23 +3,23 @@ import type { ZoneClock } from './zone-clock.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
-/** There are at most eight years between two 29th of February. */
-const SEARCHED_MS = 9 * 366 * DAY_MS;
+/** The 29th of February falls on the same weekday again after 40 years at most. */
+const SEARCHED_MS = 41 * 366 * DAY_MS;
 
-/** A schedule of crontab(5). */
+/** A schedule of crontab(5), as Debian's cron reads it. */
 export class Pattern {
   /** Minutes of a day, ascending. */
   readonly #times: readonly number[];
   readonly #days: ReadonlySet<number>;
   readonly #months: ReadonlySet<number>;
   readonly #weekdays: ReadonlySet<number>;
-  /** If both days and weekdays are given, one of them is enough. */
+  /** If neither days nor weekdays begin with `*`, one of them is enough. */
   readonly #isEither: boolean;
-  /** As in Debian's cron: without a wildcard, each time is due once a day, also if the clocks are changed. */
+  /** If neither minutes nor hours begin with `*`, each time is due once a day, also if the clocks are changed. */
   readonly #isFixed: boolean;
 
-  /** `text`: five valid fields. */
-  constructor(text: string) {
+  /** `text`: five valid fields. `isFormer`: read as programs below `CRON_LEVEL` read it. */
+  constructor(text: string, isFormer: boolean) {
     const [minute = '', hour = '', day = '', , weekday = ''] = text.split(/\s+/);
     const [minutes = [], hours = [], days, months, weekdays = []] = fieldsOf(text);
     const times = hours.flatMap((at) => minutes.map((past) => at * 60 + past));
@@ -27,8 +27,8 @@ export class Pattern {
     this.#days = new Set(days);
     this.#months = new Set(months);
     this.#weekdays = new Set(weekdays.map((at) => at % 7));
-    this.#isEither = !isAny(day) && !isAny(weekday);
-    this.#isFixed = !/[*/]/.test(minute + hour);
+    this.#isEither = ![day, weekday].some(isFormer ? isAny : beginsWithStar);
+    this.#isFixed = isFormer ? !/[*/]/.test(minute + hour) : ![minute, hour].some(beginsWithStar);
   }
 
   /** The first due time after another one; undefined: there is none. */
@@ -69,6 +69,10 @@ export class Pattern {
     const isWeekday = this.#weekdays.has(day.getUTCDay());
     return this.#isEither ? isDay || isWeekday : isDay && isWeekday;
   }
+}
+
+function beginsWithStar(field: string): boolean {
+  return field.startsWith('*');
 }
 
 function isAny(field: string): boolean {

@@ -4,6 +4,7 @@ import type { ControlClient } from '../client/control-client.ts';
 import { agentName } from '../model/agent-spec.ts';
 import { cloneMeta, cloneShapeOf } from '../model/clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../model/config.ts';
+import { doubtfulCommands } from '../model/config-file/doubtful-commands.ts';
 import { oversizedTasks } from '../model/config-file/oversized-tasks.ts';
 import { fencingDoubt } from '../model/config-file/unproven-fencing.ts';
 import { instanceId, type NodeId } from '../model/ids.ts';
@@ -24,15 +25,17 @@ export async function parameterWarnings(
   after: ClusterConfig,
 ): Promise<readonly string[]> {
   const fresh = allPrimitives(after).filter((primitive) => isNew(primitive, before));
+  const tasks = (after.tasks ?? []).filter(({ id, run }) => tasksById(before).get(id)?.run !== run);
   const lines = [
     ...unstoppableWarnings(after, new Set(fresh.map(({ id }) => id))),
     ...fencingWarnings(before, after),
-    ...oversizedTasks(after).map(({ path, message, hint }) => `${path[1]}: ${message}; ${hint}`),
+    ...[...oversizedTasks(after), ...doubtfulCommands({ tasks })].map(
+      ({ path, message, hint }) => `${path[1]}: ${message}; ${hint}`,
+    ),
   ];
-  const units = (after.tasks ?? []).flatMap((task) => {
+  const units = tasks.flatMap((task) => {
     const agent = unitOfTask(task);
-    const isSame = tasksById(before).get(task.id)?.run === task.run;
-    return agent === undefined || isSame ? [] : [{ id: task.id, agent: `systemd:${agent}` }];
+    return agent === undefined ? [] : [{ id: task.id, agent: `systemd:${agent}` }];
   });
   let members: readonly NodeId[] | undefined;
   for (const { id, agent, parameters } of fresh.slice(0, ASKED_MAX)) {

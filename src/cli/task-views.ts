@@ -5,16 +5,22 @@ import type { TaskView } from './render/task-lines.ts';
 
 export type TaskClient = Pick<ControlClient, 'config' | 'readSection'>;
 
-/** Every configured task, with its state and its next due time. */
-export async function taskViews(client: TaskClient, wallMs: number): Promise<readonly TaskView[]> {
+/** Every configured task, with its state and its next due time. `level`: the feature level of the cluster. */
+export async function taskViews(
+  client: TaskClient,
+  wallMs: number,
+  level?: number,
+): Promise<readonly TaskView[]> {
   const { config } = await client.config();
   const { tasks = [] } = config;
   if (tasks.length === 0) return [];
   const { nextDue } = await import('../calendar/due-times.ts');
   const statuses = new Map((await taskStatuses(client)).map((status) => [status.task, status]));
+  const next = (schedule: string, timeZone: string, afterMs: number): number | undefined =>
+    nextDue(schedule, timeZone, afterMs, level);
   return tasks.map((task) => {
     const status = statuses.get(task.id);
-    return { task, status, nextMs: nextOf(task, status, wallMs, nextDue) };
+    return { task, status, nextMs: nextOf(task, status, wallMs, next) };
   });
 }
 
@@ -27,8 +33,9 @@ export async function taskView(
   client: TaskClient,
   name: string,
   wallMs: number,
+  level?: number,
 ): Promise<TaskView> {
-  const views = await taskViews(client, wallMs);
+  const views = await taskViews(client, wallMs, level);
   const names = views.map(({ task }) => task.id);
   checkKnown('task', name, names);
   const [view] = views.filter(({ task }) => task.id === name);

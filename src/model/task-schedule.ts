@@ -84,11 +84,16 @@ export function fieldsOf(pattern: string): readonly (readonly number[])[] {
   });
 }
 
+/** Whether it has a step of more than two digits, which programs below `CRON_LEVEL` cannot read. */
+export function hasLongStep(schedule: string): boolean {
+  return /\/\d{3}/.test(schedule);
+}
+
 /** Every number that a field names, or what is wrong with it. */
 function readField(text: string, field: Field): readonly number[] | string {
   const found: number[] = [];
   for (const part of text.split(',')) {
-    const match = /^(?:(\*)|([a-z]+|\d{1,2})(?:-([a-z]+|\d{1,2}))?)(?:\/(\d{1,2}))?$/.exec(part);
+    const match = /^(?:(\*)|([a-z]+|\d{1,2})(?:-([a-z]+|\d{1,2}))?)(?:\/(\d{1,4}))?$/.exec(part);
     const [, star, from, to, stepText] = match ?? [];
     if (match === null) return `'${part}' is not a ${field.name}`;
     const low = star === undefined ? numberOf(from, field) : field.min;

@@ -9,6 +9,15 @@ import type { taskSettings } from './settings/tasks.ts';
  */
 export const PARTS_LEVEL = 9;
 
+/**
+ * The feature level from which schedules are read as Debian's cron reads them (docs/dev/adr/0064), a step may be above
+ * 99, the directory may be `~`, and missed due times begin one after the other.
+ */
+export const CRON_LEVEL = 11;
+
+/** As `directory`: the home directory of the task's user. */
+export const HOME_DIRECTORY = '~';
+
 const unitPattern = /^systemd:([\w:.@\\-]+)$/;
 
 /** The systemd unit that a task runs; undefined: it runs a command. */
@@ -33,7 +42,7 @@ export interface TaskDue {
   readonly failures: number;
   /** Number of attempts whose node was lost or shut down. */
   readonly interruptions: number;
-  /** After a failure it waits until then. */
+  /** It waits until then: after a failure, and before the first attempt for a due time that was missed. */
   readonly notBeforeMs?: number;
   /** Of a task with `instances`: only these parts, of that number; undefined: all. */
   readonly parts?: { readonly count: number; readonly only: PartSet };
@@ -197,6 +206,8 @@ export interface DueQuestion {
   readonly nowMs: number;
   /** Number of due times in the past that are wanted: the latest ones. */
   readonly pastMax: number;
+  /** The feature level of the cluster, by which the schedule is read; undefined: that of this program. */
+  readonly level?: number;
 }
 
 export interface DueAnswer extends Pick<DueQuestion, 'task' | 'schedule' | 'afterMs' | 'nowMs'> {

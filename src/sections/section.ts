@@ -184,6 +184,8 @@ export interface LeaderAround {
   readonly now: Instant;
   readonly wallMs: number;
   readonly config: ClusterConfig;
+  /** The feature level of the cluster. */
+  readonly level: number;
   readonly lastEvent: number;
   /** Index of the last entry on which the scheduler may depend. */
   readonly changed: number;

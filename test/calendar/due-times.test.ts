@@ -44,6 +44,41 @@ test.each(zones)(
   },
 );
 
+describe("as with Debian's cron", () => {
+  const december = (schedule: string): readonly number[] =>
+    duesIn(schedule, 'UTC', Date.UTC(2026, 11), Date.UTC(2027, 0)).map((ms) =>
+      new Date(ms).getUTCDate(),
+    );
+
+  test.each([
+    ['0 3 */32,1-7 * 1', [7]],
+    ['0 3 */100,1-7 * 1', [7]],
+    ['0 3 */2 * 1', [7, 21]],
+    ['0 3 1-7 * */7', [6]],
+    ['0 3 1-31/10 * 1', [1, 7, 11, 14, 21, 28, 31]],
+  ])('day and weekday must both match if one begins with a star: %s', (schedule, days) => {
+    expect(december(schedule)).toEqual(days);
+  });
+
+  test('a day that comes once in decades is found', () => {
+    expect(nextDue('0 0 29 2 */7', 'UTC', Date.UTC(2004, 2))).toBe(Date.UTC(2032, 1, 29));
+  });
+
+  test('only a leading star makes a schedule follow the clock when that is changed', () => {
+    const night = (schedule: string, month: number, day: number): readonly string[] =>
+      duesIn(
+        schedule,
+        'Europe/Berlin',
+        Date.UTC(2027, month, day),
+        Date.UTC(2027, month, day, 2),
+      ).map((ms) => new Date(ms).toISOString().slice(11, 16));
+    expect(night('30 0-22/2 * * *', 9, 31)).toEqual(['00:30']);
+    expect(night('30 */2 * * *', 9, 31)).toEqual(['00:30', '01:30']);
+    expect(night('30 0-22/2 * * *', 2, 28)).toEqual(['01:00']);
+    expect(night('30 */2 * * *', 2, 28)).toEqual([]);
+  });
+});
+
 describe('due times that were missed', () => {
   const question = { task: resourceId('backup'), schedule: '* * * * *', timeZone: 'UTC' };
   const nowMs = Date.UTC(2026, 11, 21, 12, 0, 30);

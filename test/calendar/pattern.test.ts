@@ -35,7 +35,10 @@ test('the next due times of any schedule are those of the package croner', () =>
   fc.assert(
     fc.property(schedule, fc.constantFrom(...zones), moment, (text, timezone, fromMs) => {
       const options = { mode: '5-part', paused: true, fixedTimeRule: 'no-wildcard' } as const;
-      const cron = new Cron(text, { ...options, timezone });
+      const [, , day = '', , weekday = ''] = text.split(' ');
+      // croner has an option for what cron decides by the first character.
+      const domAndDow = day.startsWith('*') || weekday.startsWith('*');
+      const cron = new Cron(text, { ...options, timezone, domAndDow });
       let atMs: number | undefined = fromMs;
       for (let round = 0; round < 5 && atMs !== undefined; round += 1) {
         const expected: number | undefined = cron.nextRun(new Date(atMs))?.getTime();

@@ -94,6 +94,7 @@ describe('the leader', () => {
     voters: () => voters,
     eventsAfter: () => [],
     changed: 0,
+    level: FEATURE_LEVEL,
     place: () => [],
   });
 

@@ -22,8 +22,8 @@ class TaskList extends ClusterCommand {
 
   async run(): Promise<{ readonly tasks: readonly TaskView[] }> {
     await this.parse(TaskList);
-    const { wallMs } = await this.client.status();
-    const tasks = await taskViews(this.client, wallMs);
+    const { wallMs, facts } = await this.client.status();
+    const tasks = await taskViews(this.client, wallMs, facts.level ?? 1);
     this.log(taskLines(tasks, wallMs, this.screen).join('\n'));
     return { tasks };
   }

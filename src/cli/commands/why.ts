@@ -38,10 +38,10 @@ export default class Why extends ClusterCommand {
 
   async run(): Promise<WhyResult> {
     const { args, flags } = await this.parse(Why);
-    const { resources, wallMs } = await this.client.status();
+    const { resources, wallMs, facts } = await this.client.status();
     const isResource = resourceNames(resources).includes(args.resource);
     if (!isResource && (await isTask(this.client, args.resource))) {
-      return await this.#whyTask(args.resource, wallMs);
+      return await this.#whyTask(args.resource, wallMs, facts.level ?? 1);
     }
     checkKnown('resource', args.resource, resourceNames(resources));
     const answer = await this.client.ask('why', { resource: args.resource });
@@ -54,8 +54,8 @@ export default class Why extends ClusterCommand {
     return { resource, explanation, placements, nodes };
   }
 
-  async #whyTask(name: string, wallMs: number): Promise<WhyResult> {
-    const view = await taskView(this.client, name, wallMs);
+  async #whyTask(name: string, wallMs: number, level: number): Promise<WhyResult> {
+    const view = await taskView(this.client, name, wallMs, level);
     const { resource, explanation, placements } = await this.client.ask('why', { resource: name });
     this.log(wrap(safeText(taskSentence(view, wallMs)), this.width).join('\n'));
     const { run } = view.status ?? {};

@@ -41,7 +41,8 @@ function stateCell({ status }: TaskView, wallMs: number): Cell {
   if (waiting === undefined) return '-';
   const { notBeforeMs = 0, attempt } = waiting;
   if (notBeforeMs > wallMs) {
-    return { text: `attempt ${attempt} in ${spanText(notBeforeMs - wallMs)}`, mood: 'warn' };
+    const what = attempt === 1 ? 'missed, begins' : `attempt ${attempt}`;
+    return { text: `${what} in ${spanText(notBeforeMs - wallMs)}`, mood: 'warn' };
   }
   return { text: 'waits for a node', mood: 'warn' };
 }
@@ -131,6 +132,9 @@ export function taskSentence({ task, status, nextMs }: TaskView, wallMs: number)
   }
   if (waiting !== undefined) {
     const { notBeforeMs = 0, attempt, dueMs } = waiting;
+    if (notBeforeMs > wallMs && attempt === 1) {
+      return `${id} missed its due time ${utcText(dueMs)} and begins in ${spanText(notBeforeMs - wallMs)}, because missed tasks begin one after the other; to begin now: holdfast task run ${id}`;
+    }
     if (notBeforeMs > wallMs) {
       return `${id} failed, and is tried again in ${spanText(notBeforeMs - wallMs)} (attempt ${attempt})`;
     }

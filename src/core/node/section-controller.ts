@@ -64,6 +64,7 @@ export class SectionController implements NodePart {
       wallMs,
       config,
       lastEvent,
+      level: state.level,
       changed: state.changed,
       place: (resources, rules) => {
         const snapshot = snapshotNow(context);

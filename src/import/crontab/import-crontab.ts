@@ -1,6 +1,9 @@
 import { Document, isMap, isScalar, visit } from 'yaml';
+import { runsJobsOfHost } from '../../model/shell-line.ts';
 import { parseSchedule } from '../../model/task-schedule.ts';
-import { linesText, type Note, Notes } from '../notes.ts';
+import { HOME_DIRECTORY } from '../../model/tasks.ts';
+import { linesText, type Note, Notes, type Place } from '../notes.ts';
+import { jobCommand } from './job-command.ts';
 import { type CrontabLine, readCrontab, seemsToHaveUsers } from './read-crontab.ts';
 
 export interface CrontabOptions {
@@ -8,6 +11,8 @@ export interface CrontabOptions {
   readonly hasUsers: boolean | undefined;
   /** Of the host that had the crontab. */
   readonly timeZone: string;
+  /** The user of a crontab without such a column; undefined: root. */
+  readonly owner?: string | undefined;
 }
 
 export interface ImportedCrontab {
@@ -19,11 +24,8 @@ export interface ImportedCrontab {
 
 type Job = Extract<CrontabLine, { readonly kind: 'job' }>;
 
-/** What the lines above a job have set for it. */
-interface Setting {
-  readonly timeZone: string;
-  readonly environment: Readonly<Record<string, string>>;
-}
+/** The variables that the lines above a job have set for it. */
+type Environment = Readonly<Record<string, string>>;
 
 /** Variables that cron itself reads; the command gets the others. */
 const ofCron: Readonly<Record<string, string>> = {
@@ -41,14 +43,19 @@ export function importCrontab(text: string, options: CrontabOptions): ImportedCr
   const notes = new Notes();
   const tasks: Record<string, unknown> = {};
   const comments = new Map<string, string>();
-  let setting: Setting = { timeZone: options.timeZone, environment: {} };
+  let environment: Environment = {};
   for (const item of readCrontab(text, hasUsers)) {
     const place = notes.at(item, 'tasks');
     if (item.kind === 'unknown') place.leftOut(`'${item.text.slice(0, 60)}' is no job of cron`);
     else if (item.kind === 'variable') {
       const reason = ofCron[item.name];
-      if (reason === undefined) setting = changed(setting, item);
+      if (reason === undefined) environment = { ...environment, [item.name]: item.value };
       else place.leftOut(`${item.name}: ${reason}`);
+    } else if (runsJobsOfHost(item.command)) {
+      const [directory] = /\/etc\/cron\.\w+/.exec(item.command) ?? [];
+      place.leftOut(
+        `run-parts ${directory}: each host needs these jobs, such as log rotation; keep the line in its crontab`,
+      );
     } else {
       const schedule = scheduleOf(item.schedule);
       if (schedule.kind === 'none') {
@@ -56,10 +63,11 @@ export function importCrontab(text: string, options: CrontabOptions): ImportedCr
         continue;
       }
       const name = freeName(item.command, tasks);
-      tasks[name] = taskBody(item, schedule.text, setting);
+      const ofTask = notes.at(item, 'tasks', name);
+      tasks[name] = taskBody(item, schedule.text, environment, options, ofTask);
       if (item.comment !== undefined) comments.set(name, item.comment);
       if (schedule.text !== item.schedule && !item.schedule.startsWith('@')) {
-        notes.at(item, 'tasks', name).adapted(`the schedule was ${item.schedule}`);
+        ofTask.adapted(`the schedule was ${item.schedule}`);
       }
     }
   }
@@ -68,14 +76,6 @@ export function importCrontab(text: string, options: CrontabOptions): ImportedCr
     tasks: Object.keys(tasks).length,
     notes: notes.list(),
   };
-}
-
-function changed(
-  setting: Setting,
-  { name, value }: Extract<CrontabLine, { readonly kind: 'variable' }>,
-): Setting {
-  if (name === 'CRON_TZ' || name === 'TZ') return { ...setting, timeZone: value };
-  return { ...setting, environment: { ...setting.environment, [name]: value } };
 }
 
 type ReadSchedule =
@@ -96,25 +96,31 @@ function scheduleOf(written: string): ReadSchedule {
   return typeof parsed === 'string' ? { kind: 'none', reason: parsed } : { kind: 'some', text };
 }
 
-function taskBody({ user, command }: Job, schedule: string, { timeZone, environment }: Setting) {
+function taskBody(
+  job: Job,
+  schedule: string,
+  environment: Environment,
+  { timeZone, owner }: CrontabOptions,
+  place: Place,
+) {
   const isUtc = /^(?:Etc\/)?(?:UTC|UCT|Zulu|GMT)$/i.test(timeZone);
+  const user = job.user || owner;
+  const { SHELL = '/bin/sh', CRON_TZ, TZ } = environment;
+  if (CRON_TZ !== undefined && CRON_TZ !== timeZone) {
+    place.adapted(
+      `the schedule is in ${timeZone}, because Debian's cron ignores CRON_TZ; for cronie (RHEL, SUSE) write time-zone: ${CRON_TZ}`,
+    );
+  } else if (TZ !== undefined && TZ !== timeZone) {
+    place.adapted(`the schedule is in ${timeZone}, as with cron: TZ is only for the command`);
+  }
   return {
-    run: commandOf(command),
+    run: jobCommand(job.command, SHELL, place),
     schedule,
     ...(isUtc ? {} : { 'time-zone': timeZone }),
-    ...(user === undefined || user === '' || user === 'root' ? {} : { user }),
+    ...(user === undefined || user === 'root' ? {} : { user }),
+    directory: HOME_DIRECTORY,
     ...(Object.keys(environment).length === 0 ? {} : { environment }),
   };
-}
-
-/** An unescaped `%` begins the input of the command, and further ones end its lines. */
-function commandOf(written: string): string {
-  const [command = '', ...input] = written
-    .split(/(?<!\\)%/)
-    .map((part) => part.replaceAll('\\%', '%'));
-  if (input.length === 0) return command;
-  const lines = input.map((line) => `'${line.replaceAll("'", `'\\''`)}'`).join(' ');
-  return `printf '%s\\n' ${lines} | { ${command.trim()}; }`;
 }
 
 /** Words that say nothing about the job. */

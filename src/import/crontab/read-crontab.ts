@@ -58,7 +58,10 @@ function unquoted(text: string): string {
 /** Whether the lines seem to have a column for the user: `root` stands there in most of them. */
 export function seemsToHaveUsers(text: string): boolean {
   const jobs = readCrontab(text, true).filter((item) => item.kind === 'job');
-  const known = jobs.filter(({ user }) => user !== undefined && systemUsers.has(user));
+  // Some of these names are programs too: `mysql -e …`, `backup >/dev/null`.
+  const known = jobs.filter(
+    ({ user = '', command }) => systemUsers.has(user) && !/^(?:[-<>|&;]|\d>)/.test(command),
+  );
   return known.length > 0 && known.length * 2 >= jobs.length;
 }
 

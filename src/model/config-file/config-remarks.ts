@@ -2,6 +2,7 @@ import { LineCounter, parseDocument } from 'yaml';
 import type { ClusterConfig } from '../config.ts';
 import { isDnsLabel } from '../service.ts';
 import type { ConfigProblem } from './config-problem.ts';
+import { doubtfulCommands } from './doubtful-commands.ts';
 import { droppedMarks } from './dropped-marks.ts';
 import { Findings } from './findings.ts';
 import { notRunYet } from './not-run-yet.ts';
@@ -21,7 +22,12 @@ export function configRemarks(
   for (const { offset, message, hint } of [...pastedSigns(text, document), ...droppedMarks(text)]) {
     findings.addAt(offset, [], message, hint);
   }
-  const late = [...notRunYet(config), ...unprovenFencing(config), ...oversizedTasks(config)];
+  const late = [
+    ...notRunYet(config),
+    ...unprovenFencing(config),
+    ...oversizedTasks(config),
+    ...doubtfulCommands(config),
+  ];
   for (const { path, message, hint } of late) {
     findings.add(path, message, hint);
   }

@@ -1,5 +1,6 @@
 import { parseDocument } from 'yaml';
-import { PARTS_LEVEL, unitOfTask } from '../tasks.ts';
+import { hasLongStep } from '../task-schedule.ts';
+import { CRON_LEVEL, HOME_DIRECTORY, PARTS_LEVEL, unitOfTask } from '../tasks.ts';
 import { FEATURE_LEVEL } from '../version.ts';
 import { isRecord } from './fields.ts';
 import type { Path } from './findings.ts';
@@ -77,11 +78,21 @@ function keysAbove(level: number, schema: Schema, value: unknown, path: Path): r
   });
 }
 
-/** Tasks that start a systemd unit. */
+/** Values of tasks that came later than their keys. */
 function taskNeeds(file: unknown): readonly Need[] {
-  return entriesOf(fieldOf(file, 'tasks'))
-    .filter(([, task]) => unitOfTask({ run: String(fieldOf(task, 'run')) }) !== undefined)
-    .map(([id]) => ({ path: ['tasks', id, 'run'], level: PARTS_LEVEL }));
+  return entriesOf(fieldOf(file, 'tasks')).flatMap(([id, task]) => {
+    const need = (
+      key: string,
+      level: number,
+      isNewer: (text: string) => boolean,
+    ): readonly Need[] =>
+      isNewer(String(fieldOf(task, key))) ? [{ path: ['tasks', id, key], level }] : [];
+    return [
+      ...need('run', PARTS_LEVEL, (run) => unitOfTask({ run }) !== undefined),
+      ...need('schedule', CRON_LEVEL, hasLongStep),
+      ...need('directory', CRON_LEVEL, (directory) => directory === HOME_DIRECTORY),
+    ];
+  });
 }
 
 /** Parameters of the agents that are part of holdfast: the reader refuses those that it does not know. */

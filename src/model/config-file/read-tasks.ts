@@ -4,7 +4,7 @@ import { ruleNames } from '../rule-names.ts';
 import { complete, type Written } from '../settings/setting.ts';
 import { taskSettings } from '../settings/tasks.ts';
 import { parseSchedule } from '../task-schedule.ts';
-import { type TaskConfig, unitOfTask } from '../tasks.ts';
+import { HOME_DIRECTORY, type TaskConfig, unitOfTask } from '../tasks.ts';
 import { readSettings, shapeOf } from './declared-settings.ts';
 import { readFields } from './fields.ts';
 import type { Place } from './findings.ts';
@@ -59,7 +59,9 @@ function readTask(value: unknown, place: Place): TaskConfig {
   if (written.perNode !== undefined && written.instances === undefined) {
     place.in('per-node').addKey('has no effect without instances');
   }
-  if (!/^\/[^\r\n\0]*$/.test(directory)) place.in('directory').add('must be an absolute path');
+  if (directory !== HOME_DIRECTORY && !/^\/[^\r\n\0]*$/.test(directory)) {
+    place.in('directory').add('must be an absolute path', 'or "~", the home directory of the user');
+  }
   if (user !== undefined && !/^[a-z_][\w.-]*\$?$/i.test(user)) {
     place.in('user').add('cannot be the name of a user');
   }

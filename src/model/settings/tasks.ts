@@ -68,6 +68,14 @@ export const taskSettings = {
       'its share of the [capacity](#capacity) of the node, with `instances` that of each part: `{ cpu: 1, memory: 2000 }`',
   },
   user: { type: 'text', otherwise: 'root', means: 'user whose rights the command has' },
-  directory: { type: 'text', default: '/', means: 'working directory' },
-  environment: { type: 'texts', default: {}, means: 'variables of the command' },
+  directory: {
+    type: 'text',
+    default: '/',
+    means: 'working directory; `"~"`: the home directory of the user',
+  },
+  environment: {
+    type: 'texts',
+    default: {},
+    means: 'variables of the command; with `SHELL: /bin/bash`, bash runs the line',
+  },
 } as const;

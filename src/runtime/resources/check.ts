@@ -9,7 +9,7 @@ import { type CommandOutcome, pause, runCommand } from './command.ts';
 import { type AgentPlaces, agentPlaces, isProgram, writableByOthers } from './find-agents.ts';
 import type { Launcher } from './launcher.ts';
 import { commandResult, gateShut, ocf, result } from './result.ts';
-import { lookUpUser, servicePath } from './service-command.ts';
+import { lookUpUser, servicePath, userVariables } from './service-command.ts';
 import { splitWords } from './words.ts';
 
 /** The result for the node, after `rise` or `fall` equal results. */
@@ -177,7 +177,7 @@ export class Checks {
       cell,
       argv,
       runAs,
-      environment: { PATH: servicePath, LC_ALL: 'C.UTF-8' },
+      environment: { PATH: servicePath, LC_ALL: 'C.UTF-8', ...userVariables(runAs) },
       timeoutMs,
       outputDirectory,
       ...(signal === undefined ? {} : { signal }),

@@ -37,6 +37,7 @@ import {
   type RunAs,
   serviceCommand,
   servicePath,
+  userVariables,
 } from './service-command.ts';
 import type { LaunchEnd } from './start-command.ts';
 
@@ -196,7 +197,7 @@ export class Processes {
       return await this.#options.launcher.launch({
         argv: cell.enter(serviceCommand(instance, parameters.argv, runAs, parameters.limits)),
         directory: parameters.directory,
-        environment: { PATH: servicePath, ...parameters.environment },
+        environment: { PATH: servicePath, ...userVariables(runAs), ...parameters.environment },
         stdout: log,
         stderr: log,
       });

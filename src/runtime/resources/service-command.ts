@@ -11,8 +11,10 @@ const journalProgram = '/usr/bin/systemd-cat';
 /** A directory service may be slow, and a late answer must not count as a missing user. */
 const lookUpMs = 60_000;
 
-/** Ids of a user, as setpriv(1) takes them. */
+/** A user, with the ids that setpriv(1) takes. */
 export interface RunAs {
+  readonly name: string;
+  readonly home: string;
   readonly user: string;
   readonly group: string;
 }
@@ -22,19 +24,21 @@ export interface RunAs {
  * cannot.
  */
 export async function lookUpUser(name: string): Promise<RunAs | undefined | string> {
-  const ids = await Promise.all(['-u', '-g'].map((option) => idOf(option, name)));
-  const [user, group] = ids;
+  const { exitCode, stdout } = await runProgram(['getent', 'passwd', '--', name], {
+    timeoutMs: lookUpMs,
+  });
+  const [login = name, , user, group, , home = '/'] = exitCode === 0 ? stdout.split(':') : [];
   if (user === undefined || group === undefined) return `there is no user ${name}`;
   const own = String(process.geteuid?.());
   if (user === own) return undefined;
-  return own === '0' ? { user, group } : `only root can run it as user ${name}`;
+  return own === '0' ? { name: login, home, user, group } : `only root can run it as user ${name}`;
 }
 
-async function idOf(option: string, name: string): Promise<string | undefined> {
-  const { exitCode, stdout } = await runProgram(['id', option, '--', name], {
-    timeoutMs: lookUpMs,
-  });
-  return exitCode === 0 ? stdout.trim() : undefined;
+/** The variables that cron and systemd set for a user; none without one. */
+export function userVariables(
+  user: Pick<RunAs, 'name' | 'home'> | undefined,
+): Readonly<Record<string, string>> {
+  return user === undefined ? {} : { HOME: user.home, LOGNAME: user.name, USER: user.name };
 }
 
 /**
@@ -63,7 +67,10 @@ export function journalName(instance: InstanceId): string | undefined {
 }
 
 /** The command with the identity of a user; undefined: that of this process. */
-export function asUser(runAs: RunAs | undefined, argv: readonly string[]): readonly string[] {
+export function asUser(
+  runAs: Pick<RunAs, 'user' | 'group'> | undefined,
+  argv: readonly string[],
+): readonly string[] {
   if (runAs === undefined) return argv;
   const identity = [`--reuid=${runAs.user}`, `--regid=${runAs.group}`, '--init-groups'];
   return ['setpriv', ...identity, '--', ...argv];

@@ -1,4 +1,4 @@
-import { closeSync, existsSync, statSync } from 'node:fs';
+import { closeSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { unreachable } from '../../base/assert.ts';
 import { EndedRuns } from '../../model/ended-runs.ts';
@@ -19,12 +19,13 @@ import { journal } from '../journal.ts';
 import { pause } from '../resources/command.ts';
 import type { Launched, Launcher } from '../resources/launcher.ts';
 import { leaseEnded } from '../resources/result.ts';
-import { asUser, lookUpUser, servicePath } from '../resources/service-command.ts';
+import { servicePath } from '../resources/service-command.ts';
 import { Clock } from '../time/clock.ts';
 import { OutputStore } from './output-store.ts';
 import { PartMemory } from './part-memory.ts';
+import { endOf } from './run-end.ts';
 import { forgetRuns, partLimits, RunFiles } from './run-files.ts';
-import { unitScript } from './unit-script.ts';
+import { taskProcess } from './task-process.ts';
 
 export interface TaskRunnerOptions {
   /** A cluster that replaces another one without a reboot begins its numbers of runs again. */
@@ -62,6 +63,8 @@ const LOOK_MS = 250;
 /** Between SIGTERM and SIGKILL. */
 const GRACE_MS = 10_000;
 const KILL_POLL_MS = 50;
+/** Processes that end soon after the command, such as the reader of `>(logger)`, get this time. */
+const LINGER_MS = 1000;
 /** A process that hangs in the kernel is reported after this time, and waited for. */
 const HANGS_MS = 10_000;
 
@@ -183,11 +186,8 @@ export class TaskRunner {
   ): Promise<Pick<TaskRunEnd, 'outcome' | 'reason'> | undefined> {
     const { run, files } = followed;
     const { gate, launcher } = this.#options;
-    const runAs = config.user === undefined ? undefined : await lookUpUser(config.user);
-    if (typeof runAs === 'string') return { outcome: 'failed', reason: runAs };
-    if (statSync(config.directory, { throwIfNoEntry: false })?.isDirectory() !== true) {
-      return { outcome: 'failed', reason: `there is no directory ${config.directory}` };
-    }
+    const command = await taskProcess(config);
+    if (typeof command === 'string') return { outcome: 'failed', reason: command };
     if (followed.cause !== undefined) return { outcome: followed.cause, reason: notBegun };
     const cell = gate.makeCell(
       gateNumber(run.incarnation, false),
@@ -199,18 +199,16 @@ export class TaskRunner {
     if (unit !== undefined && this.#options.commandDirectory === undefined) {
       return { outcome: 'failed', reason: `nothing would end ${unit} with the lease` };
     }
-    const argv = unit === undefined ? [config.run] : [unitScript, 'sh', unit];
-    const command = asUser(runAs, ['/bin/sh', '-c', ...argv]);
     const output = files.openOutput();
     let launched: Launched;
     try {
       launched = await launcher.launch({
-        argv: cell.enter(['/bin/sh', '-c', waitForCommand, 'sh', files.endPath, ...command]),
-        directory: config.directory,
+        argv: cell.enter(['/bin/sh', '-c', waitForCommand, 'sh', files.endPath, ...command.argv]),
+        directory: command.directory,
         environment: {
           ...this.#variables(followed),
           ...(unit === undefined ? {} : { PATH: this.#unitPath }),
-          ...config.environment,
+          ...command.environment,
         },
         stdout: output,
         stderr: output,
@@ -237,7 +235,6 @@ export class TaskRunner {
     };
     return {
       PATH: servicePath,
-      HOME: '/root',
       LANG: 'C.UTF-8',
       SHELL: '/bin/sh',
       HOLDFAST_NODE: this.#options.node,
@@ -304,8 +301,10 @@ export class TaskRunner {
     followed.isFinishing = true;
     const { files, task, run, part, cause } = followed;
     const { gate } = this.#options;
+    if (cause === undefined) await this.#linger(followed);
     const escaped = gate.escaped(placeOf(followed));
     const cells = [...this.#cells(followed), ...(escaped === undefined ? [] : [escaped])];
+    const killed = new Set(cells.flatMap((cell) => cell.processes())).size;
     const reportAt = performance.now() + HANGS_MS;
     for (let isReported = false; cells.some((cell) => !cell.remove()); ) {
       for (const cell of cells) cell.kill();
@@ -316,12 +315,18 @@ export class TaskRunner {
       await pause(KILL_POLL_MS);
     }
     const { output, exitCode } = files;
-    const end = endOf(exitCode, cause, output, Math.round(durationMs));
+    const end = endOf(exitCode, cause, output, Math.round(durationMs), killed);
     await this.#save(followed, output, end).catch((error: unknown) => {
       journal('warning', `agent: the output of task ${task} cannot be saved: ${error}`);
     });
     if (part === undefined) files.shorten();
     this.#report(followed, end);
+  }
+
+  async #linger(followed: Followed): Promise<void> {
+    const until = performance.now() + LINGER_MS;
+    const isBusy = (): boolean => this.#cells(followed).some((cell) => cell.processes().length > 0);
+    while (isBusy() && performance.now() < until) await pause(KILL_POLL_MS);
   }
 
   async #save({ task, run, part }: Followed, output: string, end: TaskRunEnd): Promise<void> {
@@ -347,7 +352,6 @@ export class TaskRunner {
 
 /** A command that a former process of the agent has launched is in its control group by then, also on a busy machine. */
 const GONE_AFTER_MS = 15_000;
-const REASON_MAX = 200;
 const notBegun = 'it had not begun';
 
 /** The place of a task or part among the instances of resources. No resource can have this name. */
@@ -358,24 +362,4 @@ function placeOf({ task, part }: Pick<Followed, 'task' | 'part'>): InstanceId {
 /** Identifies a run or a part on this host. */
 function nameOf(run: number, part: PartId | undefined): string {
   return part === undefined ? String(run) : `${run}.${part.taken}-${part.part}`;
-}
-
-function endOf(
-  exitCode: number | undefined,
-  cause: TaskRunEnd['outcome'] | undefined,
-  output: string,
-  durationMs: number,
-): TaskRunEnd {
-  const last = output.trimEnd().split('\n').at(-1) ?? '';
-  const line = last.replace(/\p{C}/gu, ' ').trim().slice(0, REASON_MAX);
-  if (cause !== undefined) {
-    const words = cause === 'timed-out' ? 'it took longer than its timeout' : 'it was ended';
-    return { outcome: cause, reason: line === '' ? words : `${words}: ${line}`, durationMs };
-  }
-  if (exitCode === undefined) {
-    return { outcome: 'interrupted', reason: 'its processes were killed', durationMs };
-  }
-  const outcome = exitCode === 0 ? 'done' : 'failed';
-  const reason = exitCode === 0 || line !== '' ? line : `exit code ${exitCode}`;
-  return { outcome, exitCode, reason, durationMs };
 }

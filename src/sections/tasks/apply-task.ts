@@ -128,7 +128,7 @@ function follow(book: TaskBook, entry: SectionEntry): Outcome {
 }
 
 function due(status: TaskStatus, command: Of<'due'>, entry: SectionEntry): TaskStatus | Outcome {
-  const { dueMs, isMissed } = command;
+  const { dueMs, isMissed, delayMs } = command;
   if (dueMs <= status.handledMs) {
     return refused('stale', `${status.task} was already due at that time`);
   }
@@ -148,7 +148,8 @@ function due(status: TaskStatus, command: Of<'due'>, entry: SectionEntry): TaskS
   if (status.run !== undefined && config.overlap === 'skip') {
     return leftOut(`run ${status.run.number}${placeText(status.run)} had not ended`);
   }
-  const waiting: TaskDue = { dueMs, attempt: 1, failures: 0, interruptions: 0 };
+  const later = delayMs === undefined ? {} : { notBeforeMs: entry.atMs + delayMs };
+  const waiting: TaskDue = { dueMs, attempt: 1, failures: 0, interruptions: 0, ...later };
   const fresh = { ...withoutWaiting(next, 'the next due time came first', entry), waiting };
   if (status.run === undefined || config.overlap === 'wait') return fresh;
   return { ...fresh, run: { ...status.run, stop: status.run.stop ?? { cause: 'replaced' } } };

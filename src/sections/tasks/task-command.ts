@@ -12,6 +12,8 @@ export type TaskCommand =
       readonly task: ResourceId;
       readonly dueMs: number;
       readonly isMissed: boolean;
+      /** Its run begins that much later. Since feature level 11. */
+      readonly delayMs?: number;
     }
   /** A user wants it to run now. */
   | { readonly kind: 'run'; readonly task: ResourceId; readonly by: string }

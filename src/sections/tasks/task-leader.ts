@@ -2,6 +2,7 @@ import { addMs, earliest, type Instant } from '../../base/instant.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { ResourceId } from '../../model/ids.ts';
 import {
+  CRON_LEVEL,
   type DueAnswer,
   type DueQuestion,
   type TaskConfig,
@@ -10,6 +11,7 @@ import {
 } from '../../model/tasks.ts';
 import type { LeaderAround, SectionEffect, SectionLeader } from '../section.ts';
 import { CLOCK_BACK_MS } from './apply-task.ts';
+import { missedDelayMs } from './missed-delay.ts';
 import type { TaskBook } from './task-book.ts';
 import type { TaskCommand } from './task-command.ts';
 import { openNodes, placeTasks } from './task-place.ts';
@@ -45,6 +47,7 @@ interface Attempt {
  */
 export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
   #config: ClusterConfig | undefined;
+  #level = 0;
   readonly #calendars = new Map<ResourceId, DueAnswer>();
   readonly #asked = new Map<ResourceId, { readonly key: string; readonly nowMs: number }>();
   readonly #attempts = new Map<ResourceId, Attempt>();
@@ -58,6 +61,8 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
   #seen = 0;
   /** The last call has returned commands. Without news of them they did not get into the log. */
   #hasSent = false;
+  /** Due times were found since the last call, so the deadline may be earlier. */
+  #hasFound = false;
 
   deadline(): Instant | undefined {
     return this.#wakeAt;
@@ -77,6 +82,7 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
       this.#asked.delete(answer.task);
       this.#calendars.set(answer.task, answer);
       this.#noteDue(answer);
+      this.#hasFound = true;
     }
   }
 
@@ -85,7 +91,7 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
   }
 
   advance(book: TaskBook, around: LeaderAround): readonly Effect[] {
-    const { config, now, wallMs } = around;
+    const { config, level, now, wallMs } = around;
     const isNew = config !== this.#config;
     if (isNew && !book.follows(config)) return [append({ kind: 'follow' })];
     this.#config = config;
@@ -93,11 +99,14 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
     const news = book.takeNews();
     const isDue = wallMs >= this.#nextMs || (this.#wakeAt !== undefined && now >= this.#wakeAt);
     const hasStepped = Math.abs(wallMs - now - this.#offsetMs) > STEP_MS;
-    const isStep = isNew || hasStepped;
-    const isCalm = news.length === 0 && !isDue && !isStep && !this.#hasSent;
+    const isRaised = level !== this.#level;
+    this.#level = level;
+    const isStep = isNew || hasStepped || isRaised;
+    const isCalm = news.length === 0 && !isDue && !isStep && !this.#hasSent && !this.#hasFound;
+    this.#hasFound = false;
     if (isCalm && around.changed === this.#seen) return none;
-    if (hasStepped) {
-      // What was missed was counted by the wrong time.
+    if (hasStepped || isRaised) {
+      // Due times were counted by the wrong time, or by the rules of the former level.
       this.#calendars.clear();
       this.#asked.clear();
     }
@@ -145,7 +154,11 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
       if (this.#asked.get(task)?.key === key) continue;
       this.#calendars.delete(task);
       this.#asked.set(task, { key, nowMs });
-      questions.push({ ...question, pastMax: missed === 'all' ? MISSED_MAX : 1 });
+      questions.push({
+        ...question,
+        level: this.#level,
+        pastMax: missed === 'all' ? MISSED_MAX : 1,
+      });
     }
     return questions.length === 0 ? none : [{ kind: 'find-dues', questions }];
   }
@@ -159,12 +172,21 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
       if (dueMs === undefined) continue;
       const isMissed = wallMs - dueMs > LATE_MS;
       // Missed due times are made up for one after the other: each end is news of the task, which leads to the next one.
-      if (isMissed && this.#makesUpFor(task) && isActive(book.get(task))) continue;
+      const status = book.get(task);
+      if (this.#makesUpFor(task) && (isMissed ? isActive(status) : isDelayed(status))) continue;
       nextMs = Math.min(nextMs, dueMs);
-      if (dueMs <= wallMs) effects.push(append({ kind: 'due', task, dueMs, isMissed }));
+      if (dueMs > wallMs) continue;
+      const delay = isMissed ? this.#delayOf(status, dueMs) : {};
+      effects.push(append({ kind: 'due', task, dueMs, isMissed, ...delay }));
     }
     this.#nextMs = nextMs;
     return effects;
+  }
+
+  #delayOf(status: TaskStatus | undefined, dueMs: number): { readonly delayMs?: number } {
+    if (status === undefined || this.#level < CRON_LEVEL) return {};
+    const delayMs = missedDelayMs(this.#config?.tasks ?? [], status, dueMs);
+    return delayMs === undefined ? {} : { delayMs };
   }
 
   #makesUpFor(task: ResourceId): boolean {
@@ -274,6 +296,11 @@ function clockBack(book: TaskBook, wallMs: number): readonly Effect[] {
 
 function isActive(status: TaskStatus | undefined): boolean {
   return status?.run !== undefined || status?.waiting !== undefined;
+}
+
+/** A missed due time waits for its turn. The next one would replace it. */
+function isDelayed(status: TaskStatus | undefined): boolean {
+  return status?.waiting?.attempt === 1 && status.waiting.notBeforeMs !== undefined;
 }
 
 function firstOf({ past, nextMs }: DueAnswer): number | undefined {

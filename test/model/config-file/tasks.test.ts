@@ -4,7 +4,7 @@ import { configRemarks } from '../../../src/model/config-file/config-remarks.ts'
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { readForCluster } from '../../../src/model/config-file/read-for-cluster.ts';
 import { writeConfig } from '../../../src/model/config-file/write-config.ts';
-import { PARTS_LEVEL } from '../../../src/model/tasks.ts';
+import { CRON_LEVEL, PARTS_LEVEL } from '../../../src/model/tasks.ts';
 
 const text = `cluster: shop
 resources:
@@ -98,6 +98,30 @@ tasks: { job: { run: x, uses: ${uses} } }
   test('cannot have the name of a resource, or be in a tag', () => {
     expect(readConfig(text.replace('  backup:\n', '  db:\n')).kind).toBe('invalid');
     expect(readConfig(`${text}tags: { all: [backup] }\n`).kind).toBe('invalid');
+  });
+
+  test.each([
+    ['backup &', 'the final `&` has no use'],
+    ['backup &>/dev/null', '/bin/sh takes `&>` as `&` and `>`'],
+    ['dump a & dump b', 'are killed when the line ends'],
+    ['cd / && run-parts --report /etc/cron.daily', 'each host needs these jobs'],
+    ['dump a & dump b; wait', undefined],
+    ['a && b >&2 2>&1 <&3 # this & that', undefined],
+    [`curl 'x?a&b' "y&" z\\& $((1 & 2))`, undefined],
+  ])('with the line %s get the warning: %s', (run, message) => {
+    const file = `cluster: demo\ntasks:\n  job: { run: ${JSON.stringify(run)} }\n`;
+    const remarks = configRemarks(file, valid(file)).map((remark) => remark.message);
+    expect(remarks).toEqual(message === undefined ? [] : [expect.stringContaining(message)]);
+  });
+
+  test.each([
+    ['schedule', '"0 3 */100,1-7 * 1"'],
+    ['directory', '"~"'],
+  ])('with %s: %s wait until older nodes have left', (key, value) => {
+    const file = `cluster: demo\ntasks:\n  job: { run: x, ${key}: ${value} }\n`;
+    const problems = [{ path: `tasks.job.${key}` }];
+    expect(readForCluster(file, { level: CRON_LEVEL - 1 })).toMatchObject({ problems });
+    expect(readForCluster(file, { level: CRON_LEVEL }).kind).toBe('valid');
   });
 
   test('need the feature level that knows them', () => {

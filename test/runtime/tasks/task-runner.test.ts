@@ -1,5 +1,5 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
@@ -97,8 +97,62 @@ describe('a run of a task', () => {
       config: config(`setsid sleep 1000 & echo $! > ${file}`),
       run: run(42),
     });
-    expect(await endOf(42)).toMatchObject({ outcome: 'done' });
+    const reason = '1 background process was killed';
+    expect(await endOf(42)).toMatchObject({ outcome: 'done', reason });
     expect(existsSync(`/proc/${readFileSync(file, 'utf8').trim()}/exe`)).toBe(false);
+  });
+
+  test.each([
+    'sh -c "sleep 1.2; echo saved; exit 4" &',
+    'sh -c "sleep 1.2; echo saved; exit 4" & # nightly',
+    'sh -c "sleep 1.2; exit 4" &>/dev/null',
+  ])(
+    'lasts until the work of a line is done that a crontab had in the background: %s',
+    async (line) => {
+      runner().do({ kind: 'start', config: config(line), run: run(50) });
+      expect(await endOf(50)).toMatchObject({ outcome: 'failed', exitCode: 4 });
+    },
+  );
+
+  test('has the shell that SHELL names, if that understands the lines of sh', async () => {
+    const host = runner();
+    const start = (number: number, line: string, SHELL: string): void =>
+      host.do({
+        kind: 'start',
+        config: config(line, { environment: { SHELL } }),
+        run: run(number),
+      });
+    start(51, '[[ -d / ]] && echo bash', '/bin/bash');
+    expect(await endOf(51)).toMatchObject({ outcome: 'done', reason: 'bash' });
+    start(52, 'echo $0', '/usr/sbin/nologin');
+    expect(await endOf(52)).toMatchObject({ outcome: 'done', reason: '/bin/sh' });
+    start(53, 'true', '/opt/gone/zsh');
+    expect(await endOf(53)).toMatchObject({
+      outcome: 'failed',
+      reason: 'there is no shell /opt/gone/zsh',
+    });
+  });
+
+  test('begins in the home directory with "~", and in / if there is none', async () => {
+    const host = runner();
+    for (const [number, HOME, reason] of [
+      [54, directory, directory],
+      [55, '/gone', '/'],
+    ] as const) {
+      const over = { directory: '~', environment: { HOME } };
+      host.do({ kind: 'start', config: config('pwd', over), run: run(number) });
+      expect(await endOf(number)).toMatchObject({ reason });
+    }
+  });
+
+  test('has the variables of its user', async () => {
+    // Only root can be another user.
+    const { username, homedir } =
+      process.geteuid?.() === 0 ? { username: 'daemon', homedir: '/usr/sbin' } : userInfo();
+    const line = 'echo $(id -un) $LOGNAME $USER $HOME $SHELL';
+    runner().do({ kind: 'start', config: config(line, { user: username }), run: run(56) });
+    const reason = `${username} ${username} ${username} ${homedir} /bin/sh`;
+    expect(await endOf(56)).toMatchObject({ outcome: 'done', reason });
   });
 
   test('outlives the agent, and never begins a second time', async () => {

@@ -3,6 +3,7 @@ import { instant } from '../../../src/base/instant.ts';
 import type { AlertNotification, AlertStatus } from '../../../src/model/alerts.ts';
 import type { ClusterEvent, Happening } from '../../../src/model/event.ts';
 import { instanceId, nodeId } from '../../../src/model/ids.ts';
+import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import { AlertNotifier } from '../../../src/sections/alerts/alert-notifier.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 
@@ -60,6 +61,7 @@ class World {
         config: this.config,
         lastEvent: this.events.at(-1)?.number ?? 0,
         changed: 0,
+        level: FEATURE_LEVEL,
         place: () => [],
         members: () => [],
         voters: () => [],

@@ -3,6 +3,7 @@ import { type InstanceId, linkId, type NodeId } from '../../../src/model/ids.ts'
 import type { Reason } from '../../../src/model/reason.ts';
 import type { RegisteredCheck } from '../../../src/model/registration.ts';
 import type { OrderAction } from '../../../src/model/status.ts';
+import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import type { LeaderAround } from '../../../src/sections/section.ts';
 import { catalogOf } from '../../../src/sections/services/catalog.ts';
 import { services } from '../../../src/sections/services/services.ts';
@@ -98,6 +99,7 @@ export class ServicesWorld extends StoreWorld {
       voters: () => [],
       eventsAfter: () => [],
       changed: 0,
+      level: FEATURE_LEVEL,
       place: () => [],
     };
   }

@@ -25,12 +25,14 @@ export class TaskCluster {
   /** Undefined: no node can run anything. */
   node: NodeId | undefined = nodeId('alpha');
   config: ClusterConfig;
+  level: number;
   #leader = new TaskLeader();
   #index = 100;
   #now = 1000;
 
   /** `tasks`: the section of the configuration file. */
-  constructor(tasks: string, wallMs: number) {
+  constructor(tasks: string, wallMs: number, level: number = FEATURE_LEVEL) {
+    this.level = level;
     this.wallMs = wallMs;
     this.config = configOf(tasks);
     this.settle();
@@ -70,7 +72,7 @@ export class TaskCluster {
       index: this.#index,
       atMs: this.wallMs,
       config: this.config,
-      level: FEATURE_LEVEL,
+      level: this.level,
       lastEvent: 0,
       isMember: (node) => this.members.some((item) => item.node === node),
       members: () => this.members,
@@ -138,6 +140,7 @@ export class TaskCluster {
     return {
       ...{ now: instant(this.#now), wallMs: this.wallMs, config: this.config, lastEvent: 0 },
       changed: this.#index,
+      level: this.level,
       place: (resources, rules) =>
         resources.map(({ id: resource }) => {
           const only = rules.find((rule) => rule.kind === 'only' && rule.resource === resource);

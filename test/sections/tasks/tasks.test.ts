@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
+import { CRON_LEVEL } from '../../../src/model/tasks.ts';
 import { member } from '../../cli/support/status-fixture.ts';
 import { TaskCluster } from './task-cluster.ts';
 
@@ -40,7 +41,8 @@ describe('a task that is due', () => {
   test('is made up for once after a long stop, then on time, or as its policy says', () => {
     const month = 30 * 24 * HOUR_MS;
     const once = hourly();
-    once.off(month);
+    once.off(month - 10 * MINUTE_MS);
+    once.until(once.wallMs + 30_000);
     expect(once.status().run?.dueMs).toBe(noon + month - HOUR_MS);
     once.end();
     expect(once.status().run).toBeUndefined();
@@ -51,7 +53,8 @@ describe('a task that is due', () => {
     expect(none.status().run).toBeUndefined();
     expect(none.status().ends).toMatchObject([{ outcome: 'skipped' }]);
     const all = hourly(', missed: all');
-    all.off(5 * HOUR_MS);
+    all.off(5 * HOUR_MS - 10 * MINUTE_MS);
+    all.until(all.wallMs + 30_000);
     const dues: number[] = [];
     for (let { run } = all.status(); run !== undefined; { run } = all.status()) {
       dues.push((run.dueMs - noon) / HOUR_MS);
@@ -234,4 +237,66 @@ describe('a user', () => {
     cluster.end({ outcome: 'stopped' });
     expect(cluster.book.get(task)).toBeUndefined();
   });
+});
+
+describe('after a power cut of all nodes', () => {
+  const nightly = (count: number): string =>
+    Array.from({ length: count }, (_, at) => `  job${at}: { run: x, schedule: "@daily" }`).join(
+      '\n',
+    );
+  const waits = (cluster: TaskCluster): readonly number[] =>
+    cluster.book.all().map(({ waiting }) => (waiting?.notBeforeMs ?? 0) - cluster.wallMs);
+
+  test('missed tasks begin one after the other, after the resources, also under a new leader', () => {
+    const cluster = new TaskCluster(nightly(3), noon);
+    cluster.off(24 * HOUR_MS);
+    const backMs = cluster.wallMs;
+    cluster.until(backMs + 35_000);
+    cluster.changeLeader();
+    cluster.until(backMs + MINUTE_MS);
+    const begins = cluster.book.all().map(({ run }) => (run?.sinceMs ?? 0) - backMs);
+    expect(begins).toEqual([30_000, 40_000, 50_000]);
+  });
+
+  test('with `missed: all`, the next due time does not replace one that waits for its turn', () => {
+    const cluster = hourly(', missed: all, overlap: wait');
+    cluster.off(HOUR_MS);
+    cluster.until(noon + HOUR_MS + MINUTE_MS);
+    expect(cluster.status()).toMatchObject({
+      run: { dueMs: noon },
+      waiting: { dueMs: noon + HOUR_MS },
+      ends: [],
+    });
+  });
+
+  test('many missed tasks are spread over five minutes', () => {
+    const cluster = new TaskCluster(nightly(100), noon);
+    cluster.off(24 * HOUR_MS);
+    expect(new Set(waits(cluster)).size).toBe(100);
+    expect([Math.min(...waits(cluster)), Math.max(...waits(cluster))]).toEqual([30_000, 327_000]);
+  });
+
+  test('they begin immediately while older nodes take part, which know no delay', () => {
+    const cluster = new TaskCluster(nightly(2), noon, CRON_LEVEL - 1);
+    cluster.off(24 * HOUR_MS);
+    expect(cluster.book.all().map(({ run }) => run?.sinceMs)).toEqual([
+      cluster.wallMs,
+      cluster.wallMs,
+    ]);
+  });
+});
+
+test('a schedule keeps its former days until all nodes read it as cron does', () => {
+  const job = '  job: { run: x, schedule: "0 3 */2 * 1" }';
+  const cluster = new TaskCluster(job, Date.UTC(2026, 11, 2), CRON_LEVEL - 1);
+  const runsOn = (day: number): boolean => {
+    cluster.until(Date.UTC(2026, 11, day, 4));
+    const isRunning = cluster.status().run !== undefined;
+    cluster.end();
+    return isRunning;
+  };
+  expect(runsOn(3)).toBe(true);
+  cluster.level = CRON_LEVEL;
+  cluster.settle();
+  expect([5, 7, 9, 14, 21].filter(runsOn)).toEqual([7, 21]);
 });
