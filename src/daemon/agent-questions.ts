@@ -14,6 +14,7 @@ import { primitiveById } from '../model/resources.ts';
 import type { ClusterStatus } from '../model/status.ts';
 import { findAgents } from '../runtime/resources/find-agents.ts';
 import type { OperationTrace } from '../runtime/resources/operation-log.ts';
+import { prefixDoubts } from '../runtime/resources/prefix-doubts.ts';
 import type { Resources } from '../runtime/resources/resources.ts';
 
 type Question = Extract<ApiRequest, { kind: 'agents' | 'agent' | 'check-agent' | 'debug' }>;
@@ -94,6 +95,10 @@ export class AgentQuestions {
       const result = await this.#perform({ ...question, timeoutMs: CHECK_TIMEOUT_MS });
       const isFine = result.status === 'done' && [0, 3].includes(result.exitCode);
       if (!isFine) doubts.push(`${name} on this node: ${result.reason}`);
+      else if (agent.kind === 'address') {
+        const { self, resources } = this.#options;
+        doubts.push(...prefixDoubts(parameters, self, await resources.devices()));
+      }
     }
     return { kind: 'agent-check', doubts };
   }

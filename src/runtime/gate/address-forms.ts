@@ -7,6 +7,9 @@ import { type Device, type DeviceAddress, findDevice, isFloating } from './devic
  * host sends. When that is removed, the others go with it, unless `promote_secondaries` is set. So a floating address
  * joins a network only behind an address of the host itself. Where the host has none, it is set alone, as ADDRESS/32
  * with a route of its own, so that the host's address is the primary one whenever it comes (ifup, DHCP).
+ *
+ * The same holds if the host has its address with another prefix length. A longer prefix wins over every metric, so there
+ * is no route for a part of the host's own network; and the route for a wider one has the host's address as its source.
  */
 
 /** A floating address, the prefix length of its network, and its device. */
@@ -41,6 +44,7 @@ export function holdCommands(
   const seconds = Math.max(1, Math.ceil(forMs / 1000));
   const own = new Set(devices.flatMap(networksOfHost));
   const routes = new Map<string, string>();
+  const seen = new Set<string>();
   const commands = held.map(({ address, prefix, device: asked }) => {
     const device = findDevice(asked, devices)?.name ?? asked;
     if (isIPv6(address)) {
@@ -51,14 +55,35 @@ export function holdCommands(
       const broadcast = prefix < 31 ? 'brd + ' : '';
       return `addr replace ${address}/${prefix} dev ${device} ${broadcast}${lifetime(seconds)}`;
     }
-    if (prefix < 32 && !routes.has(network)) {
+    if (prefix < 32 && !seen.has(network)) {
+      seen.add(network);
+      const source = routeSource({ address, prefix, device }, devices);
       // Behind every route that the host has itself.
-      const route = `route replace ${network} src ${address} metric 1000000 ${protocol}`;
-      routes.set(network, route);
+      const route = `route replace ${network} src ${source} metric 1000000 ${protocol}`;
+      if (source !== undefined) routes.set(network, route);
     }
     return `addr replace ${address}/32 dev ${device} ${lifetime(seconds)}`;
   });
   return { commands, routes };
+}
+
+/** The sender on the route to the network of an address that is alone; undefined: the host has a route that contains it. */
+function routeSource(place: Place, devices: readonly Device[]): string | undefined {
+  const own = overlappingOwn(place, devices);
+  if (own.some(({ prefix }) => prefix <= place.prefix)) return undefined;
+  return own[0]?.address ?? place.address;
+}
+
+/** The addresses of the host on the device of a place whose networks contain its network, or lie in it. */
+export function overlappingOwn(
+  { address, prefix, device }: Place,
+  devices: readonly Device[],
+): readonly DeviceAddress[] {
+  return (findDevice(device, devices)?.addresses ?? []).filter((it) => {
+    if (isFloating(it) || isIPv6(it.address) !== isIPv6(address)) return false;
+    const shorter = Math.min(prefix, it.prefix);
+    return networkOf(it.address, shorter) === networkOf(address, shorter);
+  });
 }
 
 /** Whether its network has room for other addresses: IPv4 with a prefix below 32. */

@@ -3,6 +3,7 @@ import { instanceId } from '../../../src/model/ids.ts';
 import { Addresses, type HeldAddress } from '../../../src/runtime/gate/addresses.ts';
 import { type DeviceAddress, readDevices } from '../../../src/runtime/gate/devices.ts';
 import { IpBatch } from '../../../src/runtime/gate/ip-batch.ts';
+import { prefixDoubts } from '../../../src/runtime/resources/prefix-doubts.ts';
 import { TwoNetworks } from './network.ts';
 import { until } from './support.ts';
 
@@ -122,6 +123,51 @@ describe.each(['0', '1'])("the host's own address, with promote_secondaries=%s",
     held = [];
     expect(await remove(mistyped)).toBeUndefined();
     expect(found(own)).toMatchObject([{ lifetimeS: undefined }]);
+  });
+
+  test('is the source also if the floating one has another prefix length, which gets a warning', async () => {
+    const sourceFor = (peer: string): string | undefined =>
+      / src (\S+)/.exec(ip('route', 'get', peer))?.[1];
+    for (const [address, prefix, peer, expected] of [
+      ['10.99.0.50', 25, '10.99.0.2', `${own}/24`],
+      ['10.99.0.50', 16, '10.99.7.7', `${own}/24`],
+      ['10.99.3.50', 16, '10.99.7.7', `${own}/24`],
+      ['fd99::50', 112, 'fd99::2', 'fd99::1/64'],
+      ['fd99::50', 48, 'fd99:0:0:7::7', 'fd99::1/64'],
+    ] as const) {
+      const item = { ...floating, address, prefix };
+      expect(await set(item)).toBeUndefined();
+      expect(sourceFor(peer)).toBe(expected.split('/')[0]);
+      const devices = readDevices(JSON.parse(ip('-json', 'addr', 'show')) as unknown[]);
+      expect(prefixDoubts({ ip: `${address}/${prefix}`, device: 'net0' }, 'left', devices)).toEqual(
+        [expect.stringContaining(`/${prefix}, but left has ${expected} on net0`)],
+      );
+      expect(prefixDoubts({ ip: '10.99.0.60/24,10.99.0.61/32,fd99::60' }, 'left', devices)).toEqual(
+        [],
+      );
+      await remove(item);
+    }
+  });
+
+  test('is the source again where an earlier version has left a route for a part of its network', async () => {
+    ip('addr', 'add', '10.99.0.50/32', 'dev', 'net0', 'valid_lft', '30', 'preferred_lft', '1');
+    ip(
+      'route',
+      'add',
+      '10.99.0.0/25',
+      'dev',
+      'net0',
+      'src',
+      '10.99.0.50',
+      'metric',
+      '1000000',
+      'proto',
+      '77',
+    );
+    expect(source()).toBe(floating.address);
+    await set({ ...floating, prefix: 25 });
+    await until(() => source() === own);
+    expect(found(floating.address)).toHaveLength(1);
   });
 
   test('may be missing: a floating one reaches its network all the same, and so do those that stay', async () => {
