@@ -38,6 +38,8 @@ export type ApiRequest =
       readonly by: string;
       readonly what: string;
       readonly dryRun: boolean;
+      /** It applies a file: see `ConfigRevision`. */
+      readonly kept?: readonly string[] | undefined;
     }
   /** Checks and uses up a join token, and makes the node known. From the join handshake only. */
   | {

@@ -14,6 +14,7 @@ import type { NodeId } from '../model/ids.ts';
 import { readDisks } from '../model/load.ts';
 import { linkAddressText } from '../model/member-links.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
+import { sharedWitnessesIn } from '../model/shared-witness.ts';
 import type { MemberAddress } from '../model/status.ts';
 import { sendAlert } from '../runtime/alerts/alert-sender.ts';
 import { DecisionKeeper } from '../runtime/decisions/decision-keeper.ts';
@@ -252,7 +253,8 @@ export class Agent {
       present: () => {
         const { state } = this.#machine;
         const { configVersion: version, config, configSource: source, level } = state;
-        return { version, config, source, level, size: state.members().length };
+        const sharedWitnesses = sharedWitnessesIn(state.members());
+        return { version, config, source, level, size: state.members().length, sharedWitnesses };
       },
       audit: (attempt) => this.#peerRequests.audit.attempt(attempt),
       complete: (config) =>

@@ -232,7 +232,9 @@ export class ControlServer {
         send(visit, invalidConfig(problemsAt(text, late)));
         return;
       }
-      const request = { kind: 'configure', config, source: text, ifVersion, by, what, dryRun };
+      const { source } = read;
+      const kept = route.kept?.split(',').filter((id) => id !== '');
+      const request = { kind: 'configure', config, source, ifVersion, by, what, dryRun, kept };
       this.#ask(request as ApiRequest, (answer) => this.#answer(visit, change, answer));
     } catch (error) {
       const words = error instanceof Error ? error.message : String(error);

@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import type { ReadConfig } from '../model/config-file/read-config.ts';
-import type { PresentCluster } from '../model/config-file/read-for-cluster.ts';
+import type { PresentCluster, ReadSource } from '../model/config-file/read-for-cluster.ts';
 import { threadProgram } from '../runtime/thread-program.ts';
 
 /** The input of the thread. */
@@ -17,11 +16,11 @@ const LONG_TEXT = 50_000;
  * Reads a configuration for the present cluster. The longest ones take seconds, and the heart ends an agent that does not
  * answer for three, so a thread reads them.
  */
-export async function readConfigText(text: string, present: PresentCluster): Promise<ReadConfig> {
+export async function readConfigText(text: string, present: PresentCluster): Promise<ReadSource> {
   if (text.length < LONG_TEXT) {
     // Loaded for writes only: YAML and schemas stay out of a node that only runs.
-    const { readForCluster } = await import('../model/config-file/read-for-cluster.ts');
-    return readForCluster(text, present);
+    const { readSource } = await import('../model/config-file/read-for-cluster.ts');
+    return readSource(text, present);
   }
   const workerData: ConfigReading = { text, present };
   const program = threadProgram('./config-worker.ts', import.meta.url);

@@ -63,6 +63,8 @@ export type Command = (
       /** Why its disk takes no writes; undefined: it does. Programs that do not know this part ignore it. */
       readonly diskTrouble?: string;
     }
+  /** A member reports that it is a shared witness. Since feature level 11 (`SHARED_WITNESS_LEVEL`). */
+  | { readonly kind: 'shared-witness'; readonly node: NodeId }
   /** All programs know this feature level: it counts from now on, and there is no way back. */
   | { readonly kind: 'raise-level'; readonly level: number; readonly by: string }
   | { readonly kind: 'leave'; readonly node: NodeId; readonly incarnation: number }
@@ -168,6 +170,8 @@ export type Command = (
       readonly source: string | undefined;
       readonly by: string;
       readonly what: string;
+      /** It applies a file: see `ConfigRevision`. Since feature level 11. */
+      readonly kept?: readonly string[];
     }
   | {
       readonly kind: 'wish';

@@ -7,7 +7,18 @@ export interface ConfigRevision {
   readonly by: string;
   /** The command, in a line. */
   readonly what: string;
+  /**
+   * Set if a file was applied to get this revision, or was equal to it: the ids of the settings that stayed although the
+   * file did not have them. Since feature level 11 (`KEPT_LEVEL`).
+   */
+  readonly kept?: readonly string[];
 }
+
+/** The feature level from which on the history says which settings are those of the last file, and never drops that. */
+export const KEPT_LEVEL = 11;
+
+/** Environment variable for `apply`: ids of settings in its text that are from a command line, with commas. */
+export const BY_COMMAND_VARIABLE = 'HOLDFAST_BY_COMMAND';
 
 export const REVISIONS_KEPT = 100;
 
@@ -16,6 +27,14 @@ export const REVISION_TEXTS_MAX = 1_000_000;
 
 /** What `apply` writes into the history before the name of the file. */
 export const APPLIED = 'applied ';
+
+/** The same for `config rollback`, before the number of the revision. */
+export const ROLLBACK = 'config rollback ';
+
+/** The earlier revision that this one has restored, if any. */
+export function restoredBy({ what }: Pick<ConfigRevision, 'what'>): number | undefined {
+  return what.startsWith(ROLLBACK) ? Number(what.slice(ROLLBACK.length)) : undefined;
+}
 
 /** Whether a whole file became the configuration then, and not a change that a command made to it. */
 export function isFromFile({ what }: Pick<ConfigRevision, 'what'>): boolean {

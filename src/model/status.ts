@@ -94,6 +94,8 @@ export interface MemberStatus {
   readonly lossesMs?: readonly number[];
   /** Why its disk takes no writes at present: it does not vote then. */
   readonly diskTrouble?: string | undefined;
+  /** Its program only votes, also for other clusters, so its role is always `witness`. Since feature level 11. */
+  readonly isSharedWitness?: true;
   /** Version of its program. */
   readonly version: string;
   /** The highest feature level that its program knows; undefined: 1. */

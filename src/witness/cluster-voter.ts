@@ -59,8 +59,10 @@ export type VoterEnd =
 export interface ClusterVoterOptions {
   readonly directories: NodeDirectories;
   readonly report: (urgency: Urgency, text: string) => void;
-  /** Asked after each step until it says yes: before that, this node is no member that could get resources. */
-  readonly mayJoin: (voter: ClusterVoter) => boolean;
+  /** Asked after each step. Until its first yes this node is no member, so that it cannot get resources. */
+  readonly hasRole: (voter: ClusterVoter) => boolean;
+  /** False: it does not report itself as a shared witness, and answers no orders. */
+  readonly isSharedWitness: boolean;
   /** Called once. The ports are closed by then, or will be soon. */
   readonly onEnd: (end: VoterEnd) => void;
 }
@@ -154,6 +156,7 @@ export class ClusterVoter {
       now,
       wallOffsetMs: this.#wall.offsetMs,
       firstOperation: Math.floor(now),
+      isSharedWitness: options.isSharedWitness,
       logLimits,
     });
     this.#agent = new Driver<NodeInput, NodeEffect>(
@@ -196,7 +199,7 @@ export class ClusterVoter {
   feed(input: NodeInput): void {
     this.#guard(() => {
       this.#agent.feed(input);
-      if (this.#heldBack !== undefined && this.#options.mayJoin(this)) this.#join(this.#heldBack);
+      if (this.#options.hasRole(this) && this.#heldBack !== undefined) this.#join(this.#heldBack);
     });
   }
 

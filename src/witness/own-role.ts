@@ -6,17 +6,19 @@ import { runErrand } from './run-errand.ts';
 /** Time between two attempts, in ms: the leader may be changing. */
 const AGAIN_MS = 2000;
 
-type State = Pick<ClusterState, 'config' | 'configSource' | 'configVersion'>;
+type State = Pick<ClusterState, 'config' | 'configSource' | 'configVersion' | 'member'>;
 type Configure = Extract<ApiRequest, { readonly kind: 'configure' }>;
 
 /**
- * Gives the node of a shared witness the role `witness` in the configuration of its cluster. Until that is done the
- * cluster could place resources on it.
+ * Gives the node of a shared witness the role `witness` in the configuration of its cluster: before it joins, and
+ * again if a file has taken it away, which is possible below `SHARED_WITNESS_LEVEL`.
  */
 export class OwnRole {
   readonly #node: NodeId;
   readonly #configure: (request: Configure) => Promise<ApiResponse>;
   #againAtMs = 0;
+  /** The version of the configuration into whose text the role cannot be written. */
+  #unreadable: number | undefined;
 
   constructor(node: NodeId, configure: (request: Configure) => Promise<ApiResponse>) {
     this.#node = node;
@@ -27,8 +29,10 @@ export class OwnRole {
   check(state: State): boolean {
     const nodes = state.config?.nodes ?? {};
     const isSet = Object.hasOwn(nodes, this.#node) && nodes[this.#node]?.role === 'witness';
-    if (!isSet && performance.now() >= this.#againAtMs) void this.#request(state).catch(() => {});
-    return isSet;
+    if (isSet || state.member(this.#node) === undefined) return isSet;
+    if (state.configVersion !== this.#unreadable && performance.now() >= this.#againAtMs)
+      void this.#request(state).catch(() => {});
+    return false;
   }
 
   async #request({ config, configSource, configVersion: ifVersion }: State): Promise<void> {
@@ -37,7 +41,10 @@ export class OwnRole {
     const node = this.#node;
     try {
       const edited = await runErrand({ kind: 'role', node, config, source: configSource });
-      if (edited.kind === 'unreadable') return; // The next text may be readable.
+      if (edited.kind === 'unreadable') {
+        this.#unreadable = ifVersion;
+        return;
+      }
       const change = { config: edited.config, source: edited.source, ifVersion };
       const what = `node role ${node} witness`;
       await this.#configure({ kind: 'configure', ...change, by: node, what, dryRun: false });

@@ -166,7 +166,8 @@ export class Witness {
       const voter = await ClusterVoter.start({
         directories,
         report: (urgency, text) => journal(urgency, `${place.voter?.node.cluster ?? id}: ${text}`),
-        mayJoin: (starting) => {
+        isSharedWitness: true,
+        hasRole: (starting) => {
           role ??= new OwnRole(nodeId(starting.node.node), (request) => starting.ask(request));
           return role.check(starting.state);
         },

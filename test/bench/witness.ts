@@ -156,7 +156,8 @@ class ManyClusters {
 function startNode(directories: Parameters<typeof ClusterVoter.start>[0]['directories']) {
   return ClusterVoter.start({
     directories,
-    mayJoin: () => true,
+    hasRole: () => true,
+    isSharedWitness: false,
     report: () => {},
     onEnd: () => {},
   });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readConfigText } from '../../src/daemon/read-config-text.ts';
-import { readForCluster } from '../../src/model/config-file/read-for-cluster.ts';
+import { readSource } from '../../src/model/config-file/read-for-cluster.ts';
 
 const present = { level: 99, size: 3 };
 
@@ -18,7 +18,7 @@ test.each([
   { what: 'long', text: tasks(3000) },
   { what: 'long and wrong', text: tasks(3000, '  late: { run: "true", schedule: "never" }\n') },
 ])('a $what text has the same result as without a thread', async ({ text }) => {
-  expect(await readConfigText(text, present)).toEqual(readForCluster(text, present));
+  expect(await readConfigText(text, present)).toEqual(readSource(text, present));
 });
 
 test('the process continues to work while a long text is read', async () => {

@@ -71,6 +71,22 @@ describe('a witness of two clusters', { timeout: 240_000 }, () => {
     expect(about).toMatchObject([{ severity: 'note' }]);
   });
 
+  it('keeps its role when the file from which the cluster was made is applied again', async () => {
+    const alpha = lab.host('alpha');
+    const input = config('shop');
+    const before = await hosts.lastEvent(alpha);
+    for (const flags of [[], ['--exact']]) {
+      const out = await holdfast(alpha, ['apply', '-f', '-', '--wait', ...flags], { input });
+      expect(out).toContain('unchanged: witness is a shared witness');
+    }
+    expect(await hosts.lastEvent(alpha)).toBe(before);
+    const { revisions } = JSON.parse(await holdfast(alpha, ['config', 'history', '--json']));
+    await holdfast(alpha, ['config', 'rollback', String(revisions[0].version), '--wait']);
+    const status = await hosts.status(alpha);
+    expect(status?.nodes.witness?.role).toBe('witness');
+    expect(status?.facts.instances.filter(({ node }) => node === 'witness')).toEqual([]);
+  });
+
   it('lets the other node take over in one cluster, and the other cluster notices nothing', async () => {
     const before = await hosts.lastEvent(lab.host('gamma'));
     const owner = (await ownerOf(lab.host('alpha'))) ?? 'alpha';

@@ -73,7 +73,8 @@ async function cluster(name: string): Promise<LoopbackCluster> {
 async function startNode(directories: NodeDirectories): Promise<ClusterVoter> {
   const node = await ClusterVoter.start({
     directories,
-    mayJoin: () => true,
+    hasRole: () => true,
+    isSharedWitness: false,
     report: () => {},
     onEnd: () => {},
   });

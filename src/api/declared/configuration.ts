@@ -26,19 +26,26 @@ export const configurationRequests = {
         default: '',
         means: 'text for the history',
       },
+      kept: {
+        type: 'text',
+        in: 'query',
+        optional: true,
+        means:
+          'for `holdfast apply`: the settings of the text that are not in its file, with commas',
+      },
       dryRun: { type: 'switch', in: 'query', key: 'dry-run', default: false },
     },
     text: ({ what, dryRun }: Values): string | undefined =>
       dryRun === true ? undefined : `change the configuration: ${what}`,
     bodyMaxBytes: 4_000_000,
     means:
-      '`done`. The role `operate` may change standby, maintenance, and whether resources run; everything else needs `configure`',
+      '`done`. The text replaces all settings, as with `apply --exact`. The role `operate` may change standby, maintenance, and whether resources run; everything else needs `configure`',
   },
   revisions: {
     route: 'GET /v1/config/revisions',
     role: 'view',
     answer: 'revisions',
-    means: '`revisions`: `version`, `atMs`, `by`, `what`, `hasText`, oldest first',
+    means: '`revisions`: `version`, `atMs`, `by`, `what`, `hasText`, `kept`, oldest first',
   },
   revision: {
     route: 'GET /v1/config/revisions/{version}',

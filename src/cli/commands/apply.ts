@@ -6,6 +6,7 @@ import type { ConfigAnswer } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { ConfigChanges } from '../../model/config-file/config-changes.ts';
 import { APPLIED } from '../../model/config-revision.ts';
+import { sharedWitnessesIn } from '../../model/shared-witness.ts';
 import type { Survival } from '../../model/survival.ts';
 import { safeText } from '../../screen/safe-text.ts';
 import { survivalLines } from '../../screen/survival-lines.ts';
@@ -17,7 +18,7 @@ import {
   noPreview,
   previewOf,
 } from '../apply-preview.ts';
-import { finish, generatedText } from '../change.ts';
+import { finish } from '../change.ts';
 import {
   ChangeCommand,
   type ChangeFlags,
@@ -27,10 +28,12 @@ import {
 import { readConfigFile } from '../config-input.ts';
 import { confirm, isAtTerminal } from '../confirm.ts';
 import { switchFlag, yesFlag } from '../flags.ts';
-import { type KeptText, withKeptSettings } from '../keep-temporary.ts';
+import type { KeptText } from '../keep-settings.ts';
+import { keptNote } from '../kept-note.ts';
 import { parameterWarnings } from '../parameter-warnings.ts';
-import { survivalWith } from '../planned-survival.ts';
+import { newRisks, survivalWith } from '../planned-survival.ts';
 import { quoted } from '../render/command-lines.ts';
+import { checkWitnessRoles } from '../shared-witness.ts';
 import { UserError } from '../user-error.ts';
 
 interface ApplyFlags {
@@ -45,7 +48,7 @@ interface ApplyReport extends ChangeReport {
   readonly changes: ConfigChanges;
   /** Resources that ran and run nowhere with it. */
   readonly stops: readonly string[];
-  /** Temporary settings by people that the file does not mention. */
+  /** Settings that stay although they are from commands and the file does not mention them. */
   readonly kept: readonly string[];
   /** The failures that the cluster survives with it; absent if nothing changes. */
   readonly survival?: Survival;
@@ -54,7 +57,7 @@ interface ApplyReport extends ChangeReport {
 export default class Apply extends ChangeCommand {
   static override summary = 'Apply a configuration file; remove what it does not have.';
   static override description =
-    'Maintenance, standby, stops and bans that were set by commands stay where the file says nothing about them.';
+    'Settings made by commands stay if the file does not mention them: maintenance, standby, stops, bans, roles, fence devices, overlap and options.';
   static override examples: string[] = [
     'apply -f cluster.yaml --dry-run',
     'apply -f cluster.yaml --wait',
@@ -71,7 +74,7 @@ export default class Apply extends ChangeCommand {
       min: 1,
     }),
     rename: switchFlag('accept a file with another cluster name, and take that name'),
-    exact: switchFlag('also end maintenance, standby, stops and bans that commands have set'),
+    exact: switchFlag('also end the settings that commands have made'),
     yes: yesFlag(),
   };
 
@@ -83,27 +86,27 @@ export default class Apply extends ChangeCommand {
     this.doubt(droppedMarks(written).map((it) => `line ${it.line}: ${it.message}; ${it.hint}`));
     const present = await this.client.config();
     checkName(name, wanted, present.config, flags.rename);
-    const before = present.source ?? (await generatedText(present.config));
-    const kept: KeptText = flags.exact
-      ? { text: written, settings: [] }
-      : await withKeptSettings(this.client, before, written);
+    const status = await this.client.status();
+    const { keptText, withKeptSettings } = await import('../keep-settings.ts');
+    const target = { history: this.client, present, status };
+    const kept = await withKeptSettings(target, written, flags.exact);
     const isSame = present.source === kept.text;
-    const status = isSame ? undefined : await this.client.status();
-    if (status !== undefined) {
+    if (!isSame) {
       const { refuseLateProblems } = await import('../late-problems.ts');
       const { members } = status.facts;
       const { config } = present;
       await refuseLateProblems(name, { text: written, config: wanted }, { members, config });
+      checkRevision(flags.index, present.version);
     }
-    if (!isSame) checkRevision(flags.index, present.version);
-    const after = status === undefined ? undefined : await this.#read(kept.text, present, status);
-    const preview = after === undefined ? noPreview : await this.#preview(present, after, flags);
-    const report = await this.#write(kept.text, present, { isSame, name, flags, preview });
-    for (const { text, end } of kept.settings)
-      this.log(safeText(`unchanged: ${text}; to end it: ${end}`));
+    this.doubt(ignoredRoles(wanted, status));
+    const after = isSame ? undefined : kept.config;
+    const preview =
+      after === undefined ? noPreview : await this.#preview(present, after, status, flags);
+    const report = await this.#write(kept, present, { status, name, flags, preview });
+    for (const setting of kept.settings) this.log(safeText(`unchanged: ${keptText(setting)}`));
     if (report.dryRun && report.changed) this.#next(flags, present.version, report);
     const settings = kept.settings.map(({ text }) => text);
-    const survival = after && status && this.#survival(after, status);
+    const survival = after && this.#survival(after, status);
     return {
       ...report,
       ...preview,
@@ -123,49 +126,46 @@ export default class Apply extends ChangeCommand {
     return survival;
   }
 
-  /** The configuration as the agent will read it. Undefined: it refuses it with all that is wrong. */
-  async #read(
-    text: string,
-    { config, source }: ConfigAnswer,
-    { facts }: StatusReport,
-  ): Promise<ClusterConfig | undefined> {
-    const { readForCluster } = await import('../../model/config-file/read-for-cluster.ts');
-    const { level, members } = facts;
-    const read = readForCluster(text, { config, source, level, size: members.length });
-    return read.kind === 'valid' ? read.config : undefined;
-  }
-
   /** Finds out what would stop, prints it, and asks for a confirmation at a terminal. */
   async #preview(
     { config }: ConfigAnswer,
     after: ClusterConfig,
+    status: StatusReport,
     flags: ApplyFlags & ChangeFlags,
   ): Promise<ApplyPreview> {
+    await checkWitnessRoles(this.client, status, after);
     this.doubt(await parameterWarnings(this.client, config, after));
     const preview = await previewOf(this.client, config, after);
+    const risks = newRisks(after, status);
     const lines = lossLines(preview);
-    const mustAsk = isLoss(preview) && !flags['dry-run'] && !flags.yes && isAtTerminal();
-    if (mustAsk) await confirm(safeText(lines.join('; ')), config.name, false);
+    const isHarm = isLoss(preview) || risks.length > 0;
+    const mustAsk = isHarm && !flags['dry-run'] && !flags.yes && isAtTerminal();
+    if (mustAsk) await confirm(safeText([...lines, ...risks].join('; ')), config.name, false);
     else for (const line of lines) this.log(safeText(line));
     return preview;
   }
 
   async #write(
-    text: string,
-    { version }: ConfigAnswer,
+    kept: KeptText,
+    { version, source, isCurrent }: ConfigAnswer,
     work: {
-      readonly isSame: boolean;
+      readonly status: StatusReport;
       readonly name: string;
       readonly flags: ApplyFlags & ChangeFlags;
       readonly preview: ApplyPreview;
     },
   ): Promise<ChangeReport> {
-    const { isSame, name, flags, preview } = work;
+    const { status, name, flags, preview } = work;
+    const { text } = kept;
+    const isSame = source === text;
+    const { isNews, ...note } = keptNote(kept, status, flags.exact);
     const dryRun = flags['dry-run'];
     const what = `${APPLIED}${name}`;
-    const done = isSame
-      ? { changed: false }
-      : await this.client.configure({ text, ifVersion: version, what, dryRun });
+    const mustNote = isNews && isCurrent && !dryRun;
+    const done =
+      isSame && !mustNote
+        ? { changed: false }
+        : await this.client.configure({ text, ifVersion: version, what, dryRun, ...note });
     const changed = done.changed || (dryRun && !isSame);
     const result = await finish(this.client, { ...done, changed }, changeOptions(flags));
     const summary = changesText(preview.changes);
@@ -205,6 +205,14 @@ function checkName(
     `${file} is for cluster '${wanted.name}', and this is '${name}'`,
     `write 'cluster: ${name}' into the file, or add --rename to rename this cluster`,
   );
+}
+
+function ignoredRoles({ nodes }: ClusterConfig, { facts }: StatusReport): readonly string[] {
+  return sharedWitnessesIn(facts.members).flatMap((node) => {
+    const { role = 'auto' } = nodes[node] ?? {};
+    if (role === 'auto' || role === 'witness') return [];
+    return [`${node} is a shared witness and cannot run resources: 'role: ${role}' is ignored`];
+  });
 }
 
 /** The change that was shown by --dry-run is made, or none. */

@@ -1,8 +1,9 @@
 import { integer as integerArg, string } from '@oclif/core/args';
 import { integer, option } from '@oclif/core/flags';
 import { otherExitCodes } from '../../api/exit-codes.ts';
+import type { ConfigAnswer } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import type { ConfigRevision } from '../../model/config-revision.ts';
+import { type ConfigRevision, ROLLBACK } from '../../model/config-revision.ts';
 import { diffLines, unifiedLines } from '../../model/line-diff.ts';
 import { utcText } from '../../model/utc-time.ts';
 import { safeJson, safeText } from '../../screen/safe-text.ts';
@@ -13,6 +14,8 @@ import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
 import { readConfigFile } from '../config-input.ts';
 import { linesFlag } from '../flags.ts';
+import { risksOf } from '../planned-survival.ts';
+import { UserError } from '../user-error.ts';
 
 interface ShowResult {
   readonly configVersion: number;
@@ -27,6 +30,8 @@ interface History {
 interface DiffResult {
   readonly same: boolean;
   readonly lines: readonly string[];
+  /** Differences that `apply` would leave as they are. */
+  readonly kept: readonly string[];
 }
 
 class ConfigShow extends ClusterCommand {
@@ -118,8 +123,8 @@ class ConfigDiff extends ClusterCommand {
   async run(): Promise<DiffResult> {
     const { args } = await this.parse(ConfigDiff);
     const { text } = await readConfigFile(args.file);
-    const { config, source } = await this.client.config();
-    const now = source ?? (await generatedText(config));
+    const present = await this.client.config();
+    const now = present.source ?? (await generatedText(present.config));
     const changes = diffLines(now.split('\n'), text.split('\n'));
     const lines = now === text ? [] : unifiedLines(changes, 3);
     if (lines.length === 0) this.log('no difference');
@@ -127,7 +132,21 @@ class ConfigDiff extends ClusterCommand {
       for (const line of lines) this.log(this.#painted(safeText(line)));
       process.exitCode = otherExitCodes.differs;
     }
-    return { same: lines.length === 0, lines };
+    const kept = lines.length === 0 ? [] : await this.#kept(present, text);
+    for (const line of kept) this.logToStderr(safeText(`apply would keep: ${line}`));
+    return { same: lines.length === 0, lines, kept };
+  }
+
+  async #kept(present: ConfigAnswer, text: string): Promise<readonly string[]> {
+    const { withKeptSettings } = await import('../keep-settings.ts');
+    const target = { history: this.client, present, status: await this.client.status() };
+    try {
+      return (await withKeptSettings(target, text)).settings.map((setting) => setting.text);
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      this.logToStderr(safeText(`apply would refuse it: ${error.message}`));
+      return [];
+    }
   }
 
   #painted(line: string): string {
@@ -162,8 +181,9 @@ class ConfigRollback extends ChangeCommand {
     const { text } = await this.client.revision(args.revision);
     const trouble = `revision ${args.revision} is not valid in this version`;
     const edit = (now: string): string => (now === text ? now : checkedText(text, trouble));
-    const what = `config rollback ${args.revision}`;
-    const result = await changeConfig(this.client, what, edit, changeOptions(flags));
+    const what = `${ROLLBACK}${args.revision}`;
+    const check = async (): Promise<void> => this.doubt(await risksOf(this.client, text));
+    const result = await changeConfig(this.client, what, edit, { ...changeOptions(flags), check });
     return this.report(result, `restored revision ${args.revision} of the configuration`);
   }
 }

@@ -19,6 +19,7 @@ import { PartCommand } from '../part-command.ts';
 import { PowerCommand } from '../power-command.ts';
 import { checkPower, powerNode } from '../power-node.ts';
 import { NodeCommand } from '../resource-command.ts';
+import { checkRole } from '../shared-witness.ts';
 import { switchNode } from '../switch-node.ts';
 import { tryOut } from '../try-out.ts';
 import { UserError } from '../user-error.ts';
@@ -171,6 +172,7 @@ class NodeRole extends ChangeCommand {
       roles.find((known) => known === args.role),
       'the parser has checked the role',
     );
+    checkRole(await this.client.status(), node, role);
     const what = `role ${role}`;
     const result = await switchNode(this.client, node, what, { role }, changeOptions(flags));
     return this.report(result, `${node} ${sentences[role]}`);
@@ -265,7 +267,9 @@ class NodeSet extends PartCommand {
     const { args, flags, argv } = await this.parse(NodeSet);
     const name = args.node;
     const settings = await parseSettings(argv.map(String).slice(1), example);
-    const nodes = nodeNames(await this.client.status());
+    const status = await this.client.status();
+    for (const { key, value } of settings) if (key === 'role') checkRole(status, name, value);
+    const nodes = nodeNames(status);
     const part = { kind: 'node', name, place: ['nodes', name], known: () => nodes, example };
     return this.setPart(part, settings, flags);
   }

@@ -8,12 +8,10 @@ import { counted } from '../../model/reason-text.ts';
 import type { SavedState } from '../../model/saved-state.ts';
 import { utcText } from '../../model/utc-time.ts';
 import { safeText } from '../../screen/safe-text.ts';
-import { generatedText } from '../change.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { readConfigFile } from '../config-input.ts';
 import { switchFlag } from '../flags.ts';
-import { type KeptText, withKeptSettings } from '../keep-temporary.ts';
-import { mayAsk } from '../own-role.ts';
+import type { KeptText } from '../keep-settings.ts';
 import { type QuestionFlags, questionText, readQuestion } from '../question-input.ts';
 import { forecastLines } from '../render/forecast-text.ts';
 import { exportText, readSavedFile, trusting, writePrivate } from '../saved-input.ts';
@@ -152,7 +150,7 @@ export default class Simulate extends ClusterCommand {
       if (exact) throw new UserError('bad-request', '--exact needs -f FILE');
       return undefined;
     }
-    if (!exact && state === undefined) return appliedConfig(this.client, file);
+    if (state === undefined) return appliedConfig(this.client, file, exact);
     return { config: (await readConfigFile(file)).config, kept: [] };
   }
 
@@ -203,22 +201,15 @@ function checkAlone(flags: SimulateFlags): void {
   throw new UserError('bad-request', message, `holdfast simulate --pacemaker ${foreign}`);
 }
 
-/** The configuration after `apply -f FILE`, which keeps temporary settings that people made by commands. */
-async function appliedConfig(client: ControlClient, file: string): Promise<AppliedConfig> {
+/** The configuration after `apply -f FILE`, which keeps settings that people made by commands. */
+async function appliedConfig(
+  client: ControlClient,
+  file: string,
+  isExact: boolean,
+): Promise<AppliedConfig> {
+  const { withKeptSettings } = await import('../keep-settings.ts');
   const written = await readConfigFile(file);
-  const { config, source } = await client.config();
-  const before = source ?? (await generatedText(config));
-  // Without the right to see the history all of them count as set by commands.
-  const revisions = async (): ReturnType<ControlClient['revisions']> =>
-    mayAsk('GET', '/v1/config/revisions/1') ? client.revisions() : [];
-  const history = {
-    revisions,
-    revision: (version: number) => client.revision(version),
-    status: () => client.status(),
-  };
-  const { text, settings } = await withKeptSettings(history, before, written.text);
-  const { readForCluster } = await import('../../model/config-file/read-for-cluster.ts');
-  const { level, members } = (await client.status()).facts;
-  const read = readForCluster(text, { config, source, level, size: members.length });
-  return { config: read.kind === 'valid' ? read.config : written.config, kept: settings };
+  const [present, status] = [await client.config(), await client.status()];
+  const kept = await withKeptSettings({ history: client, present, status }, written.text, isExact);
+  return { config: kept.config ?? written.config, kept: kept.settings };
 }

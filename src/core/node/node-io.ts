@@ -204,6 +204,8 @@ export interface NodeStart {
   readonly sawHalt?: boolean;
   /** Timeout of the host's watchdog, in ms; undefined: it has none. */
   readonly watchdogMs?: number | undefined;
+  /** This program is a shared witness: it cannot run resources. */
+  readonly isSharedWitness?: boolean;
   readonly logLimits?: LogLimits;
 }
 

@@ -53,6 +53,7 @@ import {
   sectionAnswer,
   sectionRefusal,
 } from './section-controller.ts';
+import { SharedWitnessWork } from './shared-witness-work.ts';
 import type { OwnKnowledge } from './status-report.ts';
 import { TaskWork } from './task-work.ts';
 import { WitnessRole } from './witness-role.ts';
@@ -176,7 +177,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     );
     this.#parts = [
       this.#clock,
-      this.#work,
+      start.isSharedWitness ? new SharedWitnessWork(this.#proposals, this.#reports) : this.#work,
       this.#interim,
       this.#tasks,
       this.#fitness,

@@ -1,6 +1,7 @@
 import type { ApiRequest, ApiResponse, SectionChange } from '../../api/requests.ts';
 import { unreachable } from '../../base/assert.ts';
 import { type ClusterConfig, INFINITY_SCORE } from '../../model/config.ts';
+import { KEPT_LEVEL } from '../../model/config-revision.ts';
 import { levelsFor, noFencing } from '../../model/fencing.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { linkAddressText, sameAddress } from '../../model/member-links.ts';
@@ -182,6 +183,7 @@ function configureCommand(
     source: request.source,
     by: request.by,
     what: request.what,
+    ...(request.kept === undefined || state.level < KEPT_LEVEL ? {} : { kept: request.kept }),
   });
 }
 

@@ -45,6 +45,7 @@ import { program, raiseLevel } from './program.ts';
 import type { KeptRevision } from './revisions.ts';
 import { entryOf } from './section-entry.ts';
 import type { SavedSection, SectionStates } from './section-states.ts';
+import { sharedWitness } from './shared-witness.ts';
 import { SnapshotText } from './snapshot-text.ts';
 import { emptyState, instanceKey, type State } from './state.ts';
 
@@ -316,6 +317,8 @@ export class ClusterState {
         return leave(state, command);
       case 'program':
         return program(state, command);
+      case 'shared-witness':
+        return sharedWitness(state, command);
       case 'raise-level':
         return raiseLevel(state, command);
       case 'halt':

@@ -7,12 +7,13 @@ import { nodeId } from '../../model/ids.ts';
 import { linkAddressText, numberLinks } from '../../model/member-links.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { resourceById } from '../../model/resources.ts';
+import { sharedWitnessesIn, withWitnessRole } from '../../model/shared-witness.ts';
 import { record } from './event-log.ts';
 import { forgetChecks } from './fencing.ts';
 import { forgetLeftovers, recallCopies } from './instances.ts';
 import { pruneInterrupted } from './interrupted.ts';
 import { noteKeepers } from './members.ts';
-import { keepRevision } from './revisions.ts';
+import { keepRevision, noteKept } from './revisions.ts';
 import { entryOf } from './section-entry.ts';
 import type { State } from './state.ts';
 
@@ -44,15 +45,19 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
       `the configuration is at version ${state.configVersion}, not ${command.ifVersion}`,
     );
   }
+  const config = withWitnessRole(command.config, sharedWitnessesIn(state.members.values()));
   const same =
-    canonicalJson(command.config) === canonicalJson(state.config) &&
-    command.source === state.configSource;
-  if (same) return unchanged;
+    canonicalJson(config) === canonicalJson(state.config) && command.source === state.configSource;
+  if (same) {
+    noteKept(state, command.kept);
+    return unchanged;
+  }
   const before = state.config;
-  state.config = command.config;
+  state.config = config;
   state.configSource = command.source;
   state.configVersion = state.index;
   keepRevision(state, command.atMs, command.by, command.what);
+  noteKept(state, command.kept);
   recallCopies(state, command.atMs);
   forgetLeftovers(state);
   pruneInterrupted(state);

@@ -1,4 +1,7 @@
 import type { ClusterConfig } from '../config.ts';
+import type { NodeId } from '../ids.ts';
+import { withoutWitnessRole, withWitnessRole } from '../shared-witness.ts';
+import { setNode } from './edit-config.ts';
 import { newerSettings } from './newer-settings.ts';
 import { problemsAt } from './problem-at.ts';
 import { type ReadConfig, readConfig } from './read-config.ts';
@@ -15,6 +18,25 @@ export interface PresentCluster {
   readonly level?: number | undefined;
   /** Number of its nodes; undefined: 1. */
   readonly size?: number;
+  /** Its members that are shared witnesses. */
+  readonly sharedWitnesses?: readonly NodeId[];
+}
+
+/** A configuration with the text that the cluster stores for it. */
+export type ReadSource = ReadConfig & { readonly source: string };
+
+/** The same as `readForCluster`, but shared witnesses get their role, also in the text. */
+export function readSource(text: string, present: PresentCluster): ReadSource {
+  const read = readForCluster(text, present);
+  const { sharedWitnesses = [] } = present;
+  if (read.kind === 'invalid') return { ...read, source: text };
+  const lacking = withoutWitnessRole(read.config, sharedWitnesses);
+  if (lacking.length === 0) return { ...read, source: text };
+  const source = lacking.reduce((before, node) => setNode(before, node, { role: 'witness' }), text);
+  const again = readForCluster(source, present);
+  if (again.kind === 'valid') return { ...again, source };
+  // Such as a file with `two-node: true`, which is valid for any cluster as long as it names two nodes.
+  return { ...read, config: withWitnessRole(read.config, lacking), source: text };
 }
 
 /**

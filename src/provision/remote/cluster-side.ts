@@ -1,5 +1,6 @@
 import type { StatusReport } from '../../api/requests.ts';
 import { renameNode } from '../../model/config-file/rename-node.ts';
+import { BY_COMMAND_VARIABLE } from '../../model/config-revision.ts';
 import type { RemoteHost } from './remote-host.ts';
 import { quoted } from './shell-words.ts';
 
@@ -44,12 +45,27 @@ export class RemoteCluster implements ClusterSide {
   }
 
   async renameNode(from: string, to: string): Promise<void> {
+    const ids = [`nodes.${to}.role`, `nodes.${to}.attributes.site`, `fencing.levels.${to}`];
+    await this.#edit((text) => renameNode(text, from, to), ids, false);
+  }
+
+  /** These settings of the configuration are from a command line: a file that does not mention them keeps them. */
+  async setByCommand(ids: readonly string[]): Promise<void> {
+    if (ids.length > 0) await this.#edit((text) => text, ids, true);
+  }
+
+  async #edit(
+    edit: (text: string) => string,
+    ids: readonly string[],
+    isAlways: boolean,
+  ): Promise<void> {
     const shown = await this.#ask<{ readonly configVersion: number; readonly text: string }>(
       'holdfast config show --json',
     );
-    const text = renameNode(shown.text, from, to);
-    if (text === shown.text) return;
-    const apply = `printf %s ${quoted(text)} | holdfast apply -f - --index=${shown.configVersion} --json`;
+    const text = edit(shown.text);
+    if (text === shown.text && !isAlways) return;
+    const named = `${BY_COMMAND_VARIABLE}=${quoted(ids.join(','))}`;
+    const apply = `printf %s ${quoted(text)} | ${named} holdfast apply -f - --index=${shown.configVersion} --json`;
     // Settings by commands are in this text already. Nodes of the first version know no --exact.
     const knowsExact = 'holdfast apply --help | grep -q -e --exact';
     await this.#ask(`if ${knowsExact}; then ${apply} --exact; else ${apply}; fi`);

@@ -24,6 +24,8 @@ export interface CreateOptions {
     readonly parsed: ClusterConfig;
     /** It is from a file, and is applied when all nodes are members. Otherwise it is the initial configuration. */
     readonly isWritten: boolean;
+    /** Ids of its settings that are from flags, and not from the file. */
+    readonly byFlags: readonly string[];
   };
   /** Undefined: it is installed already. */
   readonly package: PackageFile | undefined;
@@ -326,11 +328,13 @@ async function applied(
       return voters.length >= wanted;
     });
     const isNeeded = config.isWritten && (await side.apply(config.text, true));
-    if (!isNeeded) return { configChanged: false, configFailure: undefined, voters };
-    say({ host: side.host, state: 'doing', text: 'applying the configuration' });
-    await side.apply(config.text, false);
-    say({ host: side.host, state: 'done', text: 'applied the configuration' });
-    return { configChanged: true, configFailure: undefined, voters };
+    if (isNeeded) {
+      say({ host: side.host, state: 'doing', text: 'applying the configuration' });
+      await side.apply(config.text, false);
+      say({ host: side.host, state: 'done', text: 'applied the configuration' });
+    }
+    await side.setByCommand(config.byFlags);
+    return { configChanged: isNeeded, configFailure: undefined, voters };
   } catch (error) {
     const words = error instanceof Error ? error.message : String(error);
     const also = unwanted.length > 0 ? ' (hosts are missing)' : '';

@@ -5,6 +5,7 @@ import { apiError } from '../../../src/api/api-error.ts';
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../src/api/requests.ts';
 import { ControlServer } from '../../../src/daemon/control-server.ts';
 import type { PresentCluster } from '../../../src/model/config-file/read-for-cluster.ts';
+import { sharedWitnessesIn } from '../../../src/model/shared-witness.ts';
 import { Cluster, type ClusterShape } from '../../sim/support/cluster.ts';
 import { type CommandEnd, runCommand } from './run-command.ts';
 
@@ -76,7 +77,9 @@ export class ServedCluster {
     const facts = this.cluster.status(host)?.facts;
     if (read?.kind !== 'config' || facts === undefined) return { version: 0 };
     const { config, source, version } = read;
-    return { config, source, version, level: facts.level, size: facts.members.length };
+    const { level, members } = facts;
+    const sharedWitnesses = sharedWitnessesIn(members);
+    return { config, source, version, level, size: members.length, sharedWitnesses };
   }
 
   #answer(host: number, request: ApiRequest): ApiResponse {

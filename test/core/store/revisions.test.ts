@@ -1,7 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { keepRevision } from '../../../src/core/store/revisions.ts';
 import { emptyState, type State } from '../../../src/core/store/state.ts';
-import { REVISION_TEXTS_MAX, REVISIONS_KEPT } from '../../../src/model/config-revision.ts';
+import {
+  isFromFile,
+  KEPT_LEVEL,
+  REVISION_TEXTS_MAX,
+  REVISIONS_KEPT,
+} from '../../../src/model/config-revision.ts';
 
 function withRevisions(texts: readonly (string | undefined)[]): State {
   const state = emptyState();
@@ -28,6 +33,17 @@ describe('revisions of the configuration', () => {
     const { revisions } = withRevisions(texts);
     expect(revisions).toHaveLength(REVISIONS_KEPT);
     expect(revisions[0]?.version).toBe(6);
+  });
+
+  test('the last file stays with its text, however many commands follow, from its feature level on', () => {
+    const lastFile = (level: number): string | undefined => {
+      const state = { ...emptyState(), level, configSource: 'the file' };
+      keepRevision(state, 0, 'root', 'applied cluster.yaml');
+      state.configSource = 'x'.repeat(REVISION_TEXTS_MAX / 10);
+      for (let i = 0; i < REVISIONS_KEPT + 5; i += 1) keepRevision(state, i, 'root', 'a command');
+      return state.revisions.find(isFromFile)?.text;
+    };
+    expect([lastFile(KEPT_LEVEL - 1), lastFile(KEPT_LEVEL)]).toEqual([undefined, 'the file']);
   });
 
   test('of large texts only the newest are kept, and always the one to go back to', () => {

@@ -7,14 +7,15 @@ import {
   withDrained,
   withoutBackEnd,
 } from '../../../src/model/config-file/edit-farm.ts';
+import {
+  identityOf,
+  plainFile,
+  withSettings,
+} from '../../../src/model/config-file/kept-settings.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { readForCluster } from '../../../src/model/config-file/read-for-cluster.ts';
 import { renameNode } from '../../../src/model/config-file/rename-node.ts';
-import {
-  isSameSetting,
-  temporarySettings,
-  withSettings,
-} from '../../../src/model/config-file/temporary-settings.ts';
+import { temporarySettings } from '../../../src/model/config-file/temporary-settings.ts';
 import { writeConfig } from '../../../src/model/config-file/write-config.ts';
 import type { FarmConfig } from '../../../src/model/farm.ts';
 import { configOf } from './config-of-section.ts';
@@ -185,15 +186,15 @@ describe('commands that change a farm', () => {
   test('a drained back end stays drained when a file without that is applied', () => {
     const farm = farmIn(text);
     const drained = changeFarm(text, farm, withDrained(farm, '192.0.2.14:8080', true));
-    const [setting, second] = temporarySettings(drained, 0);
+    const [setting, second] = temporarySettings(plainFile(drained), 0);
     expect(setting).toMatchObject({
       text: '192.0.2.14:8080 is drained in the farm shop',
       end: 'holdfast farm drain shop 192.0.2.14:8080 --undo',
     });
     expect(second).toBeUndefined();
     if (setting === undefined) return;
-    const [kept] = temporarySettings(withSettings(text, [setting]), 0);
-    expect(kept !== undefined && isSameSetting(kept, setting)).toBe(true);
+    const [kept] = temporarySettings(plainFile(withSettings(text, [setting])), 0);
+    expect(kept && identityOf(kept)).toBe(identityOf(setting));
   });
 
   test('a node gets its new name in farms as well', () => {

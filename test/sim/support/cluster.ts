@@ -40,6 +40,8 @@ export interface ClusterShape {
   readonly protection?: Protection;
   /** The last of three nodes is a witness. */
   readonly witness?: boolean;
+  /** The last node runs the program of a shared witness. */
+  readonly sharedWitness?: boolean;
   readonly resources?: readonly ResourceConfig[];
   readonly options?: Partial<ClusterOptions>;
   readonly rules?: readonly Rule[];
@@ -78,7 +80,13 @@ export class Cluster {
     this.simulation = new Simulation({
       seed,
       nodes,
-      machines: realMachines,
+      machines: {
+        ...realMachines,
+        node: (start) => {
+          const isSharedWitness = shape.sharedWitness === true && start.self === names.at(-1);
+          return realMachines.node({ ...start, isSharedWitness });
+        },
+      },
       image: createdCluster(names, firstVoters(names, protection), config),
       observers: [
         ...(shape.twoHistories === true ? [] : [log]),

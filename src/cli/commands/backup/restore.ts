@@ -8,6 +8,7 @@ import { type ChangeOptions, finish } from '../../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
 import { confirm } from '../../confirm.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
+import { risksOf } from '../../planned-survival.ts';
 import { restoreTree, treeBackupFile } from '../../tree-backup.ts';
 import { UserError } from '../../user-error.ts';
 
@@ -51,6 +52,7 @@ export default class BackupRestore extends ChangeCommand {
     const differences = differencesOf(backup, status);
     const sections = await changedSections(this.client, backup);
     const isSame = source === backup.config && differences.length === 0 && sections.length === 0;
+    if (source !== backup.config) this.doubt(await risksOf(this.client, backup.config));
     if (!options.dryRun && !isSame) {
       const what = `replace configuration ${version} with the one in ${args.file}`;
       await confirm(what, status.cluster, flags.yes);

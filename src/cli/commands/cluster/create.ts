@@ -136,7 +136,13 @@ async function wantedConfig(name: string | undefined, flags: Flags): Promise<Wan
     const [problem] = read.problems;
     throw new UserError('invalid-config', problem?.message ?? 'the roles contradict each other');
   }
-  return { text: written, parsed: read.config, isWritten: flags.file !== undefined };
+  const byFlags = [
+    ...[...flags.voter, ...flags.learner, ...flags.witness].map((node) => `nodes.${node}.role`),
+    ...(flags.profile === 'fast' ? ['profile', 'detect.min', 'self-stop'] : []).map(
+      (key) => `options.${key}`,
+    ),
+  ];
+  return { text: written, parsed: read.config, isWritten: flags.file !== undefined, byFlags };
 }
 
 /** The defaults for two nodes are not for more of them, if only two are named in the file. */

@@ -8,6 +8,7 @@ import { runProgram } from '../../../programs/run-program.ts';
 import { finish, generatedText } from '../../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
 import { readConfigFile } from '../../config-input.ts';
+import { risksOf } from '../../planned-survival.ts';
 import { quoted } from '../../render/command-lines.ts';
 import { errorLines, reportedError } from '../../report-error.ts';
 import { UserError } from '../../user-error.ts';
@@ -36,6 +37,7 @@ export default class ConfigEdit extends ChangeCommand {
       );
     }
     const { dryRun } = options;
+    this.doubt(await risksOf(this.client, text));
     const change = { text, ifVersion: version, what: 'config edit', dryRun };
     const done = await this.client.configure(change).catch((error: unknown) => {
       throw withPlace(error, placeText(file, text, config));
