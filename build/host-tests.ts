@@ -26,6 +26,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/discovery/patroni.test.ts',
   'test/e2e/fence-troubles.test.ts',
   'test/e2e/fit-scripts.test.ts',
+  'test/e2e/history.test.ts',
   'test/e2e/ipmi.test.ts',
   'test/e2e/insight.test.ts',
   'test/e2e/keepalived.test.ts',

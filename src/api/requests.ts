@@ -193,7 +193,13 @@ export type ApiResponse =
     }
   /** The JSON of a `KeptDecision`, packed with gzip, in base64. */
   | { readonly kind: 'decision'; readonly packed: string }
-  | { readonly kind: 'events'; readonly events: readonly ClusterEvent[]; readonly last: number }
+  | {
+      readonly kind: 'events';
+      readonly events: readonly ClusterEvent[];
+      readonly last: number;
+      /** Only the asked node knows these so far, because it has no quorum. They have no number yet. */
+      readonly unreported?: readonly ClusterEvent[];
+    }
   /** By node. If a node does not answer, its result has the reason. */
   | {
       readonly kind: 'alert-test';

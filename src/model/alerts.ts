@@ -72,6 +72,8 @@ export function alertKindOf(what: Happening): AlertKind | undefined {
     case 'node-lost':
     case 'node-down':
     case 'went-alone':
+    case 'contact-lost':
+    case 'lease-ended':
     case 'coordination-serves':
     case 'coordination-fails':
       return 'node';
@@ -84,6 +86,8 @@ export function alertKindOf(what: Happening): AlertKind | undefined {
     case 'done':
       return what.action === 'probe' ? undefined : 'resource';
     case 'failed':
+    case 'alone-started':
+    case 'alone-failed':
     case 'forced':
     case 'degraded':
     case 'fitness':

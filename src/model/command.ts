@@ -1,5 +1,6 @@
 import type { AlertStatus } from './alerts.ts';
 import type { ClusterConfig } from './config.ts';
+import type { LocalHappening } from './event.ts';
 import type { FenceAction, FenceCause, FenceTry } from './fencing.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
@@ -8,6 +9,19 @@ import type { MemberAddress, NoticeType, Order, OrderAnswer, Unfit } from './sta
 
 /** The feature level from which on the times in the state follow the clock of the leader. */
 export const CLOCK_SET_LEVEL = 10;
+
+/** The feature level from which on the history has true times, and what nodes did without a quorum. */
+export const HISTORY_LEVEL = 11;
+
+/** An event as its node reports it. Times are ages, because the clocks of the nodes may differ. */
+export interface LocalReport {
+  /** Distinguishes it from the other reports of the node, so that a second copy is known. */
+  readonly report: number;
+  readonly agoMs: number;
+  /** The last event of the cluster that the node knew then. */
+  readonly follows: number;
+  readonly what: LocalHappening;
+}
 
 /** What the log holds: each changes the replicated state in the same way on every node. */
 export type Command = (
@@ -90,7 +104,13 @@ export type Command = (
    */
   | { readonly kind: 'clock-set'; readonly node: NodeId; readonly byMs: number }
   /** R6: a majority of voters promised the incarnation away. */
-  | { readonly kind: 'lost'; readonly node: NodeId; readonly incarnation: number }
+  | {
+      readonly kind: 'lost';
+      readonly node: NodeId;
+      readonly incarnation: number;
+      /** For the history: since when the leader has not heard it. Since feature level 11. */
+      readonly silentMs?: number | 'unknown';
+    }
   /** R7 or a confirmed fencing: nothing of the lost incarnation can run any more. */
   | {
       readonly kind: 'down';
@@ -114,6 +134,8 @@ export type Command = (
       readonly tries: readonly FenceTry[];
       /** Devices that are proven off. */
       readonly off: readonly string[];
+      /** As in `lost`. */
+      readonly silentMs?: number | 'unknown';
       readonly by: string;
     }
   /** A request to fence the node. A lost node needs none: it is fenced if it has a device. */
@@ -204,7 +226,13 @@ export type Command = (
       readonly reason: string;
       /** Its node had lost the lease, and stopped it. */
       readonly byLease?: true;
+      /** For the history: it was last known to work this long before the failure was found. Since feature level 11. */
+      readonly uncheckedMs?: number;
+      /** As in `OrderAnswer`. */
+      readonly agoMs?: number;
     }
+  /** What happened on a node while it could not write to the log. For the history only; since feature level 11. */
+  | { readonly kind: 'local-events'; readonly reports: readonly LocalReport[] }
   /** An instance runs on a node that should not run it: it is probed again. Since feature level 4. */
   | {
       readonly kind: 'found';

@@ -1,6 +1,6 @@
 import { unreachable } from '../base/assert.ts';
 import { clockDifferenceText, spanText } from './duration.ts';
-import type { ClusterEvent, Happening } from './event.ts';
+import type { ClusterEvent, Happening, LocalHappening } from './event.ts';
 import type { FenceCause } from './fencing.ts';
 import { listText, reasonText } from './reason-text.ts';
 import { shownText } from './stored-texts.ts';
@@ -49,7 +49,16 @@ export function happeningText(what: Happening): string {
     case 'node-stays':
       return `${what.node} is no longer leaving: it stays in the cluster`;
     case 'node-lost':
-      return `${what.node} is lost: its heartbeats do not reach a majority of the voters`;
+      return `${what.node} is lost: its heartbeats do not reach a majority of the voters${silenceText(what.silentMs)}`;
+    case 'contact-lost':
+    case 'lease-ended':
+    case 'alone-begun':
+    case 'alone-ended':
+    case 'alone-started':
+    case 'alone-stopped':
+    case 'alone-failed':
+    case 'events-dropped':
+      return localText(what);
     case 'node-down':
       return `${what.node} is down: ${downText(what)}, so its resources have stopped${exceptText(what.outlasting)}`;
     case 'fence-wanted':
@@ -139,6 +148,41 @@ export function happeningText(what: Happening): string {
   }
 }
 
+function silenceText(silentMs: Of<'node-lost'>['silentMs']): string {
+  return typeof silentMs === 'number' ? ` (last heard ${spanText(silentMs)} before)` : '';
+}
+
+function localText(what: LocalHappening): string {
+  const { node } = what;
+  switch (what.kind) {
+    case 'contact-lost': {
+      const names = listText(what.peers.map((peer) => peer.node));
+      const silentMs = Math.min(...what.peers.map((peer) => peer.silentMs));
+      return `${node} has lost contact with ${names} and has no quorum${silenceText(silentMs)}`;
+    }
+    case 'lease-ended': {
+      const cause = what.withoutAgent === true ? ' while its agent did not work' : '';
+      const stops = what.stopped.length === 0 ? [] : [`stops ${listText(what.stopped)}`];
+      const demotes = what.demoted.length === 0 ? [] : [`demotes ${listText(what.demoted)}`];
+      return `${node} has lost its lease${cause}: it ${[...stops, ...demotes].join(' and ')}`;
+    }
+    case 'alone-begun':
+      return `${node} ${what.hasBooted ? 'starts' : 'continues'} without ${what.peer}, with the resources that may overlap`;
+    case 'alone-ended':
+      return `${node} is no longer alone${what.stopped.length === 0 ? '' : `: it stops ${listText(what.stopped)} to join again`}`;
+    case 'alone-started':
+      return `${what.instance} is started on ${node} (without a quorum)`;
+    case 'alone-stopped':
+      return `stop ${what.instance} on ${node} (without a quorum)`;
+    case 'alone-failed':
+      return `${failedText(what)} (without a quorum)`;
+    case 'events-dropped':
+      return `${what.count} events of ${node} are missing here: it was without a quorum for too long`;
+    default:
+      return unreachable(what);
+  }
+}
+
 function maintenanceText({ service, node, id, text, by }: Of<'service-maintenance'>): string {
   const what = id ?? (service === undefined ? 'every service' : `service ${service}`);
   const where = node === undefined ? '' : ` on ${node}`;
@@ -209,7 +253,8 @@ function doneText({ action, instance, node, outcome, durationMs }: Of<'done'>): 
   return `${instance} is ${outcome} on ${node} (${time})`;
 }
 
-function failedText({ action, instance, node, exitCode, text }: Of<'failed'>): string {
+function failedText(what: Omit<Of<'failed'>, 'kind'>): string {
+  const { action, instance, node, exitCode, text } = what;
   if (action === 'exit') return `${instance} died on ${node}: ${text}`;
   return `${action} of ${instance} failed on ${node} (exit code ${exitCode}): ${text}`;
 }

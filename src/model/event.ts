@@ -10,22 +10,90 @@ export interface ClusterEvent {
   readonly number: number;
   /** Index of the log entry that it comes from. */
   readonly index: number;
-  /** Leader's wall clock, ms since 1970. */
+  /** When it happened, by the leader's wall clock, in ms since 1970. */
   readonly atMs: number;
   readonly what: Happening;
+  /**
+   * Set if it reached the log later than it happened, so that events with lower numbers may be newer: the number of the last
+   * event that is certain to be older.
+   */
+  readonly follows?: number;
+}
+
+/** The number of an event that only the asked node knows so far. */
+export const UNREPORTED = 0;
+
+/** A node that another one no longer heard. */
+export interface SilentPeer {
+  readonly node: NodeId;
+  readonly incarnation: number;
+  /** It was last heard this long before the event, in ms. */
+  readonly silentMs: number;
+  /** It was heard again as the same member: it had not failed. */
+  readonly hasContinued?: true;
+}
+
+/** What happened on a node while it could not write to the log. Since feature level 11. */
+export type LocalHappening = { readonly node: NodeId } & (
+  | { readonly kind: 'contact-lost'; readonly peers: readonly SilentPeer[] }
+  | {
+      readonly kind: 'lease-ended';
+      readonly incarnation: number;
+      readonly stopped: readonly InstanceId[];
+      /** Promoted copies that continue unpromoted. */
+      readonly demoted: readonly InstanceId[];
+      /** The agent did not work at that moment: the heart acted alone. */
+      readonly withoutAgent?: true;
+    }
+  /** Of two nodes, the one without a vote runs what may overlap. `hasBooted`: it was no member. */
+  | { readonly kind: 'alone-begun'; readonly peer: NodeId; readonly hasBooted: boolean }
+  | { readonly kind: 'alone-ended'; readonly stopped: readonly InstanceId[] }
+  | {
+      readonly kind: 'alone-started';
+      readonly instance: InstanceId;
+      readonly reason: Reason | undefined;
+    }
+  | { readonly kind: 'alone-stopped'; readonly instance: InstanceId }
+  | ({ readonly kind: 'alone-failed' } & Failed)
+  /** It had more to report than it keeps. */
+  | { readonly kind: 'events-dropped'; readonly count: number }
+);
+
+interface Failed {
+  readonly instance: InstanceId;
+  readonly action: AgentAction | 'exit';
+  readonly exitCode: number;
+  readonly text: string;
+  /** It was last known to work this long before the event, in ms; undefined: until the event. */
+  readonly uncheckedMs?: number;
 }
 
 export type Happening =
+  /** `report` distinguishes it from the other reports of its node. */
+  | (LocalHappening & { readonly report: number })
   | { readonly kind: 'cluster-created'; readonly name: string; readonly node: NodeId }
   | { readonly kind: 'node-added' | 'node-removed'; readonly node: NodeId }
   /** A join request with an expired or used token. */
   | { readonly kind: 'join-refused'; readonly node: NodeId; readonly text: string }
   | {
-      readonly kind: 'node-joined' | 'node-left' | 'node-leaving' | 'node-stays';
+      readonly kind: 'node-joined';
+      readonly node: NodeId;
+      readonly incarnation: number;
+      /** Its previous incarnation, if that ended with its host while no quorum could declare it lost. */
+      readonly unnoticed?: number;
+    }
+  | {
+      readonly kind: 'node-left' | 'node-leaving' | 'node-stays';
       readonly node: NodeId;
       readonly incarnation: number;
     }
-  | { readonly kind: 'node-lost'; readonly node: NodeId; readonly incarnation: number }
+  | {
+      readonly kind: 'node-lost';
+      readonly node: NodeId;
+      readonly incarnation: number;
+      /** The leader had last heard it this long before the event, in ms. `unknown`: not since its own start. */
+      readonly silentMs?: number | 'unknown';
+    }
   | {
       readonly kind: 'node-down';
       readonly node: NodeId;
@@ -113,14 +181,7 @@ export type Happening =
       readonly outcome: InstanceRole;
       readonly durationMs: number;
     }
-  | {
-      readonly kind: 'failed';
-      readonly instance: InstanceId;
-      readonly node: NodeId;
-      readonly action: AgentAction | 'exit';
-      readonly exitCode: number;
-      readonly text: string;
-    }
+  | ({ readonly kind: 'failed'; readonly node: NodeId } & Failed)
   /** A stop that failed was carried through by killing what was left. */
   | {
       readonly kind: 'forced';

@@ -250,6 +250,8 @@ export interface OrderAnswer {
   /** Of a probe: this node had started it itself while it was alone, so it stays where it runs. */
   readonly isOwn?: true;
   readonly durationMs: number;
+  /** For the history: how long the node had to wait for a leader, in ms. Since feature level 11. */
+  readonly agoMs?: number;
 }
 
 /** Copies of a clone are notified before an operation is carried out, and after it. */

@@ -1,73 +1,65 @@
 import { sortedBy } from '../base/order.ts';
-import type { ClusterEvent, Happening } from './event.ts';
-import type { InstanceId, NodeId } from './ids.ts';
-import { reasonText } from './reason-text.ts';
+import type { ClusterEvent } from './event.ts';
+import { inOrderOfTime } from './event-order.ts';
+import type { InstanceId } from './ids.ts';
+import { TimelineReader } from './timeline-reader.ts';
+import type { Stretch } from './timeline-track.ts';
 
-/** A stretch of time in which an instance was in one place, or nowhere. Wall clock, ms since 1970. */
-export interface TimelineSpan {
+/** A stretch of time in which an instance was in one place, or nowhere. */
+export interface TimelineSpan extends Stretch {
   readonly instance: InstanceId;
-  readonly fromMs: number;
-  /** Undefined: it lasts. */
-  readonly untilMs: number | undefined;
-  /** Undefined: it was nowhere that could be relied upon. */
-  readonly node: NodeId | undefined;
-  /** Why it began, in the words of the events. */
-  readonly why: string | undefined;
 }
 
-/** Where something is from now on. */
-type Turn = Pick<TimelineSpan, 'node' | 'why'>;
+/** A time in which clients were not served. */
+export type Downtime = Pick<Stretch, 'fromMs' | 'untilMs' | 'why' | 'isAtMost'>;
 
 /**
- * Where the instances ran and when they were away, from the events that are kept: one after the other, each oldest
- * first. An instance is away from the moment at which its stop was ordered, its failure noticed or its node lost,
- * until a start is done.
+ * Where the instances ran and when they were away: one after the other, each oldest first. `events`: by their numbers,
+ * then the unreported ones of the asked node.
+ *
+ * An instance is away from the last moment at which it was known to work until a start is done. That moment is the order
+ * of its stop, the end of its process, its last good monitor, the end of the lease, or the last heartbeat of its node:
+ * also of a node that was only cut off, because clients may have been cut off with it.
  */
 export function timelineOf(
   events: readonly ClusterEvent[],
   isAsked: (instance: InstanceId) => boolean,
 ): readonly TimelineSpan[] {
-  const open = new Map<InstanceId, TimelineSpan>();
-  const started = new Map<InstanceId, string>();
-  const ended: TimelineSpan[] = [];
-  const turn = (instance: InstanceId, fromMs: number, next: Turn | undefined): void => {
-    const before = open.get(instance);
-    if (next === undefined || (before !== undefined && before.node === next.node)) return;
-    if (before !== undefined) ended.push({ ...before, untilMs: fromMs });
-    open.set(instance, { instance, fromMs, untilMs: undefined, ...next });
-  };
-  for (const { atMs, what } of events) {
-    if (what.kind === 'node-lost') {
-      const why = `${what.node} is lost`;
-      for (const { instance, node } of [...open.values()]) {
-        if (node === what.node) turn(instance, atMs, { node: undefined, why });
-      }
-    } else if ('instance' in what && isAsked(what.instance)) {
-      const { instance } = what;
-      if (what.kind === 'ordered' && what.action === 'start') {
-        started.set(instance, reasonText(what.reason));
-      }
-      const isHere = open.get(instance)?.node === what.node;
-      turn(instance, atMs, isHere ? awayBy(what) : runningBy(what, started.get(instance)));
+  const { instances } = new TimelineReader(inOrderOfTime(events), isAsked).places;
+  return sortedBy(instances, ([instance]) => instance).flatMap(([instance, { stretches }]) =>
+    stretches.map((stretch) => ({ instance, ...stretch })),
+  );
+}
+
+/**
+ * When the service that these instances make up was down, oldest first: any of its resources was away. A clone is away
+ * while no copy runs, or none is promoted.
+ */
+export function downtimesOf(
+  events: readonly ClusterEvent[],
+  isAsked: (instance: InstanceId) => boolean,
+): readonly Downtime[] {
+  const away = new TimelineReader(inOrderOfTime(events), isAsked).places
+    .services()
+    .flat()
+    .filter(({ node, isUnknown }) => node === undefined && isUnknown !== true)
+    .toSorted((a, b) => a.fromMs - b.fromMs);
+  const downtimes: Downtime[] = [];
+  for (const { fromMs, untilMs, why, isAtMost } of away) {
+    const last = downtimes.at(-1);
+    if (last === undefined || (last.untilMs !== undefined && last.untilMs < fromMs)) {
+      downtimes.push({ fromMs, untilMs, why, ...(isAtMost === undefined ? {} : { isAtMost }) });
+    } else if (last.untilMs !== undefined && (untilMs === undefined || untilMs > last.untilMs)) {
+      downtimes.splice(-1, 1, { ...last, untilMs });
     }
   }
-  return sortedBy([...ended, ...open.values()], ({ instance }) => instance);
+  return downtimes;
 }
 
-/** The end of a stay. */
-function awayBy(what: Happening): Turn | undefined {
-  if (what.kind === 'ordered' && what.action === 'stop') {
-    return { node: undefined, why: reasonText(what.reason) };
-  }
-  if (what.kind === 'done' && what.outcome === 'stopped')
-    return { node: undefined, why: undefined };
-  if (what.kind !== 'failed') return undefined;
-  const how = what.action === 'exit' ? 'it died' : `${what.action} failed`;
-  return { node: undefined, why: `${how}: ${what.text}` };
-}
-
-/** The beginning of a stay: a finished start, or a probe that found it running. */
-function runningBy(what: Happening, why: string | undefined): Turn | undefined {
-  if (what.kind !== 'done' || what.outcome === 'stopped') return undefined;
-  return { node: what.node, why: what.action === 'start' ? why : undefined };
+/** All that an answer of a node says about the past, as `timelineOf` needs it. */
+export function knownEvents(answer: {
+  readonly events: readonly ClusterEvent[];
+  readonly unreported?: readonly ClusterEvent[] | undefined;
+}): readonly ClusterEvent[] {
+  return [...answer.events, ...(answer.unreported ?? [])];
 }

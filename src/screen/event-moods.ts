@@ -5,7 +5,11 @@ import type { Mood } from './paint.ts';
 export const eventMoods: Partial<Readonly<Record<Happening['kind'], Mood>>> = {
   'node-lost': 'bad',
   'node-down': 'bad',
+  'contact-lost': 'bad',
+  'lease-ended': 'bad',
   failed: 'bad',
+  'alone-failed': 'bad',
+  'alone-started': 'good',
   refused: 'warn',
   'node-joined': 'good',
   done: 'good',

@@ -1,5 +1,5 @@
 import type { HeldPromise } from '../core/membership/heart-protocol.ts';
-import type { DiskState, DiskWrite } from '../core/node/node-io.ts';
+import type { DiskState, DiskWrite, StoredEvent } from '../core/node/node-io.ts';
 import type { RaftWrite } from '../core/raft/contract.ts';
 import type { Entry, RaftConfiguration, RaftSnapshot } from '../core/raft/entry.ts';
 import type { Command } from '../model/command.ts';
@@ -15,6 +15,7 @@ export interface DiskImage {
   promises: readonly HeldPromise[];
   floor: number;
   detectMaxMs: number;
+  unreported?: readonly StoredEvent[] | undefined;
 }
 
 export function emptyImage(): DiskImage {
@@ -49,7 +50,8 @@ export function readImage(image: DiskImage): DiskState {
 
 /** Carries out one atomic write. */
 export function applyWrite(image: DiskImage, write: DiskWrite): DiskImage {
-  const { raft, promises, floor, detectMaxMs } = write;
+  const { raft, promises, floor, detectMaxMs, unreported } = write;
+  if (unreported !== undefined) image.unreported = unreported;
   if (raft !== undefined) applyRaft(image, raft);
   if (promises !== undefined) image.promises = [...promises];
   if (detectMaxMs !== undefined) image.detectMaxMs = detectMaxMs;

@@ -110,6 +110,7 @@ export class Host {
   #note: VoterNote | undefined;
   #heartRun = 0;
   #agentRuns = 0;
+  #agentBrokenUntil = 0;
   #boots = 0;
   #fedAtMs = 0;
   #firstOperation = 1;
@@ -258,6 +259,12 @@ export class Host {
     this.#trace(() => 'agent killed');
     this.#endAgent('closed');
     this.#reportAgentDown();
+  }
+
+  /** The agent dies, and no new one comes up for this time. */
+  breakAgent(ms: number): void {
+    this.#agentBrokenUntil = this.#world.queue.now + ms;
+    this.killAgent();
   }
 
   /** A process stops for a while (SIGSTOP, swapping, a long garbage collection). */
@@ -500,6 +507,7 @@ export class Host {
   #startAgent(): void {
     const { heart } = this;
     if (!this.powered || heart === undefined || this.agent !== undefined || this.left) return;
+    if (this.#world.queue.now < this.#agentBrokenUntil) return this.#reportAgentDown();
     this.#agentRuns += 1;
     const run = this.#agentRuns;
     this.#trace(() => `agent starts (run ${run})`);

@@ -4,10 +4,50 @@ import { happeningText } from '../../src/model/event-text.ts';
 import { instanceId, nodeId, resourceId } from '../../src/model/ids.ts';
 
 const alpha = nodeId('alpha');
+const bravo = nodeId('bravo');
+const local = { node: alpha, report: 1 };
 const web = instanceId('web');
 
 /** One of each kind: a missing one does not compile. */
 const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K }, string] } = {
+  'contact-lost': [
+    { kind: 'contact-lost', ...local, peers: [{ node: bravo, incarnation: 4, silentMs: 480 }] },
+    'alpha has lost contact with bravo and has no quorum (last heard 480 ms before)',
+  ],
+  'lease-ended': [
+    {
+      kind: 'lease-ended',
+      ...local,
+      incarnation: 3,
+      stopped: [web],
+      demoted: [instanceId('db:1')],
+    },
+    'alpha has lost its lease: it stops web and demotes db:1',
+  ],
+  'alone-begun': [
+    { kind: 'alone-begun', ...local, peer: bravo, hasBooted: false },
+    'alpha continues without bravo, with the resources that may overlap',
+  ],
+  'alone-ended': [
+    { kind: 'alone-ended', ...local, stopped: [web] },
+    'alpha is no longer alone: it stops web to join again',
+  ],
+  'alone-started': [
+    { kind: 'alone-started', ...local, instance: web, reason: undefined },
+    'web is started on alpha (without a quorum)',
+  ],
+  'alone-stopped': [
+    { kind: 'alone-stopped', ...local, instance: web },
+    'stop web on alpha (without a quorum)',
+  ],
+  'alone-failed': [
+    { kind: 'alone-failed', ...local, instance: web, action: 'exit', exitCode: 7, text: 'killed' },
+    'web died on alpha: killed (without a quorum)',
+  ],
+  'events-dropped': [
+    { kind: 'events-dropped', ...local, count: 12 },
+    '12 events of alpha are missing here: it was without a quorum for too long',
+  ],
   'cluster-created': [
     { kind: 'cluster-created', name: 'demo', node: alpha },
     'cluster demo created on alpha',

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterEvent, Happening } from '../../src/model/event.ts';
 import { instanceId, nodeId, resourceId } from '../../src/model/ids.ts';
-import { timelineOf } from '../../src/model/timeline.ts';
+import { downtimesOf, timelineOf } from '../../src/model/timeline.ts';
 
 const [alpha, bravo] = [nodeId('alpha'), nodeId('bravo')];
 const web = instanceId('web');
@@ -96,6 +96,38 @@ describe('a timeline', () => {
       [50, done('start', 'started', bravo, instanceId('other'))],
     );
     expect(brief(list)).toEqual([[10, undefined, 'alpha', undefined]]);
+  });
+
+  test('a stay that began before the oldest event that is kept also ends with its node', () => {
+    const takeover = { ...ordered('start', bravo), reason: { rule: 'node-lost', node: alpha } };
+    const list = events(
+      [10, { kind: 'task-works', task: resourceId('backup') }],
+      [600, { kind: 'node-lost', node: alpha, incarnation: 3, silentMs: 500 }],
+      [1100, takeover as Happening],
+      [1200, done('start', 'started', bravo)],
+    ).map((event) => ({ ...event, number: event.number + 5000 }));
+    expect(brief(list)).toEqual([
+      [10, 100, 'alpha', undefined],
+      [100, 1200, 'away', 'alpha is lost'],
+      [1200, undefined, 'bravo', 'alpha is lost'],
+    ]);
+  });
+
+  test('a clone is down while no copy runs, and a promotable one while none is promoted', () => {
+    const [first, second] = [instanceId('db:1'), instanceId('db:2')];
+    const started = [
+      [10, done('start', 'started', alpha, first)],
+      [11, done('start', 'started', bravo, second)],
+    ] as const;
+    const lost = [600, { kind: 'node-lost', node: alpha, incarnation: 3, silentMs: 500 }] as const;
+    expect(downtimesOf(events(...started, lost), () => true)).toEqual([]);
+    const list = events(...started, [20, done('promote', 'promoted', alpha, first)], lost, [
+      9000,
+      done('promote', 'promoted', bravo, second),
+    ]);
+    expect(downtimesOf(list, () => true)).toEqual([
+      { fromMs: 100, untilMs: 9000, why: 'alpha is lost' },
+    ]);
   });
 
   test('copies are told one after the other', () => {

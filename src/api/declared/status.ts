@@ -45,7 +45,7 @@ export const statusRequests = {
     }),
     watch: 'events',
     answer: 'events',
-    means: '`events`, `last`',
+    means: '`events`, `last`; `unreported`: those of this node that wait for a quorum',
   },
   catalog: {
     route: 'GET /v1/catalog',

@@ -1,6 +1,9 @@
 import { integer } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
+import type { EventsAnswer } from '../../client/control-client.ts';
 import type { ClusterEvent } from '../../model/event.ts';
+import { inOrderOfTime } from '../../model/event-order.ts';
+import { knownEvents } from '../../model/timeline.ts';
 import { safeJson } from '../../screen/safe-text.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { linesFlag, switchFlag } from '../flags.ts';
@@ -20,17 +23,18 @@ export default class Events extends ClusterCommand {
     after: integer({ description: 'only events after this number', min: 0 }),
   };
 
-  async run(): Promise<{ readonly events: readonly ClusterEvent[]; readonly last: number }> {
+  async run(): Promise<Omit<EventsAnswer, 'kind'>> {
     const { flags } = await this.parse(Events);
     const { last } = await this.client.events(Number.MAX_SAFE_INTEGER, 1, 0);
     const after = flags.after ?? Math.max(0, last - flags.lines);
     const answer = await this.client.events(after, 10_000, 0);
-    this.#show(answer.events, flags.follow);
+    const { events, unreported } = answer;
+    this.#show(this.jsonEnabled() ? events : inOrderOfTime(knownEvents(answer)), flags.follow);
     if (flags.follow) {
-      const from = answer.events.at(-1)?.number ?? after;
-      await followEvents(this.client, from, (events) => this.#show(events, true));
+      const from = events.at(-1)?.number ?? after;
+      await followEvents(this.client, from, (news) => this.#show(news, true));
     }
-    return { events: answer.events, last: answer.last };
+    return { events, last: answer.last, ...(unreported === undefined ? {} : { unreported }) };
   }
 
   /** With --json and --follow: one object a line, as there is no end to print one result at. */

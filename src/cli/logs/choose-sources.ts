@@ -30,7 +30,10 @@ export interface ChosenSources {
 const priorities: Partial<Readonly<Record<Happening['kind'], number>>> = {
   'node-lost': 3,
   'node-down': 4,
+  'contact-lost': 3,
+  'lease-ended': 3,
   failed: 4,
+  'alone-failed': 4,
   refused: 4,
   'fence-failed': 3,
   'fence-device-failed': 4,

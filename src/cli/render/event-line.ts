@@ -1,4 +1,4 @@
-import type { ClusterEvent } from '../../model/event.ts';
+import { type ClusterEvent, UNREPORTED } from '../../model/event.ts';
 import { eventText } from '../../model/event-text.ts';
 import { eventMoods } from '../../screen/event-moods.ts';
 import type { Paint } from '../../screen/paint.ts';
@@ -9,7 +9,7 @@ export function eventLine(event: ClusterEvent, paint: Paint): string {
   const mood = eventMoods[event.what.kind];
   const text = safeText(eventText(event));
   const decision = event.what.kind === 'ordered' ? ` (decision ${event.what.decision})` : '';
-  const end = paint('dim', decision);
+  const end = paint('dim', event.number === UNREPORTED ? ' (known only here)' : decision);
   return `${paint('dim', timeText(event.atMs))}  ${mood === undefined ? text : paint(mood, text)}${end}`;
 }
 

@@ -1,3 +1,4 @@
+import type { Instant } from '../../base/instant.ts';
 import type { CloneShape } from '../../model/clone-shape.ts';
 import type { PrimitiveConfig } from '../../model/config.ts';
 import type { InstanceId, NodeId } from '../../model/ids.ts';
@@ -153,4 +154,6 @@ export type ExecutorEffect =
       readonly reason: string;
       /** It was stopped because the lease ended. */
       readonly byLease?: true;
+      /** Of a monitor: when the instance was last known to work. */
+      readonly workedAt?: Instant;
     };

@@ -405,6 +405,7 @@ export class InstanceQueue {
     const running = this.#running;
     assert(running !== undefined, 'executor: only a running operation is answered');
     this.#running = undefined;
+    if (running.task !== undefined) this.#checks.worked(now);
     if (running.task !== undefined) return this.#finishTask(running.task, result);
     if (running.demotion !== undefined) return this.#demoted(running.demotion, result);
     this.#checks.ended(now);
@@ -413,9 +414,15 @@ export class InstanceQueue {
       return [{ kind: 'found', instance: this.#instance }];
     }
     if (checked === undefined || result.status === 'cancelled') return [];
-    if (isHealthy(checked.role, result)) return this.#complain(checked, complaintOf(result));
+    if (isHealthy(checked.role, result)) {
+      this.#checks.worked(now);
+      return this.#complain(checked, complaintOf(result));
+    }
     const reason = checkReason(checked.role, result);
-    return this.#report(checked.assignment, 'monitor', result.exitCode, reason);
+    const { workedAt } = this.#checks;
+    return this.#report(checked.assignment, 'monitor', result.exitCode, reason).map((failure) =>
+      workedAt === undefined ? failure : { ...failure, workedAt },
+    );
   }
 
   /** Reports when a monitor finds the instance degraded, and when none of its monitors does any more. */
@@ -444,6 +451,7 @@ export class InstanceQueue {
 
   /** The runtime reports that the instance has ended; `certain`: no monitor is needed to confirm it. */
   ended(detail: string, certain: boolean, now: Instant): ExecutorEffect[] {
+    this.#checks.hinted(now);
     const isUnderWay = this.#running?.task !== undefined || this.#next !== undefined;
     if (isUnderWay || this.#awaitsLog || this.#waiting !== undefined) {
       this.#endedMeanwhile = true;
@@ -462,7 +470,7 @@ export class InstanceQueue {
     action: 'monitor' | 'exit',
     exitCode: number,
     reason: string,
-  ): ExecutorEffect[] {
+  ): Extract<ExecutorEffect, { kind: 'failure' }>[] {
     if (this.#owned?.assignment !== assignment || this.#reported === assignment) return [];
     this.#reported = assignment;
     return [{ kind: 'failure', instance: this.#instance, assignment, action, exitCode, reason }];

@@ -17,6 +17,26 @@ export class RecurringChecks {
   #isDoubtful = false;
   /** By `checkKey`. */
   readonly #complaints = new Map<string, string>();
+  #workedAt: Instant | undefined;
+  /** The runtime has reported a possible end since then. */
+  #isHinted = false;
+
+  /** The last moment at which the instance was known to work; undefined: this process has never seen it work. */
+  get workedAt(): Instant | undefined {
+    return this.#workedAt;
+  }
+
+  /** An action or a monitor has succeeded. */
+  worked(now: Instant): void {
+    this.#workedAt = now;
+    this.#isHinted = false;
+  }
+
+  /** The runtime watches the processes of the instance, and has seen the first change only now. */
+  hinted(now: Instant): void {
+    if (!this.#isHinted) this.#workedAt = now;
+    this.#isHinted = true;
+  }
 
   deadline(): Instant | undefined {
     return earliest(...this.#recurring.map(({ dueAt }) => dueAt));

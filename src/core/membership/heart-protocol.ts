@@ -132,6 +132,11 @@ export type AgentToHeart =
   | { readonly kind: 'bye' }
   | { readonly kind: 'pong'; readonly ping: number };
 
+export interface ShutGate {
+  readonly incarnation: Incarnation;
+  readonly at: Instant;
+}
+
 export type HeartToAgent =
   | {
       readonly kind: 'hello';
@@ -142,6 +147,8 @@ export type HeartToAgent =
       /** Promises that this run of the heart made, on disk or not. */
       readonly promises: readonly HeldPromise[];
       readonly addresses: readonly HeldAddress[];
+      /** Set while the gate is shut: of which incarnation, and since when. The agent may have missed that. */
+      readonly shut?: ShutGate;
     }
   /** The lease was gained, or has ended. Renewals are not reported. */
   | { readonly kind: 'lease'; readonly incarnation: Incarnation; readonly standing: boolean }

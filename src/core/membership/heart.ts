@@ -382,7 +382,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
   }
 
   #greet(): void {
-    const { incarnation, leaseUntil, addresses } = this.#guard;
+    const { incarnation, leaseUntil, addresses, shutGate } = this.#guard;
     const { promises } = this.#voter;
     this.#out.toAgent({
       kind: 'hello',
@@ -391,6 +391,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
       leaseUntil,
       promises,
       addresses,
+      ...(shutGate === undefined ? {} : { shut: shutGate }),
     });
     this.#guard.greet();
     this.#viewStale = true;

@@ -5,7 +5,13 @@ import { AddressTable } from './address-table.ts';
 import { Gate, type GateAction } from './gate.ts';
 import type { HeartMemory, HeartStart } from './heart-machine.ts';
 import type { HeartOutbox } from './heart-outbox.ts';
-import type { AgentToHeart, GuardEntry, HeldAddress, MemberFact } from './heart-protocol.ts';
+import type {
+  AgentToHeart,
+  GuardEntry,
+  HeldAddress,
+  MemberFact,
+  ShutGate,
+} from './heart-protocol.ts';
 import { Lease } from './lease.ts';
 import { never, sooner } from './never.ts';
 import type { Incarnation } from './packet.ts';
@@ -65,6 +71,7 @@ export class LeaseGuard {
   #guarded = false;
   /** Counts the connections of the agent: an answer goes only to the connection that asked. */
   #connection = 0;
+  #shutGate: ShutGate | undefined;
   #feedAt: Instant;
   /** End of the lease as last saved. */
   #remembered: Instant = longAgo;
@@ -99,6 +106,11 @@ export class LeaseGuard {
 
   get addresses(): readonly HeldAddress[] {
     return this.#addresses.held;
+  }
+
+  /** The last shutting of the normal gate, unless it has opened since. */
+  get shutGate(): ShutGate | undefined {
+    return this.#gate.isOpen ? undefined : this.#shutGate;
   }
 
   /** Whether the end of the lease stops nothing at all. */
@@ -401,7 +413,10 @@ export class LeaseGuard {
     if (action === undefined) return;
     this.#perform(action, keeps, now);
     const incarnation = gate.incarnation ?? 0;
-    if (!keeps) this.#out.toAgent({ kind: 'gate', incarnation, open: false });
+    if (!keeps) {
+      this.#shutGate = { incarnation, at: now };
+      this.#out.toAgent({ kind: 'gate', incarnation, open: false });
+    }
     this.remember();
   }
 

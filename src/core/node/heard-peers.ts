@@ -1,3 +1,4 @@
+import { addMs, type Instant } from '../../base/instant.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { HeartView, PeerView } from '../membership/heart-protocol.ts';
 import type { RaftInput } from '../raft/contract.ts';
@@ -6,6 +7,7 @@ import type { RaftInput } from '../raft/contract.ts';
 export class HeardPeers {
   readonly #self: NodeId;
   #view: HeartView | undefined;
+  #viewAt: Instant | undefined;
 
   constructor(self: NodeId) {
     this.#self = self;
@@ -17,15 +19,23 @@ export class HeardPeers {
   }
 
   /** Takes the heart's report. Returns the peers that have fallen silent, or are heard again, since the last one. */
-  changed(view: HeartView): readonly RaftInput[] {
+  changed(view: HeartView, now: Instant): readonly RaftInput[] {
     const before = this.#view;
     this.#view = view;
+    this.#viewAt = now;
     return view.peers.flatMap((peer): readonly RaftInput[] => {
       const isConnected = this.#hearsMutually(peer);
       const known = before?.peers.find((other) => other.node === peer.node);
       if (known !== undefined && this.#hearsMutually(known) === isConnected) return [];
       return [{ kind: isConnected ? 'peer-heard' : 'peer-silent', peer: peer.node }];
     });
+  }
+
+  /** When a silent incarnation was last heard. `unknown`: not since the heart started; undefined: it is heard. */
+  lastHeard(node: NodeId, incarnation: number): Instant | 'unknown' | undefined {
+    const peer = this.#view?.peers.find((other) => other.node === node);
+    if (peer === undefined || this.#viewAt === undefined || peer.heard) return undefined;
+    return peer.incarnation === incarnation ? addMs(this.#viewAt, -peer.forMs) : 'unknown';
   }
 
   /** Whether the heart reports that the peer is silent, or that it does not hear this node. */

@@ -2,6 +2,7 @@ import type { InterimReport } from '../../api/requests.ts';
 import { unreachable } from '../../base/assert.ts';
 import { addMs, earliest, type Instant, latest, msBetween } from '../../base/instant.ts';
 import type { ClusterConfig, Settings } from '../../model/config.ts';
+import type { LocalHappening } from '../../model/event.ts';
 import {
   type InstanceId,
   isExclusive,
@@ -20,6 +21,7 @@ import type { ClusterState } from '../store/cluster-state.ts';
 import { nextOrders } from '../transition/next-orders.ts';
 import { isHeard, type NodeContext } from './context.ts';
 import { dutiesOf } from './duties.ts';
+import { InterimEvents } from './interim-events.ts';
 import { assume, onlyVoterOf, ownerAfter, stateWithout } from './interim-state.ts';
 import type { NodePart } from './node-part.ts';
 import type { OwnMembership } from './own-membership.ts';
@@ -43,6 +45,8 @@ export interface InterimHost {
   readonly isOpen: (incarnation: number) => boolean;
   /** Clients can reach this node, as far as it knows. */
   readonly isConnected: () => boolean;
+  /** Keeps an event for the history of the cluster. */
+  readonly record: (what: LocalHappening) => void;
   readonly membership: Pick<OwnMembership, 'waitsSince' | 'isAlone' | 'beAlone' | 'endAlone'>;
 }
 
@@ -85,6 +89,7 @@ export class InterimWork implements NodePart {
   readonly #proposals = new PendingProposals();
   readonly #reports = new Reports(this.#proposals);
   readonly #host: InterimHost;
+  readonly #events: InterimEvents;
   #interim: Interim | undefined;
   /** Made while the peer is late: a copy and a plan take longer than all else before the first start. */
   #expected: Interim | undefined;
@@ -102,6 +107,7 @@ export class InterimWork implements NodePart {
   constructor(firstOperation: number, host: InterimHost) {
     this.#executor = new Executor(FIRST_ID + firstOperation);
     this.#host = host;
+    this.#events = new InterimEvents(host.record);
   }
 
   /** The incarnation in which it runs something although it is no member; undefined: it does not. */
@@ -114,13 +120,18 @@ export class InterimWork implements NodePart {
     return this.#interim?.state;
   }
 
-  report({ self }: NodeContext): InterimReport | undefined {
+  report(context: NodeContext): InterimReport | undefined {
     if (this.#interim === undefined) return undefined;
-    const { state, sinceMs } = this.#interim;
+    return { sinceMs: this.#interim.sinceMs, resources: this.#running(context).map(primitiveOf) };
+  }
+
+  #running({ self }: NodeContext): readonly InstanceId[] {
+    const state = this.#interim?.state;
+    if (state === undefined) return [];
     const own = state.facts().instances.filter((item) => {
       return item.node === self && isAlive(item) && this.mayOverlap(item.instance, state);
     });
-    return { sinceMs, resources: own.map(({ instance }) => primitiveOf(instance)) };
+    return own.map(({ instance }) => instance);
   }
 
   /** Whether this part is responsible for an instance at present, instead of the ordinary executor. */
@@ -169,7 +180,7 @@ export class InterimWork implements NodePart {
       context.changed();
       return;
     }
-    if (this.#isOver(interim, context)) return this.#end(context);
+    if (this.#isOver(interim, context)) return this.#end(context, true);
     const peer = onlyVoterOf(context);
     const isHere = peer === undefined || isHeard(context, peer);
     // A node that has to join waits until there is a leader that can admit it.
@@ -187,7 +198,7 @@ export class InterimWork implements NodePart {
 
   /** Everything here must stop before this node can join. */
   #makeWay(context: NodeContext): void {
-    this.#end(context);
+    this.#end(context, true);
     this.#host.membership.endAlone(context);
   }
 
@@ -204,6 +215,7 @@ export class InterimWork implements NodePart {
     this.#expected = undefined;
     this.#hasAll = false;
     if (this.#interim.isOutside) this.#host.membership.beAlone();
+    this.#events.begin(peer, this.#interim.isOutside, context);
     context.emit({ kind: 'note', note: { kind: 'interim', peer } });
     context.changed();
   }
@@ -339,8 +351,10 @@ export class InterimWork implements NodePart {
     };
   }
 
-  #end(context: NodeContext): void {
+  /** `isStopped`: the heart stops all that runs here. */
+  #end(context: NodeContext, isStopped = false): void {
     const { incarnation } = context;
+    this.#events.end(isStopped ? this.#running(context) : [], context);
     const nothing = { orders: [], owned: [], absent: [], notices: [] };
     const gate = { gateOpen: false, gateShut: false };
     this.take(
@@ -388,6 +402,7 @@ export class InterimWork implements NodePart {
       context.changed();
     }
     this.#proposals.settle(state);
+    this.#events.follow(state, context);
   }
 }
 

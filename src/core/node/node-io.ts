@@ -2,7 +2,7 @@ import type { ApiRequest, ApiResponse, DecisionRequest } from '../../api/request
 import type { Instant } from '../../base/instant.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { AlertNotification, AlertResult } from '../../model/alerts.ts';
-import type { ClusterSecrets } from '../../model/command.ts';
+import type { ClusterSecrets, LocalReport } from '../../model/command.ts';
 import type { PrimitiveConfig } from '../../model/config.ts';
 import type { FenceRun, FenceRunResult } from '../../model/fencing.ts';
 import type { FitConfig } from '../../model/fitness.ts';
@@ -163,7 +163,12 @@ export interface DiskWrite {
   readonly floor?: number;
   /** R8: the greatest Dmax with which this voter may have granted recently, in ms. */
   readonly detectMaxMs?: number;
+  /** Replaces the events that wait for a quorum. */
+  readonly unreported?: readonly StoredEvent[];
 }
+
+/** An event that is not in the log yet. `wallMs`: by the wall clock of this node. */
+export type StoredEvent = Omit<LocalReport, 'agoMs'> & { readonly wallMs: number };
 
 export interface DiskState {
   readonly term: number;
@@ -175,6 +180,7 @@ export interface DiskState {
   readonly floor: number;
   /** R8, in ms; 0 where nothing was ever granted. */
   readonly detectMaxMs: number;
+  readonly unreported?: readonly StoredEvent[] | undefined;
 }
 
 export interface NodeStart {

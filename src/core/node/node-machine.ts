@@ -30,6 +30,7 @@ import { HeartLink } from './heart-link.ts';
 import { InterimWork } from './interim-work.ts';
 import { Leadership } from './leadership.ts';
 import { whyNotLeave } from './leave-check.ts';
+import { LocalHistory } from './local-history.ts';
 import { isLookUp, LookUps } from './look-ups.ts';
 import { LossController } from './loss-controller.ts';
 import type { NodeEffect, NodeInput, NodeStart } from './node-io.ts';
@@ -107,6 +108,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   readonly #tasks: TaskWork;
   readonly #fitness: FitWork;
   readonly #interim: InterimWork;
+  readonly #history: LocalHistory;
   readonly #expected = new ExpectedStarts();
   readonly #loss: LossController;
   readonly #fencing: FenceController;
@@ -150,7 +152,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#links = new OwnLinks(start.addresses, start.linksAt ?? 0);
     this.#membership = new OwnMembership(this.#links, this.#proposals, start);
     this.#heartLink = new HeartLink(disk.floor, disk.detectMaxMs);
+    this.#history = new LocalHistory(start, this.#proposals, this.#heard);
     this.#interim = new InterimWork(start.firstOperation, {
+      record: (what) => this.#history.add(what, this.#context),
       isGuarded: () => this.#heartLink.isGuarded,
       isOpen: (incarnation) => this.#gates.isOpen(incarnation),
       membership: this.#membership,
@@ -183,6 +187,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       this.#fitness,
       this.#connections,
       this.#load,
+      this.#history,
       this.#proposals,
       this.#currentReads,
       this.#loss,
@@ -299,6 +304,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'looked-up':
         return this.#lookUps.found(input.id, input.response, this.#context);
       case 'wall-clock':
+        this.#history.clockSet(input.offsetMs, this.#context);
         return this.#clock.set(input.offsetMs);
       default:
         return unreachable(input);
@@ -347,6 +353,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   // --- The heart -------------------------------------------------------------------------------------------------
 
   #hear(message: HeartToAgent): void {
+    this.#history.heartSays(message, this.#context);
     switch (message.kind) {
       case 'hello':
         this.#heartIsThere = true;
@@ -390,7 +397,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   }
 
   #takeView(view: HeartView): void {
-    const news = this.#heard.changed(view);
+    const news = this.#heard.changed(view, this.#now);
+    this.#history.viewChanged(this.#context);
     this.#loss.viewChanged(this.#context);
     this.#pair.viewChanged(this.#context);
     this.#interim.viewChanged(this.#context);
@@ -501,7 +509,10 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   #append(command: Unstamped<Command>): number | undefined {
     this.#proposed = undefined;
-    const stamped = { ...command, atMs: this.#clock.stampMs(this.#now) } as Command;
+    const stamped = {
+      ...this.#history.timed(command, this.#context),
+      atMs: this.#clock.stampMs(this.#now),
+    } as Command;
     this.#raftStep({ kind: 'propose', commands: [stamped] });
     return this.#proposed;
   }
@@ -533,6 +544,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       if (refusal !== undefined) return this.#respond(id, refusal);
     }
     const read = this.#read(request);
+    if (read?.kind === 'events') {
+      return this.#respond(id, this.#history.completed(read, this.#context));
+    }
     if (read !== undefined) return this.#respond(id, read);
     if (request.kind === 'local') {
       return this.#respond(id, { kind: 'local', local: this.#attributes.report(this.#context) });

@@ -1,5 +1,5 @@
 import { addMs, earliest, type Instant, msBetween } from '../../base/instant.ts';
-import type { Command } from '../../model/command.ts';
+import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
 import type { NodePart, Role } from './node-part.ts';
@@ -80,19 +80,37 @@ export class PendingProposals implements NodePart {
     for (const proposal of this.#proposals.values()) proposal.sendAt = now;
   }
 
-  due(now: Instant): readonly Command[] {
+  /** `hasAges`: the commands say how long they have waited, which older programs would not apply in the same way. */
+  due(now: Instant, hasAges = false): readonly Command[] {
     const due = [...this.#proposals.values()].filter(({ sendAt }) => sendAt <= now);
     for (const proposal of due) proposal.sendAt = addMs(now, REPEAT_MS);
-    return due.map(({ command }) => command);
+    return due.map((proposal) => (hasAges ? aged(proposal, now) : proposal.command));
   }
 
   advance(context: NodeContext): void {
     const { raft, now, self } = context;
     const { leader } = raft;
     if (leader === undefined) return;
-    for (const command of this.due(now)) {
+    for (const command of this.due(now, context.state.level >= HISTORY_LEVEL)) {
       if (leader === self) context.append(command);
       else context.send(leader, { kind: 'propose', command });
     }
+  }
+}
+
+/** With the time that it has waited, so that the history shows when it happened. */
+function aged({ command, addedAt }: Proposal, now: Instant): Command {
+  const waitedMs = Math.round(msBetween(addedAt, now));
+  if (waitedMs === 0) return command;
+  switch (command.kind) {
+    case 'result':
+    case 'failure':
+      return { ...command, agoMs: waitedMs };
+    case 'local-events': {
+      const reports = command.reports.map((item) => ({ ...item, agoMs: item.agoMs + waitedMs }));
+      return { ...command, reports };
+    }
+    default:
+      return command;
   }
 }

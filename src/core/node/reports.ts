@@ -1,3 +1,5 @@
+import { msBetween } from '../../base/instant.ts';
+import { HISTORY_LEVEL } from '../../model/command.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { isSameFitness } from '../../model/fitness.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../model/ids.ts';
@@ -79,6 +81,7 @@ export class Reports {
       exitCode,
       reason,
       byLease,
+      workedAt,
     }: ExecutorEffect & { readonly kind: 'failure' },
     incarnation: number,
     context: NodeContext,
@@ -86,9 +89,11 @@ export class Reports {
     const { self: node, wallMs: atMs, now } = context;
     const what = { instance, assignment, action, exitCode, reason };
     const cause = byLease === undefined ? {} : { byLease };
+    const isTimed = workedAt !== undefined && context.state.level >= HISTORY_LEVEL;
+    const gap = isTimed ? { uncheckedMs: Math.round(msBetween(workedAt, now)) } : {};
     this.#proposals.add(
       `failure ${instance} ${assignment}`,
-      { kind: 'failure', node, incarnation, ...what, ...cause, atMs },
+      { kind: 'failure', node, incarnation, ...what, ...cause, ...gap, atMs },
       (state) => {
         const status = state.instance(instance, node);
         return status?.assignment !== assignment || status.failed !== undefined;

@@ -22,7 +22,7 @@ import { cleanup, refresh } from './cleanup.ts';
 import { clockSet } from './clock-set.ts';
 import { bootstrap, configure, wish, wishDone } from './configuration.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
-import { record } from './event-log.ts';
+import { localEvents, record } from './event-log.ts';
 import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } from './fencing.ts';
 import { fitness } from './fitness.ts';
 import { halt } from './halt.ts';
@@ -363,6 +363,8 @@ export class ClusterState {
         return fitness(state, command);
       case 'mended':
         return restored(state, command);
+      case 'local-events':
+        return localEvents(state, command);
       case 'cleanup':
         return cleanup(state, command);
       case 'refresh':

@@ -1,15 +1,52 @@
-import type { Happening } from '../../model/event.ts';
+import type { Command } from '../../model/command.ts';
+import type { ClusterEvent, Happening } from '../../model/event.ts';
+import type { InstanceId, NodeId } from '../../model/ids.ts';
+import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import type { State } from './state.ts';
 
 /** Number of events kept on every node; older ones are in the journal. */
 export const EVENTS_KEPT = 1000;
 
-/** Adds one line to the history. */
-export function record(state: State, atMs: number, what: Happening): void {
-  state.events.push({ number: state.nextEvent, index: state.index, atMs, what });
+/** Adds one line to the history. `follows`: as in `ClusterEvent`. */
+export function record(state: State, atMs: number, what: Happening, follows?: number): void {
+  const late = follows === undefined ? {} : { follows };
+  state.events.push({ number: state.nextEvent, index: state.index, atMs, what, ...late });
   state.nextEvent += 1;
   // Cut in larger steps, so that a long history is not shifted with every event.
   if (state.events.length > EVENTS_KEPT * 1.25) {
     state.events.splice(0, state.events.length - EVENTS_KEPT);
   }
+}
+
+/** Adds what happened to an instance `agoMs` before its node could report it. It follows all earlier events of the instance. */
+export function recordEarlier(
+  state: State,
+  { atMs, agoMs }: { readonly atMs: number; readonly agoMs?: number | undefined },
+  what: Happening & { readonly instance: InstanceId },
+): void {
+  if (agoMs === undefined) return record(state, atMs, what);
+  const before = state.events.findLast(
+    (event) => 'instance' in event.what && event.what.instance === what.instance,
+  );
+  record(state, atMs - agoMs, what, before?.number ?? 0);
+}
+
+/** Adds what happened on a node while it could not write to the log, each event once. */
+export function localEvents(
+  state: State,
+  { reports, atMs }: Extract<Command, { kind: 'local-events' }>,
+): Outcome {
+  const news = reports.filter(({ what, report }) => !hasReport(state.events, what.node, report));
+  for (const { report, agoMs, follows, what } of news) {
+    record(state, atMs - agoMs, { ...what, report }, follows);
+  }
+  return news.length === 0 ? unchanged : applied;
+}
+
+/** Whether a report of a node is among the events. */
+export function hasReport(events: readonly ClusterEvent[], node: NodeId, report: number): boolean {
+  return events.some(
+    ({ what }) =>
+      'report' in what && what.kind !== 'mended' && what.report === report && what.node === node,
+  );
 }

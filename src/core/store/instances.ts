@@ -7,7 +7,7 @@ import { settingsOf } from '../../model/resource-settings.ts';
 import { primitiveById } from '../../model/resources.ts';
 import type { Failure, InstanceStatus, Order, OrderAction } from '../../model/status.ts';
 import { definitionOn } from './definition-on.ts';
-import { record } from './event-log.ts';
+import { record, recordEarlier } from './event-log.ts';
 import { uncheckedCopy } from './fitness.ts';
 import { noteInterrupted, noteRestored } from './interrupted.ts';
 import { listenersTo } from './notices.ts';
@@ -108,7 +108,7 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
   if (failure !== undefined && failure !== before?.failed) {
     // An instance that was found running needs a repair; it is not a failure that counts.
     if (answered.action !== 'probe') addFailure(state, failure);
-    else recordFailure(state, failure);
+    recordFailure(state, failure, command);
     voidAfter(state, answered, failure);
   } else {
     if (isBeginning(answered.action)) {
@@ -119,7 +119,7 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
       const { instance, node } = answered;
       record(state, command.atMs, { kind: 'forced', instance, node, text: command.forced });
     }
-    record(state, command.atMs, {
+    recordEarlier(state, command, {
       kind: 'done',
       order: answered.id,
       action: answered.action,
@@ -171,6 +171,7 @@ export function failure(state: State, command: Of<'failure'>): Outcome {
   if (command.byLease === true) noteInterrupted(state, status);
   setInstance(state, { ...status, failed: found });
   addFailure(state, found);
+  recordFailure(state, found, command);
   return applied;
 }
 
@@ -327,16 +328,21 @@ function addFailure(state: State, found: Failure): void {
     ...state.failures.filter((item) => item.atMs > found.atMs - window(item) || lasts(item)),
     found,
   ];
-  recordFailure(state, found);
 }
 
-function recordFailure(state: State, found: Failure): void {
-  record(state, found.atMs, {
+function recordFailure(
+  state: State,
+  found: Failure,
+  times: Pick<Of<'failure'>, 'atMs' | 'agoMs' | 'uncheckedMs'>,
+): void {
+  const { uncheckedMs } = times;
+  recordEarlier(state, times, {
     kind: 'failed',
     instance: found.instance,
     node: found.node,
     action: found.action,
     exitCode: found.exitCode,
     text: found.reason,
+    ...(uncheckedMs === undefined ? {} : { uncheckedMs }),
   });
 }

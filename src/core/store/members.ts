@@ -1,4 +1,4 @@
-import type { Command } from '../../model/command.ts';
+import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { isKept } from '../../model/lease-lost.ts';
@@ -123,10 +123,13 @@ export function join(state: State, command: Of<'join'>): Outcome {
     version: command.version,
     level: command.level,
   });
+  const isUnnoticed =
+    state.level >= HISTORY_LEVEL && member.presence === 'joined' && command.putDown === undefined;
   record(state, command.atMs, {
     kind: 'node-joined',
     node: command.node,
     incarnation: state.index,
+    ...(isUnnoticed ? { unnoticed: member.incarnation } : {}),
   });
   joinedWhileHalted(state, command.node, command.atMs);
   return applied;
@@ -238,9 +241,14 @@ export function lost(state: State, command: Of<'lost'>): Outcome {
     kind: 'node-lost',
     node: command.node,
     incarnation: member.incarnation,
+    ...silenceOf(command),
   });
   fenceLost(state, command.node, member.incarnation, command.atMs);
   return applied;
+}
+
+function silenceOf({ silentMs }: Of<'lost' | 'alone'>): Pick<Of<'lost'>, 'silentMs'> {
+  return silentMs === undefined ? {} : { silentMs };
 }
 
 /** T5: the peer has no power, so it is down now, whatever its state was. */
@@ -250,7 +258,9 @@ export function alone(state: State, command: Of<'alone'>): Outcome {
   const member = current(state, { node: peer, incarnation });
   if (member === undefined || incarnation === 0) return applied;
   if (proof === 'fencing') fencedAlone(state, command);
-  if (member.presence === 'joined') lost(state, { kind: 'lost', node: peer, incarnation, atMs });
+  if (member.presence === 'joined') {
+    lost(state, { kind: 'lost', node: peer, incarnation, ...silenceOf(command), atMs });
+  }
   const person = proof === 'confirmed' ? { by } : {};
   down(state, { kind: 'down', node: peer, incarnation, proof, ...person, atMs });
   return applied;

@@ -1,12 +1,13 @@
 import type { NodeLinks, StatusReport } from '../../api/requests.ts';
 import type { ControlClient } from '../../client/control-client.ts';
-import type { ClusterEvent } from '../../model/event.ts';
+import { type ClusterEvent, UNREPORTED } from '../../model/event.ts';
+import { knownEvents } from '../../model/timeline.ts';
 
 /** What the agent of this node knows of the cluster. */
 export interface ClusterAnswer {
   readonly status: StatusReport;
   readonly links: readonly NodeLinks[];
-  /** Oldest first. */
+  /** By their numbers, then those that only this node knows. */
   readonly events: readonly ClusterEvent[];
 }
 
@@ -82,12 +83,12 @@ export class ClusterWatch {
   }
 
   async #newEvents(): Promise<readonly ClusterEvent[]> {
-    const known = this.#answer?.events ?? [];
+    const known = (this.#answer?.events ?? []).filter(({ number }) => number !== UNREPORTED);
     const after = known.at(-1)?.number ?? 0;
-    const { events, last } = await this.#client().events(after, EVENTS_ASKED, 0);
+    const answer = await this.#client().events(after, EVENTS_ASKED, 0);
     // This node belongs to another cluster now, whose numbers are lower.
-    if (last < after) return (await this.#client().events(0, EVENTS_ASKED, 0)).events;
-    return [...known, ...events].slice(-EVENTS_KEPT);
+    if (answer.last < after) return knownEvents(await this.#client().events(0, EVENTS_ASKED, 0));
+    return [...known, ...knownEvents(answer)].slice(-EVENTS_KEPT);
   }
 
   async #askLinks(): Promise<void> {

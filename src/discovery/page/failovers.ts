@@ -12,6 +12,8 @@ export interface Failover {
   /** The longest time that one of them was away; undefined: it lasts. */
   readonly awayMs: number | undefined;
   readonly why: string | undefined;
+  /** They may have worked for long after `atMs`. */
+  readonly isAtMost?: true;
 }
 
 /** The parts of a group stop and start one after the other. */
@@ -21,13 +23,24 @@ const TOGETHER_MS = 10_000;
 export function failoversOf(spans: readonly TimelineSpan[]): readonly Failover[] {
   const single = spans.flatMap((span, i): readonly Failover[] => {
     const [before, after] = [spans[i - 1], spans[i + 1]];
-    const { instance, fromMs: atMs, untilMs, why } = span;
+    const { instance, fromMs: atMs, untilMs, why, isAtMost } = span;
+    if (span.isUnknown === true) return [];
     if (span.node !== undefined || before?.instance !== instance) return [];
     const to = after?.instance === instance ? after.node : undefined;
     const awayMs = untilMs === undefined ? undefined : untilMs - atMs;
     return before.node === undefined
       ? []
-      : [{ instances: [instance], atMs, from: before.node, to, awayMs, why }];
+      : [
+          {
+            instances: [instance],
+            atMs,
+            from: before.node,
+            to,
+            awayMs,
+            why,
+            ...(isAtMost && { isAtMost }),
+          },
+        ];
   });
   const together: Failover[] = [];
   for (const next of single.toSorted((a, b) => a.atMs - b.atMs)) {

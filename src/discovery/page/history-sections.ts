@@ -1,6 +1,7 @@
 import { sortedTexts } from '../../base/order.ts';
 import { spanText } from '../../model/duration.ts';
 import type { ClusterEvent } from '../../model/event.ts';
+import { inOrderOfTime } from '../../model/event-order.ts';
 import { eventText } from '../../model/event-text.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
@@ -52,7 +53,7 @@ ${rows}</tbody>
   ]);
 }
 
-function failoverRow({ instances, atMs, from, to, awayMs, why }: Failover): Html {
+function failoverRow({ instances, atMs, from, to, awayMs, why, isAtMost }: Failover): Html {
   const way = to === from ? `${from}, restarted` : `${from} → ${to ?? 'nowhere yet'}`;
   const away =
     awayMs === undefined
@@ -60,7 +61,7 @@ function failoverRow({ instances, atMs, from, to, awayMs, why }: Failover): Html
       : awayMs < 60_000
         ? `${(awayMs / 1000).toFixed(2)} s`
         : spanText(awayMs);
-  return html`<tr><td>${timeHtml(atMs, 'date and time')}</td><th scope="row">${listText(instances)}</th><td>${way}</td><td>${away}</td><td>${why ?? '-'}</td></tr>
+  return html`<tr><td>${timeHtml(atMs, 'date and time')}</td><th scope="row">${listText(instances)}</th><td>${way}</td><td>${isAtMost === true ? 'up to ' : ''}${away}</td><td>${why ?? '-'}</td></tr>
 `;
 }
 
@@ -102,18 +103,21 @@ function barHtml(
     const isAway = span.node === undefined;
     const width = Math.max(isAway ? AWAY_MIN : 0, right - left);
     const x = Math.min(left, BAR - width);
+    if (span.isUnknown === true) return undefined;
     const colour = isAway ? 'away' : `n${nodes.indexOf(span.node) % COLOURS}`;
     const length = spanText((span.untilMs ?? nowMs) - span.fromMs);
     return html`<rect class="${colour}" x="${x}" width="${width.toFixed(1)}" height="10"><title>${span.node ?? 'away'} for ${length}</title></rect>`;
   });
-  const places = spans.map(({ node }) => node ?? 'away').join(', ');
+  const places = spans
+    .map(({ node, isUnknown }) => node ?? (isUnknown ? 'unknown' : 'away'))
+    .join(', ');
   return html`<div class="bar"><span>${instance}</span><svg viewBox="0 0 ${BAR} 10" preserveAspectRatio="none" role="img" aria-label="${instance} in the last 24 hours: ${places}">${parts}</svg></div>
 `;
 }
 
 /** The newest events first. Probes that found nothing would hide the others. */
 export function eventSection({ events }: ClusterAnswer): Html {
-  const shown = events.filter(isOfInterest).slice(-EVENTS_SHOWN).toReversed();
+  const shown = inOrderOfTime(events).filter(isOfInterest).slice(-EVENTS_SHOWN).toReversed();
   const rows = shown.map((event) => {
     const text = eventText(event);
     const mood = eventMoods[event.what.kind];

@@ -1,5 +1,5 @@
 import type { HeldPromise } from '../../core/membership/heart-protocol.ts';
-import type { DiskState } from '../../core/node/node-io.ts';
+import type { DiskState, StoredEvent } from '../../core/node/node-io.ts';
 import type { RaftWrite } from '../../core/raft/contract.ts';
 import type { RaftConfiguration } from '../../core/raft/entry.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -20,6 +20,8 @@ export interface LogWrite {
   readonly floor?: number;
   /** R8, in ms. */
   readonly detectMaxMs?: number;
+  /** All events that wait for a quorum, in place of those before. */
+  readonly unreported?: readonly StoredEvent[];
 }
 
 /** All that a state directory holds. */
@@ -53,6 +55,7 @@ export interface PreparedWrite {
   readonly promises: readonly HeldPromise[] | undefined;
   readonly floor: number | undefined;
   readonly detectMaxMs: number | undefined;
+  readonly unreported?: readonly StoredEvent[] | undefined;
 }
 
 export interface PreparedEntry {

@@ -100,6 +100,7 @@ export class LogDatabase {
       promises: (this.#readFact('promises') ?? []) as HeldPromise[],
       floor: this.#fact<number>('floor') ?? 0,
       detectMaxMs: this.#fact<number>('detect-max') ?? 0,
+      unreported: this.#fact<StoredState['unreported']>('unreported'),
     };
   }
 
@@ -252,6 +253,8 @@ export class LogDatabase {
     if (promises !== undefined) this.#putFact('promises', JSON.stringify(promises));
     if (floor !== undefined) this.#putFact('floor', JSON.stringify(floor));
     if (detectMaxMs !== undefined) this.#putFact('detect-max', JSON.stringify(detectMaxMs));
+    if (write.unreported !== undefined)
+      this.#putFact('unreported', JSON.stringify(write.unreported));
   }
 
   #discard(before: number): void {

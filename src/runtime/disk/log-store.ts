@@ -180,6 +180,7 @@ function prepare(write: LogWrite): PreparedWrite {
     promises: write.promises,
     floor: write.floor,
     detectMaxMs: write.detectMaxMs,
+    unreported: write.unreported,
   };
 }
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { instant } from '../../../src/base/instant.ts';
 import type { HeartView, PeerView } from '../../../src/core/membership/heart-protocol.ts';
 import { HeardPeers } from '../../../src/core/node/heard-peers.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
@@ -10,14 +11,18 @@ function view(heard: boolean, hears: readonly NodeId[]): HeartView {
 
 it('Raft is told of a peer when it turns silent or is heard again, not with each report', () => {
   const peers = new HeardPeers(alpha);
-  expect(peers.changed(view(true, [alpha]))).toEqual([{ kind: 'peer-heard', peer: beta }]);
-  expect(peers.changed(view(true, [alpha, gamma]))).toEqual([]);
-  expect(peers.changed(view(false, [alpha]))).toEqual([{ kind: 'peer-silent', peer: beta }]);
+  expect(peers.changed(view(true, [alpha]), instant(0))).toEqual([
+    { kind: 'peer-heard', peer: beta },
+  ]);
+  expect(peers.changed(view(true, [alpha, gamma]), instant(0))).toEqual([]);
+  expect(peers.changed(view(false, [alpha]), instant(0))).toEqual([
+    { kind: 'peer-silent', peer: beta },
+  ]);
 });
 
 it('a peer that is deaf to this node counts as silent, and one that is not reported does not', () => {
   const peers = new HeardPeers(alpha);
-  peers.changed(view(true, [gamma]));
+  peers.changed(view(true, [gamma]), instant(0));
   expect(peers.isSilent(beta)).toBe(true);
   expect(peers.isSilent(gamma)).toBe(false);
 });

@@ -1,0 +1,49 @@
+import type { Happening, LocalHappening } from '../../model/event.ts';
+import type { InstanceId, NodeId } from '../../model/ids.ts';
+import type { Reason } from '../../model/reason.ts';
+import type { ClusterState } from '../store/cluster-state.ts';
+import type { NodeContext } from './context.ts';
+
+/** Takes from the events of an assumed state those that really happen: the actions and failures on this node. */
+export class InterimEvents {
+  readonly #record: (what: LocalHappening) => void;
+  /** The last event of the assumed state that was read. */
+  #read = 0;
+  /** Why each instance is being started. */
+  readonly #reasons = new Map<InstanceId, Reason>();
+
+  constructor(record: (what: LocalHappening) => void) {
+    this.#record = record;
+  }
+
+  /** The assumed state is a copy of the present one. */
+  begin(peer: NodeId, hasBooted: boolean, { self: node, state }: NodeContext): void {
+    this.#read = state.lastEvent;
+    this.#record({ kind: 'alone-begun', node, peer, hasBooted });
+  }
+
+  follow(assumed: ClusterState, { self }: NodeContext): void {
+    for (const { what } of assumed.eventsAfter(this.#read, Number.MAX_SAFE_INTEGER)) {
+      if ('instance' in what && what.node === self) this.#take(what);
+    }
+    this.#read = assumed.lastEvent;
+  }
+
+  end(stopped: readonly InstanceId[], { self: node }: NodeContext): void {
+    this.#reasons.clear();
+    this.#record({ kind: 'alone-ended', node, stopped });
+  }
+
+  #take(what: Extract<Happening, { readonly instance: InstanceId }>): void {
+    const { instance, node } = what;
+    if (what.kind === 'failed') this.#record({ ...what, kind: 'alone-failed' });
+    if (what.kind === 'ordered' && what.action === 'start')
+      this.#reasons.set(instance, what.reason);
+    if (what.kind === 'ordered' && what.action === 'stop') {
+      this.#record({ kind: 'alone-stopped', node, instance });
+    }
+    if (what.kind === 'done' && what.action === 'start') {
+      this.#record({ kind: 'alone-started', node, instance, reason: this.#reasons.get(instance) });
+    }
+  }
+}

@@ -1,0 +1,194 @@
+import type { ApiResponse } from '../../api/requests.ts';
+import { earliest, type Instant, msBetween } from '../../base/instant.ts';
+import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
+import { type ClusterEvent, type LocalHappening, UNREPORTED } from '../../model/event.ts';
+import { isExclusive, type NodeId } from '../../model/ids.ts';
+import type { HeartToAgent, ShutGate } from '../membership/heart-protocol.ts';
+import type { ClusterState } from '../store/cluster-state.ts';
+import { hasReport } from '../store/event-log.ts';
+import { later, type NodeContext, type Unstamped } from './context.ts';
+import { workOf } from './duties.ts';
+import type { HeardPeers } from './heard-peers.ts';
+import type { NodeStart } from './node-io.ts';
+import type { NodePart } from './node-part.ts';
+import type { PendingProposals } from './pending-proposals.ts';
+import { UnreportedEvents } from './unreported-events.ts';
+import { isWitness } from './witness-role.ts';
+
+/** Changes are written to the disk this much later, so that the writes of a failover do not wait for them. */
+const WRITE_AFTER_MS = 1000;
+/** By then a node that has its lease again has heard all peers that are alive. */
+const PROPOSE_AFTER_MS = 1000;
+const PROPOSAL = 'local events';
+
+type EventsAnswer = Extract<ApiResponse, { readonly kind: 'events' }>;
+
+/**
+ * What this node knows for the history of the cluster, and the log does not (docs/dev/adr/0068).
+ *
+ * From the end of its lease on it keeps events: the peers that it no longer hears, the instances that the heart stops, and
+ * what it does alone. They are on the disk, shown by this node meanwhile, and proposed when it has a lease again.
+ * Nothing but the history depends on them.
+ */
+export class LocalHistory implements NodePart {
+  readonly #events: UnreportedEvents;
+  readonly #proposals: PendingProposals;
+  readonly #heard: Pick<HeardPeers, 'lastHeard'>;
+  #hasLease = false;
+  /** The lease of a member has ended, and none has begun since. */
+  #isCutOff = false;
+  /** Silent peers that are in an event. */
+  readonly #silent = new Set<NodeId>();
+  #written: UnreportedEvents['all'];
+  #writeAt: Instant | undefined;
+  /** Undefined: it has no lease, or has had it for long enough. */
+  #proposeAt: Instant | undefined;
+
+  constructor(
+    { disk, wallOffsetMs, now }: NodeStart,
+    proposals: PendingProposals,
+    heard: Pick<HeardPeers, 'lastHeard'>,
+  ) {
+    this.#events = new UnreportedEvents(disk.unreported ?? [], wallOffsetMs, now);
+    this.#written = this.#events.all;
+    for (const { what } of this.#written) {
+      if (what.kind === 'contact-lost') for (const { node } of what.peers) this.#silent.add(node);
+    }
+    this.#proposals = proposals;
+    this.#heard = heard;
+  }
+
+  add(what: LocalHappening, context: NodeContext, at: Instant = context.now): void {
+    this.#events.add(what, at, context.state.lastEvent);
+    context.changed();
+  }
+
+  clockSet(offsetMs: number, context: NodeContext): void {
+    this.#events.clockSet(offsetMs);
+    context.changed();
+  }
+
+  heartSays(message: HeartToAgent, context: NodeContext): void {
+    if (message.kind === 'hello') {
+      this.#hasLease = message.leaseUntil !== undefined;
+      this.#isCutOff = !this.#hasLease && message.incarnation !== 0;
+      if (message.shut !== undefined) this.#missedShut(message.shut, context);
+    } else if (message.kind === 'lease') {
+      this.#hasLease = message.standing;
+      this.#isCutOff = !message.standing && message.incarnation === context.incarnation;
+      const isWaiting = message.standing && this.#events.all.length > 0;
+      this.#proposeAt = isWaiting ? later(context, PROPOSE_AFTER_MS) : undefined;
+      this.viewChanged(context);
+    } else if (message.kind === 'gate' && !message.open) {
+      const { incarnation } = message;
+      if (incarnation === context.incarnation)
+        this.#shut({ incarnation, at: context.now }, context);
+    }
+  }
+
+  viewChanged(context: NodeContext): void {
+    const { state, self, now, view } = context;
+    for (const { node, heard, incarnation } of view?.peers ?? []) {
+      if (!heard) continue;
+      this.#silent.delete(node);
+      this.#events.continued(node, incarnation);
+    }
+    if (!this.#isCutOff || isWitness(context) || state.halt !== undefined) return;
+    const peers = state.members().flatMap(({ node, incarnation, presence }) => {
+      const heardAt = this.#heard.lastHeard(node, incarnation);
+      if (typeof heardAt !== 'number' || presence !== 'joined' || this.#silent.has(node)) return [];
+      return [{ node, incarnation, silentMs: Math.round(msBetween(heardAt, now)) }];
+    });
+    for (const { node } of peers) this.#silent.add(node);
+    if (peers.length > 0) this.add({ kind: 'contact-lost', node: self, peers }, context);
+  }
+
+  deadline(): Instant | undefined {
+    return earliest(this.#writeAt, this.#proposeAt);
+  }
+
+  advance(context: NodeContext): void {
+    if (this.#proposeAt !== undefined && context.now >= this.#proposeAt)
+      this.#proposeAt = undefined;
+    const isBack = this.#hasLease && this.#proposeAt === undefined;
+    if (isBack && this.#events.all.length > 0) this.#propose(context);
+    if (this.#events.all === this.#written) return;
+    this.#writeAt ??= later(context, WRITE_AFTER_MS);
+    if (context.now < this.#writeAt) return;
+    const isSame = this.#events.all.length === 0 && this.#written.length === 0;
+    this.#writeAt = undefined;
+    this.#written = this.#events.all;
+    if (!isSame) context.persist({ unreported: this.#events.stored() }, () => undefined);
+  }
+
+  /** A command of the leader that ends an incarnation, with the time since that was last heard. */
+  timed(command: Unstamped<Command>, { state, now }: NodeContext): Unstamped<Command> {
+    if (command.kind !== 'lost' && command.kind !== 'alone') return command;
+    const node = command.kind === 'lost' ? command.node : command.peer;
+    const heardAt = this.#heard.lastHeard(node, command.incarnation);
+    if (heardAt === undefined || state.level < HISTORY_LEVEL) return command;
+    const silentMs = heardAt === 'unknown' ? heardAt : Math.round(msBetween(heardAt, now));
+    return { ...command, silentMs };
+  }
+
+  /** An answer with the events that only this node knows so far. */
+  completed(answer: EventsAnswer, context: NodeContext): EventsAnswer {
+    const { state, wallMs, now } = context;
+    const event = (agoMs: number, follows: number, what: ClusterEvent['what']): ClusterEvent => ({
+      ...{ number: UNREPORTED, index: 0 },
+      ...{ atMs: wallMs - agoMs, what, follows },
+    });
+    const known = state.eventsAfter(0, Number.MAX_SAFE_INTEGER);
+    const local = this.#events
+      .reports(now)
+      .filter(({ what, report }) => !hasReport(known, what.node, report))
+      .map(({ agoMs, follows, what, report }) => event(agoMs, follows, { ...what, report }));
+    const failures = this.#proposals.waiting(now).flatMap(({ command, forMs }) => {
+      if (command.kind !== 'failure' || command.byLease === true || this.#hasLease) return [];
+      const { instance, node, action, exitCode, reason: text } = command;
+      const what = { kind: 'failed', instance, node, action, exitCode, text } as const;
+      return [event(Math.round(forMs), state.lastEvent, what)];
+    });
+    const unreported = [...local, ...failures];
+    return unreported.length === 0 ? answer : { ...answer, unreported };
+  }
+
+  /** The heart has shut the gate before this process started. An earlier process may have noted that. */
+  #missedShut(shut: ShutGate, context: NodeContext): void {
+    const isKnown = this.#events.all.some(
+      ({ what, at }) => what.kind === 'lease-ended' && msBetween(shut.at, at) > -WRITE_AFTER_MS,
+    );
+    if (!isKnown) this.#shut(shut, context, true);
+  }
+
+  #shut({ incarnation, at }: ShutGate, context: NodeContext, withoutAgent = false): void {
+    const { state, self: node } = context;
+    if (state.member(node)?.incarnation !== incarnation) return;
+    const bound = state.facts().instances.filter(({ instance, role, failed, ...status }) => {
+      const isRunning = status.node === node && role !== 'stopped' && failed === undefined;
+      return isRunning && (isExclusive(instance) || role === 'promoted');
+    });
+    const ended = bound.flatMap(({ instance }) => {
+      const work = workOf(state, instance, node);
+      return work === undefined || work.isKept ? [] : [{ instance, isDemoted: work.isOnlyDemoted }];
+    });
+    if (ended.length === 0) return;
+    const stopped = ended.filter(({ isDemoted }) => !isDemoted).map(({ instance }) => instance);
+    const demoted = ended.filter(({ isDemoted }) => isDemoted).map(({ instance }) => instance);
+    const cause = withoutAgent ? { withoutAgent } : {};
+    this.add({ kind: 'lease-ended', node, incarnation, stopped, demoted, ...cause }, context, at);
+  }
+
+  #propose(context: NodeContext): void {
+    const { state, self, now, wallMs: atMs, incarnation } = context;
+    if (incarnation === 0 || this.#proposals.has(PROPOSAL)) return;
+    const isIn = (known: ClusterState, report: number): boolean =>
+      hasReport(known.eventsAfter(0, Number.MAX_SAFE_INTEGER), self, report);
+    this.#events.remove((report) => state.level < HISTORY_LEVEL || isIn(state, report));
+    const reports = this.#events.reports(now);
+    const [first] = reports;
+    if (first === undefined) return;
+    const command = { kind: 'local-events', reports, atMs } as const;
+    this.#proposals.add(PROPOSAL, command, (known) => isIn(known, first.report), now);
+  }
+}

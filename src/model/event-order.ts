@@ -1,0 +1,26 @@
+import type { ClusterEvent } from './event.ts';
+
+/**
+ * Events, given by their numbers, in the order in which they happened. Only those that reached the log late move: the
+ * clocks of two leaders may differ, so the times of the others do not show their order.
+ */
+export function inOrderOfTime(events: readonly ClusterEvent[]): readonly ClusterEvent[] {
+  const ordered: ClusterEvent[] = [];
+  for (const event of events) {
+    const { follows, atMs } = event;
+    const before = ordered.findLastIndex(
+      (other) =>
+        follows === undefined ||
+        other.atMs <= atMs ||
+        (other.number <= follows && other.index > 0) ||
+        isOfSameNode(other, event),
+    );
+    ordered.splice(before + 1, 0, event);
+  }
+  return ordered;
+}
+
+/** A node reports its events in their order. */
+function isOfSameNode({ what: a }: ClusterEvent, { what: b }: ClusterEvent): boolean {
+  return 'report' in a && 'report' in b && a.kind !== 'mended' && a.node === b.node;
+}

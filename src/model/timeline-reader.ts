@@ -1,0 +1,219 @@
+import { type ClusterEvent, type Happening, UNREPORTED } from './event.ts';
+import { type InstanceId, isExclusive, type NodeId } from './ids.ts';
+import type { Reason } from './reason.ts';
+import { reasonText } from './reason-text.ts';
+import { type Place, Places, type RunningPlace } from './timeline-places.ts';
+import type { End } from './timeline-track.ts';
+
+type Of<K extends Happening['kind']> = Extract<Happening, { readonly kind: K }>;
+type OfInstance = Extract<Happening, { readonly instance: InstanceId }>;
+
+/** A failure that was found later than this after the last good check may have happened at any time between. */
+const EXACT_MS = 200;
+/** Nodes that boot together have joined, or are declared lost, within this time after their election. */
+const AFTER_ELECTION_MS = 60_000;
+/** These also happen while nothing works. */
+const noSignsOfWork: readonly Happening['kind'][] = [
+  'leader-elected',
+  'voters-changed',
+  'clock-set',
+  'node-joined',
+  'node-lost',
+  'node-down',
+];
+
+/** Reads events in the order of time, and keeps where the instances run. */
+export class TimelineReader {
+  readonly places: Places = new Places();
+  readonly #isAsked: (instance: InstanceId) => boolean;
+  /** Incarnations whose end the leader has not seen. */
+  readonly #unwitnessed = new Set<string>();
+  /** When the leader had last heard the incarnations that it declared lost. */
+  readonly #lastHeard = new Map<string, number>();
+  /** The last end of each node. */
+  readonly #ends = new Map<NodeId, End>();
+  readonly #reasons = new Map<InstanceId, Reason>();
+  /** Time of the first event, if earlier ones are no longer kept. */
+  readonly #cutAtMs: number | undefined;
+  /** The last event that shows a working cluster, and the last one before the last election. */
+  #workedMs = 0;
+  #election = { atMs: Number.NEGATIVE_INFINITY, workedMs: 0 };
+
+  constructor(events: readonly ClusterEvent[], isAsked: (instance: InstanceId) => boolean) {
+    this.#isAsked = isAsked;
+    this.#cutAtMs = events.some(({ number }) => number === 1) ? undefined : events[0]?.atMs;
+    for (const event of events) this.#lookAhead(event);
+    for (const event of events) this.#read(event);
+  }
+
+  #lookAhead({ atMs, what }: ClusterEvent): void {
+    if (what.kind === 'node-joined' && what.unnoticed !== undefined) {
+      this.#unwitnessed.add(keyOf({ node: what.node, incarnation: what.unnoticed }));
+    }
+    if (what.kind !== 'node-lost' || what.silentMs === undefined) return;
+    if (what.silentMs === 'unknown') this.#unwitnessed.add(keyOf(what));
+    else this.#lastHeard.set(keyOf(what), atMs - what.silentMs);
+  }
+
+  #read(event: ClusterEvent): void {
+    const { atMs, what } = event;
+    if ('instance' in what) {
+      if (this.#isAsked(what.instance)) this.#readOfInstance(what, atMs);
+    } else {
+      this.#readOfNode(event);
+    }
+    if (what.kind === 'leader-elected') this.#election = { atMs, workedMs: this.#workedMs };
+    if (!noSignsOfWork.includes(what.kind)) this.#workedMs = atMs;
+  }
+
+  #readOfNode({ atMs, what, number }: ClusterEvent): void {
+    switch (what.kind) {
+      case 'node-lost':
+        return this.#lost(what, atMs);
+      case 'node-joined':
+        return this.#joined(what, atMs);
+      case 'contact-lost':
+        return this.#contactLost(what, atMs, number === UNREPORTED);
+      case 'lease-ended':
+        return this.#leaseEnded(what, atMs);
+      case 'alone-begun':
+        return what.hasBooted ? this.#bootedAlone(what) : undefined;
+      case 'alone-ended': {
+        const end = { fromMs: atMs, why: `${what.node} joins again` };
+        return this.#endOn(what.node, end, ({ instance }) => what.stopped.includes(instance));
+      }
+      default:
+        return;
+    }
+  }
+
+  #lost(what: Of<'node-lost'>, atMs: number): void {
+    const why = `${what.node} is lost`;
+    const fromMs = this.#lastHeard.get(keyOf(what)) ?? atMs;
+    const end = what.silentMs === 'unknown' ? this.#unseenEnd(why, atMs) : { fromMs, why };
+    this.#endOn(what.node, end, ({ isAlone }) => !isAlone);
+  }
+
+  /** Only copies of clones outlive an incarnation, unless the host was off. */
+  #joined({ node, unnoticed }: Of<'node-joined'>, atMs: number): void {
+    if (unnoticed !== undefined) this.#endOn(node, this.#unseenEnd(`${node} was off`, atMs));
+    const end = { fromMs: atMs, why: `${node} joins again` };
+    for (const place of this.places.on(node)) {
+      if (isExclusive(place.instance)) this.places.end(place, end);
+    }
+  }
+
+  /** No node saw it: it may have happened at any time since the cluster was last known to work. */
+  #unseenEnd(why: string, atMs: number): End {
+    const isAfterOutage = atMs - this.#election.atMs < AFTER_ELECTION_MS;
+    const fromMs = isAfterOutage ? this.#election.workedMs : this.#workedMs;
+    return { fromMs, why, isAtMost: true };
+  }
+
+  /** A node without a quorum cannot distinguish a failed peer from a cut: the log shows later what it was. */
+  #contactLost({ node, peers }: Of<'contact-lost'>, atMs: number, isUnreported: boolean): void {
+    for (const peer of peers) {
+      if (peer.hasContinued === true) continue;
+      const fromMs = atMs - peer.silentMs;
+      if (this.#unwitnessed.has(keyOf(peer))) {
+        this.#endOn(peer.node, { fromMs, why: `${peer.node} is lost` });
+      } else if (isUnreported && !this.#lastHeard.has(keyOf(peer))) {
+        const why = `${node} has lost contact with ${peer.node}`;
+        this.#endOn(peer.node, { fromMs, why, isUnknown: true });
+      }
+    }
+  }
+
+  /** A node that the others no longer heard is not known to have served until its lease ended. */
+  #leaseEnded(what: Of<'lease-ended'>, atMs: number): void {
+    const { node, stopped, demoted } = what;
+    const heardMs = this.#lastHeard.get(keyOf(what)) ?? atMs;
+    const why = heardMs < atMs ? `${node} is lost` : `${node} has lost its lease`;
+    const end = { fromMs: Math.min(heardMs, atMs), why };
+    for (const instance of stopped.filter(this.#isAsked)) this.#end({ instance, node }, end);
+    for (const instance of demoted) this.places.demote({ instance, node }, end);
+  }
+
+  #bootedAlone({ node, peer }: Of<'alone-begun'>): void {
+    const end = { fromMs: this.#workedMs, isAtMost: true } as const;
+    this.#endOn(node, { ...end, why: `${node} was off` });
+    this.#endOn(peer, { ...end, why: `${node} has no contact with ${peer}`, isUnknown: true });
+  }
+
+  #endOn(node: NodeId, end: End, isEnded: (place: RunningPlace) => boolean = () => true): void {
+    // The first word about an outage is the most exact one.
+    if (end.isAtMost !== true || !this.#ends.has(node)) this.#ends.set(node, end);
+    for (const place of this.places.on(node).filter(isEnded)) this.places.end(place, end);
+  }
+
+  #readOfInstance(what: OfInstance, atMs: number): void {
+    switch (what.kind) {
+      case 'ordered':
+        return this.#ordered(what, atMs);
+      case 'done':
+        return this.#done(what, atMs);
+      case 'alone-started':
+        return this.#begin({ ...what, isAlone: true }, atMs, what.reason);
+      case 'alone-stopped':
+        return this.#end(what, {
+          fromMs: atMs,
+          why: `${what.node} has stopped it without a quorum`,
+        });
+      case 'failed':
+      case 'alone-failed':
+        return this.#failed(what, atMs);
+      default:
+        return;
+    }
+  }
+
+  #ordered(what: Of<'ordered'>, atMs: number): void {
+    const { instance, action, reason } = what;
+    if (action === 'start') this.#reasons.set(instance, reason);
+    if (action === 'stop') this.#end(what, { fromMs: atMs, why: reasonText(reason) });
+    if (action === 'demote') this.places.demote(what, { fromMs: atMs, why: reasonText(reason) });
+  }
+
+  #done(what: Of<'done'>, atMs: number): void {
+    const { instance, node, action, outcome } = what;
+    if (outcome === 'stopped') return this.places.end(what, { fromMs: atMs, why: undefined });
+    const isFirstWord = !this.places.instances.has(instance);
+    if (['start', 'probe', 'migrate-from', 'promote'].includes(action) || isFirstWord) {
+      const reason = action === 'start' ? this.#reasons.get(instance) : undefined;
+      this.#begin({ instance, node, isAlone: false }, atMs, reason);
+    }
+    if (outcome === 'promoted') this.places.promote(what, atMs);
+  }
+
+  #failed(what: Of<'failed' | 'alone-failed'>, atMs: number): void {
+    const { action, text, uncheckedMs = 0 } = what;
+    const how = action === 'exit' ? 'it died' : `${action} failed`;
+    const doubt = uncheckedMs > EXACT_MS ? { isAtMost: true as const } : {};
+    const end = { fromMs: atMs - uncheckedMs, why: `${how}: ${text}`, ...doubt };
+    if (action === 'start') this.places.end(what, end);
+    else this.#end(what, end);
+  }
+
+  #begin(place: RunningPlace, fromMs: number, reason: Reason | undefined): void {
+    const { instance, node, isAlone } = place;
+    const end = reason?.rule === 'node-lost' ? this.#ends.get(reason.node) : undefined;
+    if (reason?.rule === 'node-lost' && end !== undefined && !this.places.instances.has(instance)) {
+      this.#end({ instance, node: reason.node }, end);
+    }
+    const why = reason === undefined ? undefined : reasonText(reason);
+    this.places.begin({ instance, node, isAlone }, { fromMs, why });
+  }
+
+  /** An instance that was started before the oldest event that is kept has run there since. */
+  #end({ instance, node }: Place, end: End): void {
+    if (this.#cutAtMs !== undefined && !this.places.instances.has(instance)) {
+      const fromMs = Math.min(this.#cutAtMs, end.fromMs);
+      this.places.begin({ instance, node, isAlone: false }, { fromMs, why: undefined });
+    }
+    this.places.end({ instance, node }, end);
+  }
+}
+
+function keyOf(member: { readonly node: NodeId; readonly incarnation: number }): string {
+  return `${member.node} ${member.incarnation}`;
+}

@@ -1,0 +1,305 @@
+import { describe, expect, it } from 'vitest';
+import type { ClusterEvent } from '../../../src/model/event.ts';
+import { inOrderOfTime } from '../../../src/model/event-order.ts';
+import { eventText } from '../../../src/model/event-text.ts';
+import { instanceId, resourceId } from '../../../src/model/ids.ts';
+import { downtimesOf, knownEvents, timelineOf } from '../../../src/model/timeline.ts';
+import type { Host } from '../../../src/sim/host.ts';
+import { Observer } from '../../../src/sim/observer.ts';
+import { frontGroup, primitive } from '../../../src/sim/sample-cluster.ts';
+import type { Activation } from '../../../src/sim/world.ts';
+import { Cluster, type ClusterShape } from '../support/cluster.ts';
+
+const seeds = [1, 3];
+/** How far the history may be from what a client has seen. */
+const TOLERANCE_MS = 200;
+/** The end of a lease counts like the order of a stop. A process that ignores it runs until it is killed, within S. */
+const SELF_STOP_MS = 500;
+const site = ['vip', 'web'];
+
+/** Sees from outside when services are down. */
+class Client extends Observer {
+  readonly #changes: Activation[] = [];
+
+  override onActivation(change: Activation): void {
+    this.#changes.push(change);
+  }
+
+  /** The lengths of the times in which one of these was active nowhere, after all had been active. */
+  gapsMs(names: readonly string[]): readonly number[] {
+    const active = new Set<string>();
+    const gaps: number[] = [];
+    let downAt: number | undefined;
+    let wasUp = false;
+    for (const { atMs, host, instance, active: isActive } of this.#changes) {
+      if (isActive) active.add(`${instance} ${host}`);
+      else active.delete(`${instance} ${host}`);
+      const isUp = names.every((name) => [...active].some((key) => key.startsWith(`${name} `)));
+      if (wasUp && !isUp) downAt = atMs;
+      if (!wasUp && isUp && downAt !== undefined) gaps.push(atMs - downAt);
+      wasUp = isUp;
+    }
+    return gaps;
+  }
+}
+
+class Night {
+  readonly client = new Client();
+  readonly cluster: Cluster;
+
+  constructor(shape: ClusterShape) {
+    this.cluster = new Cluster({ ...shape, observers: [this.client] }).start();
+  }
+
+  /** Two nodes of which one votes, with a group that may overlap and a resource that may not. */
+  static pair(seed: number): { night: Night; voter: Host; other: Host } {
+    const resources = [frontGroup({ overlap: 'allowed' }), primitive('db', { kind: 'process' })];
+    const night = new Night({ seed, nodes: 2, resources });
+    const voter = night.cluster.leader();
+    return { night, voter, other: night.cluster.otherThan(voter) };
+  }
+
+  moveTo(host: Host): void {
+    const { cluster } = this;
+    for (const id of ['front', 'db']) {
+      const move = { kind: 'move', resource: resourceId(id), to: host.id, by: 'test' } as const;
+      cluster.askAndWait(cluster.leader().index, move, 2000);
+    }
+    // Longer than the clocks of the hosts differ.
+    cluster.run(12_000);
+    expect([cluster.ownerOf('web'), cluster.ownerOf('db')]).toEqual([host, host]);
+  }
+
+  untilMorning(): void {
+    this.cluster.untilWhole(30_000);
+    this.cluster.run(4000);
+  }
+
+  answer(host: Host): { events: readonly ClusterEvent[]; unreported?: readonly ClusterEvent[] } {
+    const answer = this.cluster.ask(host.index, { kind: 'events', after: 0, limit: 10_000 });
+    return answer?.kind === 'events' ? answer : expect.fail('no events');
+  }
+
+  texts(host: Host): readonly string[] {
+    return inOrderOfTime(knownEvents(this.answer(host))).map(eventText);
+  }
+
+  /** The last places of a resource. */
+  places(host: Host, name: string, count: number): readonly string[] {
+    return timelineOf(knownEvents(this.answer(host)), (instance) => instance === name)
+      .map(({ node, also = [], isUnknown }) =>
+        node === undefined ? (isUnknown ? 'unknown' : 'away') : [node, ...also].join(' '),
+      )
+      .slice(-count);
+  }
+
+  /** The host shows as many downtimes as the client has seen, and the last ones as long. */
+  expectTrue(host: Host, names: readonly string[], count = 1, stopMs = 0): void {
+    const seen = this.client.gapsMs(names);
+    const shown = downtimesOf(knownEvents(this.answer(host)), (id) => names.includes(id));
+    expect(shown).toHaveLength(seen.length);
+    expect(seen.length).toBeGreaterThanOrEqual(count);
+    for (let back = 1; back <= count; back += 1) {
+      const { fromMs = 0, untilMs = Number.NaN, isAtMost } = shown.at(-back) ?? {};
+      const errorMs = untilMs - fromMs - (seen.at(-back) ?? 0);
+      expect(errorMs).toBeGreaterThan(-TOLERANCE_MS);
+      expect(errorMs).toBeLessThan(Math.max(TOLERANCE_MS, stopMs));
+      expect(isAtMost).toBeUndefined();
+    }
+  }
+
+  expectTrueEverywhere(names: readonly string[], count = 1, stopMs = 0): void {
+    for (const host of this.cluster.simulation.hosts) {
+      expect(this.answer(host).unreported).toBeUndefined();
+      this.expectTrue(host, names, count, stopMs);
+    }
+  }
+}
+
+describe('the history of three nodes', () => {
+  it.each(seeds)('counts from the power failure, also of the leader (seed %i)', (seed) => {
+    for (const isLeader of [true, false]) {
+      const night = new Night({ seed, nodes: 3 });
+      const leader = night.cluster.leader();
+      const victim = isLeader ? leader : night.cluster.otherThan(leader);
+      night.moveTo(victim);
+      victim.powerOff();
+      night.cluster.run(5000);
+      victim.powerOn();
+      night.untilMorning();
+      night.expectTrueEverywhere(site);
+      night.expectTrueEverywhere(['db']);
+    }
+  });
+
+  it.each(seeds)('counts from the end of a killed process (seed %i)', (seed) => {
+    const night = new Night({ seed, nodes: 3 });
+    const { cluster } = night;
+    cluster.simulation.world.kill(cluster.ownerOf('db').index, instanceId('db'), true);
+    night.untilMorning();
+    night.expectTrueEverywhere(['db']);
+  });
+
+  it.each(seeds)('also if no leader takes the report at first (seed %i)', (seed) => {
+    const night = new Night({ seed, nodes: 3 });
+    const { cluster } = night;
+    const leader = cluster.leader();
+    const owner = cluster.otherThan(leader);
+    night.moveTo(owner);
+    leader.powerOff();
+    cluster.simulation.world.kill(owner.index, instanceId('db'), true);
+    cluster.run(5000);
+    night.expectTrue(owner, ['db']);
+  });
+
+  it('counts from the last good monitor if only a monitor finds the failure, and says so', () => {
+    const night = new Night({ nodes: 3 });
+    const { cluster } = night;
+    cluster.simulation.world.kill(cluster.ownerOf('web').index, instanceId('web'), false);
+    cluster.run(30_000);
+    const [shown] = downtimesOf(night.answer(cluster.leader()).events, (id) => id === 'web');
+    const [seenMs = Number.NaN] = night.client.gapsMs(['web']);
+    expect((shown?.untilMs ?? 0) - (shown?.fromMs ?? 0)).toBeGreaterThanOrEqual(seenMs);
+    expect(shown?.isAtMost).toBe(true);
+  });
+
+  it.each(seeds)('has the time without a quorum, meanwhile and afterwards (seed %i)', (seed) => {
+    for (const isSurvivor of [true, false]) {
+      const night = new Night({ seed, nodes: 3 });
+      const { cluster } = night;
+      const [survivor, ...others] = [cluster.host(0), cluster.host(1), cluster.host(2)];
+      night.moveTo(isSurvivor ? survivor : others[0]);
+      for (const host of others) host.powerOff();
+      cluster.run(20_000);
+      expect(night.places(survivor, 'db', 1)).toEqual([isSurvivor ? 'away' : 'unknown']);
+      for (const host of others) host.powerOn();
+      night.untilMorning();
+      night.expectTrueEverywhere(['db'], 1, isSurvivor ? SELF_STOP_MS : 0);
+      expect(night.texts(others[1]).join('\n')).toContain(`${survivor.id} has lost contact with`);
+    }
+  });
+
+  it('takes nothing for down because a node that was cut off did not hear its node', () => {
+    const night = new Night({ nodes: 3 });
+    const { cluster } = night;
+    night.moveTo(cluster.host(0));
+    const before = night.places(cluster.host(2), 'db', 9);
+    const heal = cluster.faults.partition([2]);
+    cluster.run(5000);
+    expect(night.places(cluster.host(2), 'db', 1)).toEqual(['unknown']);
+    heal();
+    night.untilMorning();
+    expect(night.places(cluster.host(2), 'db', 9)).toEqual(before);
+  });
+
+  it('says that it knows only the longest downtime after all nodes were off', () => {
+    const night = new Night({ nodes: 3 });
+    const { cluster } = night;
+    for (const host of cluster.simulation.hosts) host.powerOff();
+    cluster.run(60_000);
+    cluster.simulation.powerOnAll();
+    night.untilMorning();
+    const shown = downtimesOf(night.answer(cluster.leader()).events, (id) => id === 'db');
+    expect(shown).toMatchObject([{ isAtMost: true }]);
+    expect((shown[0]?.untilMs ?? 0) - (shown[0]?.fromMs ?? 0)).toBeGreaterThan(55_000);
+  });
+});
+
+describe('the history of two nodes without a witness', () => {
+  it.each(seeds)('has the loss of the only voter, meanwhile and afterwards (seed %i)', (seed) => {
+    const { night, voter, other } = Night.pair(seed);
+    night.moveTo(voter);
+    voter.powerOff();
+    night.cluster.run(44_000);
+    expect(night.places(other, 'web', 3)).toEqual([voter.id, 'away', other.id]);
+    expect(night.places(other, 'db', 2)).toEqual([voter.id, 'unknown']);
+    night.expectTrue(other, site);
+    voter.powerOn();
+    night.untilMorning();
+    expect(night.places(voter, 'web', 3)).toEqual([voter.id, 'away', other.id]);
+    night.expectTrueEverywhere(site);
+    night.expectTrueEverywhere(['db']);
+    const texts = night.texts(voter);
+    const loss = texts.findIndex((text) => text.includes(`has lost contact with ${voter.id}`));
+    expect(texts.slice(loss + 1, loss + 4)).toEqual([
+      `${other.id} continues without ${voter.id}, with the resources that may overlap`,
+      `vip is started on ${other.id} (without a quorum)`,
+      `web is started on ${other.id} (without a quorum)`,
+    ]);
+  });
+
+  it.each(seeds)('has the loss of the node without a vote (seed %i)', (seed) => {
+    const { night, other } = Night.pair(seed);
+    night.moveTo(other);
+    other.powerOff();
+    night.cluster.run(10_000);
+    other.powerOn();
+    night.untilMorning();
+    night.expectTrueEverywhere(site);
+    night.expectTrueEverywhere(['db']);
+  });
+
+  it.each(seeds)('has what the lease stops when the only voter is gone (seed %i)', (seed) => {
+    const { night, voter, other } = Night.pair(seed);
+    night.moveTo(other);
+    voter.powerOff();
+    night.cluster.run(20_000);
+    expect(night.places(other, 'web', 1)).toEqual([other.id]);
+    expect(night.places(other, 'db', 1)).toEqual(['away']);
+    voter.powerOn();
+    night.untilMorning();
+    night.expectTrueEverywhere(site, 0);
+    night.expectTrueEverywhere(['db'], 1, SELF_STOP_MS);
+  });
+
+  it.each(seeds)('has a failure while alone, also after a crash of the agent (seed %i)', (seed) => {
+    const { night, voter, other } = Night.pair(seed);
+    const { cluster } = night;
+    night.moveTo(voter);
+    voter.powerOff();
+    cluster.run(5000);
+    cluster.simulation.world.kill(other.index, instanceId('web'), true);
+    cluster.run(5000);
+    other.killAgent();
+    cluster.run(10_000);
+    voter.powerOn();
+    night.untilMorning();
+    night.expectTrueEverywhere(site, 2);
+  });
+
+  it.each(seeds)('shows both nodes while they were cut off from each other (seed %i)', (seed) => {
+    const { night, voter, other } = Night.pair(seed);
+    night.moveTo(voter);
+    const heal = night.cluster.faults.partition([0]);
+    night.cluster.run(10_000);
+    heal();
+    night.untilMorning();
+    expect(night.places(voter, 'web', 3)).toEqual([voter.id, `${voter.id} ${other.id}`, voter.id]);
+    night.expectTrueEverywhere(site, 0);
+  });
+
+  it.each(seeds)('has what a node did that booted alone (seed %i)', (seed) => {
+    const { night, voter, other } = Night.pair(seed);
+    night.moveTo(voter);
+    for (const host of [voter, other]) host.powerOff();
+    night.cluster.run(20_000);
+    other.powerOn();
+    night.cluster.run(30_000);
+    expect(night.places(other, 'web', 3)).toEqual([voter.id, 'away', other.id]);
+    voter.powerOn();
+    night.untilMorning();
+    expect(night.places(voter, 'web', 5).slice(0, 4)).toEqual([voter.id, 'away', other.id, 'away']);
+  });
+});
+
+describe('the history of a node without an agent', () => {
+  it.each(seeds)('has the moment at which the heart stopped its resources (seed %i)', (seed) => {
+    const night = new Night({ seed, nodes: 1 });
+    const host = night.cluster.host(0);
+    host.breakAgent(20_000);
+    night.cluster.run(40_000);
+    night.untilMorning();
+    night.expectTrueEverywhere(['db'], 1, SELF_STOP_MS);
+    expect(night.texts(host).join('\n')).toContain('while its agent did not work');
+  });
+});
