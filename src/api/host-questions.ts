@@ -6,7 +6,7 @@ import type { HostCommandQuestion, HostCommandState } from './host-commands.ts';
 /** What any node can be asked about itself; its own agent answers, whichever node was asked. */
 export type HostQuestion =
   | HostCommandQuestion
-  /** The output of a run of a task on that node. Since feature level 7. */
+  /** The output of a run of a task on that node. */
   | {
       readonly kind: 'task-output';
       readonly task: ResourceId;
@@ -14,9 +14,9 @@ export type HostQuestion =
       /** Of a task with `instances`. */
       readonly part?: number | undefined;
     }
-  /** The parts of a run that failed on that node. Since feature level 9, as tasks with `instances`. */
+  /** The parts of a run that failed on that node. */
   | { readonly kind: 'task-failures'; readonly task: ResourceId; readonly run: number }
-  /** Waits until the node has applied this entry of the log, up to a time. Since feature level 7. */
+  /** Waits until the node has applied this entry of the log, up to a time. */
   | { readonly kind: 'applied'; readonly index: number; readonly waitMs: number }
   | { readonly kind: 'journal'; readonly query: JournalQuery }
   /** Ends the node's unit, or the host with it; its resources move away first. */
@@ -30,6 +30,20 @@ export type HostQuestion =
       readonly sinceMs: number;
       readonly after: string | undefined;
     };
+
+/** The feature level from which every program can answer a question. An older one would report a bug. */
+export const questionLevels: Readonly<Record<HostQuestion['kind'], number>> = {
+  journal: 2,
+  'check-up': 2,
+  report: 2,
+  power: 5,
+  applied: 7,
+  'begin-command': 7,
+  'command-state': 7,
+  'end-command': 7,
+  'task-output': 7,
+  'task-failures': 9,
+};
 
 export const powerActions = ['leave', 'reboot', 'poweroff'] as const;
 

@@ -1,4 +1,5 @@
 import { apiError } from '../api/api-error.ts';
+import { questionLevels } from '../api/host-questions.ts';
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { MemberStatus } from '../model/status.ts';
@@ -88,7 +89,7 @@ export class PeerQuestions {
       void this.#work(request).then((response) => this.#take(id)?.respond(response));
       return promise;
     }
-    const refusal = this.#refusal(node);
+    const refusal = this.#refusal(node, request);
     if (refusal !== undefined) this.#take(id)?.respond(refusal);
     else if (!send(node, { kind: 'question', id, request })) {
       const answer = apiError('unavailable', `no connection to ${node}`, 'holdfast link status');
@@ -116,13 +117,14 @@ export class PeerQuestions {
   }
 
   /** Why a node cannot be asked at all. */
-  #refusal(node: NodeId): ApiResponse | undefined {
+  #refusal(node: NodeId, request: NodeQuestion): ApiResponse | undefined {
     const known = this.#options.member(node);
     if (known === undefined) return apiError('not-found', `there is no node ${node}`);
-    if ((known.level ?? 1) >= LEVEL) return undefined;
+    const needed = request.kind === 'ask-host' ? questionLevels[request.question.kind] : LEVEL;
+    if ((known.level ?? 1) >= needed) return undefined;
     if (known.version === '') return apiError('unavailable', `${node} has never joined`);
-    const text = `${node} has version ${known.version}, which does not support this request`;
-    return apiError('unavailable', text, 'holdfast cluster upgrade');
+    const text = `${node} has the older version ${known.version}, which does not support this request`;
+    return apiError('unavailable', text, 'holdfast cluster upgrade --package FILE');
   }
 
   #take(id: number): Asked | undefined {

@@ -76,9 +76,21 @@ describe('a question to an agent', () => {
   });
 
   test('is never sent to a program that would not know it, nor to nobody', async () => {
-    expect(await ask(old)).toMatchObject({ code: 'unavailable', hint: 'holdfast cluster upgrade' });
+    expect(await ask(old)).toMatchObject({
+      code: 'unavailable',
+      hint: 'holdfast cluster upgrade --package FILE',
+    });
     expect(await ask(newcomer)).toMatchObject({ message: 'delta has never joined' });
     expect(await ask(nodeId('mars'))).toMatchObject({ code: 'not-found' });
+    expect(said).toEqual([]);
+  });
+
+  test('of a newer kind is not sent to a program that knows only the first ones', async () => {
+    const question = { kind: 'applied', index: 7, waitMs: 0 } as const;
+    const request = { kind: 'ask-host', node: bravo, question } as const;
+    expect(await agents.get(alpha)?.ask(bravo, request, 1000)).toMatchObject({
+      message: 'bravo has the older version 0.1.0, which does not support this request',
+    });
     expect(said).toEqual([]);
   });
 
