@@ -42,6 +42,7 @@ export function checkedCluster(status: StatusReport): PluginResult {
     presentNodes(status).length +
     status.facts.members.filter(({ presence }) => presence === 'lost' || presence === 'down')
       .length;
+  const failures = status.facts.failures.length;
   const more = problems.length > 1 ? ` (and ${problems.length - 1} more)` : '';
   const well = `${joined} of ${counted} nodes, ${running} of ${tops.length} resources run`;
   return {
@@ -53,7 +54,7 @@ export function checkedCluster(status: StatusReport): PluginResult {
       figure('nodes', joined, `${awaited}:`, '1:', counted),
       figure('resources', running, `${expected}:`, '', tops.length),
       // One that the cluster has recovered from is counted, and is no problem.
-      figure('failures', status.facts.failures.length, '', '', undefined),
+      figure('failures', failures, String(first === undefined ? failures : 0), '', undefined),
       figure('problems', problems.length, '0', '', undefined),
     ],
   };

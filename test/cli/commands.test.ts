@@ -136,7 +136,7 @@ describe('questions of scripts', () => {
     expect(figures.map(({ label, value, warning }) => `${label}=${value};${warning}`)).toEqual([
       'nodes=3;3:',
       'resources=3;3:',
-      'failures=1;',
+      'failures=1;1',
       'problems=0;0',
     ]);
     agent.refuse = () => apiError('unavailable', 'it is starting | soon');
