@@ -51,3 +51,13 @@ test('the mask of a secret is refused as its value, with the place', async () =>
   expect([exitCode, error]).toEqual([65, expect.stringContaining('resources.db.with.password')]);
   expect((await served.run('config', 'show')).out).toBe(site);
 });
+
+test('a restore names the nodes whose attributes it cannot restore yet', async () => {
+  await served.run('backup', 'create', path('whole'));
+  const kept = { delta: { rack: '4' }, echo: { rack: '5' }, foxtrot: {} };
+  writeBackup(path('larger'), { ...readBackup(path('whole')), kept });
+  const { exitCode, out } = await served.run('backup', 'restore', path('larger'), '--yes');
+  expect(exitCode).toBe(0);
+  expect(out).toContain('warning: the attributes of delta, echo are not restored');
+  expect(out).toContain(`holdfast backup restore ${path('larger')}`);
+});

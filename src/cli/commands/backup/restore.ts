@@ -9,6 +9,7 @@ import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-co
 import { confirm } from '../../confirm.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
 import { risksOf } from '../../planned-survival.ts';
+import { quoted } from '../../render/command-lines.ts';
 import { restoreTree, treeBackupFile } from '../../tree-backup.ts';
 import { UserError } from '../../user-error.ts';
 
@@ -72,6 +73,8 @@ export default class BackupRestore extends ChangeCommand {
       if (!options.dryRun) await restoreSection(this.client, name, items);
     }
     this.#showTickets(backup, status);
+    const missing = nodesNotThere(backup, status);
+    if (missing.length > 0) this.log(missingNodesText(missing, args.file));
     const result = await finish(this.client, { ...done, changed: !isSame }, options);
     return this.report(result, `restored the cluster from ${args.file}`);
   }
@@ -130,7 +133,22 @@ async function checkComplete(
   throw new UserError('invalid-config', message, hint);
 }
 
-/** Nodes that are no longer members are omitted, because their old state is meaningless. */
+/** Nodes of which the backup has attributes, and which are not members: not yet, or not any more. */
+function nodesNotThere({ kept }: BackupContent, { facts }: StatusReport): readonly string[] {
+  return Object.entries(kept)
+    .filter(([node, record]) => node !== '' && Object.keys(record).length > 0)
+    .map(([node]) => node)
+    .filter((node) => !facts.members.some((member) => member.node === node));
+}
+
+function missingNodesText(nodes: readonly string[], file: string): string {
+  const [are, have] =
+    nodes.length === 1 ? ['it is not a member', 'it has'] : ['they are not members', 'they have'];
+  return `warning: the attributes of ${nodes.join(', ')} are not restored, because ${are}
+fix: after ${have} joined, run again: holdfast backup restore ${quoted(file)}`;
+}
+
+/** Only members can have attributes. */
 function differencesOf(backup: BackupContent, { facts }: StatusReport): readonly Difference[] {
   const isKnown = (node: string): boolean =>
     node === '' || facts.members.some((member) => member.node === node);
