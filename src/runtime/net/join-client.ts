@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { connect, type TLSSocket } from 'node:tls';
 import type { JoinAddress } from '../pki/join-token.ts';
 import { encodeFrame, FrameReader, parseBody } from './frames.ts';
-import { frameType, joinBytesMax, joinMs, joinProtocol } from './stream-contract.ts';
+import { frameType, joinMs, joinProtocol, joinReplyBytesMax } from './stream-contract.ts';
 
 export type JoinProblem =
   | 'unreachable'
@@ -49,7 +49,7 @@ export function requestJoin(
       if (connected) socket.destroySoon();
       else socket.destroy();
     };
-    const reader = new FrameReader(joinBytesMax, (type, body) => {
+    const reader = new FrameReader(joinReplyBytesMax, (type, body) => {
       const reply = type === frameType.joinReply ? parseBody(body) : undefined;
       if (reply === undefined) fail('no-reply', 'malformed answer');
       else resolve(reply);

@@ -170,6 +170,8 @@ export const streamProtocol = 'holdfast/1';
 export const joinProtocol = 'holdfast-join/1';
 
 export const joinBytesMax = 65_536;
+/** The reply has the addresses of all nodes. */
+export const joinReplyBytesMax: number = 1 << 20;
 export const joinMs = 10_000;
 
 export const frameType = {

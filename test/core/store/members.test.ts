@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { NODES_MAX } from '../../../src/core/store/members.ts';
 import { type ClusterConfig, defaultMeta } from '../../../src/model/config.ts';
-import { instanceId, type NodeId, resourceId } from '../../../src/model/ids.ts';
+import { instanceId, type NodeId, nodeId, resourceId } from '../../../src/model/ids.ts';
+import { datagramBytesMax, sealBytes } from '../../../src/runtime/net/datagram-seal.ts';
+import { packetBytesMax } from '../../../src/runtime/net/packet-codec.ts';
 import { tokens } from '../../../src/sections/tokens/tokens.ts';
 import { alpha, beta, configOf, gamma, primitive, StoreWorld } from './store-world.ts';
 
@@ -48,6 +51,36 @@ describe('a node that is admitted', () => {
     made.apply({ kind: 'remove-node', node: gamma, newDatagramSecret: undefined, by: 'ann' });
     made.apply({ kind: 'add-node', node: gamma, addresses: [], tokenId: undefined });
     expect(made.state.member(gamma)?.number).toBe((first?.number ?? 0) + 1);
+  });
+
+  it('is refused beyond the number of nodes that a heartbeat has room for, and keeps its token', () => {
+    const made = world();
+    for (const node of [alpha, beta])
+      made.apply({ kind: 'program', node, version: '2', level: 11 });
+    made.apply({ kind: 'raise-level', level: 11, by: 'ann' });
+    for (let number = 3; number <= NODES_MAX; number += 1) {
+      made.apply({
+        kind: 'add-node',
+        node: nodeId(`n${number}`),
+        addresses: [],
+        tokenId: undefined,
+      });
+    }
+    expect(made.state.members()).toHaveLength(500);
+    expect(sealBytes + packetBytesMax(NODES_MAX)).toBeLessThanOrEqual(datagramBytesMax);
+    token(made, 9e12);
+    const admit = { kind: 'add-node', node: gamma, addresses: [], tokenId: 'one' } as const;
+    expect(made.apply(admit)).toMatchObject({
+      kind: 'refused',
+      message: expect.stringContaining('at most 500 nodes'),
+    });
+    made.apply({
+      kind: 'remove-node',
+      node: nodeId('n3'),
+      newDatagramSecret: undefined,
+      by: 'ann',
+    });
+    expect(made.apply(admit)).toEqual({ kind: 'applied', changed: true });
   });
 
   it('uses up its token, which then admits nobody else', () => {

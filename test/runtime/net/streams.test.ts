@@ -4,7 +4,11 @@ import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { nodeId } from '../../../src/model/ids.ts';
 import { encodeFrame } from '../../../src/runtime/net/frames.ts';
 import { requestJoin } from '../../../src/runtime/net/join-client.ts';
-import { frameType, type StreamLimits } from '../../../src/runtime/net/stream-contract.ts';
+import {
+  frameType,
+  joinBytesMax,
+  type StreamLimits,
+} from '../../../src/runtime/net/stream-contract.ts';
 import {
   type CertificateAndKey,
   createAuthority,
@@ -512,6 +516,13 @@ describe('joining', () => {
     expect(reply).toEqual({ welcome: request });
     expect(a.joins).toEqual([request]);
     expect(a.streams.counters().joinRequests).toBe(1);
+  });
+
+  it('takes a reply that is longer than any request, as that of a large cluster is', async () => {
+    const a = await host('alpha');
+    const request = { request: 'x'.repeat(joinBytesMax - 20) };
+    const reply = await requestJoin(where(a), fingerprint(authority.certificatePem), request);
+    expect(reply).toEqual({ welcome: request });
   });
 
   it('tells its secret to nobody whom another authority signed', async () => {
