@@ -180,7 +180,10 @@ export function nodeLines(status: StatusReport, { width, paint }: Screen): reado
   return tableLines(head, rows, width, paint);
 }
 
-/** Of the load only the highest figure: the screen has no room for more. */
+/**
+ * Of the load only the highest figure: the screen has no room for more. New columns go to the end, because scripts read
+ * them by position.
+ */
 export function nodeTable(status: StatusReport): Table {
   const rows = nodeViews(status).map(
     (node): Row => [
@@ -189,11 +192,11 @@ export function nodeTable(status: StatusReport): Table {
       node.vote,
       node.links === undefined ? '-' : `${node.links.up}/${node.links.all}`,
       node.sinceMs > 0 ? spanText(status.wallMs - node.sinceMs) : '-',
-      loadText(highestLoad(node.load)) || '-',
       node.runsUnknown ? 'unknown' : node.runs.join(' ') || '-',
+      loadText(highestLoad(node.load)) || '-',
     ],
   );
-  return { head: ['NODE', 'STATE', 'VOTE', 'LINKS', 'SINCE', 'LOAD', 'RUNS'], rows };
+  return { head: ['NODE', 'STATE', 'VOTE', 'LINKS', 'SINCE', 'RUNS', 'LOAD'], rows };
 }
 
 const resourceMoods: Readonly<Record<ResourceState, Mood | undefined>> = {

@@ -95,7 +95,7 @@ describe('status', () => {
     ];
     const text = statusScreen({ ...base, facts: { ...base.facts, instances } }, screen);
     expect(text).toMatch(/^ {2}haproxy +running +bravo \(promoted\) alpha/m);
-    expect(text).toMatch(/^bravo .*haproxy \(promoted\)$/m);
+    expect(text).toMatch(/^bravo .*haproxy \(promoted\) {2}/m);
   });
 
   test('of one resource shows where it is, and nothing of nodes that are down', () => {
@@ -124,7 +124,7 @@ describe('status', () => {
     ];
     const text = statusScreen({ ...base, facts: { ...base.facts, instances } }, screen);
     expect(text).toMatch(/^ {2}web +unknown +-/m); // The other nodes may have started it.
-    expect(text).toMatch(/^alpha \(here\) .* haproxy$/m);
+    expect(text).toMatch(/^alpha \(here\) .*min {2}haproxy {2}/m);
   });
 
   test('while one copy of a clone starts, the others are shown as well', () => {
