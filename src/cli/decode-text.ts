@@ -1,3 +1,4 @@
+import { utf16Of } from '../model/utf16-of.ts';
 import { UserError } from './user-error.ts';
 
 /**
@@ -29,11 +30,8 @@ function lineOfMistake(bytes: Buffer): number {
 }
 
 function markedEncoding(bytes: Buffer): string {
-  const [first, second] = bytes;
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
   const declared = /^(?:\xef\xbb\xbf)?<\?xml[^>]*\sencoding=["']([\w.:-]+)["']/.exec(
     bytes.toString('latin1', 0, 200),
   );
-  return declared?.[1]?.toLowerCase() ?? 'utf-8';
+  return utf16Of(bytes) ?? declared?.[1]?.toLowerCase() ?? 'utf-8';
 }

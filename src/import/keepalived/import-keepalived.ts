@@ -5,14 +5,16 @@ import { readConfig } from '../../model/config-file/read-config.ts';
 import { importedText } from '../import-text.ts';
 import { type Note, Notes } from '../notes.ts';
 import { clusterBody } from './cluster-body.ts';
+import { effectiveGroup, effectiveInstance } from './effective-tracks.ts';
 import { KeepalivedMistake } from './mistake.ts';
 import type { NodeSettings, SyncGroup } from './node-settings.ts';
 import { parse, type Statement } from './parse.ts';
 import { checkBlocks, readChecks } from './read-checks.ts';
 import { readInstance } from './read-instance.ts';
 import { readLines, type SkippedLine } from './read-lines.ts';
+import { NetworkReader } from './read-network.ts';
 import { type Globals, isOn, TrackingReader } from './read-tracking.ts';
-import { globalReason, topReasons } from './reasons.ts';
+import { globalReason, reasonFor, topReasons } from './reasons.ts';
 import { Remarks } from './remarks.ts';
 import { unitsOf } from './units.ts';
 
@@ -119,7 +121,7 @@ function readNode(
 ): NodeSettings {
   const { mail, scriptUser, hasMail } = readGlobals(statements, remarks);
   const checks = new Map(readChecks(statements, remarks, scriptUser));
-  const globals: Globals = { checks, scriptUser, hasMail };
+  const globals: Globals = { checks, scriptUser, hasMail, network: new NetworkReader(remarks) };
   const named = (name: string): readonly Statement[] =>
     statements.filter((statement) => statement.name === name);
   const instances = named('vrrp_instance').map((block) => readInstance(block, globals, remarks));
@@ -130,7 +132,11 @@ function readNode(
     const reason = topReasons.get(name) ?? 'it is not known';
     remarks.leftOut([], at, `${[name, ...values].join(' ')}: ${reason}`);
   }
-  return { node, checks, instances, groups, mail };
+  return {
+    ...{ node, checks, mail },
+    instances: instances.map((instance) => effectiveInstance(instance, groups, remarks)),
+    groups: groups.map(effectiveGroup),
+  };
 }
 
 function readGlobals(
@@ -160,12 +166,15 @@ function readGlobals(
 function readGroup(block: Statement, globals: Globals, remarks: Remarks): SyncGroup {
   const tracking = new TrackingReader(block, globals, remarks);
   const members: string[] = [];
+  let hasWeights = false;
   for (const statement of block.block) {
     if (statement.name === 'group') {
       members.push(...statement.block.flatMap(({ name, values }) => [name, ...values]));
+    } else if (['sync_group_tracking_weight', 'global_tracking'].includes(statement.name)) {
+      hasWeights = true;
     } else if (!tracking.take(statement)) {
-      remarks.without(tracking.path, statement, 'its checks count for the whole group anyway');
+      remarks.without(tracking.path, statement, reasonFor(statement.name));
     }
   }
-  return { ...tracking.read('GROUP', undefined), members };
+  return { ...tracking.read('GROUP', undefined), members, hasWeights };
 }

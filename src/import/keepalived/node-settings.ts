@@ -59,15 +59,20 @@ export interface Instance extends Tracking {
   readonly announceS: number | undefined;
 }
 
-/** An entry that `ip OBJECT add WORDS` creates. */
+/** An entry that `ip OBJECT VERB WORDS` creates. */
 export interface NetworkEntry {
   /** `route`, `-6 rule`. */
   readonly object: string;
+  readonly verb: string;
   readonly words: string;
+  /** keepalived sets it again when it is removed; not so with `no_track`. */
+  readonly isTracked: boolean;
 }
 
 export interface SyncGroup extends Tracking {
   readonly members: readonly string[];
+  /** `sync_group_tracking_weight`: the weights of its members' checks count. */
+  readonly hasWeights: boolean;
 }
 
 export interface Address {

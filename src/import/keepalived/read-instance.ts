@@ -1,5 +1,4 @@
 import { isAddress } from '../../model/ip-address.ts';
-import { quotedWord } from '../quoted-word.ts';
 import type { Address, Instance, NetworkEntry } from './node-settings.ts';
 import type { Statement } from './parse.ts';
 import { type Globals, TrackingReader } from './read-tracking.ts';
@@ -7,7 +6,8 @@ import { reasonFor } from './reasons.ts';
 import type { Remarks } from './remarks.ts';
 
 const PRIORITY_DEFAULT = 100;
-const PRIORITY_OWNER = 255;
+/** Of the node that owns the address. */
+export const PRIORITY_OWNER = 255;
 
 /** A `vrrp_instance`. */
 export function readInstance(block: Statement, globals: Globals, remarks: Remarks): Instance {
@@ -29,7 +29,7 @@ export function readInstance(block: Statement, globals: Globals, remarks: Remark
       }
     } else if (name === 'virtual_routes' || name === 'virtual_rules') {
       const kind = name === 'virtual_routes' ? 'route' : 'rule';
-      for (const item of statement.block) network.push(readNetwork(kind, item, path, remarks));
+      for (const item of statement.block) network.push(globals.network.read(kind, item, path));
     } else if (!tracking.take(statement) && !understood.has(name)) {
       remarks.without(path, statement, reasonFor(name));
     }
@@ -109,20 +109,3 @@ function readAddress(
 const valued: ReadonlySet<string> = new Set(
   'dev label scope brd broadcast peer preferred_lft track_group'.split(' '),
 );
-
-/** The words are those of ip(8), with a few of keepalived's own. */
-function readNetwork(
-  kind: 'route' | 'rule',
-  { name, values, at }: Statement,
-  path: readonly string[],
-  remarks: Remarks,
-): NetworkEntry {
-  const words = [name, ...values].filter((word) => word !== 'no_track');
-  const or = words.indexOf('or');
-  if (or >= 0) {
-    const [, second = ''] = words.splice(or, 2);
-    remarks.leftOut(path, at, `the second gateway ${second} of the route to ${name}`);
-  }
-  const text = words.map((word) => quotedWord(word === 'gw' ? 'via' : word)).join(' ');
-  return { object: text.includes(':') ? `-6 ${kind}` : kind, words: text };
-}

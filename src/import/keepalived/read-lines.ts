@@ -1,5 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
+import { utf16Of } from '../../model/utf16-of.ts';
 import { KeepalivedMistake, type Origin } from './mistake.ts';
 import { withoutComment } from './words.ts';
 
@@ -48,9 +49,10 @@ class LineReader implements ReadLines {
 
   readFile(path: string, bytes: Buffer, depth: number): void {
     const file = path === this.#root ? path : relative(dirname(this.#root), path);
-    if (bytes.includes(0))
+    const text = decoded(bytes);
+    if (text.includes('\0'))
       throw new KeepalivedMistake({ file, line: 1 }, 'this is not a text file');
-    const texts = decoded(bytes).split(/\r\n|\n|\r/);
+    const texts = text.split(/\r\n|\n|\r/);
     const directory = dirname(resolve(path));
     for (let i = 0; i < texts.length; i += 1) {
       const at = { file, line: i + 1 };
@@ -122,10 +124,10 @@ class LineReader implements ReadLines {
   }
 }
 
-/** Old files have comments in the encoding of their time. */
+/** Old files have comments in the encoding of their time, and PowerShell writes UTF-16. */
 function decoded(bytes: Buffer): string {
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    return new TextDecoder(utf16Of(bytes) ?? 'utf-8', { fatal: true }).decode(bytes);
   } catch {
     return new TextDecoder('latin1').decode(bytes);
   }

@@ -2,11 +2,13 @@ import { quotedWord } from '../quoted-word.ts';
 import type { Check, Scripts, Track, Tracking } from './node-settings.ts';
 import type { Statement } from './parse.ts';
 import { groupReason, invalidReason, readWeight } from './read-checks.ts';
+import type { NetworkReader } from './read-network.ts';
 import type { Remarks } from './remarks.ts';
 
 /** The scripts and mail settings of the whole file. */
 export interface Globals {
   readonly checks: Map<string, Check>;
+  readonly network: NetworkReader;
   readonly scriptUser: string | undefined;
   readonly hasMail: boolean;
 }

@@ -3,6 +3,7 @@ import type { Names } from '../names.ts';
 import type { Instance, Scripts } from './node-settings.ts';
 import { type OfNode, type Parameters, withVariants } from './per-node.ts';
 import type { Remarks } from './remarks.ts';
+import { routeScript } from './route-script.ts';
 import type { SharedInstance, Unit } from './units.ts';
 
 export interface WrittenResource {
@@ -82,14 +83,10 @@ function addressResources(
 /** Routes and rules are set while the process runs. */
 function networkResource({ name, on }: SharedInstance, names: Names): readonly WrittenResource[] {
   if (on.every(({ value }) => value.network.length === 0)) return [];
-  const parameters = on.map(({ node, value: { network } }) => {
-    const all = (action: string, entries: Instance['network']): readonly string[] =>
-      entries.map(({ object, words }) => `ip ${object} ${action} ${words}`);
-    const remove = all('del', network.toReversed());
-    const clear = remove.map((line) => `${line} 2>/dev/null`);
-    const add = all('add', network).map((line) => `${line} || exit`);
-    return { node, value: heldCommand([...clear, ...add], remove) };
-  });
+  const parameters = on.map(({ node, value: { network } }) => ({
+    node,
+    value: { command: routeScript(network), shell: 'yes' },
+  }));
   const id = names.another(`${names.of(name)}-routes`);
   return [{ id, body: { agent: 'process', ...withVariants(parameters) } }];
 }

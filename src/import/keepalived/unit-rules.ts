@@ -75,24 +75,9 @@ function onlyNode(
 /** What a track does on a node, without its place in the file. */
 type Effect = Pick<Track, 'check' | 'weight'>;
 
-function checkRules({ name, groups, members }: Unit, from: RulesFrom): readonly Plain[] {
-  const isGrouped = groups.length > 0;
-  const ofMembers = members.flatMap(({ on }) =>
-    on.flatMap(({ node, value }) =>
-      value.tracks.map((track) => ({
-        node,
-        value: isGrouped ? unweighted(name, track, from) : track,
-      })),
-    ),
-  );
-  const ofGroup = groups.flatMap(({ node, value }) =>
-    value.tracks.map((track) => ({ node, value: track })),
-  );
-  const effects = [...ofMembers, ...ofGroup].map(
-    ({ node, value: { check, weight } }): OfNode<Effect> => ({
-      node,
-      value: { check, weight },
-    }),
+function checkRules({ groups, members }: Unit, from: RulesFrom): readonly Plain[] {
+  const effects = [...members.flatMap(({ on }) => on), ...groups].flatMap(({ node, value }) =>
+    value.tracks.map(({ check, weight }): OfNode<Effect> => ({ node, value: { check, weight } })),
   );
   return byValue(effects).flatMap((same) => {
     const [first] = same;
@@ -105,15 +90,6 @@ function checkRules({ name, groups, members }: Unit, from: RulesFrom): readonly 
 }
 
 const noWeight: Track['weight'] = { points: 0, isReversed: false };
-
-/** keepalived does the same, so that the members of a sync group cannot part. */
-function unweighted(group: string, track: Track, { remarks }: RulesFrom): Track {
-  if (track.weight.points === 0) return track;
-  const text =
-    'the weight of a check of one member does not count in a sync group: a failure means FAULT';
-  remarks.adapted(['vrrp_sync_group', group], track.at, text);
-  return { ...track, weight: noWeight };
-}
 
 /**
  * Without a weight the unit may only be where the check has succeeded: a node that has just started has no result yet.

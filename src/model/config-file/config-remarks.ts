@@ -2,7 +2,7 @@ import { LineCounter, parseDocument } from 'yaml';
 import type { ClusterConfig } from '../config.ts';
 import { isDnsLabel } from '../service.ts';
 import type { ConfigProblem } from './config-problem.ts';
-import { doubtfulCommands } from './doubtful-commands.ts';
+import { doubtfulCommands, unwatchedRoutes } from './doubtful-commands.ts';
 import { droppedMarks } from './dropped-marks.ts';
 import { Findings } from './findings.ts';
 import { notRunYet } from './not-run-yet.ts';
@@ -27,6 +27,7 @@ export function configRemarks(
     ...unprovenFencing(config),
     ...oversizedTasks(config),
     ...doubtfulCommands(config),
+    ...unwatchedRoutes(config),
   ];
   for (const { path, message, hint } of late) {
     findings.add(path, message, hint);

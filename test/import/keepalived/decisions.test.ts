@@ -116,3 +116,70 @@ describe('addresses are where keepalived would have them', () => {
     expect(cluster.report('alpha', 'php', 'ok').placeOf('nginx')).toBe('alpha');
   });
 });
+
+describe('weights count as in keepalived 2.2', () => {
+  /** alpha has priority 110, bravo 100. `group`: further settings of a sync group; undefined: there is none. */
+  function pair(kind: string, weight: string, group?: string, high = 110): Imported {
+    const block =
+      kind === 'script'
+        ? 'vrrp_script chk {\n script /bin/true\n}'
+        : 'track_file chk {\n file /run/chk\n}';
+    const text = (priority: number): string => `${block}
+${group === undefined ? '' : `vrrp_sync_group G {\n group {\n VI\n }\n ${group}\n}`}
+vrrp_instance VI {
+  interface eth0
+  priority ${priority}
+  virtual_ipaddress {
+    192.0.2.1/24
+  }
+  track_${kind} {
+    chk ${weight}
+  }
+}`;
+    const file = (node: string, priority: number): KeepalivedFile => ({
+      node,
+      path: `${node}.conf`,
+      bytes: Buffer.from(text(priority)),
+    });
+    return new Imported([file('alpha', high), file('bravo', 100)]);
+  }
+  /** Where the address is while the check fails on alpha, on bravo, and on both. A file fails while it is not 0. */
+  function places(cluster: Imported, resource: string): readonly (string | undefined)[] {
+    return [
+      ['failed', 'ok'],
+      ['ok', 'failed'],
+      ['failed', 'failed'],
+    ].map(([alpha = '', bravo = '']) =>
+      cluster.report('alpha', 'chk', alpha).report('bravo', 'chk', bravo).placeOf(resource),
+    );
+  }
+
+  test.each([
+    ['script', 'weight 20', '', ['alpha', 'alpha', 'alpha']],
+    ['script', 'weight 20', 'sync_group_tracking_weight', ['bravo', 'alpha', 'alpha']],
+    ['script', 'weight -20', 'global_tracking', ['bravo', 'alpha', 'alpha']],
+    ['script', '', '', ['bravo', 'alpha', undefined]],
+    ['file', '', '', ['bravo', 'alpha', undefined]],
+    ['file', 'weight -20', '', ['alpha', 'alpha', 'alpha']],
+  ])('track_%s %s in a sync group %s', (kind, weight, group, expected) => {
+    expect(places(pair(kind, weight, group), 'VI-ip')).toEqual(expected);
+  });
+
+  test.each([
+    ['weight 20', ['alpha', 'bravo', 'alpha']],
+    ['weight -20', ['bravo', 'alpha', 'alpha']],
+    ['weight 20 reverse', ['bravo', 'alpha', 'alpha']],
+    ['weight -20 reverse', ['alpha', 'bravo', 'alpha']],
+    ['weight -254', ['bravo', 'alpha', undefined]],
+  ])('a file with 1 adds its %s', (weight, expected) => {
+    expect(places(pair('file', weight), 'VI')).toEqual(expected);
+  });
+
+  test('the owner of an address ignores scripts with a weight', () => {
+    expect(places(pair('script', 'weight -200', undefined, 255), 'VI')).toEqual([
+      'alpha',
+      'alpha',
+      'alpha',
+    ]);
+  });
+});

@@ -57,6 +57,42 @@ function insideLeftOut(lines: readonly string[]): ReadonlySet<number> {
 const instance = (settings: string): string =>
   `vrrp_instance VI_1 {\n interface eth0\n virtual_ipaddress {\n 192.0.2.1/24\n }\n${settings}\n}\n`;
 
+test.each([
+  ['with its mark', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le')],
+  ['without a mark', (text: string) => Buffer.from(text, 'utf16le')],
+  ['with the high byte first', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
+])('a file in UTF-16 %s is read', (_, encoded) => {
+  const file = textFile(instance('priority 150'));
+  const bytes = encoded(instance('priority 150').replaceAll('\n', '\r\n'));
+  expect(importKeepalived([{ ...file, bytes }])).toEqual(importKeepalived([file]));
+});
+
+test.each([
+  ['/etc/keepalived/check_nginx.sh', true],
+  ['pidof nginx || /usr/sbin/nginx', true],
+  ['/usr/bin/killall -0 nginx', false],
+  ['curl -s http://localhost/ | grep -q ok', false],
+])('the check script %s gets a note about the programs that it starts: %s', (script, isNoted) => {
+  const text = `vrrp_script chk {\n script "${script}"\n}\n${instance('track_script {\n chk\n}')}`;
+  expect(importKeepalived([textFile(text)]).text.includes('belongs to the check')).toBe(isNoted);
+});
+
+test('the script for routes that earlier versions wrote gets a warning', () => {
+  const text = `cluster: shop
+resources:
+  VI_1-routes:
+    agent: process
+    with:
+      command: |
+        ip route add 198.51.100.0/24 via 192.0.2.254 || exit
+        ip rule add from 10.1.0.0/16 table 100 || exit
+        while :; do sleep 3600 & wait $!; done
+      shell: yes
+`;
+  const remarks = configRemarks(text, configOf({ ...importSample('pair'), text }));
+  expect(remarks).toMatchObject([{ message: expect.stringContaining('its routes are lost') }]);
+});
+
 test('a password is never repeated', () => {
   expect(JSON.stringify(importSample('pair'))).not.toContain('s3cret');
 });

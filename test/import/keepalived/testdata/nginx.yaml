@@ -15,6 +15,8 @@ resources:
   nginx:
     agent: address
     with: { ip: 192.0.2.80/24, device: eth0 }
+  # a program that this script starts, such as a web server, belongs to the check and is killed with it on every
+  #  node: make it a resource of its own (nginx-alpha.conf, line 2)
   # left out: init_fail: the first result decides, before any address starts (nginx-alpha.conf, line 8)
   nginx-check:
     agent: check

@@ -21,16 +21,27 @@ resources:
     with:
       command: |
         stop() {
-          ip rule del from 10.1.0.0/16 table 100 preference 500
-          ip route del 0.0.0.0/0 via 203.0.113.14 table 100
-          exit 0
+          ip rule del from 10.1.0.0/16 table 100 preference 500 2>/dev/null
+          ip route del 0.0.0.0/0 via 203.0.113.14 table 100 2>/dev/null
+          exit $1
         }
-        trap stop TERM
-        ip rule del from 10.1.0.0/16 table 100 preference 500 2>/dev/null
-        ip route del 0.0.0.0/0 via 203.0.113.14 table 100 2>/dev/null
-        ip route add 0.0.0.0/0 via 203.0.113.14 table 100 || exit
-        ip rule add from 10.1.0.0/16 table 100 preference 500 || exit
-        while :; do sleep 3600 & wait $!; done
+        add() {
+          error=$(ip "$@" 2>&1) || case $error in *exists*) ;; *) problem="ip $*: $error" ;; esac
+        }
+        trap 'stop 0' TERM
+        add route prepend 0.0.0.0/0 via 203.0.113.14 table 100
+        add rule add from 10.1.0.0/16 table 100 preference 500
+        test -z "$problem" || { echo "$problem" >&2; stop 1; }
+        failures=0
+        while test $failures -lt 8; do
+          sleep 2 & wait $!
+          problem=
+          add route prepend 0.0.0.0/0 via 203.0.113.14 table 100
+          add rule add from 10.1.0.0/16 table 100 preference 500
+          if test -z "$problem"; then failures=0; else failures=$((failures + 1)); fi
+        done
+        echo "$problem" >&2
+        stop 1
       shell: yes
   inside-ip:
     agent: address
