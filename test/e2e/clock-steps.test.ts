@@ -11,8 +11,8 @@ const HOUR_MS = 3_600_000;
 /** Twelve hours from now: only a step of the clock makes it due. */
 const hour = new Date(Date.now() + 12 * HOUR_MS).getUTCHours();
 const config = `${webConfig('default')}tasks:
-  often: { run: "true", schedule: 10s }
   daily: { run: "true", schedule: "0 ${hour} * * *" }
+  often: { run: "true", schedule: 10s }
   broken: { run: "false", retries: 5 }
 rules:
   - prefer: { resource: site, node: beta }
@@ -114,6 +114,8 @@ describe('a clock that is set', { timeout: 240_000 }, () => {
 
   test('makes no due time run twice, and leaves none out', async () => {
     // The leader was a day ahead once, which passed one due time, and a day behind once, which repeated it.
+    // A missed due time waits half a minute.
+    await expect.poll(async () => await runsOf('daily'), { timeout: 60_000 }).toBeGreaterThan(0);
     const { ends = [] } = (await taskOf('daily')) ?? {};
     expect(ends.map(({ outcome }) => outcome)).toEqual(['done']);
   });
