@@ -51,7 +51,7 @@ const verbs: Readonly<Record<string, string>> = {
   cluster: 'destroy create init join status start stop upgrade token',
   service: 'list register beat deregister watch maintenance',
   farm: 'list status add remove drain',
-  tree: 'ls get set create delete stat watch export import',
+  tree: 'ls get set create delete stat watch export import reset',
 };
 
 /** Long commands with a file of their own, such as `commands/node/add.ts`. The others are in the file of their noun. */
@@ -62,7 +62,7 @@ const long: ReadonlySet<string> = new Set([
   'import crontab',
   ...['backup create', 'backup show', 'backup restore'],
   ...['service register', 'service beat', 'service deregister', 'service watch'],
-  ...['tree watch', 'tree export', 'tree import'],
+  ...['tree watch', 'tree export', 'tree import', 'tree reset'],
   ...(verbs.cluster ?? '').split(' ').map((verb) => `cluster ${verb}`),
 ]);
 

@@ -40,7 +40,7 @@ export const helpTopics: ReadonlyMap<string, readonly string[]> = new Map([
       '',
       'It runs on the voters of the cluster, or on the nodes in coordination.nodes, as the unit holdfast-coordination. A majority of them must run: with three nodes one may fail, with one or two none. To let it survive a failure, add a third node to the cluster, or name three nodes there.',
       '',
-      'holdfast tree ls, get, set and others show and change the data. holdfast backup create saves it, holdfast backup restore FILE --tree restores it.',
+      'holdfast tree ls, get, set and others show and change the data. holdfast backup create saves it, holdfast backup restore FILE --tree restores it, and holdfast tree reset begins with an empty tree.',
     ],
   ],
   [

@@ -100,24 +100,42 @@ export async function restoreTree(
     throw new UserError('disk', notWritten(target, cause), undefined, cause);
   }
   const { index } = await client.changeSection('coordination', 'restore', { node: status.self });
-  if (waitMs === undefined) return;
-  const expected = new Set([status.self, ...servingNodes(status).map(({ node }) => node)]);
+  if (waitMs !== undefined) await waitForNewGroup(client, status, index, waitMs);
+}
+
+/** Waits until the servers that ran before the entry `index` replaced their data serve again. */
+export async function waitForNewGroup(
+  client: ControlClient,
+  before: StatusReport,
+  index: number,
+  waitMs: number,
+): Promise<void> {
+  const expected = (before.coordination?.servers ?? [])
+    .filter(({ node, state }) => node === before.self || (state ?? 'silent') !== 'silent')
+    .map(({ node }) => node);
   const missing = (now: StatusReport | undefined): readonly NodeId[] => {
     // Reports from before the restore are gone when this node has applied it.
     const isApplied = now !== undefined && now.raft.appliedIndex >= index;
     const serving = isApplied ? servingNodes(now).map(({ node }) => node) : [];
-    return [...expected].filter((node) => !serving.includes(node) && !isGone(now, node));
+    return expected.filter((node) => !serving.includes(node) && !isGone(now, node));
   };
   const isDone = (now?: StatusReport): true | undefined =>
-    (now !== undefined && missing(now).length === 0) || undefined;
+    (now !== undefined &&
+      now.raft.appliedIndex >= index &&
+      servingNodes(now).length > 0 &&
+      missing(now).length === 0) ||
+    undefined;
   await poll(client, waitMs, isDone, (now) => {
-    const text = `the coordination service does not serve the restored data within ${waitMs / 1000} s on ${listText(missing(now))}`;
+    const nodes = missing(now);
+    const where = nodes.length === 0 ? '' : ` on ${listText(nodes)}`;
+    const text = `the coordination service does not serve the new data within ${waitMs / 1000} s${where}`;
     return new UserError('timeout', text, 'journalctl -u holdfast-coordination -e');
   });
 }
 
-/** The server of a node that was lost meanwhile is not waited for. */
+/** The server of a node that was lost meanwhile, or has left the group, is not waited for. */
 function isGone(status: StatusReport | undefined, node: NodeId): boolean {
   const member = status?.facts.members.find((item) => item.node === node);
-  return status !== undefined && member?.presence !== 'joined';
+  const isServer = status?.coordination?.servers.some((item) => item.node === node) === true;
+  return status !== undefined && (member?.presence !== 'joined' || !isServer);
 }

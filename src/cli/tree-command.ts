@@ -27,6 +27,11 @@ export async function checkedPath(text: string): Promise<string> {
   throw new UserError('bad-request', `the path '${text}' must begin with /`, `/${text}`);
 }
 
+export function noService(): UserError {
+  const hint = 'add `coordination: {}` to the configuration: holdfast help coordination';
+  return new UserError('not-found', 'this cluster has no coordination service', hint);
+}
+
 /** The base of `holdfast tree …`: a client of the coordination service, like any application. */
 export abstract class TreeCommand extends ClusterCommand {
   static override baseFlags: FlagInput<TreeFlags> = {
@@ -59,10 +64,7 @@ export abstract class TreeCommand extends ClusterCommand {
       return { host: '127.0.0.1', port: coordinationSettings.port.default };
     }
     const { coordination, self, facts } = status;
-    if (coordination === undefined) {
-      const hint = 'add `coordination: {}` to the configuration: holdfast help coordination';
-      throw new UserError('not-found', 'this cluster has no coordination service', hint);
-    }
+    if (coordination === undefined) throw noService();
     const { port, servers } = coordination;
     if (servers.some(({ node }) => node === self)) return { host: '127.0.0.1', port };
     const [other] = servingNodes(status);

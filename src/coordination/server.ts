@@ -9,15 +9,17 @@ import { coordinationRaftSettings } from '../core/coordination/raft-settings.ts'
 import { noConfiguration } from '../core/raft/configuration.ts';
 import { Refusals } from '../daemon/refusals.ts';
 import type { CoordinationFile } from '../model/coordination.ts';
+import { type CoordinationMembers, ZXID_JUMP } from '../model/coordination-status.ts';
 import { RecordLog } from '../runtime/disk/record-log.ts';
 import type { StoredRecords } from '../runtime/disk/record-log-contract.ts';
 import { journal } from '../runtime/journal.ts';
 import { PeerStreams } from '../runtime/net/peer-streams.ts';
+import type { Around } from '../runtime/service/file-program.ts';
 import { Listeners, type Service } from '../runtime/service/listeners.ts';
 import { RareJournal } from '../runtime/service/rare-journal.ts';
 import { AlarmClock } from '../runtime/time/alarm-clock.ts';
 import { adminServer } from './admin-server.ts';
-import { beginWithBackup } from './begin-with-backup.ts';
+import { beginAgain } from './begin-again.ts';
 import { Connections } from './connections.ts';
 import { clientTls, ownCredentials } from './credentials.ts';
 import { answerWord } from './four-letter-words.ts';
@@ -26,6 +28,7 @@ import { nextRun, noteRun } from './run-number.ts';
 import type { ServerView } from './server-view.ts';
 import { serviceSettings } from './settings-file.ts';
 import { readSnapshot, sendSnapshot, writeSnapshot } from './snapshots.ts';
+import { StartWatch } from './start-watch.ts';
 import { TurnDriver } from './turn-driver.ts';
 
 /** EX_IOERR: systemd starts it again. */
@@ -36,17 +39,10 @@ const logBytesMin = 16 << 20;
 
 type SendPiece = Extract<CoordinationEffect, { readonly kind: 'send-piece' }>;
 
-export interface ServerCallbacks {
-  /** It cannot work any more: the process should end with this code. */
-  readonly onBroken: (exitCode: number) => void;
-  /** It serves clients for the first time. */
-  readonly onReady: () => void;
-}
-
 /** One server of the coordination service: the machine with its disk, its peers and its clients. */
 export class CoordinationServer {
   #file: CoordinationFile;
-  readonly #callbacks: ServerCallbacks;
+  readonly #callbacks: Around;
   readonly #log: RecordLog;
   readonly #run: number;
   readonly #machine: CoordinationMachine;
@@ -61,13 +57,13 @@ export class CoordinationServer {
   /** Callers that wait for a snapshot. */
   #backups: ServerResponse[] = [];
   #onEnded: (() => void) | undefined;
-  #isReady = false;
+  readonly #start: StartWatch;
   /** Why it cannot work at present. */
   #trouble: string | undefined;
 
   private constructor(
     file: CoordinationFile,
-    callbacks: ServerCallbacks,
+    callbacks: Around,
     log: RecordLog,
     stored: StoredRecords | undefined,
   ) {
@@ -75,6 +71,7 @@ export class CoordinationServer {
     this.#callbacks = callbacks;
     this.#log = log;
     const { node, group, dataDirectory } = file;
+    this.#start = new StartWatch(callbacks.onReady, dataDirectory);
     const { founders } = group;
     const start = {
       raft: {
@@ -114,17 +111,18 @@ export class CoordinationServer {
       {
         view: () => this.#view(),
         sendSnapshot: (to) => this.#backUp(to),
-        forAgent: () => ({ group: this.#file.group.id, trouble: this.#trouble }),
+        forAgent: () => ({
+          group: this.#file.group.id,
+          trouble: this.#trouble ?? this.#start.trouble,
+          members: this.#members(),
+        }),
       },
       true,
     );
   }
 
   /** Rejects with a `DiskError` if the data directory cannot be used. */
-  static async start(
-    file: CoordinationFile,
-    callbacks: ServerCallbacks,
-  ): Promise<CoordinationServer> {
+  static async start(file: CoordinationFile, callbacks: Around): Promise<CoordinationServer> {
     const { clusterId, node, group, dataDirectory } = file;
     let server: CoordinationServer | undefined;
     const restored = Promise.withResolvers<void>();
@@ -145,8 +143,9 @@ export class CoordinationServer {
         server?.diskChanged(undefined);
       },
     });
-    if (group.snapshot !== undefined && (stored === undefined || stored.term === 0)) {
-      stored = await beginWithBackup(log, group.snapshot, node);
+    const replacesGroup = group.snapshot !== undefined || group.firstZxid !== undefined;
+    if (replacesGroup && (stored === undefined || stored.term === 0)) {
+      stored = await beginAgain(log, group, node);
       log.write(0, stored);
       await restored.promise;
     }
@@ -207,11 +206,15 @@ export class CoordinationServer {
       services.push({ name: 'monitoring', port: adminPort, make });
     }
     this.#listeners.follow(listen, services);
-    if (this.#isReady) return;
-    const { mode } = this.#machine.report(this.#clock.now());
-    if (mode === undefined || mode === 'read-only') return;
-    this.#isReady = true;
-    this.#callbacks.onReady();
+    this.#start.look(this.#machine.report(this.#clock.now()));
+  }
+
+  #members(): CoordinationMembers | undefined {
+    const { settledMembers, state } = this.#machine;
+    const { membersVersion: version } = this.#file;
+    if (settledMembers === undefined || version === undefined) return undefined;
+    const { zxid } = state.tree;
+    return { version, ...settledMembers, zxidBase: zxid - (zxid % ZXID_JUMP) };
   }
 
   /** Hands over, answers what was asked, and closes everything. */

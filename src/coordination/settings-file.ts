@@ -4,7 +4,8 @@ import type { CoordinationFile } from '../model/coordination.ts';
 
 /** The part of the file that the machine needs. */
 export function serviceSettings(file: CoordinationFile): ServiceSettings {
-  const { members, limits, clients, peerPort, superDigest, saslUsers, readOnly } = file;
+  const members = file.members.filter(({ leaves }) => leaves !== true);
+  const { membersVersion, limits, clients, peerPort, superDigest, saslUsers, readOnly } = file;
   const { requestBytes, memoryBytes, connectionTimeoutMs } = limits;
   const lines = members.map(({ number, hosts, votes }) => {
     const [host = ''] = hosts;
@@ -14,6 +15,7 @@ export function serviceSettings(file: CoordinationFile): ServiceSettings {
   });
   return {
     members: members.map(({ node, votes }) => ({ node, votes })),
+    membersVersion,
     tree: {
       nodesMax: Math.floor(memoryBytes / nodeBytes),
       bytesMax: memoryBytes,

@@ -204,14 +204,9 @@ export class Agent {
       clusterId: node.clusterId,
       state: () => this.#machine.state,
       voters: () => this.#voters(),
-      report: (body) => {
-        const what = `the coordination server of ${node.node}: ${body.state}`;
-        const common = {
-          kind: 'change-section',
-          section: 'coordination',
-          request: 'report',
-        } as const;
-        this.#request({ ...common, body, what, by: node.node }, () => {});
+      report: (request, body, what) => {
+        const change = { kind: 'change-section', section: 'coordination', request } as const;
+        this.#request({ ...change, body, what, by: node.node }, () => {});
       },
     });
     this.#discovery = new DiscoveryKeeper({

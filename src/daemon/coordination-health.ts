@@ -1,10 +1,12 @@
-import type { CoordinationState } from '../model/coordination-status.ts';
+import type { CoordinationMembers, CoordinationState } from '../model/coordination-status.ts';
 
 export interface CoordinationHealth {
   readonly state: CoordinationState;
   /** The group whose log the server has begun; undefined: none yet. */
   readonly group: number | undefined;
   readonly reason: string | undefined;
+  /** Only of a leader. */
+  readonly members?: CoordinationMembers | undefined;
 }
 
 const ANSWER_MS = 2000;
@@ -15,7 +17,7 @@ const silent: CoordinationHealth = { state: 'silent', group: undefined, reason: 
 export async function coordinationHealth(socketPath: string): Promise<CoordinationHealth> {
   const answer = await monitored(socketPath);
   if (answer === undefined) return silent;
-  const { server_state: mode, group, trouble } = answer;
+  const { server_state: mode, group, trouble, members } = answer;
   return {
     state:
       mode === 'leader' || mode === 'standalone'
@@ -25,7 +27,13 @@ export async function coordinationHealth(socketPath: string): Promise<Coordinati
           : 'waits',
     group: typeof group === 'number' ? group : undefined,
     reason: typeof trouble === 'string' ? trouble : undefined,
+    members: isMembers(members) ? members : undefined,
   };
+}
+
+function isMembers(value: unknown): value is CoordinationMembers {
+  const { voters, learners } = (value ?? {}) as Partial<CoordinationMembers>;
+  return Array.isArray(voters) && Array.isArray(learners);
 }
 
 /** Undefined: the process does not run, or does not answer in time. */

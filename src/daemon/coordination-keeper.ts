@@ -1,14 +1,23 @@
 import { rmSync } from 'node:fs';
-import { type CoordinationPlan, coordinationPlan } from '../core/node/coordination-plan.ts';
+import {
+  type CoordinationPlan,
+  changesList,
+  coordinationPlan,
+} from '../core/node/coordination-plan.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
-import { type CoordinationFile, coordinationFileText, hostsOf } from '../model/coordination.ts';
+import {
+  type CoordinationFile,
+  type CoordinationMember,
+  coordinationFileText,
+  hostsOf,
+} from '../model/coordination.ts';
 import {
   COORDINATION_USER,
   type CoordinationPlace,
   coordinationPlace,
   restoredSnapshot,
 } from '../model/coordination-place.ts';
-import { type CoordinationServer, serves } from '../model/coordination-status.ts';
+import { type CoordinationMembers, isListed, serves } from '../model/coordination-status.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import { prepareDirectory } from './coordination-directory.ts';
@@ -23,9 +32,11 @@ export interface CoordinationKeeperOptions {
   readonly state: () => ClusterState;
   /** Of the cluster; none while they are being changed. */
   readonly voters: () => readonly NodeId[];
-  /** Puts a report of this node's server into the log. */
+  /** Puts the state of this node's server into the log, or the members of the group that it leads. `what`: for people. */
   readonly report: (
-    report: Omit<CoordinationServer, 'sinceMs'> & { readonly group: number },
+    request: 'report' | 'members',
+    body: Readonly<Record<string, unknown>>,
+    what: string,
   ) => void;
 }
 
@@ -33,6 +44,8 @@ export interface CoordinationKeeperOptions {
 const SECRETS_EVERY = 10;
 /** A server that restarts or elects a leader is no failure: only this number of bad answers in a row is reported. */
 const BAD_ANSWERS = 8;
+/** The server of a node that was removed from the cluster may take part for this number of looks, to hand over its vote. */
+const REMOVED_LOOKS = 60;
 
 /**
  * Writes what the cluster has decided for the coordination service of this node into a file, which systemd and the process
@@ -48,6 +61,11 @@ export class CoordinationKeeper {
   #badAnswers = 0;
   /** The backup with which this server begins. */
   #snapshot: string | undefined;
+  /** The servers as the cluster's state has last had them, and the look that found them there. */
+  readonly #seen = new Map<
+    NodeId,
+    { readonly member: CoordinationMember; readonly look: number }
+  >();
 
   constructor(options: CoordinationKeeperOptions) {
     this.#options = options;
@@ -81,11 +99,8 @@ export class CoordinationKeeper {
   }
 
   /** Undefined: this node does not run the service. */
-  #wantedFile({
-    config,
-    group,
-    servers,
-  }: CoordinationPlan): Omit<CoordinationFile, 'format'> | undefined {
+  #wantedFile(plan: CoordinationPlan): Omit<CoordinationFile, 'format'> | undefined {
+    const { config, group, list, servers } = plan;
     const { directories, self, clusterId, state } = this.#options;
     if (group === undefined || !servers.some(({ node }) => node === self)) return undefined;
     if (this.#secrets === undefined || this.#looks % SECRETS_EVERY === 0) {
@@ -99,18 +114,13 @@ export class CoordinationKeeper {
       node: self,
       group: {
         id: group.id,
-        ...(isFounder ? { founders: group.founders } : {}),
+        ...(isFounder ? { founders: group.founders, firstZxid: group.firstZxid } : {}),
         ...(isFounder && group.restoredOn === self
           ? { snapshot: restoredSnapshot(dataDirectory) }
           : {}),
       },
-      members: servers.map(({ node, number, addresses, fingerprint, votes }) => ({
-        node,
-        number,
-        hosts: hostsOf(addresses),
-        fingerprint,
-        votes,
-      })),
+      members: this.#members(plan),
+      membersVersion: list?.version,
       peerPort: config.peerPort,
       clients: {
         listen: config.listen,
@@ -136,6 +146,23 @@ export class CoordinationKeeper {
     };
   }
 
+  #members({ list, servers }: CoordinationPlan): readonly CoordinationMember[] {
+    const look = this.#looks;
+    for (const { node, number, addresses, fingerprint, votes, leaves } of servers) {
+      const member = { node, number, hosts: hostsOf(addresses), fingerprint, votes, leaves };
+      this.#seen.set(node, { member, look });
+    }
+    const members: CoordinationMember[] = [];
+    for (const [node, seen] of this.#seen) {
+      const isInGroup = list !== undefined && isListed(list, node);
+      if (seen.look === look) members.push(seen.member);
+      else if (isInGroup && look - seen.look <= REMOVED_LOOKS) {
+        members.push({ ...seen.member, votes: false, leaves: true });
+      } else this.#seen.delete(node);
+    }
+    return members.toSorted((a, b) => a.number - b.number);
+  }
+
   #write(wanted: Omit<CoordinationFile, 'format'> | undefined): void {
     const text = wanted && coordinationFileText(wanted);
     const isWritten = this.#file.follow(text, (owner) => {
@@ -158,6 +185,7 @@ export class CoordinationKeeper {
     const isCurrent = health.group === group || health.state === 'silent';
     if (!isCurrent || (this.#badAnswers > 0 && this.#badAnswers < BAD_ANSWERS)) return;
     this.#report(health, group);
+    if (health.members !== undefined) this.#reportMembers(health.members, group);
   }
 
   #report({ state, reason }: CoordinationHealth, group: number): void {
@@ -165,6 +193,13 @@ export class CoordinationKeeper {
     const plan = coordinationPlan(this.#options.state(), voters());
     const known = plan?.servers.find(({ node }) => node === self)?.server;
     if (known?.state === state && known.reason === reason) return;
-    report({ node: self, group, state, ...(reason === undefined ? {} : { reason }) });
+    const body = { node: self, group, state, ...(reason === undefined ? {} : { reason }) };
+    report('report', body, `the coordination server of ${self}: ${state}`);
+  }
+
+  #reportMembers(members: CoordinationMembers, group: number): void {
+    const { state, report } = this.#options;
+    if (!changesList(state(), members)) return;
+    report('members', { ...members, group }, 'the members of the coordination service');
   }
 }

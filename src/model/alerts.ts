@@ -107,6 +107,7 @@ export function alertKindOf(what: Happening): AlertKind | undefined {
     case 'node-added':
     case 'node-removed':
     case 'coordination-restored':
+    case 'coordination-reset':
     case 'service-maintenance':
       return 'change';
     case 'clock-set':

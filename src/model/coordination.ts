@@ -27,6 +27,8 @@ export interface CoordinationFile {
   readonly group: CoordinationGroup;
   /** All servers of the service, in the order of their numbers. */
   readonly members: readonly CoordinationMember[];
+  /** Grows whenever the cluster wants other members; undefined below feature level 11. */
+  readonly membersVersion?: number | undefined;
   /** TCP port of every member for the other ones. */
   readonly peerPort: number;
   readonly clients: CoordinationClients;
@@ -50,7 +52,8 @@ export interface CoordinationFile {
   /**
    * A Unix socket for the agent and for root, which the process creates with mode 0600: HTTP with the commands of the admin
    * port, and `GET /commands/snapshot`, which answers with a snapshot of one zxid. Here `monitor` also has `group` (the id of
-   * the group whose log this server has begun) and, while it cannot work, `trouble` (a text such as `the disk is full`).
+   * the group whose log this server has begun), while it cannot work `trouble` (a text such as `the disk is full`), and
+   * on the leader `members` (`CoordinationMembers`).
    */
   readonly adminSocket: string;
 }
@@ -70,6 +73,8 @@ export interface CoordinationGroup {
    * ephemeral nodes. Only where this node is the only founder.
    */
   readonly snapshot?: string | undefined;
+  /** The least zxid with which the group begins, with or without a snapshot. Only where this node is the only founder. */
+  readonly firstZxid?: number | undefined;
 }
 
 export interface CoordinationMember {
@@ -82,6 +87,8 @@ export interface CoordinationMember {
   readonly fingerprint?: string | undefined;
   /** False: it only follows. */
   readonly votes: boolean;
+  /** True: the leader takes it out of the group. Until then it takes part as before. */
+  readonly leaves?: boolean | undefined;
 }
 
 export interface CoordinationClients {

@@ -121,6 +121,8 @@ export function happeningText(what: Happening): string {
       return `the coordination service does not serve clients on ${what.node}: ${what.reason ?? 'its process does not answer'}`;
     case 'coordination-restored':
       return `${what.by} restored the data of the coordination service from a backup on ${what.node}`;
+    case 'coordination-reset':
+      return `${what.by} deleted all data of the coordination service`;
     case 'service-maintenance':
       return maintenanceText(what);
     case 'service-address': {

@@ -242,6 +242,7 @@ export type Happening =
       readonly reason: string | undefined;
     }
   | { readonly kind: 'coordination-restored'; readonly node: NodeId; readonly by: string }
+  | { readonly kind: 'coordination-reset'; readonly by: string }
   /** Clients do not get these instances, or get them again (no text). What is undefined stands for all. */
   | {
       readonly kind: 'service-maintenance';

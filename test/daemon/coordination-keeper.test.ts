@@ -58,7 +58,7 @@ function startKeeper(): void {
     clusterId: 'cluster',
     state: () => world.state,
     voters: () => [alpha, beta, gamma],
-    report: (report) => reports.push(report),
+    report: (_request, body) => reports.push(body),
   });
 }
 
@@ -92,10 +92,54 @@ describe('the file of the coordination service', () => {
       [beta, true],
       [gamma, true],
     ]);
-    // Its own file is changed immediately: servers that do not know each other cannot elect a leader.
+    // Without a list of servers, below feature level 11, the file follows the configuration directly.
     configure({ nodes: [beta, gamma] });
     keeper.look();
     expect(file()).toBeUndefined();
+  });
+
+  const want = (...nodes: readonly string[]): void =>
+    command({ kind: 'want', servers: nodes.map((node) => ({ node, votes: true })) });
+
+  test('stays until the leader of the group has taken this server out', () => {
+    configure({});
+    command({ kind: 'begin', founders: [alpha, beta, gamma] });
+    const group = world.state.index;
+    want(alpha, beta, gamma);
+    const former = world.state.index;
+    want(beta);
+    const version = world.state.index;
+    const report = (members: object): void => {
+      command({ kind: 'members', group, members: { learners: [], zxidBase: 0, ...members } });
+      keeper.look();
+    };
+    report({ version, voters: [alpha, beta] });
+    expect(file()).toMatchObject({
+      membersVersion: version,
+      members: [{ node: alpha, leaves: true }, { node: beta }],
+    });
+    report({ version: former, voters: [beta] });
+    expect(file(), 'this leader would add it again').toBeDefined();
+    report({ version, voters: [beta] });
+    expect(file()).toBeUndefined();
+  });
+
+  test('keeps a node that was removed from the cluster for a minute, so that it can hand over its vote', () => {
+    configure({});
+    command({ kind: 'begin', founders: [alpha, beta] });
+    want(alpha, beta);
+    keeper.look();
+    world.apply({
+      kind: 'leave',
+      node: beta,
+      incarnation: world.state.member(beta)?.incarnation ?? 0,
+    });
+    world.apply({ kind: 'remove-node', node: beta, newDatagramSecret: undefined, by: 'ann' });
+    want(alpha);
+    for (let i = 0; i < 60; i += 1) keeper.look();
+    expect(file()?.members).toMatchObject([{ node: alpha }, { node: beta, leaves: true }]);
+    keeper.look();
+    expect(file()?.members).toMatchObject([{ node: alpha }]);
   });
 
   test('a server that has begun its log is no founder any more', () => {

@@ -236,6 +236,10 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
     { kind: 'coordination-restored', node: alpha, by: 'ann' },
     'ann restored the data of the coordination service from a backup on alpha',
   ],
+  'coordination-reset': [
+    { kind: 'coordination-reset', by: 'ann' },
+    'ann deleted all data of the coordination service',
+  ],
   'service-maintenance': [
     { kind: 'service-maintenance', service: 'web', node: alpha, text: 'new disk', by: 'ann' },
     'ann put service web on alpha into maintenance: new disk',

@@ -1,7 +1,9 @@
 import { beforeEach, describe, expect, test } from 'vitest';
+import type { CoordinationReport } from '../../src/api/coordination-problems.ts';
 import { problemsOf } from '../../src/api/problems.ts';
 import { instant } from '../../src/base/instant.ts';
 import type { ClusterConfig } from '../../src/model/config.ts';
+import { NO_DATA, ZXID_JUMP } from '../../src/model/coordination-status.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { coordinationSettings } from '../../src/model/settings/coordination.ts';
 import { complete } from '../../src/model/settings/setting.ts';
@@ -31,7 +33,7 @@ function apply(command: Parameters<typeof coordination.apply>[1]): void {
     level: FEATURE_LEVEL,
     lastEvent: 0,
     isMember: () => true,
-    members: () => [],
+    members: () => [alpha, bravo, charlie].map((node) => member(node)),
     record: ({ kind }) => events.push(kind),
   });
 }
@@ -88,6 +90,7 @@ describe('the leader', () => {
     now: instant(0),
     wallMs,
     config,
+    level: 10,
     lastEvent,
     members: () =>
       voters.map((node) => member(node, { presence: lost.includes(node) ? 'lost' : 'joined' })),
@@ -114,6 +117,74 @@ describe('the leader', () => {
     expect(advance(4)).toBe(0);
     expect(state.servers.get(bravo)).toMatchObject({ state: 'silent' });
     expect(events.at(-1)).toBe('coordination-fails');
+  });
+});
+
+describe('the list of servers', () => {
+  /** What the leader appends, at this time after the last entry. */
+  function lead(changes: Partial<LeaderAround> = {}, laterMs = 0): void {
+    const around: LeaderAround = {
+      ...{ now: instant(0), wallMs: index * 1000 + laterMs, config, level: 11, lastEvent: 0 },
+      members: () => [alpha, bravo, charlie].map((node) => member(node)),
+      voters: () => [alpha, bravo, charlie],
+      ...{ eventsAfter: () => [], changed: 0, place: () => [] },
+      ...changes,
+    };
+    const leader = coordination.lead?.({ now: instant(0), nextId: () => 1 });
+    for (const effect of leader?.advance(state, around) ?? []) {
+      if (effect.kind === 'append') apply(effect.command);
+    }
+  }
+  const wanted = (): readonly string[] | undefined => state.list?.wanted.map(({ node }) => node);
+
+  test('begins with feature level 11, and has former servers that may still be in the group', () => {
+    apply({ kind: 'begin', founders: [alpha, bravo, charlie] });
+    lead({ level: 10, voters: () => [alpha] });
+    expect(state.list).toBeUndefined();
+    lead({ voters: () => [alpha] });
+    expect([wanted(), state.list?.leaving]).toEqual([[alpha], [bravo, charlie]]);
+    const copy = coordination.empty();
+    coordination.load(copy, JSON.parse(JSON.stringify(coordination.save(state))));
+    expect(copy).toEqual(state);
+  });
+
+  test('has no shared witness', () => {
+    const members = () => [
+      member(alpha),
+      member(bravo),
+      member(charlie, { isSharedWitness: true }),
+    ];
+    lead({ members });
+    lead({ members });
+    expect([state.group?.founders, wanted()]).toEqual([
+      [alpha, bravo],
+      [alpha, bravo],
+    ]);
+  });
+
+  test('gives the place of a released node to another one, until the removal is given up', () => {
+    const voters = () => [alpha];
+    lead({ voters });
+    lead({ voters });
+    apply({ kind: 'release', node: alpha });
+    lead({ voters });
+    expect([wanted(), state.list?.leaving]).toEqual([[bravo], [alpha]]);
+    lead({ voters }, 600_000);
+    expect([wanted(), state.list?.leaving]).toEqual([[alpha], [bravo]]);
+  });
+
+  test('a reset begins on a server that runs, above every zxid of former groups', () => {
+    lead();
+    lead();
+    const group = state.group?.id ?? 0;
+    const members = { version: 0, voters: [alpha], learners: [], zxidBase: 3 * ZXID_JUMP };
+    apply({ kind: 'members', group, members });
+    apply({ kind: 'report', group, node: alpha, state: 'silent' });
+    apply({ kind: 'reset', by: 'ann' });
+    expect(state.group).toMatchObject({ id: index, founders: [bravo], firstZxid: 4 * ZXID_JUMP });
+    apply({ kind: 'restore', node: alpha, by: 'ann' });
+    expect(state.group).toMatchObject({ restoredOn: alpha, firstZxid: 5 * ZXID_JUMP });
+    expect(events).toEqual(['coordination-reset', 'coordination-restored']);
   });
 });
 
@@ -148,10 +219,30 @@ describe('problems of the coordination service', () => {
     ]);
   });
 
-  test('a node that never reports, such as a shared witness, does not run it', () => {
+  test('a node that never reports does not run it', () => {
     expect(since(wallMs - 100_000, 'leads', 'follows', undefined)).toEqual([
       'warning: the coordination service does not run on charlie: it stops if one more node fails',
     ]);
+  });
+
+  const lines = (report: Pick<CoordinationReport, 'servers' | 'absentVoters'>): string => {
+    const found = problemsOf({ ...calm(), coordination: { port: 2181, sinceMs: 0, ...report } });
+    return found.map(({ text, next }) => `${text}; ${next}`).join('\n');
+  };
+  const empty = { votes: true, state: 'waits', reason: NO_DATA } as const;
+
+  test('a reset is advised only if no voter can have the data', () => {
+    const servers = [alpha, bravo].map((node) => ({ ...empty, node }));
+    expect(lines({ servers })).toMatch(/no server has its data.*restore FILE --tree.*tree reset/);
+    const silent = { node: charlie, votes: true, state: 'silent' } as const;
+    expect(lines({ servers: [...servers, silent] })).not.toContain('reset');
+  });
+
+  test('a majority that went with removed nodes is repaired from the data that is left', () => {
+    const servers = [{ node: alpha, votes: true, state: 'waits' } as const];
+    expect(lines({ servers, absentVoters: [bravo] })).toMatch(
+      /no majority without bravo.*on alpha: holdfast backup create FILE, then/,
+    );
   });
 
   test('one or two servers survive no failure', () => {

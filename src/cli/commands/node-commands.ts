@@ -18,6 +18,7 @@ import { checkKnown, nodeNames } from '../known-names.ts';
 import { PartCommand } from '../part-command.ts';
 import { PowerCommand } from '../power-command.ts';
 import { checkPower, powerNode } from '../power-node.ts';
+import { releaseServer, removalWarnings } from '../release-server.ts';
 import { NodeCommand } from '../resource-command.ts';
 import { checkRole } from '../shared-witness.ts';
 import { switchNode } from '../switch-node.ts';
@@ -294,6 +295,10 @@ class NodeRemove extends NodeCommand {
       const nothing = { changed: false };
       return this.report(await finish(this.client, nothing, options), sentence);
     }
+    const isMember = status.facts.members.some(
+      (member) => member.node === node && member.presence === 'joined',
+    );
+    if (!isMember) this.doubt(removalWarnings(status, node));
     if (options.dryRun) {
       const command = { kind: 'remove-node', node: nodeId(node) } as const;
       const would = await tryOut(this.client, { ...command, newDatagramSecret: undefined, by: '' });
@@ -301,12 +306,10 @@ class NodeRemove extends NodeCommand {
     }
     if (flags.leave) checkLeave(status, node);
     await confirm(`remove node ${node}: it needs a new join token to come back`, node, flags.yes);
-    const isMember = status.facts.members.some(
-      (member) => member.node === node && member.presence === 'joined',
-    );
     if (flags.leave && isMember) {
       const report = (line: string): void => this.logToStderr(line);
       const waitMs = Math.max(flags.wait ?? 0, LEAVE_MS);
+      await releaseServer(this.client, status, node, report);
       await powerNode(this.client, { node, action: 'leave', waitMs, report });
     }
     const done = await this.client.removeNode(node);

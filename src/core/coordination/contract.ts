@@ -14,7 +14,10 @@ export interface ServiceMember {
 }
 
 export interface ServiceSettings {
+  /** The leader takes all others out of the group. */
   readonly members: readonly ServiceMember[];
+  /** Grows whenever `members` changes. Servers send it to each other, so that none acts on an older list than another one has. */
+  readonly membersVersion?: number | undefined;
   /** Limits and texts that belong to the replicated state: the leader writes them there. */
   readonly tree: TreeSettings;
   /** Sessions of the whole service. */
@@ -47,7 +50,13 @@ export interface BatchMessage {
   readonly group: Uint8Array;
 }
 
-export type PeerMessage = RaftMessage | BatchMessage;
+/** The `membersVersion` of the sender's settings. */
+export interface VersionMessage {
+  readonly kind: 'members-version';
+  readonly version: number;
+}
+
+export type PeerMessage = RaftMessage | BatchMessage | VersionMessage;
 
 export type CoordinationInput =
   /** The deadline has passed. */

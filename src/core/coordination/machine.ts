@@ -2,6 +2,7 @@ import { unreachable } from '../../base/assert.ts';
 import { addMs, earliest, type Instant } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
 import type { NodeId } from '../../model/ids.ts';
+import type { RaftConfiguration } from '../raft/entry.ts';
 import type { Session } from '../tree/contract.ts';
 import type { WireWriter } from '../tree/wire.ts';
 import { Clients, type Offer } from './clients.ts';
@@ -14,7 +15,7 @@ import type {
 } from './contract.ts';
 import { FreshReads } from './fresh-reads.ts';
 import { LeaderWork } from './leader-work.ts';
-import { nextMembers } from './next-members.ts';
+import { MemberChanges } from './member-changes.ts';
 import { OwnBatches } from './own-batches.ts';
 import { ReplicatedState, type StateEvent } from './replicated-state.ts';
 import { type ServerReport, serverReport } from './report.ts';
@@ -38,9 +39,12 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
   readonly #reads = new FreshReads();
   readonly #sessions: SessionWatch;
   readonly #peersUp = new Set<NodeId>();
+  readonly #memberChanges = new MemberChanges();
   #settings: ServiceSettings;
   /** Present while this server leads. */
   #leading: LeaderWork | undefined;
+  /** Index of its first entry as the leader. */
+  #leadsFrom = 0;
   /** Since when no leader is known. */
   #leaderlessAt: Instant | undefined;
   /** There was none for too long: clients were sent away. */
@@ -114,6 +118,14 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
     return this.#offer === 'reads' ? { ...report, mode: 'read-only' } : report;
   }
 
+  /** The members of the group, if this server leads and no change of them is under way. */
+  get settledMembers(): RaftConfiguration | undefined {
+    const { configuration, configurationIndex, commit } = this.#state.raft.configurationStatus();
+    // Until an entry of its own is committed, a change of a former leader may still prevail.
+    const isSettled = this.#leading !== undefined && commit >= this.#leadsFrom;
+    return isSettled && configurationIndex <= commit ? configuration : undefined;
+  }
+
   /** For tests and backups. */
   get state(): ReplicatedState {
     return this.#state;
@@ -181,6 +193,7 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
         this.#settings = input.settings;
         this.#clients.settings = input.settings;
         if (input.settings.readOnly !== true) this.#clients.closeReaders();
+        for (const peer of this.#peersUp) this.#sendVersion(peer);
         this.#isMemberChangeDue = true;
         return;
       case 'end':
@@ -252,11 +265,19 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
 
   #receive(from: NodeId, message: PeerMessage): void {
     if (message.kind === 'batch') this.#leading?.entries.add(message.group);
+    else if (message.kind === 'members-version') this.#memberChanges.heard(from, message.version);
     else this.#state.feed({ kind: 'message', from, message }, this.#now);
+  }
+
+  #sendVersion(to: NodeId): void {
+    const { membersVersion: version } = this.#settings;
+    if (version === undefined) return;
+    this.#effects.push({ kind: 'send', to, message: { kind: 'members-version', version } });
   }
 
   #peerUp(peer: NodeId): void {
     this.#peersUp.add(peer);
+    this.#sendVersion(peer);
     this.#state.feed({ kind: 'peer-heard', peer }, this.#now);
     this.#state.feed({ kind: 'stream-up', peer }, this.#now);
     if (peer === this.#state.raft.leader) this.#redeliver();
@@ -288,6 +309,7 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
   #leaderChanged(isSelf: boolean, isKnown: boolean): void {
     const now = this.#now;
     this.#leading = isSelf ? new LeaderWork(this.#batches, now) : undefined;
+    if (isSelf) this.#leadsFrom = this.#state.raft.configurationStatus().lastIndex;
     this.#isHandingOver &&= !isKnown;
     if (!isKnown) {
       this.#leaderlessAt ??= now;
@@ -333,9 +355,8 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
     const { configuration, configurationIndex, commit } = this.#state.raft.configurationStatus();
     if (configurationIndex > commit) return;
     const isUp = (node: NodeId): boolean => node === this.#self || this.#peersUp.has(node);
-    const next = nextMembers(configuration, this.#settings.members, isUp);
-    if (next === undefined) return;
-    this.#state.feed({ kind: 'change-configuration', configuration: next }, this.#now);
+    const step = this.#memberChanges.next(configuration, this.#settings, isUp, this.#now);
+    if (step !== undefined) this.#state.feed(step, this.#now);
   }
 
   #cutOff(): void {

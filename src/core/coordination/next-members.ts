@@ -2,10 +2,14 @@ import type { NodeId } from '../../model/ids.ts';
 import type { RaftConfiguration } from '../raft/entry.ts';
 import type { ServiceMember } from './contract.ts';
 
+/** This number of voters survives a failure: above it, none waits for a replacement that does not answer. */
+const safeVoters = 3;
+
 /**
  * The next step from the present members of the group to those of the configuration, or undefined if there is none. New
  * ones first get the log, then a vote; one vote changes at a time. A voter that answers keeps its vote until its
- * replacement has caught up.
+ * replacement has caught up, and for as long as the others have no majority without it: a change counts from the moment
+ * at which it is in the log, so one that cannot be committed would stop the group.
  */
 export function nextMembers(
   present: RaftConfiguration,
@@ -22,9 +26,13 @@ export function nextMembers(
   }
   const voting = new Set(wanted.filter(({ votes }) => votes).map(({ node }) => node));
   const next = learners.find((node) => voting.has(node) && isUp(node));
-  const leaver =
-    voters.find((node) => !voting.has(node) && !isUp(node)) ??
-    (next === undefined ? voters.find((node) => !voting.has(node)) : undefined);
+  const leavers = voters.filter((node) => !voting.has(node));
+  const restUp = voters.filter(isUp).length - 1;
+  const mayShrink =
+    next === undefined &&
+    voters.length > Math.min(voting.size, safeVoters) &&
+    restUp * 2 > voters.length - 1;
+  const leaver = leavers.find((node) => !isUp(node)) ?? (mayShrink ? leavers[0] : undefined);
   if (leaver !== undefined && voters.length > 1) {
     return {
       voters: voters.filter((node) => node !== leaver),

@@ -22,7 +22,7 @@ import { tasks } from '../../sections/tasks/tasks.ts';
 import { heldByStorm } from '../fencing/fence-step.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
-import { coordinationPlan } from './coordination-plan.ts';
+import { coordinationPlan, plannedReport } from './coordination-plan.ts';
 import { farmReports } from './farm-reports.ts';
 import { mayStop } from './leave-check.ts';
 import { planNow } from './planning.ts';
@@ -130,9 +130,7 @@ function coordinationReport({
 }: NodeContext): Pick<StatusReport, 'coordination'> {
   const plan = coordinationPlan(state, raft.status(now).configuration.voters);
   if (plan === undefined) return {};
-  const servers = plan.servers.map(({ node, votes, server }) => ({ ...server, node, votes }));
-  const sinceMs = plan.group?.sinceMs ?? wallMs;
-  return { coordination: { port: plan.config.port, sinceMs, servers } };
+  return { coordination: plannedReport(plan, wallMs) };
 }
 
 /** The services of the configuration, and those that programs have registered. */

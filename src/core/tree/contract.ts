@@ -126,8 +126,9 @@ export interface ReplicatedTree {
    */
   snapshot(): IterableIterator<Uint8Array>;
   /**
-   * After a backup was restored: ends all sessions and moves the zxid ahead by 2^40, so that clients of the former tree
-   * learn that their sessions expired instead of looking for a server with their zxid. Before the first entry.
+   * After a backup was restored: ends all sessions and moves the zxid ahead by 2^40, and at least to `leastZxid`, so
+   * that clients of the former tree learn that their sessions expired instead of looking for a server with their zxid.
+   * Before the first entry.
    */
-  beginAgain(): void;
+  beginAgain(leastZxid?: number): void;
 }

@@ -1,4 +1,5 @@
 import { assert } from '../../base/assert.ts';
+import { ZXID_JUMP } from '../../model/coordination-status.ts';
 import type {
   ReplicatedTree,
   Session,
@@ -20,8 +21,6 @@ import { Watches, type WatchingClient } from './watches.ts';
 import { bufferOf, WireReader, WireWriter } from './wire.ts';
 import { Writes } from './writes.ts';
 
-/** How far the zxid jumps after a backup was restored: further than any lost change can have brought it. */
-const restoredZxids = 2 ** 40;
 /** The nodes that one `tidy` operation deletes at most, so that it does not take long. */
 const tidyMax = 1000;
 
@@ -126,9 +125,9 @@ export class Tree implements ReplicatedTree {
     return new SnapshotWriter(this.#state);
   }
 
-  beginAgain(): void {
+  beginAgain(leastZxid = 0): void {
     const state = this.#state;
-    state.zxid += restoredZxids;
+    state.zxid = Math.max(state.zxid + ZXID_JUMP, leastZxid);
     for (const session of [...state.sessions.values()]) this.#end(session);
     state.batches.clear();
   }

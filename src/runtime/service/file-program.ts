@@ -21,8 +21,8 @@ export interface FileProgram<File extends object> {
 }
 
 export interface Around {
-  /** It serves clients for the first time. */
-  readonly onReady: () => void;
+  /** Its start is over. `status`: for `systemctl status`; a later call replaces it. */
+  readonly onReady: (status?: string) => void;
   /** It cannot work any more: the process ends with this code. */
   readonly onBroken: (exitCode: number) => void;
 }
@@ -62,7 +62,7 @@ async function main<File extends object>(
   }
   const notices = new UnitNotices(process.env);
   const running = await program.start(file, {
-    onReady: () => notices.ready(),
+    onReady: (status) => notices.ready(status),
     onBroken: (code) => process.exit(code),
   });
   const end = (code: number): void => {

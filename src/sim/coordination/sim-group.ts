@@ -42,6 +42,7 @@ export class SimGroup {
     queue: EventQueue,
     prng: Prng,
     wrap: WrapMachine,
+    founders: readonly NodeId[] = nodes,
   ) {
     this.nodes = nodes;
     this.#queue = queue;
@@ -54,7 +55,7 @@ export class SimGroup {
       closeClient: (_: NodeId, connection: number): void => this.#closed(connection),
     };
     for (const node of nodes) {
-      const options = { node, founders: nodes, settings, wires, wrap };
+      const options = { node, founders, settings, wires, wrap };
       this.#servers.set(node, new SimServer(options, queue, new Prng(prng.uint32())));
     }
   }

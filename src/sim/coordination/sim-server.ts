@@ -47,6 +47,7 @@ export class SimServer {
   readonly #prng: Prng;
   readonly #disk = new SimDisk();
   #run = 0;
+  #settings: ServiceSettings;
   #machine: ServerMachine | undefined;
   #real: CoordinationMachine | undefined;
   #isTurnOpen = false;
@@ -63,6 +64,7 @@ export class SimServer {
   constructor(options: ServerOptions, queue: EventQueue, prng: Prng) {
     this.node = options.node;
     this.#options = options;
+    this.#settings = options.settings;
     this.#queue = queue;
     this.#prng = prng;
     this.#rate = 0.9995 + prng.fraction() / 1000;
@@ -84,7 +86,7 @@ export class SimServer {
 
   start(): void {
     this.#run += 1;
-    const { founders, settings, node, wrap } = this.#options;
+    const { founders, node, wrap } = this.#options;
     const machine = new CoordinationMachine(
       {
         raft: {
@@ -97,7 +99,7 @@ export class SimServer {
         },
         prng: new Prng(this.#prng.uint32()),
         run: this.#run,
-        settings,
+        settings: this.#settings,
         logBytesMin: 50_000,
       },
       this.#now(),
@@ -105,6 +107,12 @@ export class SimServer {
     this.#real = machine;
     this.#machine = wrap(machine, node, this.#run);
     this.feed({ kind: 'wake' });
+  }
+
+  /** For now, and for its next start. */
+  configure(settings: ServiceSettings): void {
+    this.#settings = settings;
+    this.feed({ kind: 'settings', settings });
   }
 
   crash(): void {

@@ -153,6 +153,7 @@ export class TaskCluster {
         }),
       members: () => this.members,
       voters: () => [],
+      level: FEATURE_LEVEL,
       eventsAfter: () => [],
     };
   }

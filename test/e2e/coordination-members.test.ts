@@ -1,0 +1,86 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { servingNodes } from '../../src/api/coordination-problems.ts';
+import type { Host } from '../lab/host.ts';
+import { agentUnit, holdfast, TestCluster } from './cluster.ts';
+import { startCoordination } from './coordination-unit.ts';
+import { serviceUnit } from './service-unit.ts';
+
+const configWith = (settings: string): string => `cluster: shop\ncoordination: { ${settings} }\n`;
+
+let cluster: TestCluster;
+let [alpha, beta, gamma] = [] as unknown as [Host, Host, Host];
+
+beforeAll(async () => {
+  cluster = await TestCluster.up({ name: 'tree-members', config: configWith('') });
+  [alpha, beta, gamma] = cluster.lab.hosts as [Host, Host, Host];
+  const agent = await agentUnit();
+  await Promise.all(cluster.lab.hosts.map((host) => startCoordination(host, [agent])));
+}, 300_000);
+
+afterAll(() => cluster?.down());
+
+/** Waits until these hosts, and no others, are the voters of the service and serve. */
+async function untilServers(asked: Host, ...hosts: readonly Host[]): Promise<void> {
+  const names = hosts.map(({ name }) => name).join();
+  await cluster.until(
+    `the servers are ${names}`,
+    (status) =>
+      status.coordination?.servers.length === hosts.length &&
+      servingNodes(status)
+        .filter(({ votes }) => votes)
+        .map(({ node }) => node)
+        .toSorted()
+        .join() === names,
+    { host: asked, timeoutMs: 60_000 },
+  );
+}
+
+describe('the servers of the coordination service', { timeout: 180_000 }, () => {
+  it('say so when all have lost their data, and begin again by the command that they name', async () => {
+    await untilServers(alpha, alpha, beta, gamma);
+    await holdfast(alpha, ['tree', 'create', '/old', 'x']);
+    const unit = await serviceUnit('coordination');
+    for (const host of cluster.running) await host.stopUnit(unit.name);
+    for (const host of cluster.running) {
+      await host.execOrThrow([
+        'find',
+        '/var/lib/holdfast-coordination',
+        '-mindepth',
+        '1',
+        '-delete',
+      ]);
+      await host.startUnit(unit);
+    }
+    await expect
+      .poll(() => holdfast(beta, ['status', '--all']), { timeout: 60_000, interval: 1000 })
+      .toMatch(/no server has its data.*holdfast\s+tree\s+reset/s);
+    await holdfast(beta, ['tree', 'reset', '--yes', '--wait']);
+    expect(await holdfast(gamma, ['tree', 'ls', '/'])).not.toContain('old');
+    await holdfast(gamma, ['tree', 'create', '/keep', 'me']);
+    const { stat } = JSON.parse(await holdfast(gamma, ['tree', 'stat', '/keep', '--json']));
+    expect(stat.czxid).toBeGreaterThan(2 ** 40);
+    await untilServers(alpha, alpha, beta, gamma);
+  });
+
+  it('take the data with them to the nodes that the configuration names', async () => {
+    for (const hosts of [[gamma], [beta], [alpha, beta, gamma]]) {
+      await cluster.configure(configWith(`nodes: [${hosts.map(({ name }) => name).join(', ')}]`));
+      await untilServers(alpha, ...hosts);
+      expect(await holdfast(hosts[0] as Host, ['tree', 'get', '/keep'])).toBe('me');
+    }
+    await cluster.configure(configWith(''));
+  });
+
+  it('continue when the third node is removed, and the second one loses its vote', async () => {
+    await holdfast(gamma, ['leave', '--wait']);
+    await gamma.stopUnit('holdfast');
+    await holdfast(alpha, ['node', 'remove', gamma.name, '--yes']);
+    const status = await cluster.until(
+      'one server is left',
+      (report) => report.coordination?.servers.length === 1 && servingNodes(report).length === 1,
+      { host: alpha, timeoutMs: 60_000 },
+    );
+    const last = cluster.host(servingNodes(status)[0]?.node ?? '');
+    await holdfast(last, ['tree', 'set', '/keep', 'me too']);
+  });
+});
