@@ -29,8 +29,9 @@ export function farmProblems(status: StatusReport): readonly StatusProblem[] {
   return (status.farms ?? []).flatMap((farm) => {
     // The last report of a lost node no longer counts. A balancer that does not run is a resource with its own problem.
     const balancers = farm.balancers.filter(({ node }) => isJoined(node, status));
+    const isDown = balancers.every(({ backEnds }) => backEnds === undefined);
     return [
-      ...balancers.flatMap((balancer) => ownProblems(balancer)),
+      ...balancers.flatMap((balancer) => ownProblems(balancer, isDown)),
       ...backEndProblems(farm.name, balancers),
     ];
   });
@@ -40,10 +41,20 @@ function isJoined(node: NodeId, { facts }: StatusReport): boolean {
   return facts.members.some((member) => member.node === node && member.presence === 'joined');
 }
 
-function ownProblems({ farm, node, trouble = [] }: BalancerStatus): readonly StatusProblem[] {
+/** `isDown`: no balancer of the farm runs. Then the trouble is the probable cause, and stands before its consequences. */
+function ownProblems(
+  { farm, node, trouble = [] }: BalancerStatus,
+  isDown: boolean,
+): readonly StatusProblem[] {
   const next = `on ${node}: journalctl -u holdfast -e`;
   return trouble.map((text) =>
-    problem('warning', 'farm-balancer', farm, `farm ${farm} on ${node}: ${text}`, next),
+    problem(
+      isDown ? 'critical' : 'warning',
+      'farm-balancer',
+      farm,
+      `farm ${farm} on ${node}: ${text}`,
+      next,
+    ),
   );
 }
 

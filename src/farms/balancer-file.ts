@@ -1,17 +1,9 @@
-import {
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { cleanText } from '../base/clean-text.ts';
 import { endText, type ProgramEnd } from '../base/program-end.ts';
 import type { FarmConfig, FarmPlace } from '../model/farm.ts';
 import { runProgram } from '../runtime/run-program.ts';
+import { copyFiles, removeOtherCopies, withOriginals } from './file-copies.ts';
 
 const CHECK_MS = 20_000;
 const REASON_MAX_CHARS = 300;
@@ -25,12 +17,22 @@ export function readBalancerFile({ file }: FarmPlace): string | undefined {
   }
 }
 
-/** Replaces HAProxy's file if HAProxy accepts the new one, or is known to (`isAccepted`). Otherwise the old one stays, and the result is the reason. */
+/** Settings that HAProxy has not accepted yet, with the certificates and the page whose copies they name. */
+export interface NewSettings {
+  readonly farm: FarmConfig;
+  readonly filesDigest: string;
+}
+
+/**
+ * Replaces HAProxy's file if HAProxy accepts the new one, or is known to (no `settings`). Otherwise the old one stays with its
+ * copies, and the result is the reason.
+ */
 export async function writeBalancerFile(
-  { directory, socketDirectory, file }: FarmPlace,
+  place: FarmPlace,
   text: string,
-  isAccepted: boolean,
+  settings: NewSettings | undefined,
 ): Promise<string | undefined> {
+  const { directory, socketDirectory, file, copies } = place;
   const fresh = `${file}.new`;
   try {
     // Only root may write or read here: HAProxy reads the file as root, and it contains the key of its cookies.
@@ -39,14 +41,18 @@ export async function writeBalancerFile(
     }
     rmSync(fresh, { force: true });
     writeFileSync(fresh, text, { mode: 0o600, flag: 'wx' });
-    if (isAccepted) {
+    if (settings === undefined) {
       renameSync(fresh, file);
       return undefined;
     }
+    const { farm, filesDigest } = settings;
+    await copyFiles(copies, filesDigest, farm);
     const end = await runProgram(['haproxy', '-c', '-f', fresh], { timeoutMs: CHECK_MS });
     if (end.exitCode === 0) renameSync(fresh, file);
     else rmSync(fresh, { force: true });
-    return end.exitCode === 0 ? undefined : reasonOf(end);
+    removeOtherCopies(copies, end.exitCode === 0 ? text : (readBalancerFile(place) ?? ''));
+    if (end.exitCode === 0) return undefined;
+    return reasonOf({ ...end, stderr: withOriginals(end.stderr, copies, filesDigest, farm) });
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
   }
@@ -58,26 +64,4 @@ function reasonOf(end: ProgramEnd): string {
     end.stderr,
   );
   return cleanText(alert?.[1] ?? endText(end), REASON_MAX_CHARS);
-}
-
-/**
- * Changes whenever a file changes that HAProxy reads together with its own. Missing files are reported by HAProxy; `ssl crt`
- * also accepts a directory.
- */
-export function filesDigest({ tls, page }: FarmConfig): string {
-  return [tls?.certificate, page]
-    .filter((path) => path !== undefined)
-    .flatMap((path) => [path, ...entriesOf(path)])
-    .map((path) => {
-      const stat = statSync(path, { throwIfNoEntry: false });
-      return stat === undefined ? 'none' : `${stat.ino}:${stat.size}:${stat.mtimeMs}`;
-    })
-    .join(' ');
-}
-
-function entriesOf(path: string): readonly string[] {
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
-  return readdirSync(path)
-    .toSorted()
-    .map((name) => join(path, name));
 }

@@ -1,10 +1,12 @@
 import { rmSync } from 'node:fs';
 import { canonicalJson } from '../base/canonical-json.ts';
+import { NO_STATES } from '../core/farms/balancer-view.ts';
 import type { Catalog } from '../model/catalog.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { balancerName, type FarmConfig, farmPlace } from '../model/farm.ts';
 import type { BalancerStatus } from '../model/farm-status.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../model/ids.ts';
+import { saveStates } from './balancer-effects.ts';
 import { FarmRunner } from './farm-runner.ts';
 
 export interface FarmKeeperOptions {
@@ -54,11 +56,13 @@ export class FarmKeeper {
     for (const [farm, runner] of this.#runners) this.#report(farm, runner);
   }
 
-  /** Writes the file of a balancer before it starts. */
+  /** Writes the files of a balancer before it starts. */
   async prepare(instance: InstanceId): Promise<void> {
     const resource = primitiveOf(instance);
     const farm = this.#farms().find(({ name }) => balancerName(name) === resource);
-    if (farm !== undefined) await this.#follow(farm);
+    if (farm === undefined) return;
+    saveStates(farmPlace(farm.name), NO_STATES);
+    await this.#follow(farm);
   }
 
   stop(): void {

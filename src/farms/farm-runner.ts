@@ -10,8 +10,9 @@ import type { BalancerStatus } from '../model/farm-status.ts';
 import { listText } from '../model/reason-text.ts';
 import { journal } from '../runtime/journal.ts';
 import { AlarmClock } from '../runtime/time/alarm-clock.ts';
-import { filesDigest, readBalancerFile, writeBalancerFile } from './balancer-file.ts';
-import { askBalancer } from './balancer-socket.ts';
+import { performEffect } from './balancer-effects.ts';
+import { readBalancerFile, writeBalancerFile } from './balancer-file.ts';
+import { filesDigest } from './file-copies.ts';
 
 /** What decides how a balancer must be. */
 export interface FarmNeeds {
@@ -43,6 +44,8 @@ export class FarmRunner {
     | { readonly settings: string; readonly reason: string; readonly againMs: number }
     | undefined;
   #filesAt = Number.NEGATIVE_INFINITY;
+  /** The paths for which `#digest` was made. */
+  #files = '';
   #digest = '';
   #running: Promise<void> | undefined;
   #isChanged = false;
@@ -57,7 +60,7 @@ export class FarmRunner {
     this.#driver = new Driver<FarmInput, FarmEffect>(
       this.#controller,
       { kind: 'wake' },
-      (effect) => this.#perform(effect),
+      (effect) => performEffect(effect, this.#place, (input) => this.#driver.feed(input)),
       this.#clock,
     );
   }
@@ -125,20 +128,22 @@ export class FarmRunner {
       farm,
       servers.filter(({ name }) => names.has(name)),
     );
-    await this.#write(this.#freshSettings(needs), servers, farm.name);
+    await this.#write(this.#freshSettings(needs), servers, farm);
     this.#feed(farm, this.#servers);
   }
 
   #freshSettings(needs: FarmNeeds): string {
     const now = performance.now();
-    if (now - this.#filesAt >= FILES_EVERY_MS) {
+    const files = `${needs.farm.tls?.certificate} ${needs.farm.page}`;
+    if (files !== this.#files || now - this.#filesAt >= FILES_EVERY_MS) {
+      this.#files = files;
       this.#filesAt = now;
       this.#digest = filesDigest(needs.farm);
     }
     return settingsText(needs.farm, { ...needs, filesDigest: this.#digest });
   }
 
-  async #write(fresh: string, servers: readonly FarmServer[], farm: string): Promise<void> {
+  async #write(fresh: string, servers: readonly FarmServer[], farm: FarmConfig): Promise<void> {
     if (fresh === this.#settings) this.#refused = undefined;
     const refused = this.#refused?.settings === fresh ? this.#refused : undefined;
     const isRefused = refused !== undefined && refused.againMs > performance.now();
@@ -147,8 +152,8 @@ export class FarmRunner {
       settings === this.#settings && canonicalJson(servers) === canonicalJson(this.#servers);
     if (isSame || settings === undefined) return;
     // HAProxy has accepted these settings before, and a back end is only a checked address: a new one need not wait.
-    const isAccepted = settings === this.#settings;
-    const reason = await writeBalancerFile(this.#place, fileText(settings, servers), isAccepted);
+    const toCheck = settings === this.#settings ? undefined : { farm, filesDigest: this.#digest };
+    const reason = await writeBalancerFile(this.#place, fileText(settings, servers), toCheck);
     if (reason === undefined) {
       if (settings === fresh) this.#refused = undefined;
       this.#settings = settings;
@@ -156,7 +161,7 @@ export class FarmRunner {
       return;
     }
     if (this.#refused?.reason !== reason) {
-      journal('error', `agent: farm ${farm}: HAProxy refuses its file: ${reason}`);
+      journal('error', `agent: farm ${farm.name}: HAProxy refuses its file: ${reason}`);
     }
     this.#refused = { settings: fresh, reason, againMs: performance.now() + FILES_EVERY_MS };
     // The back ends follow all the same.
@@ -167,17 +172,6 @@ export class FarmRunner {
     if (this.#settings === undefined) return;
     const settings = readSettings(this.#settings);
     this.#driver.feed({ kind: 'wanted', balancer: { settings, servers, drainMs } });
-  }
-
-  #perform(effect: FarmEffect): void {
-    if (effect.kind === 'reload') {
-      void askBalancer(this.#place.main, ['reload']);
-      return;
-    }
-    const { id, commands } = effect;
-    void askBalancer(this.#place.admin, commands).then((text) =>
-      this.#driver.feed({ kind: 'answer', id, text }),
-    );
   }
 }
 

@@ -49,6 +49,17 @@ export function addressName(farm: string, { host }: Pick<FarmListener, 'host'>):
   return `${farm}-${host.replaceAll(':', '-')}`;
 }
 
+/** The id of a rule that a farm makes itself. */
+export function farmRuleId(farm: string, ...words: readonly (string | number)[]): string {
+  return ['farm', farm, ...words].join('-');
+}
+
+/** The farm whose `on:` this rule about the resource stands for: it cannot be deleted. Undefined: it is another rule. */
+export function farmOfOnRule(id: string, resource: string): string | undefined {
+  const farm = /^farm-(.+)-on$/.exec(id)?.[1];
+  return resource === farm || resource.startsWith(`${farm}-`) ? farm : undefined;
+}
+
 /** The farm to which a resource belongs, and what it is there; undefined: it is part of none. */
 export function farmOf(
   farms: readonly FarmConfig[] | undefined,
@@ -70,11 +81,15 @@ export interface FarmPlace {
   readonly directory: string;
   /** The configuration of HAProxy. It can be used without holdfast. */
   readonly file: string;
+  /** Has a directory with copies of the certificates and the page with which HAProxy has accepted its file. */
+  readonly copies: string;
   /** Sockets, on each of which only root may connect: for commands, for the main process, and for the check of its life. */
   readonly socketDirectory: string;
   readonly admin: string;
   readonly main: string;
   readonly health: string;
+  /** The back ends that are down, for the process that a reload starts. */
+  readonly serverStates: string;
 }
 
 export function farmPlace(farm: string): FarmPlace {
@@ -83,9 +98,11 @@ export function farmPlace(farm: string): FarmPlace {
   return {
     directory,
     file: `${directory}/haproxy.cfg`,
+    copies: `${directory}/copies`,
     socketDirectory,
     admin: `${socketDirectory}/admin.sock`,
     main: `${socketDirectory}/main.sock`,
     health: `${socketDirectory}/health.sock`,
+    serverStates: `${socketDirectory}/server-states`,
   };
 }

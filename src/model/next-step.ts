@@ -1,5 +1,6 @@
 import { causeKindOf, causeKinds, inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
+import { farmOfOnRule } from './farm.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
 import type { Reason, ReasonOf } from './reason.ts';
 
@@ -26,6 +27,8 @@ const online = ({ node }: { readonly node: string }): Step => fix(`node online $
 /** An operator must check the node before confirming that it is off: that command is not for pasting. */
 const fenceStatus = (): Step => look('fence status');
 const showConfig = (): Step => look('config show');
+const deleteRule = ({ id }: { readonly id: string }, resource: ResourceId): Step =>
+  farmOfOnRule(id, resource) === undefined ? fix(`rule delete ${id}`) : showConfig();
 
 /** The command that would end a cause, or show more about it; undefined where nothing is to be done. */
 export function nextStep(reason: Reason, resource: ResourceId): NextStep | undefined {
@@ -66,9 +69,9 @@ const steps: Steps = {
   unmanaged: ({ resource }) => fix(`resource manage ${resource}`),
   removed: none,
 
-  location: ({ id, score }) => (score < 0 ? fix(`rule delete ${id}`) : undefined),
+  location: (reason, resource) => (reason.score < 0 ? deleteRule(reason, resource) : undefined),
   'not-allowed': showConfig,
-  'not-searched': ({ id }) => fix(`rule delete ${id}`),
+  'not-searched': deleteRule,
   'clone-limit': showConfig,
   'copy-awaited': () => look('node list'),
   'copies-per-node': showConfig,

@@ -80,6 +80,22 @@ describe('a load balancer farm', { timeout: 180_000 }, () => {
     await expect.poll(() => askFarm(cluster, address, cookie)).toMatchObject({ backEnd });
     expect((await holderOf(cluster, address)).name).not.toBe(lost.name);
   });
+
+  it('starts its balancer at the first attempt after a boot', async () => {
+    const [lost] = cluster.lab.hosts.filter((host) => !cluster.running.includes(host)) as [Host];
+    const host = cluster.host('gamma');
+    await lost.powerOn();
+    await cluster.until(
+      'both balancers have an address again',
+      ({ facts }) =>
+        facts.instances.some(
+          ({ instance, node, assignment }) =>
+            instance.startsWith('shop-10') && node === lost.name && assignment !== undefined,
+        ),
+      { host },
+    );
+    expect(await holdfast(host, ['events'])).not.toMatch(/shop-balancer.*fail|fail.*shop-balancer/);
+  });
 });
 
 /** A client whose back end is on another host than its balancer. */

@@ -1,5 +1,6 @@
 import { type ClusterConfig, INFINITY_SCORE, type Rule } from '../../model/config.ts';
 import { durationText, spanText } from '../../model/duration.ts';
+import { farmOfOnRule } from '../../model/farm.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { allPrimitives, resourceById } from '../../model/resources.ts';
 import type { Examination, Finding } from './finding.ts';
@@ -44,14 +45,12 @@ function ruleFindings(rule: Rule, nodes: readonly NodeId[], wallMs: number): rea
     return [setting('note', text, forget)];
   }
   const named = rule.kind === 'location' ? [rule.node] : rule.kind === 'only' ? rule.nodes : [];
+  const farm = rule.kind === 'only' ? farmOfOnRule(rule.id, rule.resource) : undefined;
+  const fix = farm === undefined ? forget : `holdfast config edit, and correct farms.${farm}.on`;
   return named
     .filter((node) => !nodes.includes(node))
     .map((node) =>
-      setting(
-        'warning',
-        `rule ${rule.id} names ${node}, which is not a node of this cluster`,
-        forget,
-      ),
+      setting('warning', `rule ${rule.id} names ${node}, which is not a node of this cluster`, fix),
     );
 }
 

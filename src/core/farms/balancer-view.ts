@@ -2,6 +2,10 @@
 export interface BalancerView {
   /** Of HAProxy: 206 for 2.6.12. */
   readonly release: number;
+  /** Of the process that has answered: each reload starts another one. */
+  readonly pid: number;
+  /** The back ends that fail their checks, in the form of HAProxy's `server-state-file`. */
+  readonly downStates: string;
   /** `version` of the settings that it has read. */
   readonly settings: string;
   /** Sections with back ends, by name. */
@@ -21,12 +25,14 @@ export interface SeenServer {
   readonly reason: string | undefined;
 }
 
+/** The clients of each back end. */
+export const STAT_COMMAND = 'show stat -1 6 -1';
+
+/** A `server-state-file` without back ends. */
+export const NO_STATES = '1\n';
+
 /** Ends each group of commands. The answers are recognised by their first lines, whatever stands before them. */
-export const viewCommands: readonly string[] = [
-  'show info',
-  'show servers state',
-  'show stat -1 6 -1',
-];
+export const viewCommands: readonly string[] = ['show info', 'show servers state', STAT_COMMAND];
 
 const STATE_HEADER = '# be_id be_name ';
 const STAT_HEADER = '# pxname,svname,';
@@ -64,7 +70,18 @@ export function readView(answer: string): BalancerView | undefined {
       reason: works || words.length === 0 ? undefined : words.join(': '),
     });
   }
-  return { release: major * 100 + minor, settings, sections };
+  const downStates = states
+    .filter((row) => row.get('srv_op_state') === '0' && row.get('srv_admin_state') === '0')
+    .reduce((text, row) => `${text}${[...row.values()].join(' ')}\n`, NO_STATES);
+  const pid = Number(fieldOf(lines, 'Pid'));
+  return { release: major * 100 + minor, pid, downStates, settings, sections };
+}
+
+/** Reads the answer to `STAT_COMMAND`: the back ends that have clients, in any section. Undefined: it is not complete. */
+export function readBusyServers(answer: string): readonly string[] | undefined {
+  return tableAt(answer.split('\n'), STAT_HEADER, splitCsv)
+    ?.filter((row) => row.get('svname') !== 'BACKEND' && Number(row.get('scur')) > 0)
+    .map((row) => row.get('svname') ?? '');
 }
 
 function fieldOf(lines: readonly string[], key: string): string | undefined {

@@ -1,8 +1,15 @@
 import { addMs, type Instant, msBetween } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
 import type { BackEnd, BackEndState } from '../../model/farm-status.ts';
-import { type BalancerView, readView, type SeenServer, viewCommands } from './balancer-view.ts';
+import {
+  type BalancerView,
+  NO_STATES,
+  readView,
+  type SeenServer,
+  viewCommands,
+} from './balancer-view.ts';
 import { type BalancerSettings, isFallback } from './haproxy-file.ts';
+import { type MainQuestion, OldWorkers } from './old-workers.ts';
 import { serverCommands } from './server-commands.ts';
 import type { FarmServer } from './wanted-servers.ts';
 
@@ -18,11 +25,16 @@ export type FarmInput =
   | { readonly kind: 'wanted'; readonly balancer: WantedBalancer }
   /** Undefined: no answer came, or not all of it. */
   | { readonly kind: 'answer'; readonly id: number; readonly text: string | undefined }
+  /** The same for `ask-main`, which is always answered. */
+  | { readonly kind: 'main-answer'; readonly text: string | undefined }
   | { readonly kind: 'wake' };
 
 export type FarmEffect =
   /** Commands for HAProxy's socket, in one line; answered by `answer` with the same id. */
   | { readonly kind: 'ask'; readonly id: number; readonly commands: readonly string[] }
+  | ({ readonly kind: 'ask-main' } & MainQuestion)
+  /** Replaces the file from which a new process of HAProxy learns which back ends are down. */
+  | { readonly kind: 'save-states'; readonly text: string }
   /** HAProxy reads its file again. The connections that it has go on. */
   | { readonly kind: 'reload' };
 
@@ -54,6 +66,7 @@ export class FarmController implements Machine<FarmInput, FarmEffect> {
   /** The question without an answer. */
   #asked: { readonly id: number; readonly until: Instant } | undefined;
   #lastId = 0;
+  readonly #oldWorkers = new OldWorkers();
   #lookAt: Instant | undefined;
   /** The last commands. If they are due again they had no effect, and are not repeated immediately. */
   #former = '';
@@ -67,6 +80,7 @@ export class FarmController implements Machine<FarmInput, FarmEffect> {
   }
 
   step(input: FarmInput, now: Instant): readonly FarmEffect[] {
+    if (input.kind === 'main-answer') return askMain(this.#oldWorkers.answered(input.text));
     if (input.kind === 'wanted') {
       this.#wanted = input.balancer;
       this.#former = '';
@@ -76,7 +90,22 @@ export class FarmController implements Machine<FarmInput, FarmEffect> {
       this.#answered(input.text, now);
     }
     if (this.#asked !== undefined && this.#asked.until <= now) this.#answered(undefined, now);
-    return this.#asked === undefined ? this.#next(now) : [];
+    return this.#asked === undefined ? [...this.#next(now), ...this.#lookAtOld(now)] : [];
+  }
+
+  #lookAtOld(now: Instant): readonly FarmEffect[] {
+    if (this.#view === undefined) return [];
+    const overdue = [...this.#leaving()].filter((name) => this.#isOverdue(name, now));
+    return askMain(this.#oldWorkers.look(this.#view.pid, overdue, now));
+  }
+
+  #isOverdue(server: string, now: Instant): boolean {
+    return addMs(this.#leavingSince.get(server) ?? now, this.#wanted?.drainMs ?? 0) <= now;
+  }
+
+  /** Back ends at which old workers have clients; undefined: that is not known yet. */
+  get #busyInOld(): ReadonlySet<string> | undefined {
+    return this.#view && this.#oldWorkers.busyServers(this.#view.pid);
   }
 
   #answered(text: string | undefined, now: Instant): void {
@@ -119,12 +148,11 @@ export class FarmController implements Machine<FarmInput, FarmEffect> {
   }
 
   #commands(
-    { settings, servers, drainMs }: WantedBalancer,
+    { settings, servers }: WantedBalancer,
     view: BalancerView,
     now: Instant,
   ): readonly string[] {
-    const isOverdue = (server: string): boolean =>
-      addMs(this.#leavingSince.get(server) ?? now, drainMs) <= now;
+    const isOverdue = (server: string): boolean => this.#isOverdue(server, now);
     const all = serverCommands({ settings, servers, view, isOverdue });
     let length = 0;
     // The rest follows after the answer.
@@ -137,8 +165,11 @@ export class FarmController implements Machine<FarmInput, FarmEffect> {
 
   #noteLeaving(now: Instant): void {
     const leaving = this.#leaving();
+    // Until the old workers are known, one of them may still have it.
+    const isKnown = this.#busyInOld !== undefined;
     for (const name of this.#leavingSince.keys()) {
-      if (!leaving.has(name)) this.#leavingSince.delete(name);
+      const isWanted = this.#wanted?.servers.some((server) => server.name === name) === true;
+      if (isWanted || (isKnown && !leaving.has(name))) this.#leavingSince.delete(name);
     }
     for (const name of leaving) {
       if (!this.#leavingSince.has(name)) this.#leavingSince.set(name, now);
@@ -152,7 +183,11 @@ export class FarmController implements Machine<FarmInput, FarmEffect> {
     const seen = [...(this.#view?.sections.values() ?? [])].flatMap((section) => [
       ...section.keys(),
     ]);
-    return new Set(seen.filter((name) => !wanted.has(name) && !isFallback(name)));
+    return new Set(
+      [...seen, ...(this.#busyInOld ?? [])].filter(
+        (name) => !wanted.has(name) && !isFallback(name),
+      ),
+    );
   }
 
   #reloadIfNeeded(
@@ -162,8 +197,10 @@ export class FarmController implements Machine<FarmInput, FarmEffect> {
     now: Instant,
   ): readonly FarmEffect[] {
     if (view.settings === version && !hasOldList) {
+      const isDone = this.#reload !== undefined;
       this.#reload = undefined;
-      return [];
+      // A later start must not find these states.
+      return isDone ? [{ kind: 'save-states', text: NO_STATES }] : [];
     }
     const what = hasOldList ? [version, ...servers.map(({ name }) => name)].join(' ') : version;
     const former = this.#reload?.what === what ? this.#reload : undefined;
@@ -171,7 +208,7 @@ export class FarmController implements Machine<FarmInput, FarmEffect> {
     const since = former?.since ?? now;
     const waitMs = Math.min(Math.max(RELOAD_AGAIN_MS, msBetween(since, now)), RELOAD_LATEST_MS);
     this.#reload = { what, since, again: addMs(now, waitMs) };
-    return [{ kind: 'reload' }];
+    return [{ kind: 'save-states', text: view.downStates }, { kind: 'reload' }];
   }
 
   /** Whether HAProxy still has its former settings, long after it was to read the new ones. */
@@ -185,21 +222,32 @@ export class FarmController implements Machine<FarmInput, FarmEffect> {
     const seen = this.#view?.sections.get(section);
     if (seen === undefined) return undefined;
     const leaving = this.#leaving();
-    return [...seen.values()]
+    const busy = this.#busyInOld;
+    const present = [...seen.values()]
       .filter(({ name }) => !isFallback(name))
       .map((server) => {
         const { name, works, reason } = server;
-        const state = stateOf(server, leaving.has(name));
+        const state = stateOf(server, leaving.has(name), busy?.has(name) ?? true);
         return { address: name, state, ...(works || reason === undefined ? {} : { reason }) };
       });
+    const former = [...leaving].filter((name) => !seen.has(name));
+    return [...present, ...former.map((address): BackEnd => ({ address, state: 'leaves' }))];
   }
 }
 
-function stateOf({ isOut, works, share, clients }: SeenServer, isLeaving: boolean): BackEndState {
+function stateOf(
+  { isOut, works, share, clients }: SeenServer,
+  isLeaving: boolean,
+  mayHaveOldClients: boolean,
+): BackEndState {
   if (isLeaving) return 'leaves';
   if (isOut || !works) return 'down';
   if (share > 0) return 'up';
-  return clients > 0 ? 'drains' : 'drained';
+  return clients > 0 || mayHaveOldClients ? 'drains' : 'drained';
+}
+
+function askMain(question: MainQuestion | undefined): readonly FarmEffect[] {
+  return question === undefined ? [] : [{ kind: 'ask-main', ...question }];
 }
 
 function changesList(command: string): boolean {

@@ -9,7 +9,7 @@ import { type FarmServer, serverName } from './wanted-servers.ts';
 export interface FarmSurroundings {
   readonly cluster: string;
   readonly clusterId: string;
-  /** Changes with the contents of the certificates and pages that the file names: a reload reads them again. */
+  /** Changes with the certificates and the page: the name of the directory with their copies. */
   readonly filesDigest: string;
 }
 
@@ -17,13 +17,21 @@ export interface FarmSurroundings {
 const MARK = '    # Back ends. They also change while HAProxy runs.\n';
 const FALLBACK = 'fallback-';
 
+/**
+ * The file names copies of the certificates and the page. The originals may be replaced by bad ones at any time, and HAProxy
+ * must still be able to start.
+ */
+export function copyPath(copies: string, filesDigest: string, of: 'certificate' | 'page'): string {
+  return `${copies}/${filesDigest}/${of}`;
+}
+
 /** HAProxy's file without its back ends. */
 export function settingsText(farm: FarmConfig, around: FarmSurroundings): string {
   const { name } = farm;
   const body = [
     ...defaultsLines(farm),
-    ...frontendLines(farm),
-    ...backendLines(farm, around.clusterId),
+    ...frontendLines(farm, around),
+    ...backendLines(farm, around),
     '',
     '# Here holdfast asks whether HAProxy works.',
     'frontend holdfast',
@@ -41,7 +49,7 @@ function globalLines(
   { cluster }: FarmSurroundings,
   version: string,
 ): readonly string[] {
-  const { admin, file } = farmPlace(name);
+  const { admin, file, serverStates } = farmPlace(name);
   return [
     `# Load balancer of the farm ${name} in the cluster ${cluster}. holdfast replaces this file: change the configuration`,
     `# of the cluster instead (farms: ${name}:). It also works without holdfast, once the directory of its sockets exists:`,
@@ -55,6 +63,7 @@ function globalLines(
     '    # With fewer file descriptors it serves fewer clients, instead of none.',
     '    no strict-limits',
     `    stats socket ${admin} mode 600 level admin expose-fd listeners`,
+    `    server-state-file ${serverStates}`,
     '',
   ];
 }
@@ -75,6 +84,8 @@ function defaultsLines(farm: FarmConfig): readonly string[] {
     '    # A back end that has just died costs no request: another one gets it.',
     '    retries 3',
     '    option redispatch 1',
+    '    # A back end that is down stays down after a reload.',
+    '    load-server-state-from-file global',
     ...(mode === 'http'
       ? [`    timeout http-request ${answer}`, '    retry-on conn-failure empty-response']
       : []),
@@ -82,11 +93,12 @@ function defaultsLines(farm: FarmConfig): readonly string[] {
   ];
 }
 
-function frontendLines(farm: FarmConfig): readonly string[] {
+function frontendLines(farm: FarmConfig, { filesDigest }: FarmSurroundings): readonly string[] {
   const { name, mode, listen, tls } = farm;
   const isHttp = mode === 'http';
+  const certificate = copyPath(farmPlace(name).copies, filesDigest, 'certificate');
   const secure =
-    tls === undefined ? '' : ` ssl crt ${tls.certificate}${isHttp ? ' alpn h2,http/1.1' : ''}`;
+    tls === undefined ? '' : ` ssl crt ${certificate}${isHttp ? ' alpn h2,http/1.1' : ''}`;
   // The floating addresses come and go while HAProxy runs.
   const binds = listen.flatMap((text) => {
     const listener = readListener(text);
@@ -96,6 +108,7 @@ function frontendLines(farm: FarmConfig): readonly string[] {
   });
   return [
     `frontend ${name}`,
+    ...(tls === undefined ? [] : [`    # With a copy of ${tls.certificate}.`]),
     ...binds,
     ...(tls?.redirect === true ? [redirectLine(tls.port)] : []),
     ...(isHttp && farm.clientAddress !== 'off' && farm.clientAddress !== 'proxy-protocol'
@@ -138,12 +151,15 @@ function uncheckedName(farm: string): string {
   return `${farm}-unchecked`;
 }
 
-function backendLines(farm: FarmConfig, clusterId: string): readonly string[] {
+function backendLines(
+  farm: FarmConfig,
+  { clusterId, filesDigest }: FarmSurroundings,
+): readonly string[] {
   const { name, check, page, fallback } = farm;
   const { http: path, host, everyMs, fall, rise } = check;
   const proxy = farm.clientAddress === 'proxy-protocol' ? ' send-proxy-v2' : '';
   const fast = time(Math.min(everyMs, 200));
-  const request = `meth GET uri ${path}${host === undefined ? '' : ` ver HTTP/1.1 hdr Host ${host}`}`;
+  const request = `meth GET uri ${escaped(path ?? '')}${host === undefined ? '' : ` ver HTTP/1.1 hdr Host ${host}`}`;
   const shared = [...balanceLines(farm), ...cookieLines(farm, clusterId)];
   const watched =
     `check inter ${time(everyMs)} fastinter ${fast} fall ${fall} rise ${rise} ` +
@@ -154,7 +170,10 @@ function backendLines(farm: FarmConfig, clusterId: string): readonly string[] {
     ...(path === undefined ? [] : ['    option httpchk', `    http-check send ${request}`]),
     ...(page === undefined
       ? []
-      : [`    http-error status 503 content-type text/html file ${page}`]),
+      : [
+          `    # A copy of ${page}.`,
+          `    http-error status 503 content-type text/html file ${copyPath(farmPlace(name).copies, filesDigest, 'page')}`,
+        ]),
     ...(fallback.length > 1 ? ['    option allbackups'] : []),
     `    default-server ${watched}`,
     ...fallback.flatMap((text, i) => {
@@ -191,6 +210,11 @@ function cookieLines({ name, sticky, tls }: FarmConfig, clusterId: string): read
     `    cookie SRV insert indirect nocache httponly${secure} dynamic`,
     `    dynamic-cookie-key ${clusterId}-${name}`,
   ];
+}
+
+/** HAProxy reads these characters as quotes, a comment or an escape. */
+function escaped(word: string): string {
+  return word.replaceAll(/['"#\\]/g, '\\$&');
 }
 
 function time(ms: number): string {

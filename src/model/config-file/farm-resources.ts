@@ -1,4 +1,11 @@
-import { addressName, balancerName, type FarmConfig, farmAddresses, farmPlace } from '../farm.ts';
+import {
+  addressName,
+  balancerName,
+  type FarmConfig,
+  farmAddresses,
+  farmPlace,
+  farmRuleId,
+} from '../farm.ts';
 import { isRecord } from './fields.ts';
 import type { Place } from './findings.ts';
 import type { Plain } from './plain.ts';
@@ -32,7 +39,7 @@ export function farmParts(farm: FarmConfig): FarmParts {
   }));
   const command = `haproxy -W -db -S ${main},mode,600 -f ${file}`;
   const balancer = { agent: 'process', with: { command, ready: `unix:${health}` }, monitor };
-  const id = (...words: readonly (string | number)[]): string => ruleId(name, words);
+  const id = (...words: readonly (string | number)[]): string => farmRuleId(name, ...words);
   return {
     resources: {
       [balancerName(name)]: balancer,
@@ -67,10 +74,6 @@ export function farmParts(farm: FarmConfig): FarmParts {
       ]),
     ],
   };
-}
-
-function ruleId(farm: string, words: readonly (string | number)[]): string {
-  return ['farm', farm, ...words].join('-');
 }
 
 /** The names of the resources of farms, and the ids of their rules: those are not written into the file. */

@@ -64,7 +64,9 @@ class Bench {
       this.haproxy.reload();
       return undefined;
     }
+    if (effect.kind === 'save-states') return undefined;
     this.asked += 1;
+    if (effect.kind === 'ask-main') return { kind: 'main-answer', text: this.haproxy.processes() };
     const text = this.haproxy.answer(effect.commands);
     const isLost = this.lost > 0;
     if (isLost) this.lost -= 1;

@@ -9,7 +9,7 @@ import type { FarmConfig } from '../../../src/model/farm.ts';
 import { expectGolden } from '../../cli/support/golden.ts';
 import { sampleFarm } from './sample-farm.ts';
 
-const around = { cluster: 'demo', clusterId: '5c0f', filesDigest: '' };
+const around = { cluster: 'demo', clusterId: '5c0f', filesDigest: '9d2e' };
 const servers = [
   { name: '192.0.2.11:8080', share: 1, note: undefined },
   { name: '2001:db8::12:8080', share: 0, note: 'web on alpha' },

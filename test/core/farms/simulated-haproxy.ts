@@ -76,6 +76,11 @@ export class SimulatedHaproxy {
     if (server !== undefined) server.clients = clients;
   }
 
+  /** The answer to `show proc`. Its connections end with a reload, so it has no old workers. */
+  processes(): string | undefined {
+    return this.runs ? '# workers\n7     worker     0     0d00h00m01s     2.6.12\n' : undefined;
+  }
+
   /** Undefined: it does not run. */
   answer(commands: readonly string[]): string | undefined {
     if (this.#sections === undefined) return undefined;
