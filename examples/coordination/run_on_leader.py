@@ -9,16 +9,25 @@ others watches only the node before its own, so the end of the leader wakes one 
 """
 
 import argparse
+import contextlib
+import os
+import signal
 import socket
 import subprocess
 import sys
-import threading
+import time
 
-from kazoo.client import KazooClient, KazooState
+from kazoo.client import KazooClient
+from kazoo.exceptions import KazooException
+from kazoo.handlers.threading import KazooTimeoutError
 
+# The command must have ended before the session can, because another machine begins then. At worst that takes
+# 2 * ANSWER_SECONDS + ASK_SECONDS + STOP_SECONDS after the server has last heard of this program: 8.5 s. kazoo alone
+# would notice a dead connection too late. `session.max` of the service must not be less than SESSION_SECONDS.
 SESSION_SECONDS = 10
-# A command that ignores SIGTERM is killed after this time, long before another machine may lead.
-STOP_SECONDS = 4
+ASK_SECONDS = 0.5
+ANSWER_SECONDS = 3
+STOP_SECONDS = 2
 
 
 def main():
@@ -28,20 +37,13 @@ def main():
     parser.add_argument("--hosts", default="127.0.0.1:2181")
     options = parser.parse_args()
 
-    disconnected = threading.Event()
     client = KazooClient(hosts=options.hosts, timeout=SESSION_SECONDS)
-    # Without a connection this program cannot know whether it still leads: the command ends before the session does.
-    client.add_listener(
-        lambda state: disconnected.clear()
-        if state == KazooState.CONNECTED
-        else disconnected.set()
-    )
     client.start()
     while True:
         lock = client.Lock(options.path, socket.gethostname())
         lock.acquire()
         print("leads", flush=True)
-        exit_code = run(options.command, disconnected)
+        exit_code = run(options.command, client, f"{options.path}/{lock.node}")
         if exit_code is not None:
             lock.release()
             client.stop()
@@ -50,20 +52,36 @@ def main():
         lock.release()
 
 
-def run(command, disconnected):
-    """Returns the exit code, or None if the command was stopped because the connection is lost."""
-    process = subprocess.Popen(command)
-    while process.poll() is None:
-        if not disconnected.wait(0.1):
-            continue
-        process.terminate()
-        try:
-            process.wait(STOP_SECONDS)
-        except subprocess.TimeoutExpired:
-            process.kill()
-            process.wait()
-        return None
-    return process.returncode
+def run(command, client, node):
+    """Returns the exit code, or None if the command was stopped because the lock may be lost."""
+    process = subprocess.Popen(command, start_new_session=True)
+    try:
+        while process.poll() is None:
+            if not still_exists(client, node):
+                return None
+            time.sleep(ASK_SECONDS)
+        return process.returncode
+    finally:
+        stop(process)
+
+
+def still_exists(client, node):
+    """Whether a majority of the servers confirms in time that this program's ephemeral node exists."""
+    try:
+        client.sync_async(node)
+        return client.exists_async(node).get(timeout=ANSWER_SECONDS) is not None
+    except (KazooException, KazooTimeoutError):
+        return False
+
+
+def stop(process):
+    """Ends the command and its children, also if they ignore SIGTERM."""
+    with contextlib.suppress(ProcessLookupError, subprocess.TimeoutExpired):
+        os.killpg(process.pid, signal.SIGTERM)
+        process.wait(STOP_SECONDS)
+    with contextlib.suppress(ProcessLookupError):
+        os.killpg(process.pid, signal.SIGKILL)
+    process.wait()
 
 
 if __name__ == "__main__":

@@ -10,6 +10,9 @@ holdfast tree ls /shop/workers/registered
 """
 
 import argparse
+import contextlib
+import os
+import signal
 import socket
 import subprocess
 import sys
@@ -17,8 +20,15 @@ import threading
 
 from kazoo.client import KazooClient, KazooState
 from kazoo.exceptions import KazooException
+from kazoo.handlers.threading import KazooTimeoutError
 
+# The command must have ended before the session can, because a spare begins then. At worst that takes
+# 2 * ANSWER_SECONDS + ASK_SECONDS + STOP_SECONDS after the server has last heard of this program: 8.5 s. kazoo alone
+# would notice a dead connection too late. `session.max` of the service must not be less than SESSION_SECONDS.
 SESSION_SECONDS = 10
+ASK_SECONDS = 0.5
+ANSWER_SECONDS = 3
+STOP_SECONDS = 2
 
 
 def main():
@@ -34,21 +44,30 @@ def main():
     client.start()
     worker = Worker(client, options.path, lambda event: changed.set())
     process = None
-    while True:
-        changed.clear()
-        is_chosen = worker.is_chosen()
-        if is_chosen and process is None:
-            process = subprocess.Popen(options.command)
-            print("works", flush=True)
-        if not is_chosen and process is not None:
+    try:
+        while True:
+            changed.clear()
+            is_chosen = worker.is_chosen()
+            if is_chosen and process is None:
+                process = subprocess.Popen(options.command, start_new_session=True)
+                print("works", flush=True)
+            if not is_chosen and process is not None:
+                stop(process)
+                process = None
+                print("waits as a spare", flush=True)
+            while not changed.wait(ASK_SECONDS):
+                if process is not None and process.poll() is not None:
+                    return process.returncode
+                if process is not None and not worker.is_registered():
+                    stop(process)
+                    process = None
+                    print("waits for the service", flush=True)
+                    break
+    finally:
+        if process is not None:
             stop(process)
-            process = None
-            print("waits as a spare", flush=True)
-        while not changed.wait(0.2):
-            if process is not None and process.poll() is not None:
-                # The session ends with this program, so a spare takes over. systemd can start this one again.
-                client.stop()
-                return process.returncode
+        # The session ends with this program, so a spare takes over. systemd can start this one again.
+        client.stop()
 
 
 class Worker:
@@ -66,15 +85,28 @@ class Worker:
         if self.client.state != KazooState.CONNECTED:
             return False
         try:
-            registered = self.client.get_children(f"{self.path}/registered", watch=self.wake)
+            children = self.client.get_children_async(f"{self.path}/registered", watch=self.wake)
+            registered = children.get(timeout=ANSWER_SECONDS)
             if self.node not in registered:
                 self.register()
-                registered = self.client.get_children(f"{self.path}/registered")
-            wanted, _ = self.client.get(f"{self.path}/wanted", watch=self.wake)
+                return False  # The new node wakes this program again.
+            wanted, _ = self.client.get_async(f"{self.path}/wanted", watch=self.wake).get(timeout=ANSWER_SECONDS)
+        except KazooTimeoutError:
+            self.wake(None)
+            return False
         except KazooException:
             return False  # The connection was lost meanwhile, and its end wakes this program again.
         by_number = sorted(registered, key=lambda name: name[-10:])
         return by_number.index(self.node) < int(wanted)
+
+    def is_registered(self):
+        """Whether a majority of the servers confirms in time that the node of this program exists."""
+        node = f"{self.path}/registered/{self.node}"
+        try:
+            self.client.sync_async(node)
+            return self.client.exists_async(node).get(timeout=ANSWER_SECONDS) is not None
+        except (KazooException, KazooTimeoutError):
+            return False
 
     def register(self):
         prefix = f"{self.path}/registered/{socket.gethostname()}-"
@@ -83,12 +115,13 @@ class Worker:
 
 
 def stop(process):
-    process.terminate()
-    try:
-        process.wait(SESSION_SECONDS / 3)
-    except subprocess.TimeoutExpired:
-        process.kill()
-        process.wait()
+    """Ends the command and its children, also if they ignore SIGTERM."""
+    with contextlib.suppress(ProcessLookupError, subprocess.TimeoutExpired):
+        os.killpg(process.pid, signal.SIGTERM)
+        process.wait(STOP_SECONDS)
+    with contextlib.suppress(ProcessLookupError):
+        os.killpg(process.pid, signal.SIGKILL)
+    process.wait()
 
 
 if __name__ == "__main__":

@@ -63,4 +63,20 @@ describe('reasons in words', () => {
     expect(nextStep(nowhere, web)?.command).toBe('holdfast node online bravo');
     expect(nextStep(calm, web)).toBeUndefined();
   });
+
+  test('the rule that a farm makes of its nodes is not to be deleted', () => {
+    const rule = {
+      rule: 'location',
+      id: 'farm-shop-on',
+      node: alpha,
+      score: -INFINITY_SCORE,
+    } as const;
+    const commands = ['shop', 'shop-balancer', 'shop-192.0.2.101', 'web'].map(
+      (name) => nextStep(rule, resourceId(name))?.command,
+    );
+    expect(commands).toEqual([
+      ...Array(3).fill('holdfast config show'),
+      'holdfast rule delete farm-shop-on',
+    ]);
+  });
 });

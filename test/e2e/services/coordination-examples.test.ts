@@ -60,6 +60,51 @@ describe('examples/coordination', { timeout: 180_000 }, () => {
     await untilServing(exampleHosts.length);
   });
 
+  it.each([
+    ['run_on_leader.py', '/cut/leader'],
+    ['worker.py', '/cut/workers'],
+  ])(
+    '%s has ended its command before another one begins, when its network is cut',
+    async (program, path) => {
+      const [first, second, server] = cluster.running as [Host, Host, Host];
+      if (program === 'worker.py') {
+        await holdfast(server, ['tree', 'create', `${path}/wanted`, '1', '--parents']);
+      }
+      // The work is done by a child of the command, and neither ends at SIGTERM. All hosts have the same clock.
+      const file = `/var/tmp/${program}.times`;
+      const work = `trap '' TERM; while date +%s%3N >> ${file}; do sleep 0.05; done & wait`;
+      const unit = unitOf(
+        program,
+        '--hosts',
+        `${server.address()}:2181`,
+        path,
+        '--',
+        'sh',
+        '-c',
+        work,
+      );
+      const times = async (host: Host): Promise<readonly number[]> =>
+        (await host.exec(['cat', file])).stdout.split('\n').slice(0, -1).map(Number);
+      await first.startUnit({ ...unit, name: 'cut' });
+      await expect.poll(() => times(first)).not.toEqual([]);
+      await second.startUnit({ ...unit, name: 'cut' });
+      const rules =
+        'table ip cut { chain out { type filter hook output priority 0; tcp dport 2181 drop; }; }';
+      await first.execOrThrow(['nft', rules]);
+      await expect
+        .poll(async () => (await times(second)).length, { timeout: 60_000 })
+        .toBeGreaterThan(20);
+      expect(Math.max(...(await times(first)))).toBeLessThan(Math.min(...(await times(second))));
+      await first.execOrThrow(['nft', 'delete table ip cut']);
+      await second.stopUnit('cut');
+      const before = (await times(first)).length;
+      await expect
+        .poll(async () => (await times(first)).length, { timeout: 90_000 })
+        .toBeGreaterThan(before);
+      await first.stopUnit('cut');
+    },
+  );
+
   it('refuses the write of a program that was suspended for longer than its session', async () => {
     const [host] = cluster.running as [Host];
     const argv = ['/usr/bin/python3', '/opt/fenced_write.py', '/shop/lock', '/var/tmp/stock.db'];
