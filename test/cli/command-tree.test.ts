@@ -166,6 +166,7 @@ const trials: Readonly<Record<string, Trial>> = {
   'tree get': { elsewhere: service },
   'tree import': { elsewhere: service },
   'tree ls': { elsewhere: service },
+  'tree reset': { elsewhere: 'test/e2e/coordination-members.test.ts' },
   'tree set': { elsewhere: service },
   'tree stat': { elsewhere: service },
   'service register': { elsewhere: discovery },

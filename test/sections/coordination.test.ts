@@ -97,7 +97,6 @@ describe('the leader', () => {
     voters: () => voters,
     eventsAfter: () => [],
     changed: 0,
-    level: FEATURE_LEVEL,
     place: () => [],
   });
 

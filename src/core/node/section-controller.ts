@@ -63,7 +63,6 @@ export class SectionController implements NodePart {
       now,
       wallMs,
       config,
-      level: state.level,
       lastEvent,
       level: state.level,
       changed: state.changed,

@@ -65,7 +65,6 @@ class World {
         place: () => [],
         members: () => [],
         voters: () => [],
-        level: FEATURE_LEVEL,
         eventsAfter: (after) => this.events.filter(({ number }) => number > after),
         wallMs: this.wallMs,
       },

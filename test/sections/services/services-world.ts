@@ -97,7 +97,6 @@ export class ServicesWorld extends StoreWorld {
       ...{ now: now as typeof fake.now, wallMs: now, config, lastEvent: this.state.lastEvent },
       members: () => this.state.members(),
       voters: () => [],
-      level: FEATURE_LEVEL,
       eventsAfter: () => [],
       changed: 0,
       level: FEATURE_LEVEL,

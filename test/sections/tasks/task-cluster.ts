@@ -153,7 +153,6 @@ export class TaskCluster {
         }),
       members: () => this.members,
       voters: () => [],
-      level: FEATURE_LEVEL,
       eventsAfter: () => [],
     };
   }
