@@ -38,8 +38,8 @@ clones:
     of: postgres
     promotable: true
     notify: true
-    # A replica that does not meet these conditions leaves the service below. The primary remains the primary: its agent
-    # would not start it again after a demotion, and the disks of all copies fill simultaneously.
+    # A replica that does not meet these conditions leaves the service below. The primary remains the primary: a
+    # demotion shuts it down, and the disks of all copies fill simultaneously.
     fit: { lag: 16MB, disk-free: 5%, demote: false }
 
 services:
@@ -48,4 +48,6 @@ services:
 rules:
   # The address is on the node of the primary.
   - together: { dependent: primary-address, with: promoted database }
-  - order: { first: promote database, then: start primary-address }
+  - order: { first: promote database, then: start primary-address, symmetrical: false }
+  # The address stays until the primary has shut down, because the replicas get its last records through it.
+  - order: { first: demote database, then: stop primary-address, optional: true, symmetrical: false }

@@ -1,6 +1,7 @@
 import type { StatusReport } from '../api/requests.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import { primitiveOf } from '../model/ids.ts';
+import { withSafeAdvice } from '../model/pgsql-agent.ts';
 import { partsOf, type ResourceView, resourceViews } from '../screen/resource-view.ts';
 import { type ChangeOptions, type ChangeResult, type Done, finish } from './change.ts';
 import { checkStarted } from './check-started.ts';
@@ -65,7 +66,7 @@ function checkPlace(
   const message =
     failure === undefined
       ? `${resource} was not moved: ${now}`
-      : `${primitiveOf(failure.instance)} failed to ${failure.action} on ${failure.node}: ${failure.reason}; ${now}`;
+      : `${primitiveOf(failure.instance)} failed to ${failure.action} on ${failure.node}: ${withSafeAdvice(failure.reason)}; ${now}`;
   const hint =
     failure === undefined
       ? `holdfast why ${resource}`

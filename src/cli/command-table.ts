@@ -30,7 +30,7 @@ const verbs: Readonly<Record<string, string>> = {
   decision: 'list show export',
   node: 'list standby online maintenance add replace reboot poweroff role attribute set remove',
   resource:
-    'list create set delete start stop restart move ban unban agents describe debug cleanup refresh manage unmanage maintenance',
+    'list create set delete start stop restart move ban unban agents describe debug cleanup refresh reinit manage unmanage maintenance',
   group: 'create add remove order dissolve',
   clone: 'create dissolve',
   template: 'list create set delete',
@@ -59,7 +59,7 @@ const long: ReadonlySet<string> = new Set([
   ...['node add', 'node replace', 'attribute list', 'config edit', 'config check'],
   ...['resource list', 'resource create', 'resource set', 'resource delete', 'resource agents'],
   ...['resource describe', 'resource debug', 'import keepalived', 'import pacemaker'],
-  'import crontab',
+  ...['import crontab', 'resource reinit'],
   ...['backup create', 'backup show', 'backup restore'],
   ...['service register', 'service beat', 'service deregister', 'service watch'],
   ...['tree watch', 'tree export', 'tree import', 'tree reset'],

@@ -5,6 +5,7 @@ import { agentName } from '../model/agent-spec.ts';
 import { cloneMeta, cloneShapeOf } from '../model/clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../model/config.ts';
 import { doubtfulCommands } from '../model/config-file/doubtful-commands.ts';
+import { earlyAddressStops } from '../model/config-file/early-address-stop.ts';
 import { oversizedTasks } from '../model/config-file/oversized-tasks.ts';
 import { fencingDoubt } from '../model/config-file/unproven-fencing.ts';
 import { instanceId, type NodeId } from '../model/ids.ts';
@@ -32,6 +33,7 @@ export async function parameterWarnings(
     ...[...oversizedTasks(after), ...doubtfulCommands({ tasks })].map(
       ({ path, message, hint }) => `${path[1]}: ${message}; ${hint}`,
     ),
+    ...earlyAddressStops(after).map(({ message, hint }) => `${message}; ${hint}`),
   ];
   const units = tasks.flatMap((task) => {
     const agent = unitOfTask(task);

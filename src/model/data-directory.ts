@@ -1,10 +1,8 @@
 import type { PrimitiveConfig } from './config.ts';
+import { REDHAT_DATA } from './pgsql-agent.ts';
 
 /** Parameters with which agents get their data directory: PostgreSQL, MariaDB, file systems, Redis, exports. */
 const parameterNames: readonly string[] = ['pgdata', 'datadir', 'directory', 'rundir'];
-
-/** Where the agent `ocf:heartbeat:pgsql` looks without `pgdata`. */
-const REDHAT_DATA = '/var/lib/pgsql/data';
 
 type Program = Pick<PrimitiveConfig, 'agent' | 'parameters'>;
 

@@ -2,6 +2,7 @@ import { unreachable } from '../base/assert.ts';
 import { clockDifferenceText, spanText } from './duration.ts';
 import type { ClusterEvent, Happening, LocalHappening } from './event.ts';
 import type { FenceCause } from './fencing.ts';
+import { withSafeAdvice } from './pgsql-agent.ts';
 import { listText, reasonText } from './reason-text.ts';
 import { shownText } from './stored-texts.ts';
 
@@ -258,7 +259,7 @@ function doneText({ action, instance, node, outcome, durationMs }: Of<'done'>): 
 function failedText(what: Omit<Of<'failed'>, 'kind'>): string {
   const { action, instance, node, exitCode, text } = what;
   if (action === 'exit') return `${instance} died on ${node}: ${text}`;
-  return `${action} of ${instance} failed on ${node} (exit code ${exitCode}): ${text}`;
+  return `${action} of ${instance} failed on ${node} (exit code ${exitCode}): ${withSafeAdvice(text)}`;
 }
 
 function askedText({ by, what, resource, node }: Of<'asked'>): string {

@@ -2,6 +2,7 @@ import { causeKindOf, causeKinds, inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
 import { farmOfOnRule } from './farm.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
+import { reinitCommand } from './pgsql-agent.ts';
 import type { Reason, ReasonOf } from './reason.ts';
 
 export interface NextStep {
@@ -78,9 +79,9 @@ const steps: Steps = {
   'promoted-limit': showConfig,
   'runs-everywhere': none,
 
-  failed: cleanup,
-  'too-many-failures': cleanupNamed,
-  'backs-off': cleanupNamed,
+  failed: (reason) => afterFailure(primitiveOf(reason.instance), reason.node, reason.text),
+  'too-many-failures': ({ resource, node, last }) => afterFailure(resource, node, last?.text),
+  'backs-off': ({ resource, node, last }) => afterFailure(resource, node, last?.text),
   blocked: cleanup,
   'failure-blocks': cleanup,
   'failure-stops': cleanup,
@@ -118,6 +119,12 @@ const steps: Steps = {
     return first === undefined ? look('node list') : nextStep(first, resource);
   },
 };
+
+/** A cleanup only repeats a start that needs new data. */
+function afterFailure(resource: ResourceId, node: NodeId, text = ''): Step {
+  const command = reinitCommand(text, resource, node);
+  return command === undefined ? cleanupNamed({ resource }) : { command, kind: 'fix' };
+}
 
 /** Apart: without the rule it could run. With another one: that one has its own story. */
 function colocationStep(reason: ReasonOf<'colocation'>, resource: ResourceId): Step {

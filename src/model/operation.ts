@@ -54,7 +54,10 @@ export interface Operation {
 }
 
 export interface OperationResult {
-  /** `done` whenever the agent answered, whatever its exit code. */
+  /**
+   * `done`: the agent answered, whatever its exit code. `not-installed`: nothing began, because the host lacks the agent
+   * or something that a start needs.
+   */
   readonly status: 'done' | 'timed-out' | 'cancelled' | 'refused' | 'not-installed';
   /** OCF exit code (OCF 1.1): 0 ok, 1 error, 2 arguments … 7 not running, 8 promoted, 190, 191 degraded. */
   readonly exitCode: number;

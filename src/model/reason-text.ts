@@ -2,6 +2,7 @@ import { sortedTexts } from '../base/order.ts';
 import { inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
 import { type NodeId, primitiveOf } from './ids.ts';
+import { withSafeAdvice } from './pgsql-agent.ts';
 import type { OrderedAction, Reason, ReasonOf } from './reason.ts';
 
 type Texts = { readonly [R in Reason['rule']]: (reason: ReasonOf<R>) => string };
@@ -237,7 +238,7 @@ function inPlural(text: string): string {
 }
 
 function withText(what: string, text: string): string {
-  return text === '' ? what : `${what}: ${text}`;
+  return text === '' ? what : `${what}: ${withSafeAdvice(text)}`;
 }
 
 /** OCF exit codes 2 to 6. */

@@ -75,6 +75,7 @@ const trials: Readonly<Record<string, Trial>> = {
   'resource agents': { elsewhere: 'agents of this node: test/e2e/debian-agents.test.ts' },
   'resource describe': { elsewhere: 'as above' },
   'resource debug': { elsewhere: 'as above' },
+  'resource reinit': { elsewhere: 'a real PostgreSQL: test/machines/postgresql.test.ts' },
   'resource ban': { sets: ['db', 'bravo'] },
   'resource unban': { sets: ['db'] },
   'resource cleanup': { sets: ['web'] },

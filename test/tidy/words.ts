@@ -56,6 +56,7 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   // ocf:heartbeat:pgsql: a parameter.
   { file: /^(?:test\/e2e|examples)\/postgresql/, text: /master_ip:|_slave:/ },
   { file: /^docs\/tutorials\.md$/, text: /with\.master_ip=/ },
+  { file: /(?:pgsql-agent|former-primary\.test)\.ts$/, text: /master_ip:/ },
   // MariaDB and Redis: statements, settings and fields.
   {
     file: /^(?:docs\/fit\.md|test\/e2e\/fit-scripts\.test\.ts)$/,

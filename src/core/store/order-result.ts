@@ -43,7 +43,7 @@ export function failureOf(order: Order, result: StampedAnswer): Failure {
   };
 }
 
-/** Refused by the gate, or there is no such agent. */
+/** Refused by the gate, or the host lacks the agent or something that a start needs. */
 export function neverBegan(result: StampedAnswer): boolean {
   return result.status === 'refused' || result.status === 'not-installed';
 }

@@ -4,6 +4,7 @@ import { isDnsLabel } from '../service.ts';
 import type { ConfigProblem } from './config-problem.ts';
 import { doubtfulCommands, unwatchedRoutes } from './doubtful-commands.ts';
 import { droppedMarks } from './dropped-marks.ts';
+import { earlyAddressStops } from './early-address-stop.ts';
 import { Findings } from './findings.ts';
 import { notRunYet } from './not-run-yet.ts';
 import { oversizedTasks } from './oversized-tasks.ts';
@@ -28,6 +29,7 @@ export function configRemarks(
     ...oversizedTasks(config),
     ...doubtfulCommands(config),
     ...unwatchedRoutes(config),
+    ...earlyAddressStops(config),
   ];
   for (const { path, message, hint } of late) {
     findings.add(path, message, hint);

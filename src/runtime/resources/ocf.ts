@@ -9,9 +9,10 @@ import {
 } from '../../model/agent-metadata.ts';
 import type { AgentSpec } from '../../model/agent-spec.ts';
 import { gateOf } from '../../model/gate-number.ts';
-import { instanceId } from '../../model/ids.ts';
+import { instanceId, primitiveOf } from '../../model/ids.ts';
 import { missingAgentText } from '../../model/missing-agent.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
+import { isPgsql, withSafeAdvice } from '../../model/pgsql-agent.ts';
 import {
   type AgentElement,
   agentElement,
@@ -101,7 +102,8 @@ export class OcfAgents {
       outputDirectory,
       ...(signal === undefined ? {} : { signal }),
     });
-    const answer = commandResult(outcome, ocfExitCode, operation.timeoutMs);
+    const stderr = withSafeAdvice(outcome.stderr);
+    const answer = commandResult({ ...outcome, stderr }, ocfExitCode, operation.timeoutMs);
     if (operation.action === 'monitor' || answer.exitCode !== ocf.ok) return answer;
     const names = (await reloadable) ?? [];
     return names.length === 0 ? answer : { ...answer, reloadable: names };
@@ -166,6 +168,9 @@ export class OcfAgents {
     environment.OCF_RESKEY_CRM_meta_timeout = String(operation.timeoutMs);
     environment.OCF_RESKEY_CRM_meta_name = ocfAction(operation.action);
     environment.OCF_RESKEY_CRM_meta_on_node = this.#options.node;
+    if (operation.action === 'stop' && isPgsql(agent)) {
+      Object.assign(environment, pgsqlStopVariables(operation));
+    }
     if (operation.traceFile !== undefined) {
       environment.OCF_TRACE_RA = '1';
       environment.OCF_TRACE_FILE = operation.traceFile;
@@ -215,6 +220,17 @@ export class OcfAgents {
     if (problem === undefined) return undefined;
     return result('refused', ocf.noPermission, `${name} was not run: ${problem}`);
   }
+}
+
+/**
+ * pgsql sets these variables at the end of its validation, and its stop uses them also if that has failed, as it does
+ * without the programs or the data. Without them the stop retries an empty command for a day.
+ */
+function pgsqlStopVariables({ instance }: Operation): Record<string, string> {
+  return {
+    CRM_ATTR_REBOOT: 'crm_attribute -l reboot',
+    PGSQL_STATUS_ATTR: `${primitiveOf(instance)}-status`,
+  };
 }
 
 /** A meta attribute as OCF 1.1 names it, and as agents of before ask for it. */

@@ -21,6 +21,7 @@ import { Launcher } from './launcher.ts';
 import { type LifeEvent, LifeWatch } from './life-watch.ts';
 import { LsbAgents } from './lsb.ts';
 import { OcfAgents } from './ocf.ts';
+import { startByAgent } from './ocf-start.ts';
 import { OperationLog, type OperationTrace } from './operation-log.ts';
 import { Processes } from './processes.ts';
 import { ocf, result } from './result.ts';
@@ -234,6 +235,11 @@ export class Resources {
       .some((cell) => isMeant(cell) && cell.processes().length > 0);
   }
 
+  #hasLeftovers(instance: InstanceId): boolean {
+    const escaped = this.#gate.escaped(instance)?.processes() ?? [];
+    return this.#hasProcesses(instance) || escaped.length > 0 || this.#gate.hasUnits(instance);
+  }
+
   /** Parameters and advice of an agent, or why they cannot be known. */
   async metadata(agent: AgentSpec): Promise<AgentMetadata | OperationResult> {
     return agent.kind === 'ocf'
@@ -311,8 +317,13 @@ export class Resources {
   #dispatch(operation: Operation, signal: AbortSignal): Promise<OperationResult> {
     const { agent } = operation;
     switch (agent.kind) {
-      case 'ocf':
-        return this.#ocf.perform(operation, agent, signal);
+      case 'ocf': {
+        const perform = (next: Operation): Promise<OperationResult> =>
+          this.#ocf.perform(next, agent, signal);
+        if (operation.action !== 'start') return perform(operation);
+        const hasLeftovers = (): boolean => this.#hasLeftovers(operation.instance);
+        return startByAgent(operation, { perform, hasLeftovers, signal });
+      }
       case 'lsb':
         return this.#lsb.perform(operation, agent.script, signal);
       case 'check':

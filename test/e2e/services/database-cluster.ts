@@ -4,13 +4,16 @@ import type { Lab } from '../../lab/lab.ts';
 import { TestCluster } from '../cluster.ts';
 import { CommitWriter, makeTable, twoPrimaries } from './commit-writer.ts';
 import { exampleConfig, exampleHosts, installFile } from './example.ts';
-import { SqlClient } from './sql-client.ts';
+import { SqlClient, type SqlPlace } from './sql-client.ts';
 
 const example = 'postgresql';
 const address = '10.77.0.150';
 const scripts = '/etc/database';
 const password = 'not-so-secret';
 const patienceMs = 120_000;
+
+/** How an application reaches the primary. */
+export const application: SqlPlace = { host: address, user: 'shop', password };
 
 /** What the writers found out. */
 export interface Verdict {
@@ -169,8 +172,7 @@ export class DatabaseCluster {
 
   /** What a client of the primary's address is told now. */
   async ask(statement: string): Promise<string> {
-    const place = { host: address, user: 'shop', password };
-    const client = new SqlClient(this.cluster.lab, place);
+    const client = new SqlClient(this.cluster.lab, application);
     try {
       return await client.ask(statement, patienceMs);
     } finally {

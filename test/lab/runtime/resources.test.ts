@@ -718,6 +718,33 @@ XML
       expect(await answer).toMatchObject({ status: 'cancelled', reason: 'cancelled' });
     });
 
+    test.each([
+      ['it refuses the host in its validation', 'not-installed', 5, ''],
+      ['it refuses its parameters in its validation', 'not-installed', 6, ''],
+      ['its validation passes', 'done', 5, '[ $1 = validate-all ] && exit 0'],
+      ['its validation misses something else', 'done', 5, '[ $1 = validate-all ] && what=other'],
+      ['a probe finds something', 'done', 5, '[ $1 = monitor ] && exit 0'],
+      ['a probe cannot tell', 'done', 6, '[ $1 = monitor ] && exit 6'],
+      ['it has left a process', 'done', 5, '[ $1 = start ] && { sleep 1000 & }'],
+      ['it fails for another reason', 'done', 1, ''],
+    ])(
+      'the start of an agent has not begun only if that is certain: %s',
+      async (_, status, exitCode, line) => {
+        const end = `[ $1 = monitor ] && exit 7\necho "ocf-exit-reason:no $what" >&2; exit ${exitCode}`;
+        const agent = writeAgent('picky', `${silent}\nwhat=program\n${line}\n${end}`);
+        const reason = 'no program';
+        expect(await perform('start', agent, {})).toMatchObject({ status, exitCode, reason });
+      },
+    );
+
+    test('advice of an agent that can lose data is replaced by the safe way', async () => {
+      const advice = 'You have to remove /srv/PGSQL.lock file to force start.';
+      const agent = writeAgent('database', `echo "ocf-exit-reason:${advice}" >&2; exit 1`);
+      const { reason, stderr } = await perform('start', agent, {});
+      expect(reason).toMatch(/^Do not remove PGSQL.lock.*holdfast resource reinit$/);
+      expect(stderr).toBe(`ocf-exit-reason:${reason}\n`);
+    });
+
     test('a missing agent is told with the nearest one', async () => {
       writeAgent('nginx', 'exit 0');
       const answer = await perform('start', { kind: 'ocf', provider: 'test', type: 'ngnix' }, {});

@@ -1,0 +1,83 @@
+/**
+ * What holdfast knows of the agent `pgsql` of resource-agents (ADR 63). The agent creates a lock file when it promotes a
+ * copy, and refuses to start that copy again, because it cannot see whether its data fits that of the next primary.
+ */
+
+import type { AgentSpec } from './agent-spec.ts';
+
+/** Where a replicating copy has its files, and how it reaches its primary. */
+export interface PgsqlCopy {
+  readonly dataDirectory: string;
+  readonly lockFile: string;
+  /** The directory of pg_ctl, which has the other programs of the same version. */
+  readonly programDirectory: string;
+  readonly psql: string;
+  /** The system user that owns the data. */
+  readonly owner: string;
+  readonly primaryHost: string;
+  /** A connection string of libpq, without the password. */
+  readonly connection: string;
+  /** For programs that use `connection`: a password must not be in the list of processes. */
+  readonly environment: Readonly<Record<string, string>>;
+}
+
+/** Where the agent looks without `pgdata`. */
+export const REDHAT_DATA = '/var/lib/pgsql/data';
+
+const passwordOption = /(?:^|\s)password\s*=\s*(?:'([^']*)'|(\S+))/;
+
+export function isPgsql(agent: AgentSpec): boolean {
+  return agent.kind === 'ocf' && agent.type === 'pgsql';
+}
+
+/** With the defaults of the agent; undefined: another agent, or no replication with promotion. */
+export function pgsqlCopy(
+  agent: AgentSpec,
+  parameters: Readonly<Record<string, string>>,
+): PgsqlCopy | undefined {
+  const { rep_mode: mode, master_ip: primaryHost } = parameters;
+  if (!isPgsql(agent) || (mode !== 'sync' && mode !== 'async') || !primaryHost) return undefined;
+  const { pgctl = '/usr/bin/pg_ctl', pgport = '5432', repuser = 'postgres' } = parameters;
+  // The agent writes the options into a quoted setting, so quotes in them are doubled.
+  const options = (parameters.primary_conninfo_opt ?? '').replaceAll("''", "'");
+  const [, quoted, password = quoted] = passwordOption.exec(options) ?? [];
+  const place = `host=${primaryHost} port=${pgport} user=${repuser}`;
+  return {
+    dataDirectory: parameters.pgdata ?? REDHAT_DATA,
+    lockFile: `${parameters.tmpdir ?? '/var/lib/pgsql/tmp'}/PGSQL.lock`,
+    programDirectory: pgctl.replace(/\/?[^/]*$/, ''),
+    psql: parameters.psql ?? '/usr/bin/psql',
+    owner: parameters.pgdba ?? 'postgres',
+    primaryHost,
+    // With the name of a node the primary would count this connection as its synchronous replica.
+    connection: `${place} ${options.replace(passwordOption, '')} application_name=holdfast connect_timeout=2`,
+    environment: password === undefined ? {} : { PGPASSWORD: password },
+  };
+}
+
+const command = 'holdfast resource reinit';
+const safeWay = `Do not remove PGSQL.lock, which can lose commits. Copy the data of the primary to that node: ${command}`;
+const harmfulAdvice = /You have to remove .*PGSQL\.lock file to force start\.?/g;
+
+/** Why a former primary is not started until its data is replaced. */
+export function needsReinitText(why: string): string {
+  return `it was the primary, and ${why}. ${safeWay}`;
+}
+
+/** Why a former primary is not started yet. */
+export function awaitsPrimaryText(why: string): string {
+  return `it was the primary, and starts when its data can be compared with that of the next one: ${why}. Keep its data and PGSQL.lock`;
+}
+
+/**
+ * A message of an agent, with the safe way instead of advice that can lose data. Also for messages in the replicated
+ * state, which nodes with an older version may have written.
+ */
+export function withSafeAdvice(text: string): string {
+  return text.replace(harmfulAdvice, safeWay);
+}
+
+/** The command that repairs a failure with this message; undefined: it is another failure. */
+export function reinitCommand(text: string, resource: string, node: string): string | undefined {
+  return withSafeAdvice(text).includes(safeWay) ? `on ${node}: ${command} ${resource}` : undefined;
+}

@@ -1,0 +1,171 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { replaceData } from '../../../src/cli/replace-data.ts';
+import { type PgsqlCopy, pgsqlCopy } from '../../../src/model/pgsql-agent.ts';
+import { compareWithPrimary } from '../../../src/runtime/resources/former-primary.ts';
+import { programs, Server } from './postgresql-server.ts';
+
+let root: string;
+let template: Server;
+const servers: Server[] = [];
+
+function newServer(): Server {
+  const server = new Server(root, 5510 + servers.length);
+  servers.push(server);
+  return server;
+}
+
+function initialize(server: Server): Server {
+  server.run('initdb', '-D', server.directory, '-A', 'trust', '--no-sync', '--wal-segsize=1');
+  return server;
+}
+
+/** The same database as a server that is off, in another directory. */
+function copyOf({ directory }: Server): Server {
+  const server = newServer();
+  execFileSync('cp', ['--archive', directory, server.directory]);
+  return server;
+}
+
+function started(server: Server): Server {
+  server.start();
+  return server;
+}
+
+/** Starts a server as a replica of another one, or of none. */
+function follow(server: Server, primary?: Server): Server {
+  const settings = `primary_conninfo = '${primary?.place ?? ''}'\nwal_keep_size = 8MB\n`;
+  writeFileSync(join(server.directory, 'postgresql.auto.conf'), settings);
+  writeFileSync(join(server.directory, 'standby.signal'), '');
+  return started(server);
+}
+
+function promote(server: Server): Server {
+  server.sql('select pg_promote()');
+  return server;
+}
+
+async function streams(primary: Server): Promise<void> {
+  await expect.poll(() => primary.sql('select state from pg_stat_replication')).toBe('streaming');
+}
+
+/** A primary that has ended, and its replica, which was promoted after that. */
+async function switchover(mode: 'fast' | 'immediate'): Promise<readonly [Server, Server]> {
+  const former = started(copyOf(template));
+  const next = follow(copyOf(template), former);
+  await streams(former);
+  former.sql('create table orders as select 1 as number');
+  await expect.poll(() => next.sql("select to_regclass('orders')")).toBe('orders');
+  former.stop(mode);
+  return [former, promote(next)];
+}
+
+function copyFor(former: Server, primary: Server): PgsqlCopy {
+  const copy = pgsqlCopy(
+    { kind: 'ocf', provider: 'heartbeat', type: 'pgsql' },
+    {
+      pgctl: `${programs}/pg_ctl`,
+      pgdata: former.directory,
+      rep_mode: 'sync',
+      master_ip: root,
+      pgport: String(primary.port),
+      tmpdir: root,
+    },
+  );
+  if (copy === undefined) throw new Error('it does not replicate');
+  return copy;
+}
+
+async function verdict(former: Server, primary: Server): Promise<string> {
+  const found = await compareWithPrimary(copyFor(former, primary));
+  return found.kind === 'contained' ? found.kind : `${found.kind}: ${found.why}`;
+}
+
+beforeAll(() => {
+  root = mkdtempSync('/tmp/pg-former-');
+  execFileSync('chown', ['postgres', root]);
+  template = initialize(newServer());
+}, 120_000);
+
+afterEach(() => {
+  for (const server of servers) {
+    const file = join(server.directory, 'postmaster.pid');
+    if (existsSync(file)) server.stop();
+  }
+});
+
+afterAll(() => rmSync(root, { recursive: true }));
+
+describe('a former primary of a real PostgreSQL', { timeout: 120_000 }, () => {
+  test('that was shut down while its replica was connected may follow it, and does', async () => {
+    const [former, next] = await switchover('fast');
+    next.sql('insert into orders values (2)');
+    expect(await verdict(former, next)).toBe('contained');
+    follow(former, next);
+    await expect.poll(() => former.sql('select sum(number) from orders')).toBe('3');
+
+    // And back: the history has two timelines now.
+    await streams(next);
+    next.stop('fast');
+    expect(await verdict(next, former)).toBe('contained');
+    expect(await verdict(next, promote(former))).toBe('contained');
+
+    former.sql('alter system set wal_keep_size = 0');
+    former.sql('select pg_reload_conf()');
+    for (let round = 0; round < 2; round += 1) {
+      former.write(2 ** 21);
+      former.sql('checkpoint');
+    }
+    expect(await verdict(next, former)).toMatch(/^differs: the primary no longer has the WAL/);
+
+    former.stop();
+    expect(await verdict(next, former)).toMatch(/^unknown: no primary answers at \S+ \(connection/);
+  });
+
+  test('that was shut down without its replica has diverged', async () => {
+    const former = started(copyOf(template));
+    former.stop('fast');
+    const next = promote(follow(copyOf(template)));
+    next.write(2 ** 18);
+    expect(await verdict(former, next)).toMatch(/^differs: the primary lacks the end of its WAL/);
+  });
+
+  test('has diverged also if the primary has chosen the same timeline, and is further in it', async () => {
+    const former = promote(follow(copyOf(template)));
+    former.sql('create table orders ()');
+    former.stop('fast');
+    const next = promote(follow(copyOf(template)));
+    next.write(2 ** 18);
+    expect(await verdict(former, next)).toMatch(
+      /^differs: its WAL differs from that of the primary/,
+    );
+  });
+
+  test('does not follow another database', async () => {
+    const other = started(initialize(newServer()));
+    expect(await verdict(template, other)).toMatch(/^differs: the server at \S+ has another/);
+  });
+
+  test('that has crashed gets a copy of the primary, and loses nothing if there is none', async () => {
+    const [former, next] = await switchover('immediate');
+    expect(await verdict(former, next)).toMatch(/^differs: it was not shut down cleanly/);
+    const copy = copyFor(former, next);
+    writeFileSync(copy.lockFile, '');
+
+    const before = readdirSync(root);
+    await expect(replaceData(copyFor(former, former), 0)).rejects.toThrow('nothing was changed');
+    await expect(replaceData(copyFor(next, next), 0)).rejects.toThrow('PostgreSQL is running');
+    expect(readdirSync(root)).toEqual(before);
+
+    next.sql('insert into orders values (2)');
+    const kept = await replaceData(copy, 0);
+    expect(kept).toBe(`${former.directory}.before-19700101T000000Z`);
+    expect([existsSync(join(kept, 'PG_VERSION')), existsSync(copy.lockFile)]).toEqual([
+      true,
+      false,
+    ]);
+    expect(follow(former, next).sql('select sum(number) from orders')).toBe('3');
+  });
+});
