@@ -18,11 +18,23 @@ export function banProblems(status: StatusReport): readonly StatusProblem[] {
   ]);
   return bans
     .filter(({ resource }) => !reported.has(resource))
+    .filter((ban) => !isMissingCopy(status, ban))
     .map((ban) => {
       const text = `${reasonText(ban)}: it will not be started there ${endText(ban, wallMs)}`;
       const next = nextStep(ban, ban.resource)?.command;
       return { severity: 'warning', code: 'node-barred', about: ban.resource, text, next };
     });
+}
+
+/** The copy that keeps failing on that node is a problem itself. */
+function isMissingCopy({ assignments }: StatusReport, { resource, node }: FailureBan): boolean {
+  return assignments.some(
+    ({ node: place, reason }) =>
+      place === undefined &&
+      reason.rule === 'too-many-failures' &&
+      reason.resource === resource &&
+      reason.node === node,
+  );
 }
 
 function endText({ untilMs }: FailureBan, wallMs: number): string {

@@ -333,6 +333,8 @@ export interface StatusReport {
   readonly actions: readonly PlannedAction[];
   /** Resources that may not run on a node after failures. Undefined: an older agent, which does not report it. */
   readonly bans?: readonly FailureBan[];
+  /** Promotable clones that are new and never had a primary. Undefined: there are none. */
+  readonly firstStarts?: readonly string[];
   /** Undefined: there is no fence device, and nothing was ever to be fenced. */
   readonly fencing?: FencingReport | undefined;
   /** Undefined: there are none. `status` is undefined for an alert that was never sent. */

@@ -1,9 +1,11 @@
 import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
-import { explain, explainInstance, notPromotedText } from '../model/explain.ts';
+import { explain, explainInstance } from '../model/explain.ts';
 import { isPending } from '../model/fencing.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { nextStep } from '../model/next-step.ts';
+import { neededBy } from '../model/obstacles.ts';
+import { reinitCommand, withSafeAdvice } from '../model/pgsql-agent.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { Reason, ReasonOf } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
@@ -13,6 +15,7 @@ import type { InstanceStatus, MemberStatus } from '../model/status.ts';
 import { banProblems } from './ban-problems.ts';
 import { copyProblems } from './copy-problems.ts';
 import { fitnessProblems } from './fitness-problems.ts';
+import { awaitsPromotion } from './primary-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { isOutdated } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
@@ -61,8 +64,9 @@ function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProb
   }
   const what =
     failed.action === 'exit' ? `${instance} died` : `the ${failed.action} of ${instance} failed`;
-  const text = `${what} on ${node}: ${failed.reason}`;
-  return [problem('critical', 'resource-failed', instance, text, `holdfast why ${resource}`)];
+  const text = `${what} on ${node}: ${withSafeAdvice(failed.reason)}`;
+  const next = reinitCommand(failed.reason, resource, node) ?? `holdfast why ${resource}`;
+  return [problem('critical', 'resource-failed', instance, text, next)];
 }
 
 /** OCF exit codes of a probe: it runs. */
@@ -141,6 +145,8 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
     if (isCopy && (surplus.has(reason.rule) || isNodeAway(reason))) continue;
     // A rule keeps the copy off the nodes that are left: the missing node is the problem, and not the rule.
     if (isCopy && reason.rule === 'location' && assigned.has(primitive)) continue;
+    // Other copies do the work, and a node that cannot run one is reported as such: it must not block its own removal.
+    if (isCopy && reason.rule === 'unusable' && assigned.has(primitive)) continue;
     const blocked = status.facts.instances.some((i) => i.instance === instance && i.blocked);
     if (blocked || (isCopy && status.options.maintenance)) continue;
     // Members of a group that wait for the first one have no story of their own.
@@ -155,10 +161,12 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
       );
       continue;
     }
-    const { statement, command } =
+    const { statement, command, causes } =
       found.length < EXPLAINED_MAX ? explainInstance(input, assignment) : brief(assignment);
     const next = command ?? `holdfast why ${resource}`;
-    if (ticket !== undefined) {
+    if (causes.length > 0 && causes.every((cause) => awaitsFirstPrimary(status, cause))) {
+      found.push(problem('note', 'resource-not-running', instance, statement, next));
+    } else if (ticket !== undefined) {
       // Another site has it, or no site yet. To grant it without a look at the other sites risks a split brain.
       const severity = ticket.state === 'unknown' ? 'warning' : 'note';
       const list = 'holdfast ticket list';
@@ -180,6 +188,13 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
   return found;
 }
 
+/** Whether the cause is only that a new clone has no primary yet. */
+function awaitsFirstPrimary(status: StatusReport, cause: Reason): boolean {
+  const clone = status.resources.find(({ id }) => id === neededBy(cause));
+  if (clone === undefined || status.firstStarts?.includes(clone.id) !== true) return false;
+  return awaitsPromotion(status, clone);
+}
+
 /** Instances that run, or may still run on a lost node. On a node that is down nothing runs. */
 function runningInstances({ facts }: StatusReport): ReadonlySet<string> {
   const ended = new Set<string>(
@@ -191,28 +206,6 @@ function runningInstances({ facts }: StatusReport): ReadonlySet<string> {
     ({ role, node }) => role !== 'stopped' && !ended.has(node),
   );
   return new Set(running.map(({ instance }) => instance));
-}
-
-/** Copies run, and none is to be promoted: a database without a primary is down, whatever else is well. */
-export function promotionProblems(status: StatusReport): readonly StatusProblem[] {
-  if (status.options.maintenance || status.facts.halt !== undefined) return [];
-  return status.resources.flatMap((clone): readonly StatusProblem[] => {
-    if (clone.kind !== 'clone' || clone.promotable === undefined) return [];
-    const parts = primitivesOf(clone).map(({ id }) => id);
-    const own = status.assignments.filter(({ resource }) => parts.includes(resource));
-    const isMeant = own.every(
-      ({ notPromoted }) => notPromoted === undefined || causeKindOf(notPromoted) === 'agent',
-    );
-    const why = isMeant ? notPromotedText(own) : undefined;
-    if (why === undefined) return [];
-    const isUnfit = own.some(({ notPromoted }) => notPromoted?.rule === 'unfit');
-    const way = isUnfit
-      ? `. To promote one without the data that it lacks, remove its conditions: holdfast resource set ${clone.id} fit=`
-      : '';
-    const text = `no copy of ${clone.id} is promoted: ${why}${way}`;
-    const next = `holdfast logs --resource=${parts[0] ?? clone.id}`;
-    return [problem('critical', 'not-promoted', clone.id, text, next)];
-  });
 }
 
 /** What failed, was stopped, and waits for its next start. */
@@ -267,7 +260,8 @@ function isNodeAway(reason: Reason): boolean {
 function brief({ instance, resource, reason }: Assignment): {
   readonly statement: string;
   readonly command: string | undefined;
+  readonly causes: readonly Reason[];
 } {
   const statement = `${reasonText(reason)}, so ${instance} does not run`;
-  return { statement, command: nextStep(reason, resource)?.command };
+  return { statement, command: nextStep(reason, resource)?.command, causes: [reason] };
 }

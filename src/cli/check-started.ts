@@ -1,4 +1,4 @@
-import { problemsOf } from '../api/problems.ts';
+import { awaitsPromotion, lacksPrimary } from '../api/primary-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import { resourceId } from '../model/ids.ts';
@@ -41,9 +41,9 @@ function isFine(status: StatusReport, resource: string): boolean {
 }
 
 function clonesWithoutPrimary(status: StatusReport): readonly string[] {
-  return problemsOf(status).flatMap(({ code, about }) =>
-    code === 'not-promoted' && about !== undefined ? [about] : [],
-  );
+  return status.resources
+    .filter((clone) => lacksPrimary(status, clone) && awaitsPromotion(status, clone))
+    .map(({ id }) => id);
 }
 
 /** The resource with its parts, and everything that they depend on, however indirectly. */

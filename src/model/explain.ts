@@ -82,7 +82,7 @@ function explainPlace(input: ExplainInput, resource: ResourceId): Explanation | 
   const worst = mostUrgent(isClone ? cases.filter((item) => !isSpare(item)) : cases);
   if (worst !== undefined && worst.state !== 'running') return worst;
   if (own.length === 1 && worst !== undefined) return worst;
-  return explainAll(resource, own, cases);
+  return explainAll(resource, own, cases, input.actions);
 }
 
 /** A copy that the clone does not need is no trouble. */
@@ -104,6 +104,7 @@ function explainAll(
   resource: ResourceId,
   own: readonly Assignment[],
   cases: readonly Explanation[],
+  actions: readonly PlannedAction[],
 ): Explanation {
   const nodes = [...new Set(own.flatMap((item) => item.node ?? []))];
   const first = cases.find((item) => item.state === 'running') ?? cases[0];
@@ -113,11 +114,19 @@ function explainAll(
   }
   if (nodes.length === 0) return explainNoCopy(resource, own);
   const text = `no rule excludes these nodes, so ${resource} runs on ${listText(nodes)}`;
-  return explained('running', first?.reason, `${text}${promotionText(own)}`, undefined);
+  return explained('running', first?.reason, `${text}${promotionText(own, actions)}`, undefined);
 }
 
 /** Where a promotable clone is promoted, or why nowhere; empty for other resources. */
-function promotionText(own: readonly Assignment[]): string {
+function promotionText(own: readonly Assignment[], actions: readonly PlannedAction[]): string {
+  const coming = actions.find(
+    ({ action, instance }) =>
+      action === 'promote' && own.some((item) => item.instance === instance),
+  );
+  if (coming !== undefined) {
+    const wait = coming.blockedBy === undefined ? '' : `, but ${reasonText(coming.blockedBy)}`;
+    return ` and will be promoted on ${coming.node}${wait}`;
+  }
   const promoted = own.filter(({ role }) => role === 'promoted').flatMap(({ node }) => node ?? []);
   if (promoted.length > 0) return ` and is promoted on ${listText([...new Set(promoted)])}`;
   const cause = notPromotedText(own);

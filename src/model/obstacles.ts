@@ -340,7 +340,7 @@ function isPartOf(input: ExplainInput, resource: ResourceId, whole: ResourceId):
 }
 
 /** The other resource without which this one does not run. */
-function neededBy(reason: Reason): ResourceId | undefined {
+export function neededBy(reason: Reason): ResourceId | undefined {
   switch (reason.rule) {
     case 'order':
     case 'waits-for':

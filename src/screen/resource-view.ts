@@ -1,3 +1,4 @@
+import { lacksPrimary } from '../api/primary-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { isOutdated, type Sight, seenStatus, sightsOf } from '../api/seen-status.ts';
 import { sortedTexts } from '../base/order.ts';
@@ -31,6 +32,8 @@ export interface ResourceView {
   readonly runningOn: readonly string[];
   /** Those of them where it is promoted. */
   readonly promoted: readonly string[];
+  /** Of a promotable clone and its parts: copies run, and the promoted one is missing. */
+  readonly lacksPrimary?: true;
   /** Wall clock, ms since 1970; undefined where it has no single answer. */
   readonly sinceMs: number | undefined;
   readonly stoppedByWish: boolean;
@@ -73,7 +76,9 @@ function viewsOf(
     return [primitiveView(status, resource, holders.length, held)];
   }
   const parts = partsOfResource(resource).flatMap((part) => viewsOf(status, part, chain));
-  return [holderView(resource, holders.length, parts, held), ...parts];
+  const views = [holderView(resource, holders.length, parts, held), ...parts];
+  if (!lacksPrimary(status, resource)) return views;
+  return views.map((view) => ({ ...view, lacksPrimary: true }));
 }
 
 function primitiveView(
@@ -184,6 +189,12 @@ function holderView(
     sinceMs: undefined,
     ...held,
   };
+}
+
+/** The state of a resource for people. */
+export function stateText({ state, stoppedByWish, lacksPrimary }: ResourceView): string {
+  if (state === 'running' && lacksPrimary) return 'no primary';
+  return state === 'stopped' && stoppedByWish ? 'stopped (on request)' : state;
 }
 
 /** The nodes of a resource as text, promoted ones first: `gamma (promoted), alpha`. */

@@ -15,6 +15,7 @@ import {
   type ResourceState,
   type ResourceView,
   resourceViews,
+  stateText,
 } from './resource-view.ts';
 import { cut, safeText, wrap } from './safe-text.ts';
 import { remedyLines } from './survival-lines.ts';
@@ -224,10 +225,9 @@ export function resourceTable(status: StatusReport, views: readonly ResourceView
 }
 
 function resourceRow(status: StatusReport, view: ResourceView): Row {
-  const wanted = view.state === 'stopped' && view.stoppedByWish;
   const odd = view.state === 'stopped' && !view.stoppedByWish && !status.options.maintenance;
-  const state = wanted ? 'stopped (on request)' : view.state;
-  const mood = odd ? 'bad' : resourceMoods[view.state];
+  const state = stateText(view);
+  const mood = odd ? 'bad' : view.lacksPrimary ? 'warn' : resourceMoods[view.state];
   return [
     '  '.repeat(view.depth) + view.name,
     // Maintenance of all is said once, above.

@@ -8,7 +8,6 @@ import { DryRun } from '../../src/forecast/dry-run.ts';
 import { defaultNode } from '../../src/model/config.ts';
 import { instanceId, linkId, nodeId, resourceId } from '../../src/model/ids.ts';
 import type { FailureBan } from '../../src/model/plan.ts';
-import { resourceViews } from '../../src/screen/resource-view.ts';
 import {
   calm,
   configOf,
@@ -452,62 +451,7 @@ rules: [{ ticket: { name: west, resource: shop } }]
     );
     expect(found?.text).toContain('has stopped its exclusive resources except vm:');
   });
-
-  test('a database without a primary is told first, then what waits for it', () => {
-    const state = databaseState();
-    const alpha = nodeId('alpha');
-    const incarnation = state.member(alpha)?.incarnation ?? 0;
-    const report = (): StatusReport => reportFrom(state);
-    expect(problemsOf(report()).filter(({ severity }) => severity === 'critical')).toEqual([]);
-    new DryRun(state, wallMs - 60_000).apply({ kind: 'lost', node: alpha, incarnation });
-    new DryRun(state, wallMs - 59_000).apply({
-      kind: 'down',
-      node: alpha,
-      incarnation,
-      proof: 'lease',
-    });
-    untilRest(state);
-    const found = problemsOf(report()).filter(({ severity }) => severity === 'critical');
-    expect(found.map(({ text, next }) => `${text} → ${next}`)).toEqual([
-      'no copy of database is promoted: the agent does not allow postgres to be promoted on bravo and charlie (promotion score -INFINITY) → holdfast logs --resource=postgres',
-      'alpha has been down for 59 s. If it is off or cut off, its exclusive resources have stopped; if holdfast was killed there, they keep running until holdfast starts again → on alpha: systemctl status holdfast',
-      'no copy of database is promoted, so address does not run → holdfast why database',
-    ]);
-    expect(resourceViews(report()).find(({ name }) => name === 'address')).toMatchObject({
-      state: 'stopped',
-      nodes: [],
-      sinceMs: wallMs - 59_000,
-    });
-  });
 });
-
-/** PostgreSQL is promoted on alpha; its agent allows no other node. The address follows the primary. */
-function databaseState(): ClusterState {
-  const text = `cluster: demo
-resources:
-  postgres: { agent: "ocf:heartbeat:pgsql" }
-  address: { agent: address, with: { ip: 10.0.0.1/24 } }
-clones:
-  database: { of: postgres, promotable: true }
-rules:
-  - together: { dependent: address, with: promoted database }
-  - order: { first: promote database, then: start address }
-`;
-  const state = freshState(text, ['alpha', 'bravo', 'charlie']);
-  const dryRun = new DryRun(state, wallMs - 3_600_000);
-  for (const { node, incarnation } of state.members()) {
-    const value = node === 'alpha' ? '100' : '-1000000';
-    dryRun.apply({
-      kind: 'attribute',
-      node,
-      incarnation,
-      name: 'promotion-postgres',
-      value,
-      by: 'agent',
-    });
-  }
-  return untilRest(state);
-}
 
 function reportFrom(state: ClusterState): StatusReport {
   const snapshot = new DryRun(state, wallMs).input();

@@ -4,9 +4,10 @@ import { seenStatus, sightsOf } from '../../api/seen-status.ts';
 import { spanText } from '../../model/duration.ts';
 import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import { loadText } from '../../model/load.ts';
+import { withSafeAdvice } from '../../model/pgsql-agent.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { nodeViews } from '../../screen/node-view.ts';
-import { placesText, resourceViews } from '../../screen/resource-view.ts';
+import { placesText, resourceViews, stateText } from '../../screen/resource-view.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 
@@ -69,10 +70,7 @@ export function resourceDetail(status: StatusReport, name: string, screen: Scree
       [
         ['resource', view.name],
         ['kind', view.agent ?? view.kind],
-        [
-          'state',
-          view.state === 'stopped' && view.stoppedByWish ? 'stopped (on request)' : view.state,
-        ],
+        ['state', stateText(view)],
         ['node', placesText(view, ', ')],
         ...facts.map((fact): Fact => {
           const since = fact.sinceMs > 0 ? ` for ${spanText(status.wallMs - fact.sinceMs)}` : '';
@@ -81,7 +79,8 @@ export function resourceDetail(status: StatusReport, name: string, screen: Scree
         }),
         ...failures.map((failure): Fact => {
           const ago = spanText(status.wallMs - failure.atMs);
-          return ['failure', `${failure.action} on ${failure.node} ${ago} ago: ${failure.reason}`];
+          const reason = withSafeAdvice(failure.reason);
+          return ['failure', `${failure.action} on ${failure.node} ${ago} ago: ${reason}`];
         }),
       ],
       screen,

@@ -11,6 +11,7 @@ import { sortedTexts } from '../../base/order.ts';
 import { channelText } from '../../model/alerts.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { canFence, mayLookAt, noFencing } from '../../model/fencing.ts';
+import { firstStarts } from '../../model/first-start.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { TaskEnd } from '../../model/tasks.ts';
 import { certainEndMs } from '../../model/watchdog.ts';
@@ -72,6 +73,7 @@ export function statusReport(
     assignments: planned?.plan.assignments ?? [],
     actions: planned?.plan.actions ?? [],
     bans: planned?.plan.bans ?? [],
+    ...firstStartReport(context),
     fencing: fencingReport(context),
     ...(state.config?.alerts === undefined ? {} : { alerts: alertReports(context) }),
     ...coordinationReport(context),
@@ -87,6 +89,12 @@ export function statusReport(
     ...(own === undefined ? {} : { own }),
     wallMs: context.wallMs,
   };
+}
+
+function firstStartReport({ state, wallMs }: NodeContext): Pick<StatusReport, 'firstStarts'> {
+  const history = () => state.eventsAfter(0, Number.POSITIVE_INFINITY);
+  const clones = firstStarts(state.config?.resources ?? [], state.facts(), history, wallMs);
+  return clones.length === 0 ? {} : { firstStarts: clones };
 }
 
 function alertReports({ state }: NodeContext): readonly AlertReport[] {

@@ -17,8 +17,8 @@ export function resourceSection(status: StatusReport): Html {
   if (views.length === 0) {
     return section('resources', 'Resources', html`<p class="dim">${noResources}</p>\n`);
   }
-  const isOdd = ({ state, stoppedByWish }: ResourceView): boolean =>
-    state !== 'running' && !(state === 'stopped' && stoppedByWish);
+  const isOdd = ({ state, stoppedByWish, lacksPrimary }: ResourceView): boolean =>
+    lacksPrimary === true || (state !== 'running' && !(state === 'stopped' && stoppedByWish));
   const shown = views.length <= ROWS_MAX ? views : views.filter(isOdd).slice(0, ROWS_MAX);
   const table = tableHtml(resourceTable(status, shown), 'Where the resources run', ['KIND']);
   return section('resources', 'Resources', [

@@ -1,0 +1,100 @@
+import { causeKindOf } from '../model/cause-order.ts';
+import type { ResourceConfig } from '../model/config.ts';
+import { notPromotedText } from '../model/explain.ts';
+import { type InstanceId, primitiveOf } from '../model/ids.ts';
+import type { Assignment } from '../model/plan.ts';
+import type { Reason } from '../model/reason.ts';
+import { reasonText } from '../model/reason-text.ts';
+import { settingsOf } from '../model/resource-settings.ts';
+import { primitivesOf } from '../model/resources.ts';
+import { type InstanceStatus, works } from '../model/status.ts';
+import type { StatusReport } from './requests.ts';
+import { isOutdated } from './seen-status.ts';
+import { problem, type StatusProblem } from './status-problem.ts';
+
+/** Reasons for which a user wants no primary in this cluster. */
+const wishes: readonly Reason['rule'][] = ['intended-role', 'ticket'];
+
+/** Copies run, and none is promoted: a database without a primary is down, whatever else is well. */
+export function promotionProblems(status: StatusReport): readonly StatusProblem[] {
+  return status.resources
+    .filter((clone) => lacksPrimary(status, clone))
+    .map((clone) => {
+      const [cause, next] = causeOf(status, clone);
+      if (status.firstStarts?.includes(clone.id) === true && awaitsPromotion(status, clone)) {
+        const text = `${clone.id} has no primary yet, because it has just been started for the first time: ${cause}`;
+        return problem('warning', 'not-promoted', clone.id, text, next);
+      }
+      const text = `${clone.id} has no primary: ${cause}`;
+      return problem('critical', 'not-promoted', clone.id, text, next);
+    });
+}
+
+/** Whether a promotable clone runs and should have a primary, and has none at this moment. */
+export function lacksPrimary(status: StatusReport, clone: ResourceConfig): boolean {
+  const { facts } = status;
+  if (clone.kind !== 'clone' || !clone.promotable?.max || facts.halt !== undefined) return false;
+  // The other nodes may have promoted a copy since.
+  if (isOutdated(status)) return false;
+  const own = assignmentsOf(status, clone);
+  const isUnwanted = own.some(
+    ({ resource, notPromoted }) =>
+      (notPromoted !== undefined && wishes.includes(notPromoted.rule)) ||
+      settingsOf(status, resource).targetRole === 'unpromoted',
+  );
+  if (isUnwanted || own.every(({ node }) => node === undefined)) return false;
+  const copies = facts.instances.filter(
+    ({ instance, node, role }) =>
+      role !== 'stopped' &&
+      isPartOf(clone, instance) &&
+      facts.members.some((member) => member.node === node && member.presence === 'joined'),
+  );
+  const isDemoted = ({ instance, node }: InstanceStatus): boolean =>
+    facts.orders.some(
+      (order) => order.action === 'demote' && order.instance === instance && order.node === node,
+    );
+  const isPrimary = (copy: InstanceStatus): boolean =>
+    copy.role === 'promoted' && works(copy) && !isDemoted(copy);
+  return copies.length > 0 && !copies.some(isPrimary);
+}
+
+/** Whether a primary may come without a person: one is chosen, or only the agents do not allow one yet. */
+export function awaitsPromotion(status: StatusReport, clone: ResourceConfig): boolean {
+  const own = assignmentsOf(status, clone);
+  if (own.some(({ role }) => role === 'promoted')) return true;
+  const refusals = own.flatMap(({ notPromoted }) => notPromoted ?? []);
+  return refusals.length > 0 && refusals.every((reason) => causeKindOf(reason) === 'agent');
+}
+
+/** Why there is no primary, and the next command. */
+function causeOf(status: StatusReport, clone: ResourceConfig): readonly [string, string] {
+  const why = `holdfast why ${clone.id}`;
+  const promotion = status.actions.find(
+    ({ action, instance }) => action === 'promote' && isPartOf(clone, instance),
+  );
+  if (promotion !== undefined) {
+    const { node, inFlight, blockedBy } = promotion;
+    if (inFlight) return [`the copy on ${node} is being promoted`, why];
+    const wait = blockedBy === undefined ? '' : `, but ${reasonText(blockedBy)}`;
+    return [`the copy on ${node} is promoted next${wait}`, why];
+  }
+  if (status.options.maintenance) {
+    return ['in maintenance the cluster promotes no copy', 'holdfast maintenance off'];
+  }
+  const own = assignmentsOf(status, clone);
+  const refusals = notPromotedText(own);
+  if (refusals === undefined) return ['the cluster cannot promote a copy at present', why];
+  if (!awaitsPromotion(status, clone)) return [refusals, `${why} --all-nodes`];
+  const way = own.some(({ notPromoted }) => notPromoted?.rule === 'unfit')
+    ? `. To promote one without the data that it lacks, remove its conditions: holdfast resource set ${clone.id} fit=`
+    : '';
+  return [`${refusals}${way}`, `holdfast logs --resource=${own[0]?.resource ?? clone.id}`];
+}
+
+function assignmentsOf(status: StatusReport, clone: ResourceConfig): readonly Assignment[] {
+  return status.assignments.filter(({ instance }) => isPartOf(clone, instance));
+}
+
+function isPartOf(clone: ResourceConfig, instance: InstanceId): boolean {
+  return primitivesOf(clone).some(({ id }) => id === primitiveOf(instance));
+}
