@@ -1,7 +1,7 @@
 import { noConfiguration } from '../raft/configuration.ts';
 import { Raft } from '../raft/raft.ts';
 import { defaultRaftSettings } from '../raft/settings.ts';
-import { defaultLogLimits, type NodeStart } from './node-io.ts';
+import { type DiskState, defaultLogLimits, type NodeStart } from './node-io.ts';
 
 /** The heart notices a dead leader long before: this is for one that hangs, and costs little when idle. */
 const RAFT_HEARTBEAT_MS = 400;
@@ -12,7 +12,7 @@ export function openRaft({ self, disk, admittedAt, prng, now, logLimits }: NodeS
     {
       self,
       term: disk.term,
-      commit: disk.commit,
+      commit: commitOf(disk),
       entries: disk.entries,
       configuration: disk.snapshot?.configuration ?? noConfiguration,
       admittedAt,
@@ -23,4 +23,12 @@ export function openRaft({ self, disk, admittedAt, prng, now, logLimits }: NodeS
     },
     now,
   );
+}
+
+/**
+ * The commit index is written only with the next entry. The floor was applied, so it is committed too: a node whose log
+ * ends with a voter set needs no leader to apply it (R8), and to report it to the others (R14).
+ */
+function commitOf({ commit, floor, entries }: DiskState): number {
+  return Math.max(commit, Math.min(floor, entries.at(-1)?.index ?? 0));
 }
