@@ -16,7 +16,7 @@ import { linkProblems } from './link-problems.ts';
 import { interimProblem, ownProblems } from './own-problems.ts';
 import { survivalProblems } from './present-survival.ts';
 import { promotionProblems } from './primary-problems.ts';
-import { isStalled, muteVoters, quorumState, votersInReach } from './quorum.ts';
+import { isStalled, muteVoters, quorumState, votersInReach, votersText } from './quorum.ts';
 import { missingNodeProblems } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';
 import { resourceProblems } from './resource-problems.ts';
@@ -85,7 +85,7 @@ function quorumProblems(status: StatusReport): readonly StatusProblem[] {
   }
   const silent = raft.voters.filter((voter) => !reached.includes(voter)).join(', ');
   const text =
-    `no quorum: ${self} reaches ${reached.length} of ${raft.voters.length} voters and needs ` +
+    `no quorum: ${self} reaches ${reached.length} of ${votersText(status)} and needs ` +
     `${needed} (no contact: ${silent}); nothing can be started or changed, and this status may be out of date`;
   return [problem('critical', 'no-quorum', undefined, text, 'holdfast link status')];
 }
@@ -280,7 +280,9 @@ function protectionProblems(status: StatusReport): readonly StatusProblem[] {
   const joined = facts.members.filter(({ presence }) => presence === 'joined');
   const known = facts.members.filter(({ presence }) => presence !== 'left');
   const found: StatusProblem[] = [];
-  if (raft.voters.length % 2 === 0 && status.twoNode === undefined) {
+  // While a node is away, an even number is a step of the change that follows.
+  const isWhole = joined.length === facts.members.length;
+  if (raft.voters.length % 2 === 0 && status.twoNode === undefined && isWhole) {
     const text =
       `${raft.voters.length} voters survive no more failures than ${raft.voters.length - 1}; ` +
       'add or remove one, so that the number is odd';

@@ -1,4 +1,5 @@
 import type { NodeId } from '../model/ids.ts';
+import { VOTERS_MIN } from '../model/survival.ts';
 import type { StatusReport } from './requests.ts';
 
 /**
@@ -43,6 +44,12 @@ export function votersInReach({ raft, self, peers }: StatusReport): {
     reached: raft.voters.filter((voter) => heard.has(voter)),
     needed: Math.floor(raft.voters.length / 2) + 1,
   };
+}
+
+/** The voters in a sentence about a missing quorum: by name if other nodes cannot replace them. */
+export function votersText({ raft: { voters, learners } }: StatusReport): string {
+  if (learners.length === 0 || voters.length < VOTERS_MIN) return `${voters.length} voters`;
+  return `the last ${voters.length} voters (${voters.toSorted().join(', ')})`;
 }
 
 /**

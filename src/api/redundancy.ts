@@ -1,6 +1,7 @@
 import { spanText } from '../model/duration.ts';
 import { listText } from '../model/reason-text.ts';
 import type { MemberStatus } from '../model/status.ts';
+import { VOTERS_MIN } from '../model/survival.ts';
 import { quorumState, votersInReach } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
@@ -22,6 +23,22 @@ export function redundancyOf(status: StatusReport): Redundancy {
   const { reached, needed } = votersInReach(status);
   const staying = reached.filter((voter) => !gone.has(voter));
   return { reached, staying, needed, survives: Math.max(0, staying.length - needed) };
+}
+
+/** From this feature level on, every leader takes the votes of nodes that are down. */
+const FOLLOWING_LEVEL = 11;
+
+/** Number of nodes that may fail one after the other, each after the votes have followed the former failure. */
+export function survivedInTurn(status: StatusReport): number {
+  const { survives, staying } = redundancyOf(status);
+  if ((status.facts.level ?? 1) < FOLLOWING_LEVEL || survives === 0) return survives;
+  const successors = presentNodes(status).filter(
+    ({ node, diskTrouble }) =>
+      status.raft.learners.includes(node) &&
+      status.nodes[node]?.role !== 'learner' &&
+      diskTrouble === undefined,
+  );
+  return staying.length + successors.length - (VOTERS_MIN - 1);
 }
 
 type Members = Pick<StatusReport, 'facts' | 'leaving'>;

@@ -11,6 +11,8 @@ import { FEATURE_LEVEL } from './version.ts';
 
 /** More voters make writes slower and do not protect better. */
 export const VOTERS_MAX = 7;
+/** Failures of nodes never reduce the number of voters below this. */
+export const VOTERS_MIN = 3;
 
 /** What the failure of a node means for the services of the cluster. */
 export interface Survival {

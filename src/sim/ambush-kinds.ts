@@ -79,20 +79,23 @@ function moveAllTo(index: number, simulation: Simulation): void {
   });
 }
 
-/** Every blow at every moment, on the host whose moment it is, or on another one. */
-const blowsAtMoments: readonly FaultKind[] = Object.entries(moments).flatMap(([when, moment]) =>
-  Object.entries(blows).flatMap(([what, blow]) => [
+/** Every blow at a moment, on the host whose moment it is, or on another one. */
+export function ambushesAt(when: string, moment: Moment): readonly FaultKind[] {
+  return Object.entries(blows).flatMap(([what, blow]) => [
     ambushKind(`${what} at ${when}`, moment, blow),
     ambushKind(`${what} elsewhere at ${when}`, moment, (strike, host) => {
       const others = strike.simulation.hosts.filter((other) => other !== host);
       return blow(strike, others.length > 0 ? strike.prng.pick(others) : host);
     }),
-  ]),
-);
+  ]);
+}
 
 type Blow = (strike: Strike, host: Host) => () => void;
 
-export const ambushKinds: readonly FaultKind[] = [...blowsAtMoments, healedTooLate];
+export const ambushKinds: readonly FaultKind[] = [
+  ...Object.entries(moments).flatMap(([when, moment]) => ambushesAt(when, moment)),
+  healedTooLate,
+];
 
 function ambushKind(name: string, isMoment: Moment, blow: Blow): FaultKind {
   const strike = (at: Strike): undefined => {
@@ -121,6 +124,6 @@ function isLossNote(effect: NodeEffect | HeartEffect, kind: string): boolean {
   return effect.kind === 'note' && effect.note.kind === 'loss' && effect.note.note.kind === kind;
 }
 
-function isRaftNote(effect: NodeEffect | HeartEffect, kind: string): boolean {
+export function isRaftNote(effect: NodeEffect | HeartEffect, kind: string): boolean {
   return effect.kind === 'note' && effect.note.kind === 'raft' && effect.note.note.kind === kind;
 }

@@ -4,6 +4,7 @@ import { calmKinds, deviceKinds, type FaultKind, lossKinds, stormKinds } from '.
 import { Faults, type Undo } from './faults.ts';
 import { between, exponential, forkPrng } from './random-streams.ts';
 import type { Protection, Simulation } from './simulation.ts';
+import { slowDecline, voteKinds } from './vote-kinds.ts';
 
 /**
  * What a seed is about. storm: anything may happen, nothing may run twice, all comes back once it is over. calm: only
@@ -35,7 +36,12 @@ export interface PlanWishes {
   readonly witness?: boolean | undefined;
 }
 
-export const allKinds: readonly FaultKind[] = [...stormKinds, ...deviceKinds, ...ambushKinds];
+export const allKinds: readonly FaultKind[] = [
+  ...stormKinds,
+  ...deviceKinds,
+  ...ambushKinds,
+  ...voteKinds,
+];
 
 /** Draws what goes wrong under a seed: which kinds of faults, and how often (a swarm, not the average of all). */
 export function drawPlan(seed: number, wishes: PlanWishes): FaultPlan {
@@ -51,11 +57,19 @@ export function drawPlan(seed: number, wishes: PlanWishes): FaultPlan {
     return { ...common, kinds, everyMs: 2000, oneAtATime: true, calmMs: 5000 };
   }
   if (profile === 'loss') {
-    return { ...common, kinds: lossKinds, everyMs: 1000, oneAtATime: true, calmMs: 45_000 };
+    // Two nodes that fence each other have no votes to move.
+    const isDecline = protection !== 'pair' && forkPrng(seed, 'decline').chance(0.5);
+    const kinds = isDecline ? [slowDecline] : lossKinds;
+    return { ...common, kinds, everyMs: 1000, oneAtATime: true, calmMs: 45_000 };
   }
   const kinds =
     wanted === undefined
-      ? [...someOf(prng, stormKinds), ...someAmbushes(prng), ...someDeviceFaults(seed, protection)]
+      ? [
+          ...someOf(prng, stormKinds),
+          ...someAmbushes(prng),
+          ...someDeviceFaults(seed, protection),
+          ...someVoteFaults(seed),
+        ]
       : allKinds.filter((kind) => wanted.includes(kind.name));
   const everyMs = between(prng, 800, 8000);
   return { ...common, kinds, everyMs, oneAtATime: prng.chance(0.1), calmMs: 2000 };
@@ -152,6 +166,13 @@ function someDeviceFaults(seed: number, protection: Protection): readonly FaultK
   const prng = forkPrng(seed, 'device faults');
   const hasDevices = protection !== 'none' && protection !== 'watchdog';
   return !hasDevices || prng.chance(0.4) ? [] : deviceKinds;
+}
+
+/** A fifth of the seeds have faults that last until votes move. */
+function someVoteFaults(seed: number): readonly FaultKind[] {
+  const prng = forkPrng(seed, 'vote faults');
+  if (!prng.chance(0.2)) return [];
+  return voteKinds.filter(({ maxMs }) => prng.chance(maxMs > 0 ? 0.7 : 0.2));
 }
 
 /** Half of the seeds have no ambushes. */

@@ -21,7 +21,7 @@ export interface SimOptions extends PlanWishes {
   readonly stop: boolean;
 }
 
-export const usage = `npm run sim -- [--seeds N] [--seed FIRST] [--nodes 1..7] [--profile storm|calm|loss]
+export const usage = `npm run sim -- [--seeds N] [--seed FIRST] [--nodes 1..10] [--profile storm|calm|loss]
                 [--hours H] [--minutes M] [--kinds NAME,NAME] [--protection none|lease|fencing|keep|watchdog]
                 [--witness] [--jobs J] [--json] [--trace] [--freeze] [--stop] [--bugs] [--bug NAME]
                 coordination [--seeds N] [--seed FIRST] [--trace] [--bugs]
@@ -66,7 +66,7 @@ export function readOptions(args: readonly string[]): SimOptions | string {
       },
     });
     const nodes = numberOf(values.nodes, 'nodes');
-    if (nodes !== undefined && (nodes < 1 || nodes > 7)) return '--nodes must be from 1 to 7';
+    if (nodes !== undefined && (nodes < 1 || nodes > 10)) return '--nodes must be from 1 to 10';
     const profile = values.profile;
     if (profile !== undefined && !isProfile(profile)) return `no profile ${profile}`;
     const protection = values.protection;

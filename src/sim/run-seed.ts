@@ -51,7 +51,7 @@ const waitsMs: Partial<Readonly<Record<Protection, number>>> = { watchdog: 2000,
 
 export interface RunOptions extends PlanWishes {
   readonly seed: number;
-  /** 2 to 7; undefined: the seed draws. */
+  /** 2 to 10; undefined: the seed draws. */
   readonly nodes: number | undefined;
   readonly machines: Machines;
   /** Whether the cluster has tasks; undefined: in every third seed. */

@@ -16,6 +16,7 @@ import { noFencing } from '../model/fencing.ts';
 import { type LinkId, linkId, type NodeId, nodeId, resourceId } from '../model/ids.ts';
 import { complete } from '../model/settings/setting.ts';
 import { taskSettings } from '../model/settings/tasks.ts';
+import { VOTERS_MAX } from '../model/survival.ts';
 import type { TaskConfig } from '../model/tasks.ts';
 import { FEATURE_LEVEL } from '../model/version.ts';
 import { createdImage, type DiskImage } from './disk-image.ts';
@@ -32,6 +33,9 @@ export const hostNames: readonly NodeId[] = [
   'echo',
   'foxtrot',
   'golf',
+  'hotel',
+  'india',
+  'juliet',
 ].map((name) => nodeId(name));
 
 export const linkNames: readonly LinkId[] = [linkId('net0'), linkId('net1')];
@@ -71,8 +75,9 @@ export function frontGroup(meta: Partial<MetaConfig> = {}): ResourceConfig {
   };
 }
 
-/** Who votes at the start: all but one of an even number, and both of a pair. */
+/** Who votes at the start: at most seven, all but one of an even number, and both of a pair. */
 export function firstVoters(names: readonly NodeId[], protection: Protection): readonly NodeId[] {
+  if (names.length > VOTERS_MAX) return names.slice(0, VOTERS_MAX);
   const isOdd = names.length % 2 === 1;
   return isOdd || protection === 'pair' ? names : names.slice(0, -1);
 }

@@ -1,10 +1,11 @@
 import { isStalled, muteVoters, quorumState } from '../../api/quorum.ts';
-import { redundancyOf } from '../../api/redundancy.ts';
+import { redundancyOf, survivedInTurn } from '../../api/redundancy.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { type TwoNodeReport, twoNodeText } from '../../api/two-node-report.ts';
 import { spanText } from '../../model/duration.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { counted } from '../../model/reason-text.ts';
+import { VOTERS_MIN } from '../../model/survival.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { type Cell, type Row, tableLines } from '../../screen/table.ts';
 
@@ -18,7 +19,9 @@ export interface QuorumView {
   readonly term: number;
   /** Entries that are committed and that this node has not applied yet. */
   readonly behind: number;
+  /** Number of voters that may fail simultaneously, and of nodes that may fail one after the other. */
   readonly survives: number;
+  readonly survivesInTurn: number;
   /** Undefined where the two-node mode is not asked for. */
   readonly twoNode: TwoNodeReport | undefined;
 }
@@ -36,6 +39,7 @@ export function quorumView(status: StatusReport): QuorumView {
     term: raft.term,
     behind: Math.max(0, raft.commitIndex - raft.appliedIndex),
     survives,
+    survivesInTurn: survivedInTurn(status),
     twoNode,
   };
 }
@@ -54,6 +58,21 @@ function survivalText(status: StatusReport, view: QuorumView): string {
   return twoNode.why.kind === 'alone'
     ? 'only one node votes: without it there is no quorum; the loss of the other one has no effect on the quorum'
     : 'survives the loss of the other node, after that node is confirmed to be off';
+}
+
+/** What follows from votes that move: more failures are survived, and only the last voters can start the cluster again. */
+function movedVoteLines({ self, facts }: StatusReport, view: QuorumView): readonly string[] {
+  const { quorate, voters, reached, needed, survives, survivesInTurn } = view;
+  if (quorate) {
+    const text = `${survivesInTurn} nodes may fail one after the other: the votes follow those that work`;
+    return survivesInTurn > survives ? [text] : [];
+  }
+  if (reached.length >= needed || facts.members.length <= VOTERS_MIN) return [];
+  const silent = voters.filter((voter) => !reached.includes(voter)).toSorted();
+  return [
+    `the last voters known to ${self}: ${voters.toSorted().join(', ')}`,
+    `start or connect ${needed - reached.length} of: ${silent.join(', ')}`,
+  ];
 }
 
 /** How this node sees another one. */
@@ -89,6 +108,7 @@ export function quorumLines(
       (view.behind > 0 ? `, ${view.behind} behind` : ''),
     ...(view.twoNode === undefined ? [] : [twoNodeLine(status.self, view.twoNode)]),
     survivalText(status, view),
+    ...movedVoteLines(status, view),
     '',
     ...tableLines(['NODE', 'VOTE', 'SEEN'], rows, width, paint),
   ];

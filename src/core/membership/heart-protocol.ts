@@ -182,6 +182,11 @@ export type HeartToAgent =
 export interface HeartView {
   readonly leaseMs: number | undefined;
   readonly peers: readonly PeerView[];
+  /** The newest voter set that the heart knows, also from other nodes (R14). Absent: a heart of an older version. */
+  readonly newest?: {
+    readonly configuration: ConfigurationIndex;
+    readonly voters: readonly NodeId[];
+  };
 }
 
 export interface PeerView {

@@ -600,7 +600,10 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
     if (timing === undefined) return;
     const { leaseUntil } = this.#guard;
     const leaseMs = leaseUntil === undefined ? undefined : msBetween(now, leaseUntil);
-    this.#out.toAgent({ kind: 'view', view: { leaseMs, peers: this.#peers.view(now, timing) } });
+    const { configuration, voters } = this.#guard.lease;
+    const peers = this.#peers.view(now, timing);
+    const view = { leaseMs, peers, newest: { configuration, voters } };
+    this.#out.toAgent({ kind: 'view', view });
   }
 
   /** What is due shortly before a round waits for it: a processor that sleeps is woken up once for both. */

@@ -5,6 +5,7 @@ import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../.
 import { allPrimitives } from '../../model/resources.ts';
 import { SAVED_FORMAT } from '../../model/saved-state.ts';
 import type { RaftConfiguration } from '../raft/entry.ts';
+import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { nextOrders } from '../transition/next-orders.ts';
 import { isHeard, later, type NodeContext, type Unstamped } from './context.ts';
 import { goingNodes } from './leave-check.ts';
@@ -18,6 +19,10 @@ const RETRY_MS = 200;
 
 /** Nodes that are shut down together report that within this time; then no node remains, and every vote is kept. */
 const OTHERS_LEAVE_MS = 2000;
+
+/** A follower is in step if it has answered within this time, and lacks at most this number of entries. */
+const IN_STEP_MS = 1000;
+const IN_STEP_ENTRIES = 100;
 
 /** The plan is checked at least this often, also without any new fact, in case a deadline was missed. */
 const LOOK_AGAIN_MS = 60_000;
@@ -98,6 +103,7 @@ export class Leadership implements NodePart {
     if (best !== undefined) context.raftStep({ kind: 'transfer', to: best.peer });
   }
 
+  /** Runs at least with each report of the heart, so the waits of the policy need no deadline. */
   #keepVoters(context: NodeContext): void {
     const { config } = context.state;
     if (config === undefined) return;
@@ -105,7 +111,7 @@ export class Leadership implements NodePart {
     this.#votersAt = undefined;
     const status = context.raft.status(context.now);
     if (status.configurationIndex > status.commit) return;
-    const next = this.#nextVoters(status.configuration, config, context);
+    const next = this.#nextVoters(status, config, context);
     if (next === undefined) return;
     const sameVoters = next.voters.length === status.configuration.voters.length;
     if (!sameVoters && !this.#mayChangeVoters()) return;
@@ -116,7 +122,7 @@ export class Leadership implements NodePart {
   }
 
   #nextVoters(
-    present: RaftConfiguration,
+    { configuration: present, peers, commit }: RaftStatus,
     config: ClusterConfig,
     context: NodeContext,
   ): RaftConfiguration | undefined {
@@ -126,7 +132,15 @@ export class Leadership implements NodePart {
     // A node that cannot write cannot vote: if another node can take over that vote, it gets it.
     const mute = members.filter(({ diskTrouble }) => diskTrouble !== undefined);
     const leavers = [...going, ...mute.map(({ node }) => node)];
-    const next = nextConfiguration(present, members, config, heard, leavers);
+    const next = nextConfiguration(present, {
+      members,
+      config,
+      leader: context.self,
+      isHeard: heard,
+      isInStep: (node) => peers.some((peer) => peer.peer === node && isInStep(peer, commit)),
+      going: leavers,
+      wallMs: context.wallMs,
+    });
     if (next !== undefined) return next;
     const fewer = handedOver(present, members, heard, going);
     if (fewer === undefined) {
@@ -138,6 +152,11 @@ export class Leadership implements NodePart {
     this.#votersAt = this.#fewerAt;
     return undefined;
   }
+}
+
+/** The newest entries are always on their way to some followers. */
+function isInStep({ state, silentMs, match }: PeerStatus, commit: number): boolean {
+  return state === 'replicate' && silentMs < IN_STEP_MS && match + IN_STEP_ENTRIES >= commit;
 }
 
 /** The leader's scheduling: after every change of the facts it makes a new plan, and orders what that allows now. */

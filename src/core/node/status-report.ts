@@ -27,6 +27,7 @@ import { coordinationPlan, plannedReport } from './coordination-plan.ts';
 import { farmReports } from './farm-reports.ts';
 import { mayStop } from './leave-check.ts';
 import { planNow } from './planning.ts';
+import { lastVoters } from './voters-reached.ts';
 
 /** What a node knows beside its applied state. */
 export interface OwnKnowledge extends Pick<StatusReport, 'twoNode' | 'interim' | 'own'> {
@@ -170,14 +171,14 @@ function servicesReport({ state }: NodeContext): Pick<StatusReport, 'services'> 
 
 function raftReport(context: NodeContext): StatusReport['raft'] {
   const status = context.raft.status(context.now);
-  const isVoter = status.configuration.voters.includes(context.self);
+  const { voters, learners } = lastVoters(context);
   return {
-    role: isVoter ? status.role : 'learner',
+    role: voters.includes(context.self) ? status.role : 'learner',
     term: status.term,
     leader: status.leader,
     quorate: status.leader !== undefined,
-    voters: status.configuration.voters,
-    learners: status.configuration.learners,
+    voters,
+    learners,
     commitIndex: status.commit,
     appliedIndex: status.applied,
     lastIndex: status.lastIndex,

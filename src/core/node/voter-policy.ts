@@ -1,25 +1,34 @@
 import { sortedBy } from '../../base/order.ts';
-import { type ClusterConfig, defaultNode } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { MemberStatus } from '../../model/status.ts';
-import { VOTERS_MAX } from '../../model/survival.ts';
+import { VOTERS_MAX, VOTERS_MIN } from '../../model/survival.ts';
 import { twoNodeLack } from '../../model/two-node.ts';
 import type { RaftConfiguration } from '../raft/entry.ts';
+import {
+  AWAY_MS,
+  awayMembers,
+  candidatesFor,
+  hasLasted,
+  isStaying,
+  roleOf,
+  surplusVoter,
+  type VoterFacts,
+  votesBeside,
+} from './voter-choice.ts';
 
 /**
  * The next step towards the voter set that the cluster should have, or undefined if there is nothing
  * to change. The number of voters should be odd, because an even one survives no more losses. One
  * voter is added or removed at a time. Removed nodes go first, then new ones are added as learners,
  * then healthy learners become voters. If nodes name their site, votes are spread over the sites, so
- * that the loss of one site does not cost the others their quorum.
+ * that the loss of one site does not cost the others their quorum. Voters that are down lose their
+ * vote (docs/dev/adr/0061).
  */
 export function nextConfiguration(
   present: RaftConfiguration,
-  members: readonly MemberStatus[],
-  config: ClusterConfig,
-  isHeard: (node: NodeId) => boolean,
-  going: readonly NodeId[],
+  facts: VoterFacts,
 ): RaftConfiguration | undefined {
+  const { members } = facts;
   const known = new Set(members.map((member) => member.node));
   const removedLearners = present.learners.filter((node) => !known.has(node));
   if (removedLearners.length > 0) {
@@ -32,91 +41,91 @@ export function nextConfiguration(
   const listed = new Set([...present.voters, ...present.learners]);
   const added = members.filter((member) => !listed.has(member.node)).map((member) => member.node);
   if (added.length > 0) return { ...present, learners: [...present.learners, ...added] };
-  return changedVoters(present, members, config, isHeard, going);
+  return changedVoters(present, facts);
 }
 
 function changedVoters(
   present: RaftConfiguration,
-  members: readonly MemberStatus[],
-  config: ClusterConfig,
-  isHeard: (node: NodeId) => boolean,
-  going: readonly NodeId[],
+  facts: VoterFacts,
 ): RaftConfiguration | undefined {
-  const role = (node: NodeId): 'auto' | 'voter' | 'learner' | 'witness' =>
-    (config.nodes[node] ?? defaultNode).role;
-  const demoted = present.voters.find((node) => role(node) === 'learner');
-  if (demoted !== undefined && present.voters.length > 1) {
+  const { members, isHeard, going } = facts;
+  const { voters } = present;
+  const candidates = candidatesFor(present, facts);
+  const [next] = candidates;
+  const hasSuccessor = next !== undefined && facts.isInStep(next);
+  const away = awayMembers(facts).filter(({ node }) => voters.includes(node));
+  const fewer = withoutAway(present, away, hasSuccessor, facts);
+  if (fewer !== undefined) return fewer;
+  const demoted = voters.find((node) => roleOf(node, facts) === 'learner');
+  if (demoted !== undefined && voters.length > 1) {
     // While others are silent it keeps its vote: without it the change itself would find no majority.
-    const next = withoutVote(present, demoted);
-    if (isQuorate(next, isHeard)) return next;
+    const others = withoutVote(present, demoted);
+    if (isQuorate(others, isHeard)) return others;
   }
-  const leaver = present.voters.find((node) => going.includes(node) || node === demoted);
-  if (leaver !== undefined && present.voters.length % 2 === 0) {
-    const next = withoutVote(present, leaver);
-    const keepsVoters = next.voters.some((node) => !going.includes(node));
-    if (keepsVoters && isQuorate(next, isHeard)) return next;
+  const leaver = voters.find((node) => going.includes(node) || node === demoted);
+  if (leaver !== undefined && voters.length % 2 === 0) {
+    const others = withoutVote(present, leaver);
+    const keepsVoters = others.voters.some((node) => !going.includes(node));
+    if (keepsVoters && isQuorate(others, isHeard)) return others;
   }
-  const joined = members.filter((member) => member.presence === 'joined').map((m) => m.node);
-  // Requested voters and witnesses come before those that the cluster chooses.
-  const candidates = sortedBy(
-    present.learners.filter(
-      (node) =>
-        role(node) !== 'learner' && joined.includes(node) && isHeard(node) && !going.includes(node),
-    ),
-    (node) => `${role(node) === 'auto' ? 1 : 0}${votesBeside(node, present, config)}${node}`,
-  );
-  const reachable = Math.min(present.voters.length + candidates.length, VOTERS_MAX);
-  const isPair = isTwoNode(config, members);
+  const reachable = Math.min(voters.length + candidates.length, VOTERS_MAX);
+  const isPair = isTwoNode(facts);
   const wanted = reachable % 2 === 1 || (isPair && reachable === 2) ? reachable : reachable - 1;
-  const next = candidates[0];
   // Two nodes both vote only in two-node mode: without it the loss of either would stop the other.
-  const isOver = present.voters.length === 2 && members.length === 2 && !isPair;
-  const [, last] = present.voters;
-  if (isOver && last !== undefined && present.voters.every(isHeard)) {
-    return withoutVote(present, last);
-  }
-  // It replaces a voter that leaves, which loses its vote next.
-  const isHandedOn = leaver !== undefined && present.voters.length % 2 === 1;
-  const isChosen = (node: NodeId): boolean => role(node) === 'auto';
-  if (next === undefined || (present.voters.length >= wanted && !isHandedOn)) {
-    const spread = spreadBetter(present, candidates.filter(isChosen), isChosen, config);
-    if (spread !== undefined && present.voters.every(isHeard)) return spread;
-    return withoutEven(present, isChosen, joined, isHeard, config);
-  }
-  return {
-    voters: [...present.voters, next],
-    learners: present.learners.filter((node) => node !== next),
-  };
-}
-
-/** Number of other voters on the site of a node. A node that names no site is alone on its own. */
-function votesBeside(node: NodeId, { voters }: RaftConfiguration, config: ClusterConfig): number {
-  const siteOf = (other: NodeId): string | undefined => config.nodes[other]?.attributes.site;
-  const site = siteOf(node);
-  if (site === undefined) return 0;
-  return voters.filter((voter) => voter !== node && siteOf(voter) === site).length;
+  const isOver = voters.length === 2 && members.length === 2 && !isPair;
+  const [, last] = voters;
+  if (isOver && last !== undefined && voters.every(isHeard)) return withoutVote(present, last);
+  // It replaces a voter that leaves or is away, which loses its vote next.
+  const isReplaced = leaver !== undefined || (away.length > 0 && hasSuccessor);
+  const isHandedOn = isReplaced && voters.length % 2 === 1;
+  if (next !== undefined && (voters.length < wanted || isHandedOn)) return withVote(present, next);
+  return exchanged(present, candidates, facts) ?? withoutEven(present, facts);
 }
 
 /**
- * A learner on a site with fewer votes replaces a voter of the most crowded site, which is then removed as surplus.
- * Each exchange makes the distribution more even, so this ends.
+ * A voter that is away loses its vote: immediately if a learner takes it, otherwise after `AWAY_MS`. It loses it before
+ * the learner gets it, so that no majority depends on a node that has never voted. Only of three voters the learner comes
+ * first. A single voter that was shut down is expected back, so it keeps a vote that no learner takes.
  */
-function spreadBetter(
+function withoutAway(
   present: RaftConfiguration,
-  candidates: readonly NodeId[],
-  mayGo: (node: NodeId) => boolean,
-  config: ClusterConfig,
+  away: readonly MemberStatus[],
+  hasSuccessor: boolean,
+  facts: VoterFacts,
 ): RaftConfiguration | undefined {
-  const { voters, learners } = present;
-  const [next] = candidates;
-  if (voters.length < 3 || voters.length % 2 === 0 || next === undefined) return undefined;
-  const crowd = Math.max(0, ...voters.filter(mayGo).map((it) => votesBeside(it, present, config)));
-  if (crowd <= votesBeside(next, present, config)) return undefined;
-  return { voters: [...voters, next], learners: learners.filter((node) => node !== next) };
+  const count = present.voters.length;
+  const [first] = away;
+  if (first === undefined || count <= VOTERS_MIN) return undefined;
+  const isExpected = first.presence === 'left' && away.length === 1;
+  const isOverdue = !isExpected && hasLasted(first, AWAY_MS, facts);
+  // An even number is half of a change: the successor completes it, or the next voter that is away.
+  const isDue = count % 2 === 1 ? hasSuccessor || isOverdue : !hasSuccessor || count > VOTERS_MAX;
+  const next = withoutVote(present, first.node);
+  // While all nodes shut down, no vote changes.
+  return isDue && isQuorate(next, (node) => isStaying(node, facts)) ? next : undefined;
+}
+
+/**
+ * A requested voter or witness replaces a voter that the cluster has chosen, and a learner on a site with fewer votes
+ * replaces one of the most crowded site. That one is then removed as surplus. Each exchange improves the set, so this ends.
+ */
+function exchanged(
+  present: RaftConfiguration,
+  [next]: readonly NodeId[],
+  facts: VoterFacts,
+): RaftConfiguration | undefined {
+  const { voters } = present;
+  if (voters.length < VOTERS_MIN || voters.length % 2 === 0 || next === undefined) return undefined;
+  if (!voters.every((node) => isStaying(node, facts))) return undefined;
+  const beside = (node: NodeId): number => votesBeside(node, voters, facts.config);
+  const chosen = voters.filter((node) => roleOf(node, facts) === 'auto');
+  const isRequested = roleOf(next, facts) !== 'auto';
+  const isBetter = chosen.some((node) => isRequested || beside(node) > beside(next));
+  return isBetter ? withVote(present, next) : undefined;
 }
 
 /** Whether two nodes should both vote: each can prove that the other one has no power. */
-function isTwoNode(config: ClusterConfig, members: readonly MemberStatus[]): boolean {
+function isTwoNode({ config, members }: VoterFacts): boolean {
   const nodes = members.map(({ node }) => node);
   return config.options.twoNode && twoNodeLack(config, nodes) === undefined;
 }
@@ -124,7 +133,7 @@ function isTwoNode(config: ClusterConfig, members: readonly MemberStatus[]): boo
 /**
  * A voter that has left must not end yet if the remaining nodes would have no quorum without it. This is the next
  * step towards a voter set of only the remaining nodes; nodes that are already gone lose their vote first. Undefined
- * if the voter need not wait, if no node remains, or if a voter was lost: its vote is not given away in its absence.
+ * if the voter need not wait, if no node remains, or if the voters that are heard would be no majority.
  */
 export function handedOver(
   present: RaftConfiguration,
@@ -148,24 +157,19 @@ export function handedOver(
 }
 
 /**
- * Four voters survive no more losses than three, and need one more to be present. An interrupted hand-over of votes
- * leaves such a number. Nodes that are away lose their vote first, then those with the most other votes on their
- * site; requested voters stay. (Two voters are a case of their own.)
+ * Four voters survive no more losses than three, and need one more to be present. The removal of a voter that is away
+ * leaves such a number, and so does an exchange. (Two voters are a case of their own.)
  */
-function withoutEven(
-  present: RaftConfiguration,
-  mayGo: (node: NodeId) => boolean,
-  joined: readonly NodeId[],
-  isHeard: (node: NodeId) => boolean,
-  config: ClusterConfig,
-): RaftConfiguration | undefined {
-  if (present.voters.length < 4 || present.voters.length % 2 === 1) return undefined;
-  const rank = (node: NodeId): string =>
-    `${joined.includes(node) && isHeard(node) ? 0 : 1}${votesBeside(node, present, config)}`;
-  const last = sortedBy(present.voters.filter(mayGo), (node) => rank(node) + node).at(-1);
-  if (last === undefined) return undefined;
-  const next = withoutVote(present, last);
-  return isQuorate(next, isHeard) ? next : undefined;
+function withoutEven(present: RaftConfiguration, facts: VoterFacts): RaftConfiguration | undefined {
+  if (present.voters.length <= VOTERS_MIN || present.voters.length % 2 === 1) return undefined;
+  const surplus = surplusVoter(present, facts);
+  if (surplus === undefined) return undefined;
+  const next = withoutVote(present, surplus);
+  return isQuorate(next, facts.isHeard) ? next : undefined;
+}
+
+function withVote({ voters, learners }: RaftConfiguration, node: NodeId): RaftConfiguration {
+  return { voters: [...voters, node], learners: learners.filter((learner) => learner !== node) };
 }
 
 function withoutVote(present: RaftConfiguration, node: NodeId): RaftConfiguration {

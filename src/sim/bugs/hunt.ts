@@ -12,11 +12,13 @@ import { nodeBugs } from './node-bugs.ts';
 import { pairBugs } from './pair-bugs.ts';
 import { serviceBugs } from './service-bugs.ts';
 import { taskBugs } from './task-bugs.ts';
+import { voteBugs } from './vote-bugs.ts';
 
 export const allBugs: readonly Bug[] = [
   ...leaseBugs,
   ...heartBugs,
   ...lossBugs,
+  ...voteBugs,
   ...fenceBugs,
   ...nodeBugs,
   ...pairBugs,

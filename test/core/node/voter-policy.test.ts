@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { VoterFacts } from '../../../src/core/node/voter-choice.ts';
 import { handedOver, nextConfiguration } from '../../../src/core/node/voter-policy.ts';
 import type { RaftConfiguration } from '../../../src/core/raft/entry.ts';
 import { type ClusterConfig, defaultNode, type NodeConfig } from '../../../src/model/config.ts';
@@ -220,6 +221,12 @@ function member(text: string): MemberStatus {
   };
 }
 
+function calmFacts(members: readonly MemberStatus[], config: ClusterConfig): VoterFacts {
+  const always = (): boolean => true;
+  const leader = nodeId('a');
+  return { members, config, leader, isHeard: always, isInStep: always, going: [], wallMs: 0 };
+}
+
 describe('the voters that a cluster should have', () => {
   it.each(cases)('$what', ({ voters, learners, members, roles = {}, silent, going = '', next }) => {
     const present: RaftConfiguration = {
@@ -228,13 +235,11 @@ describe('the voters that a cluster should have', () => {
     };
     const nodes = Object.entries(roles).map(([name, role]) => [name, { ...defaultNode, role }]);
     const config: ClusterConfig = { ...configOf(), nodes: Object.fromEntries(nodes) };
-    const found = nextConfiguration(
-      present,
-      names(members).map(member),
-      config,
-      (node) => node !== silent,
-      names(going).map(nodeId),
-    );
+    const found = nextConfiguration(present, {
+      ...calmFacts(names(members).map(member), config),
+      isHeard: (node) => node !== silent,
+      going: names(going).map(nodeId),
+    });
     const text = found && `${found.voters.join(' ')} | ${found.learners.join(' ')}`;
     expect(text).toBe(next);
   });
@@ -263,7 +268,7 @@ describe('the voters of several sites', () => {
     };
     const members = placed.map(([name]) => member(name));
     for (let steps = 0; steps < 30; steps += 1) {
-      const next = nextConfiguration(present, members, config, () => true, []);
+      const next = nextConfiguration(present, calmFacts(members, config));
       if (next === undefined) return present.voters.toSorted().join(' ');
       const changed = Math.abs(next.voters.length - present.voters.length);
       expect(changed).toBeLessThanOrEqual(1);
@@ -318,7 +323,7 @@ describe('the voters of two nodes', () => {
       fencing: { ...noFencing, devices: names(devices).map(device) },
     };
     const present = { voters: names(voters).map(nodeId), learners: names(learners).map(nodeId) };
-    return nextConfiguration(present, names(members).map(member), config, () => true, [])?.voters;
+    return nextConfiguration(present, calmFacts(names(members).map(member), config))?.voters;
   }
 
   it('both vote in the two-node mode', () => {
