@@ -14,6 +14,11 @@ export const VOTERS_MAX = 7;
 /** Failures of nodes never reduce the number of voters below this. */
 export const VOTERS_MIN = 3;
 
+/** Number of voters that the cluster chooses of this number of nodes while all of them work. */
+export function usualVoters(nodes: number): number {
+  return Math.min(nodes % 2 === 1 ? nodes : Math.max(1, nodes - 1), VOTERS_MAX);
+}
+
 /** What the failure of a node means for the services of the cluster. */
 export interface Survival {
   /** Nodes whose failure stops services until they are back; empty: any one node may fail. */
@@ -104,8 +109,7 @@ export function plannedFacts(
   const isTwoNode = config.options.twoNode && isPossible;
   const canFence = isPossible && unprovenFencing(config).length === 0;
   const able = nodes.filter((node) => config.nodes[node]?.role !== 'learner');
-  const odd = able.length % 2 === 1 ? able.length : Math.max(1, able.length - 1);
-  const count = isTwoNode ? 2 : Math.min(odd, VOTERS_MAX);
+  const count = isTwoNode ? 2 : usualVoters(able.length);
   const isKnown = voters.length === count && voters.every((node) => able.includes(node));
   return {
     nodes,

@@ -1,14 +1,19 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { servingNodes } from '../../src/api/coordination-problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
 import type { Host } from '../lab/host.ts';
 import { nodePath } from '../lab/project.ts';
-import { floatingIp, holdfast, TestCluster } from './cluster.ts';
+import { agentUnit, floatingIp, holdfast, TestCluster, webConfig } from './cluster.ts';
+import { startCoordination } from './coordination-unit.ts';
 import { builtPrograms } from './programs.ts';
 
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await TestCluster.up({ name: 'e2e-votes', hosts: 5 });
+  const config = `${webConfig('default')}coordination: {}\n`;
+  cluster = await TestCluster.up({ name: 'e2e-votes', hosts: 5, config });
+  const agent = await agentUnit();
+  await Promise.all(cluster.lab.hosts.map((host) => startCoordination(host, [agent])));
 }, 300_000);
 
 afterAll(async () => {
@@ -48,6 +53,12 @@ test('of five hosts the last two serve, and after a power cut all wait for the l
         raft.voters.length % 2 === 1 &&
         failed.every(({ name }) => !raft.voters.some((voter) => voter === name)),
     );
+    await cluster.until('the hosts that are on have the only coordination servers', (status) => {
+      const { length } = cluster.running;
+      return (
+        status.coordination?.servers.length === length && servingNodes(status).length === length
+      );
+    });
     await cluster.untilCalm();
     const host = await cluster.activeHost();
     await host.powerOff();
@@ -59,6 +70,8 @@ test('of five hosts the last two serve, and after a power cut all wait for the l
   const [first, second, third] = failed;
   if (!kept || !other || !first || !second || !third) throw new Error('there are five hosts');
   expect(last).toBe([kept.name, other.name, third.name].toSorted().join(', '));
+
+  await holdfast(kept, ['tree', 'create', '/last', 'two']);
 
   await Promise.all([kept.powerOff(), other.powerOff()]);
   await Promise.all([first, second, kept].map((host) => host.powerOn()));
@@ -74,5 +87,7 @@ test('of five hosts the last two serve, and after a power cut all wait for the l
   await untilServed(third);
   await third.powerOn();
   await cluster.until('five voters again', ({ raft }) => raft.voters.length === 5);
+  await cluster.until('five servers again', (status) => servingNodes(status).length === 5);
+  expect(await holdfast(first, ['tree', 'get', '/last'])).toBe('two');
   await cluster.untilCalm();
 }, 600_000);

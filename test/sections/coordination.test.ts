@@ -147,6 +147,22 @@ describe('the list of servers', () => {
     expect(copy).toEqual(state);
   });
 
+  test('keeps the server of a node that has no vote only because another one is down', () => {
+    const [delta, echo] = [nodeId('delta'), nodeId('echo')];
+    const all = [alpha, bravo, charlie, delta, echo];
+    const members = (presence: 'joined' | 'down') => () =>
+      all.map((node, number) => member(node, node === echo ? { number, presence } : { number }));
+    lead({ members: members('joined'), voters: () => all });
+    lead({ members: members('joined'), voters: () => all });
+    lead({ members: members('down') });
+    expect([wanted(), state.list?.leaving]).toEqual([[alpha, bravo, charlie, delta], [echo]]);
+    expect(state.list?.wanted.at(-1)?.votes).toBe(false);
+    lead({ members: members('joined') });
+    expect(wanted()).toEqual([alpha, bravo, charlie, delta]);
+    lead({ members: () => members('joined')().slice(0, 4) });
+    expect(wanted()).toEqual([alpha, bravo, charlie]);
+  });
+
   test('has no shared witness', () => {
     const members = () => [
       member(alpha),

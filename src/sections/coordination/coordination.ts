@@ -88,7 +88,7 @@ class ServiceLeader implements SectionLeader<Coordination, Command> {
     const { level, now } = around;
     if (level < LIST_LEVEL || (this.#compareAt !== undefined && now < this.#compareAt)) return [];
     this.#compareAt = addMs(now, COMPARE_EVERY_MS);
-    const servers = wantedServers(service, list?.released ?? [], around);
+    const servers = wantedServers(service, list, around);
     if (servers.length === 0 || isSameServers(servers, list?.wanted ?? [])) return [];
     return [{ kind: 'append', command: { kind: 'want', servers } }];
   }

@@ -1,3 +1,4 @@
+import type { ClusterConfig } from '../../model/config.ts';
 import type { CoordinationConfig } from '../../model/coordination.ts';
 import {
   type CoordinationGroupStatus,
@@ -10,6 +11,7 @@ import {
 } from '../../model/coordination-status.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { MemberStatus } from '../../model/status.ts';
+import { usualVoters, VOTERS_MIN } from '../../model/survival.ts';
 import type { LeaderAround, SectionEntry } from '../section.ts';
 
 export type WantedServers = CoordinationServerList['wanted'];
@@ -23,18 +25,34 @@ const RELEASED_MS = 600_000;
 /** The servers that the service should have now. None: no node may run it. */
 export function wantedServers(
   config: CoordinationConfig,
-  released: readonly ReleasedServer[],
-  around: Pick<LeaderAround, 'members' | 'voters' | 'wallMs'>,
+  list: CoordinationServerList | undefined,
+  around: Pick<LeaderAround, 'config' | 'members' | 'voters' | 'wallMs'>,
 ): WantedServers {
+  const { released = [], wanted = [] } = list ?? {};
   const members = around
     .members()
     .filter((member) => !released.some((item) => isReleased(member, item, around.wallMs)));
-  const servers = coordinationServers(config, members, around.voters());
+  const voters = around.voters();
+  const spares = voters.length < VOTERS_MIN ? [] : spareNodes(members, around.config);
+  const kept = spares.filter(
+    (spare) => !voters.includes(spare) && wanted.some(({ node }) => node === spare),
+  );
+  const servers = coordinationServers(config, members, [...voters, ...kept]);
   if (servers.length > 0) return servers.map(({ node, votes }) => ({ node, votes }));
   if (config.nodes !== undefined) return [];
   // The only voter of two nodes is released: the data must be on the other one before that gets the vote.
   const next = members.find((member) => member.presence === 'joined' && mayServe(member));
   return next === undefined ? [] : [{ node: next.node, votes: true }];
+}
+
+/**
+ * The nodes that work, if all of them would vote were no other node away. One of them has given up its vote only to make the
+ * number odd: it keeps its server, because its programs may use no other one.
+ */
+function spareNodes(members: readonly MemberStatus[], { nodes }: ClusterConfig): readonly NodeId[] {
+  const able = members.filter(({ node }) => nodes[node]?.role !== 'learner');
+  const joined = able.filter(({ presence }) => presence === 'joined').map(({ node }) => node);
+  return joined.length <= usualVoters(able.length) ? joined : [];
 }
 
 function isReleased(member: MemberStatus, released: ReleasedServer, wallMs: number): boolean {
