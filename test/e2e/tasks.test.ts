@@ -36,7 +36,7 @@ rules:
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await TestCluster.up({ name: 'tasks', config });
+  cluster = await TestCluster.up({ name: 'task-runs', config });
 }, 240_000);
 afterAll(() => cluster?.down());
 
