@@ -3,8 +3,7 @@ import type { ControlClient } from '../client/control-client.ts';
 import { primitiveOf } from '../model/ids.ts';
 import { withSafeAdvice } from '../model/pgsql-agent.ts';
 import { partsOf, type ResourceView, resourceViews } from '../screen/resource-view.ts';
-import { type ChangeOptions, type ChangeResult, type Done, finish } from './change.ts';
-import { checkStarted } from './check-started.ts';
+import { type ChangeOptions, type ChangeResult, type Done, finish, makeChange } from './change.ts';
 import { checkKnown, resourceNames } from './known-names.ts';
 import { UserError } from './user-error.ts';
 
@@ -22,17 +21,15 @@ export async function askResource(
   options: ChangeOptions,
   place?: WantedPlace,
 ): Promise<ChangeResult> {
-  const endsAt = performance.now() + (options.waitMs ?? 0);
   const before = await client.status();
   checkKnown('resource', resource, resourceNames(before.resources));
   const view = viewOf(before, resource);
   const isThere =
     typeof place === 'object' && view?.state === 'running' && view.nodes.join() === place.node;
   if (isThere) return finish(client, { changed: false }, options);
-  const result = await finish(client, await ask(), options);
-  if (result.status !== undefined) {
-    await checkStarted(client, result.status, resource, endsAt);
-    if (place !== undefined) checkPlace(result.status, before, resource, place);
+  const result = await makeChange(client, ask, { ...options, mustRun: resource });
+  if (result.status !== undefined && place !== undefined) {
+    checkPlace(result.status, before, resource, place);
   }
   return result;
 }

@@ -20,6 +20,8 @@ export interface ChangeReport {
   readonly index: number;
   readonly settled: boolean | undefined;
   readonly plan: readonly string[];
+  /** Of a dry run: what should run and would not, with the reason; absent: nothing. */
+  readonly notRunning?: readonly string[];
 }
 
 /** A command that changes something and prints the result. */
@@ -41,12 +43,14 @@ export abstract class ChangeCommand extends ClusterCommand {
     sentence: string,
     before: string = sentence,
   ): ChangeReport {
-    const { changed, dryRun, index, plan, status } = result;
+    const { changed, dryRun, index, plan, notRunning = [], status } = result;
     if (dryRun) {
       this.log(changed ? `would change: ${safeText(sentence)}` : 'unchanged');
       for (const line of plan) this.log(`  ${safeText(line)}`);
       if (changed && plan.length === 0) this.log('  nothing would be started or stopped');
+      for (const line of notRunning) this.log(this.paint('bad', `  ${safeText(line)}`));
     } else this.log(changed ? safeText(sentence) : `unchanged: ${safeText(before)}`);
-    return { changed, dryRun, index, settled: status === undefined ? undefined : true, plan };
+    const settled = status === undefined ? undefined : true;
+    return { changed, dryRun, index, settled, plan, ...(notRunning.length > 0 && { notRunning }) };
   }
 }

@@ -2,7 +2,6 @@ import type { StatusReport } from '../api/requests.ts';
 import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient, DoneAnswer } from '../client/control-client.ts';
 import type { ClusterConfig } from '../model/config.ts';
-import { actionText, waitUntilSettled } from './wait-until-settled.ts';
 
 /** Options that every writing verb has. */
 export interface ChangeOptions {
@@ -11,6 +10,10 @@ export interface ChangeOptions {
   readonly dryRun: boolean;
   /** Looks at the new text of the configuration, and throws where it is not to be taken. */
   readonly check?: (text: string) => Promise<void>;
+  /** With --wait: a resource that must run afterwards, also if it was broken before. */
+  readonly mustRun?: string;
+  /** It applies a whole file. */
+  readonly isFile?: boolean;
 }
 
 /** The result of a writing verb. */
@@ -21,6 +24,8 @@ export interface ChangeResult {
   readonly index: number;
   /** With --dry-run: what the cluster would do. */
   readonly plan: readonly string[];
+  /** With --dry-run: what should run and would not, with the reason. */
+  readonly notRunning?: readonly string[];
   /** The cluster after it has settled, with --wait. */
   readonly status: StatusReport | undefined;
 }
@@ -51,14 +56,7 @@ export async function changeConfig(
     if (isSame && isCurrent) return finish(client, { changed: false }, options);
     await options.check?.(edited);
     try {
-      const { dryRun } = options;
-      const done = await client.configure({ text: edited, ifVersion: version, what, dryRun });
-      // A dry run changes nothing, but it would: the texts differ.
-      return await finish(
-        client,
-        { ...done, changed: done.changed || (dryRun && !isSame) },
-        options,
-      );
+      return await writeText(client, { text: edited, ifVersion: version, what }, isSame, options);
     } catch (error) {
       const met = error instanceof ClusterError && error.code === 'conflict';
       if (!met || attempt >= TRIES) throw error;
@@ -67,11 +65,32 @@ export async function changeConfig(
   }
 }
 
+/** A new text of the configuration. */
+export type NewText = Omit<Parameters<ControlClient['configure']>[0], 'dryRun'>;
+
+/** Replaces the text of the configuration, or tries that out. `isSame`: it equals the text that it replaces. */
+export function writeText(
+  client: ControlClient,
+  change: NewText,
+  isSame: boolean,
+  options: ChangeOptions,
+): Promise<ChangeResult> {
+  const write = async (): Promise<Done> => {
+    const done = await client.configure({ ...change, dryRun: options.dryRun });
+    if (!options.dryRun || isSame) return done;
+    const { supposeText } = await import('./try-out.ts');
+    return supposeText(client, change.text);
+  };
+  return makeChange(client, write, options);
+}
+
 /** The result of a request, or of a simulated one, which has no entry in the log. */
-export interface Done extends Partial<Pick<DoneAnswer, 'index' | 'plan'>> {
+export interface Done extends Partial<Pick<DoneAnswer, 'index'>> {
   readonly changed: boolean;
   /** Of a simulation. */
   readonly steps?: readonly string[];
+  /** Of a simulation: the resources that should run and would not, each with the reason. */
+  readonly notRunning?: readonly string[];
 }
 
 /** The text of a configuration that was never written as a text. */
@@ -80,15 +99,26 @@ export async function generatedText(config: ClusterConfig): Promise<string> {
   return writeConfig(config);
 }
 
-/** Waits where that is wanted, and gives the result of a write. */
-export async function finish(
+/** Makes a change, or tries it out; with --wait, waits for its result and throws if that does not run. */
+export async function makeChange(
+  client: ControlClient,
+  write: () => Promise<Done>,
+  { waitMs, dryRun, mustRun, isFile }: ChangeOptions,
+): Promise<ChangeResult> {
+  const before = waitMs === undefined || dryRun ? undefined : await client.status();
+  const { changed, index = 0, steps: plan = [], notRunning = [] } = await write();
+  const result = { changed, dryRun, index, plan, notRunning };
+  if (before === undefined || waitMs === undefined) return { ...result, status: undefined };
+  const { waitForResult } = await import('./wait-for-result.ts');
+  const written = { before, index, changed, waitMs, mustRun, isFile };
+  return { ...result, status: await waitForResult(client, written) };
+}
+
+/** The same where nothing is written: there is nothing to change, or it is a dry run. */
+export function finish(
   client: ControlClient,
   done: Done,
-  { waitMs, dryRun }: ChangeOptions,
+  options: ChangeOptions,
 ): Promise<ChangeResult> {
-  const { changed, index = 0 } = done;
-  const wait = waitMs !== undefined && !dryRun;
-  const status = wait ? await waitUntilSettled(client, index, waitMs) : undefined;
-  const plan = done.steps ?? (done.plan ?? []).map(actionText);
-  return { changed, dryRun, index, plan, status };
+  return makeChange(client, async () => done, options);
 }

@@ -2,7 +2,7 @@ import { string } from '@oclif/core/args';
 import { string as text } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { nodeId, resourceId } from '../model/ids.ts';
-import { finish } from './change.ts';
+import { makeChange } from './change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from './change-command.ts';
 import { checkKnown, cleanableNames, nodeNames } from './known-names.ts';
 import { tryOut } from './try-out.ts';
@@ -33,10 +33,11 @@ export abstract class CleanupCommand extends ChangeCommand {
       resource: resource === undefined ? undefined : resourceId(resource),
       node: node === undefined ? undefined : nodeId(node),
     };
-    const done = options.dryRun
-      ? await tryOut(this.client, { kind: action, ...about, by: '' })
-      : await this.client.ask(action, { resource, node });
-    const result = await finish(this.client, done, options);
+    const write = () =>
+      options.dryRun
+        ? tryOut(this.client, { kind: action, ...about, by: '' })
+        : this.client.ask(action, { resource, node });
+    const result = await makeChange(this.client, write, options);
     return this.report(result, ...this.sentences(resource ?? 'all resources'));
   }
 }

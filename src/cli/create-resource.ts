@@ -5,7 +5,6 @@ import type { NewResource } from '../model/config-file/edit-config.ts';
 import { resourceId } from '../model/ids.ts';
 import { resourceById } from '../model/resources.ts';
 import { type ChangeOptions, type ChangeResult, changeConfig } from './change.ts';
-import { checkStarted } from './check-started.ts';
 import { resourceNames } from './known-names.ts';
 import { UserError } from './user-error.ts';
 
@@ -52,12 +51,7 @@ export async function createResource(
     return checkedText(editing.createResource(text, resource), trouble, config);
   };
   const what = `resource create ${resource.name}`;
-  const endsAt = performance.now() + (options.waitMs ?? 0);
-  const result = await changeConfig(client, what, edit, options);
-  if (result.status !== undefined) {
-    await checkStarted(client, result.status, resource.name, endsAt);
-  }
-  return result;
+  return changeConfig(client, what, edit, { ...options, mustRun: resource.name });
 }
 
 function sameResource(

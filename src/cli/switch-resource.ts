@@ -1,7 +1,6 @@
 import type { ControlClient } from '../client/control-client.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { type ChangeOptions, type ChangeResult, changeConfig } from './change.ts';
-import { checkStarted } from './check-started.ts';
 import { checkChangeable, checkKnown, resourceNames } from './known-names.ts';
 
 /** Sets whether the cluster may act on a resource. */
@@ -18,7 +17,7 @@ export function switchManagement(
 }
 
 /** Starts or stops a resource by its intended state; with --wait, checks that it came so. */
-export async function switchResource(
+export function switchResource(
   client: ControlClient,
   resource: string,
   stopped: boolean,
@@ -26,12 +25,8 @@ export async function switchResource(
 ): Promise<ChangeResult> {
   const what = `resource ${stopped ? 'stop' : 'start'} ${resource}`;
   const change = { key: 'stopped', on: stopped } as const;
-  const endsAt = performance.now() + (options.waitMs ?? 0);
-  const result = await editResource(client, resource, what, change, options);
-  if (result.status !== undefined && !stopped) {
-    await checkStarted(client, result.status, resource, endsAt);
-  }
-  return result;
+  const wanted = stopped ? options : { ...options, mustRun: resource };
+  return editResource(client, resource, what, change, wanted);
 }
 
 async function editResource(

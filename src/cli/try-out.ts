@@ -1,16 +1,20 @@
 import type { ControlClient } from '../client/control-client.ts';
 import type { Unstamped } from '../forecast/dry-run.ts';
 import type { Question } from '../forecast/question.ts';
-import type { ForecastStep } from '../forecast/steps.ts';
 import type { Command } from '../model/command.ts';
+import { reasonText } from '../model/reason-text.ts';
+import type { SavedState } from '../model/saved-state.ts';
 import type { Done } from './change.ts';
+import { configFor } from './config-for.ts';
 import { stepText } from './render/forecast-text.ts';
 
 /** With --dry-run: what the cluster would do about a command of its log, and whether it would take it. */
 export async function tryOut(client: ControlClient, command: Unstamped<Command>): Promise<Done> {
-  const { previewCommand } = await import('../forecast/preview-command.ts');
-  const { changed, steps } = previewCommand(await client.state(), command);
-  return { changed, steps: stepTexts(steps) };
+  const { wouldChange } = await import('../forecast/preview-command.ts');
+  const saved = await client.state();
+  return wouldChange(saved, command)
+    ? effectsOf(saved, { commands: [command] })
+    : { changed: false };
 }
 
 /** The same about something that happens to it. */
@@ -18,13 +22,29 @@ export async function supposeThat(
   client: ControlClient,
   question: Partial<Question>,
 ): Promise<Done> {
-  const { forecast } = await import('../forecast/forecast.ts');
-  const { noQuestion } = await import('../forecast/question.ts');
-  const { steps } = forecast(await client.state(), { ...noQuestion, ...question });
-  return { changed: true, steps: stepTexts(steps) };
+  return effectsOf(await client.state(), question);
 }
 
-/** Looks change nothing, and there are many. */
-function stepTexts(steps: readonly ForecastStep[]): readonly string[] {
-  return steps.filter(({ action }) => action !== 'probe').map(stepText);
+/** The same about a new text of the configuration that the agent has accepted, and commands that follow it. */
+export async function supposeText(
+  client: ControlClient,
+  text: string,
+  commands: readonly Unstamped<Command>[] = [],
+): Promise<Done> {
+  const config = await configFor(text, await client.config(), await client.status());
+  return supposeThat(client, { config, commands });
+}
+
+/** All steps until the cluster has settled. Probes change nothing, and there are many. */
+async function effectsOf(saved: SavedState, question: Partial<Question>): Promise<Done> {
+  const { previewOf } = await import('../forecast/preview-command.ts');
+  const { steps, unfulfilled } = previewOf(saved, question);
+  return {
+    changed: true,
+    steps: steps.filter(({ action }) => action !== 'probe').map(stepText),
+    notRunning: unfulfilled.map(({ instance, action, reason }) => {
+      const what = action === undefined ? `${instance} would not run` : `not possible: ${action}`;
+      return `${what}: ${reasonText(reason)}`;
+    }),
+  };
 }

@@ -5,7 +5,7 @@ import { nextTryText } from '../model/next-try.ts';
 import type { PlannedAction } from '../model/plan.ts';
 import { UserError } from './user-error.ts';
 
-const POLL_MS = 100;
+export const POLL_MS = 100;
 /** Time for other nodes to hear that this one leaves, if none of them needs it. */
 const ALONE_MS = 3000;
 
@@ -119,7 +119,8 @@ export function ignorePassing(error: unknown): undefined {
   throw error;
 }
 
-function pendingError(status: StatusReport | undefined, timeoutMs: number): UserError {
+/** A timeout, with the actions that are pending. */
+export function pendingError(status: StatusReport | undefined, timeoutMs: number): UserError {
   const pending = status === undefined ? ['the agent does not answer'] : pendingTexts(status);
   const message = [`not finished within ${timeoutMs / 1000} s; pending:`, ...pending].join('\n');
   return new UserError('timeout', message, 'holdfast status');
@@ -139,6 +140,6 @@ function pendingTexts(status: StatusReport): readonly string[] {
   ];
 }
 
-export function actionText({ action, instance, node, inFlight }: PlannedAction): string {
+function actionText({ action, instance, node, inFlight }: PlannedAction): string {
   return `${action} ${instance} on ${node}${inFlight ? ' (in progress)' : ''}`;
 }

@@ -9,20 +9,25 @@ import { type InstancePlaces, placesOf } from './instance-places.ts';
 import { apply, noQuestion, type Question } from './question.ts';
 import { QuestionError } from './question-error.ts';
 
-export interface CommandPreview {
-  readonly changed: boolean;
-  readonly steps: Forecast['steps'];
-}
-
-/** Tries a command of the log out. Throws a `QuestionError` with the words in which the cluster would refuse it. */
-export function previewCommand(saved: SavedState, command: Unstamped<Command>): CommandPreview {
+/** Whether a command of the log changes anything. Throws a `QuestionError` with the words in which the cluster would refuse it. */
+export function wouldChange(saved: SavedState, command: Unstamped<Command>): boolean {
   const dryRun = new DryRun(ClusterState.fromImage(saved.image), saved.wallMs);
   if (command.kind === 'wish' && command.wish.kind === 'move') {
     const refusal = moveRefusal(dryRun.input(), command.wish.resource, command.wish.to);
     if (refusal !== undefined) throw new QuestionError('unsafe', refusal);
   }
-  if (!apply(dryRun, command)) return { changed: false, steps: [] };
-  return { changed: true, steps: forecast(saved, { ...noQuestion, commands: [command] }).steps };
+  return apply(dryRun, command);
+}
+
+/** The steps after a change, and what is left undone with it and would not be without it. */
+export function previewOf(
+  saved: SavedState,
+  change: Partial<Question>,
+): Pick<Forecast, 'steps' | 'unfulfilled'> {
+  const { steps, unfulfilled } = forecast(saved, { ...noQuestion, ...change });
+  const anyway = unfulfilled.length === 0 ? [] : forecast(saved, noQuestion).unfulfilled;
+  const known = new Set(anyway.map(({ instance }) => instance));
+  return { steps, unfulfilled: unfulfilled.filter(({ instance }) => !known.has(instance)) };
 }
 
 /** What a change would end: it runs, or has a promoted copy, without the change and nowhere with it. */

@@ -114,10 +114,14 @@ test('node remove --leave has a working node leave first', async () => {
 
 test('node remove --leave waits for the node at least as long with a short --wait', async () => {
   way = [{}, {}, {}, {}, leaves];
-  agent.refuse = (request) =>
-    request.kind === 'remove-node'
-      ? { kind: 'done', changed: true, index: agent.status.raft.appliedIndex, plan: undefined }
-      : answer(request);
+  agent.refuse = (request) => {
+    if (request.kind !== 'remove-node') return answer(request);
+    // Its resources have moved away.
+    const { facts, raft } = agent.status;
+    const instances = facts.instances.map((item) => ({ ...item, node: agent.status.self }));
+    agent.status = { ...agent.status, facts: { ...facts, instances } };
+    return { kind: 'done', changed: true, index: raft.appliedIndex, plan: undefined };
+  };
   const { exitCode, error } = await run(
     'node',
     'remove',

@@ -56,11 +56,6 @@ function answer(request: ApiRequest): ApiResponse | undefined {
   switch (request.kind) {
     case 'state':
       return { kind: 'state', state: savedFrom(state) };
-    case 'configure': {
-      const snapshot = new DryRun(state, wallMs).input();
-      const plan = schedule({ ...snapshot, config: request.config }).actions;
-      return { kind: 'done', changed: false, index: 0, plan };
-    }
     case 'ask-host': {
       const { node } = request;
       const [first, , ...others] = healthyHost(node).ways;

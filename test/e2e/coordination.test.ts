@@ -65,10 +65,11 @@ describe('the coordination service of a cluster', { timeout: 120_000 }, () => {
   });
 
   it('serves clients on each node, and all have the same data', async () => {
-    await cluster.configure(config);
-    await cluster.until('all servers serve', (status) => serving(status) === 3);
     const [first, second, third] = cluster.lab.hosts as [Host, Host, Host];
+    // One after the other, as in the manual.
+    await holdfast(first, ['apply', '-f', '-', '--wait'], { input: config });
     await holdfast(first, ['tree', 'create', '/shop/config', 'colour: red', '--parents']);
+    await cluster.until('all servers serve', (status) => serving(status) === 3);
     expect(await holdfast(second, ['tree', 'get', '/shop/config'])).toBe('colour: red');
     const server = ['--server', `${first.address(0)}:2181`];
     expect(await holdfast(third, ['tree', 'ls', '/shop', ...server])).toBe('config\n');

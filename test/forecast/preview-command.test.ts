@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Unstamped } from '../../src/forecast/dry-run.ts';
-import { previewCommand } from '../../src/forecast/preview-command.ts';
+import { previewOf, wouldChange } from '../../src/forecast/preview-command.ts';
 import type { Command } from '../../src/model/command.ts';
 import { nodeId, resourceId } from '../../src/model/ids.ts';
 import { runningState, savedFrom } from './sample.ts';
@@ -20,7 +20,7 @@ function move(to: string): Unstamped<Command> {
 describe('a move that is tried out', () => {
   test('is refused with the rule that would take it back', () => {
     const saved = savedFrom(runningState(text, ['alpha', 'bravo', 'charlie']));
-    expect(() => previewCommand(saved, move('bravo'))).toThrow(
+    expect(() => wouldChange(saved, move('bravo'))).toThrow(
       /^web cannot move to bravo: .*prefer-web-alpha prefers alpha$/,
     );
   });
@@ -28,7 +28,8 @@ describe('a move that is tried out', () => {
   test('is told with its steps where nothing takes it back', () => {
     const free = text.slice(0, text.indexOf('rules:'));
     const saved = savedFrom(runningState(free, ['alpha', 'bravo', 'charlie']));
-    const { changed, steps } = previewCommand(saved, move('bravo'));
+    const changed = wouldChange(saved, move('bravo'));
+    const { steps } = previewOf(saved, { commands: [move('bravo')] });
     expect(changed).toBe(true);
     const done = steps.filter(({ action }) => action !== 'probe');
     expect(done.map(({ action, node }) => `${action} ${node}`)).toEqual([

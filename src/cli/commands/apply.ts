@@ -18,7 +18,7 @@ import {
   noPreview,
   previewOf,
 } from '../apply-preview.ts';
-import { finish } from '../change.ts';
+import { finish, writeText } from '../change.ts';
 import {
   ChangeCommand,
   type ChangeFlags,
@@ -162,12 +162,16 @@ export default class Apply extends ChangeCommand {
     const dryRun = flags['dry-run'];
     const what = `${APPLIED}${name}`;
     const mustNote = isNews && isCurrent && !dryRun;
-    const done =
+    const options = { ...changeOptions(flags), isFile: true };
+    const result =
       isSame && !mustNote
-        ? { changed: false }
-        : await this.client.configure({ text, ifVersion: version, what, dryRun, ...note });
-    const changed = done.changed || (dryRun && !isSame);
-    const result = await finish(this.client, { ...done, changed }, changeOptions(flags));
+        ? await finish(this.client, { changed: false }, options)
+        : await writeText(
+            this.client,
+            { text, ifVersion: version, what, ...note },
+            isSame,
+            options,
+          );
     const summary = changesText(preview.changes);
     const sentence = dryRun ? summary : `applied ${name}: ${summary}`;
     return this.report(result, sentence, `the cluster has the configuration of ${name}`);
@@ -178,7 +182,7 @@ export default class Apply extends ChangeCommand {
     if (file === '-') return;
     const from = `-f ${quoted(safeText(file))}${exact ? ' --exact' : ''}`;
     if (plan.length > 0) {
-      this.log(`these are the first steps; for all of them: holdfast simulate ${from}`);
+      this.log(`for the reasons of these steps: holdfast simulate ${from}`);
     }
     const command = `holdfast apply ${from}${rename ? ' --rename' : ''} --index=${version}`;
     this.log(`to apply it, unless the configuration changes before that: ${command}`);

@@ -6,7 +6,7 @@ import type { StatusReport } from '../../api/requests.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { FenceRequest } from '../../model/fencing.ts';
 import { listText } from '../../model/reason-text.ts';
-import { finish } from '../change.ts';
+import { type Done, makeChange } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { parseSettings, setSettings } from '../change-settings.ts';
 import { ClusterCommand } from '../cluster-command.ts';
@@ -17,6 +17,7 @@ import { checkKnown, nodeNames } from '../known-names.ts';
 import { PartCommand } from '../part-command.ts';
 import { deviceLines, fenceHistoryLines, fenceLines, testedText } from '../render/fence-lines.ts';
 import { NodeCommand } from '../resource-command.ts';
+import { tryOut } from '../try-out.ts';
 import { UserError } from '../user-error.ts';
 import { poll } from '../wait-until-settled.ts';
 
@@ -280,10 +281,13 @@ class FenceConfirm extends ChangeCommand {
       member?.presence === 'lost' || (member?.presence === 'down' && member.proof === 'lease');
     const question = `confirm that ${node} is powered off; if it is still running, its resources run twice (split brain)`;
     await confirmOff(node, flags.typed, isDoubted && !options.dryRun ? question : undefined);
-    const done = options.dryRun
-      ? { changed: isDoubted }
-      : await this.client.ask('fence-confirm', { node });
-    const result = await finish(this.client, done, options);
+    const write = async (): Promise<Done> => {
+      if (!options.dryRun) return this.client.ask('fence-confirm', { node });
+      if (!isDoubted) return { changed: false };
+      const { node: id, incarnation } = member;
+      return tryOut(this.client, { kind: 'down', node: id, incarnation, proof: 'confirmed' });
+    };
+    const result = await makeChange(this.client, write, options);
     return this.report(result, `${node} is now treated as down`);
   }
 }

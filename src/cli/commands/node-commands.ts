@@ -6,7 +6,7 @@ import { nodeId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
 import { type NodeView, nodeViews } from '../../screen/node-view.ts';
 import { nodeLines } from '../../screen/status-screen.ts';
-import { type ChangeOptions, changeConfig, type Done, finish } from '../change.ts';
+import { type ChangeOptions, changeConfig, type Done, finish, makeChange } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { parseSettings } from '../change-settings.ts';
 import { checkHarm } from '../check-harm.ts';
@@ -21,6 +21,7 @@ import { checkPower, powerNode } from '../power-node.ts';
 import { releaseServer, removalWarnings } from '../release-server.ts';
 import { NodeCommand } from '../resource-command.ts';
 import { checkRole } from '../shared-witness.ts';
+import { leavingCommand, removeCommand } from '../supposed-commands.ts';
 import { switchNode } from '../switch-node.ts';
 import { tryOut } from '../try-out.ts';
 import { UserError } from '../user-error.ts';
@@ -214,11 +215,12 @@ class NodeAttribute extends ChangeCommand {
     const sentence =
       value === undefined ? `${node} has no attribute ${name}` : `${name} of ${node} is ${value}`;
     if (flags.transient) {
-      const done = options.dryRun
-        ? await this.#tryOut(status, node, name, value)
-        : await this.client.ask('set-attribute', { node, name, value });
+      const write = () =>
+        options.dryRun
+          ? this.#tryOut(status, node, name, value)
+          : this.client.ask('set-attribute', { node, name, value });
       return this.report(
-        await finish(this.client, done, options),
+        await makeChange(this.client, write, options),
         `${sentence}, until it leaves the cluster or is lost`,
       );
     }
@@ -295,34 +297,34 @@ class NodeRemove extends NodeCommand {
       const nothing = { changed: false };
       return this.report(await finish(this.client, nothing, options), sentence);
     }
-    const isMember = status.facts.members.some(
-      (member) => member.node === node && member.presence === 'joined',
-    );
-    if (!isMember) this.doubt(removalWarnings(status, node));
+    if (flags.leave) checkLeave(status, node);
+    const member = status.facts.members.find((item) => item.node === node);
+    if (member?.presence !== 'joined') this.doubt(removalWarnings(status, node));
+    const leaves = flags.leave && member?.presence === 'joined';
     if (options.dryRun) {
-      const command = { kind: 'remove-node', node: nodeId(node) } as const;
-      const would = await tryOut(this.client, { ...command, newDatagramSecret: undefined, by: '' });
+      const would = await tryOut(
+        this.client,
+        leaves ? leavingCommand(member) : removeCommand(nodeId(node)),
+      );
       return this.report(await finish(this.client, would, options), sentence);
     }
-    if (flags.leave) checkLeave(status, node);
     await confirm(`remove node ${node}: it needs a new join token to come back`, node, flags.yes);
-    if (flags.leave && isMember) {
-      const report = (line: string): void => this.logToStderr(line);
-      const waitMs = Math.max(flags.wait ?? 0, LEAVE_MS);
-      await releaseServer(this.client, status, node, report);
-      await powerNode(this.client, { node, action: 'leave', waitMs, report });
-    }
-    const done = await this.client.removeNode(node);
-    if (flags['keep-config']) {
-      return this.report(await finish(this.client, done, options), `${node} is removed`);
-    }
-    const { forgetNode } = await import('../../model/config-file/edit-config.ts');
-    const edit = (text: string) => forgetNode(text, node);
-    await changeConfig(this.client, `node remove ${node}`, edit, {
-      waitMs: undefined,
-      dryRun: false,
-    });
-    return this.report(await finish(this.client, done, options), `${node} is removed`);
+    const write = async (): Promise<Done> => {
+      if (leaves) {
+        const report = (line: string): void => this.logToStderr(line);
+        const waitMs = Math.max(flags.wait ?? 0, LEAVE_MS);
+        await releaseServer(this.client, status, node, report);
+        await powerNode(this.client, { node, action: 'leave', waitMs, report });
+      }
+      const done = await this.client.removeNode(node);
+      if (flags['keep-config']) return done;
+      const { forgetNode } = await import('../../model/config-file/edit-config.ts');
+      const edit = (text: string) => forgetNode(text, node);
+      const direct = { waitMs: undefined, dryRun: false };
+      await changeConfig(this.client, `node remove ${node}`, edit, direct);
+      return done;
+    };
+    return this.report(await makeChange(this.client, write, options), `${node} is removed`);
   }
 }
 

@@ -1,9 +1,10 @@
 import { string } from '@oclif/core/args';
 import { string as text } from '@oclif/core/flags';
 import { exitCodes } from '../../api/exit-codes.ts';
+import { nodeId } from '../../model/ids.ts';
 import { nodeDirectories } from '../../model/node-directories.ts';
 import type { RecoverReport } from '../../provision/local-types.ts';
-import { finish } from '../change.ts';
+import { type Done, makeChange } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
@@ -13,6 +14,8 @@ import { invoker } from '../invoker.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { localProvision } from '../local-provision.ts';
 import { type QuorumView, quorumLines, quorumView } from '../render/quorum-view.ts';
+import { overrideCommands } from '../supposed-commands.ts';
+import { supposeThat } from '../try-out.ts';
 
 class QuorumRecover extends ClusterCommand {
   static override summary = 'Recover a cluster whose majority of voters is permanently lost.';
@@ -116,11 +119,13 @@ class QuorumOverride extends ChangeCommand {
       `confirm that ${node} is powered off: if it is still running, resources run twice (split brain); ` +
       'changes that it made alone since the last contact are lost';
     await confirmOff(node, flags.typed, options.dryRun ? undefined : question);
-    const done = options.dryRun
-      ? { changed: !status.raft.quorate }
-      : await this.client.ask('override', { peer: node });
+    const write = async (): Promise<Done> => {
+      if (!options.dryRun) return this.client.ask('override', { peer: node });
+      if (status.raft.quorate) return { changed: false };
+      return supposeThat(this.client, { commands: overrideCommands(status, nodeId(node)) });
+    };
     const sentence = `${status.self} continues alone: ${node} is treated as powered off`;
-    return this.report(await finish(this.client, done, options), sentence);
+    return this.report(await makeChange(this.client, write, options), sentence);
   }
 }
 

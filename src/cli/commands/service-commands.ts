@@ -12,7 +12,7 @@ import {
   type MaintenanceOf,
   maintenanceKey,
 } from '../../sections/services/services-state.ts';
-import { finish } from '../change.ts';
+import { type Done, makeChange } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
@@ -138,13 +138,14 @@ class ServiceMaintenance extends ChangeCommand {
     const of = { service, node: node === undefined ? undefined : nodeId(node), id };
     const body = off ? { ...of, off } : { ...of, reason };
     const options = changeOptions(flags);
-    const done = options.dryRun
-      ? { changed: (await this.#reasonFor(of)) !== (off ? undefined : reason) }
-      : await this.client.changeSection('services', 'maintenance', body);
+    const write = async (): Promise<Done> =>
+      options.dryRun
+        ? { changed: (await this.#reasonFor(of)) !== (off ? undefined : reason) }
+        : await this.client.changeSection('services', 'maintenance', body);
     const what = id ?? service ?? 'every service';
     const where = node === undefined ? '' : ` on ${node}`;
     return this.report(
-      await finish(this.client, done, options),
+      await makeChange(this.client, write, options),
       off ? `${what}${where} is not in maintenance` : `clients no longer get ${what}${where}`,
     );
   }

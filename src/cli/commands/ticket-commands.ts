@@ -1,6 +1,6 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
-import { finish } from '../change.ts';
+import { makeChange } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
@@ -27,10 +27,11 @@ export abstract class TicketCommand extends ChangeCommand {
     const { state } = this;
     const options = changeOptions(flags);
     const set = { ticket, granted: state !== 'revoked', standby: state === 'standby' };
-    const done = options.dryRun
-      ? await tryOut(this.client, { kind: 'ticket', ...set, by: '' })
-      : await this.client.ticket(ticket, state);
-    const result = await finish(this.client, done, options);
+    const write = () =>
+      options.dryRun
+        ? tryOut(this.client, { kind: 'ticket', ...set, by: '' })
+        : this.client.ticket(ticket, state);
+    const result = await makeChange(this.client, write, options);
     return this.report(result, `ticket ${ticket} ${sentences[state]}`);
   }
 }

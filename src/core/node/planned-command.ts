@@ -13,7 +13,7 @@ import { moveRefusal } from '../scheduler/move-refusal.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { isHeard, type NodeContext } from './context.ts';
 import { append, errorResponse, type Next, refuse, unchanged } from './next-command.ts';
-import { planNow, snapshotNow } from './planning.ts';
+import { planNow, planWith, snapshotNow } from './planning.ts';
 
 /*
  * How the leader handles a request that changes the cluster. The result (`Next`) is one command for the log, or an
@@ -172,7 +172,7 @@ function configureCommand(
   const trouble = linkTrouble(request.config, context);
   if (trouble !== undefined) return trouble;
   if (request.dryRun) {
-    const plan = planNow(context, { config: request.config })?.plan.actions;
+    const plan = planWith(context, request.config)?.actions;
     const response: ApiResponse = { kind: 'done', changed: false, index: state.index, plan };
     return { kind: 'answer', response };
   }

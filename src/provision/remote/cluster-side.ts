@@ -1,3 +1,4 @@
+import { otherExitCodes } from '../../api/exit-codes.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { renameNode } from '../../model/config-file/rename-node.ts';
 import { BY_COMMAND_VARIABLE } from '../../model/config-revision.ts';
@@ -71,11 +72,20 @@ export class RemoteCluster implements ClusterSide {
     await this.#ask(`if ${knowsExact}; then ${apply} --exact; else ${apply}; fi`);
   }
 
-  /** Applies a configuration file; returns whether anything changed. */
-  async apply(text: string, dryRun: boolean): Promise<boolean> {
-    const flags = dryRun ? '--dry-run' : '--wait=60s';
-    const command = `printf %s ${quoted(text)} | holdfast apply -f - ${flags} --json`;
+  /** Whether a configuration file would change anything. */
+  async differs(text: string): Promise<boolean> {
+    const command = `printf %s ${quoted(text)} | holdfast apply -f - --dry-run --json`;
     return (await this.#ask<{ readonly changed: boolean }>(command)).changed;
+  }
+
+  /** Applies a configuration file. Returns what does not run afterwards, in words; undefined: everything does. */
+  async apply(text: string): Promise<string | undefined> {
+    const command = `printf %s ${quoted(text)} | holdfast apply -f - --wait=60s --json`;
+    const { exitCode, stdout, stderr } = await this.#remote.sh(command, commandMs);
+    if (exitCode === 0) return undefined;
+    const words = errorWords(stdout) ?? (stderr.trim() || 'holdfast apply has failed');
+    if (exitCode === otherExitCodes.unsatisfied) return words;
+    throw new Error(words);
   }
 
   async #ask<T>(command: string): Promise<T> {

@@ -327,11 +327,13 @@ async function applied(
       voters = (await side.status()).raft.voters;
       return voters.length >= wanted;
     });
-    const isNeeded = config.isWritten && (await side.apply(config.text, true));
+    const isNeeded = config.isWritten && (await side.differs(config.text));
     if (isNeeded) {
       say({ host: side.host, state: 'doing', text: 'applying the configuration' });
-      await side.apply(config.text, false);
-      say({ host: side.host, state: 'done', text: 'applied the configuration' });
+      // The cluster is complete also if a service still needs work, such as its data.
+      const trouble = await side.apply(config.text);
+      const text = `applied the configuration${trouble === undefined ? '' : `; ${trouble}`}`;
+      say({ host: side.host, state: 'done', text });
     }
     await side.setByCommand(config.byFlags);
     return { configChanged: isNeeded, configFailure: undefined, voters };

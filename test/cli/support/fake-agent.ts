@@ -9,6 +9,7 @@ import type { ConfigRevision } from '../../../src/model/config-revision.ts';
 import type { ClusterEvent } from '../../../src/model/event.ts';
 import { explain } from '../../../src/model/explain.ts';
 import type { ResourceId } from '../../../src/model/ids.ts';
+import { runningState, savedFrom } from '../../forecast/sample.ts';
 import { calm, configOf, linksOfAll, siteText } from './status-fixture.ts';
 
 type Configure = Extract<ApiRequest, { readonly kind: 'configure' }>;
@@ -94,6 +95,10 @@ export class FakeAgent {
         const events = this.events.filter(({ number }) => number > request.after);
         const last = this.events.at(-1)?.number ?? 0;
         return { kind: 'events', events: events.slice(0, request.limit), last };
+      }
+      case 'state': {
+        const names = this.status.facts.members.map(({ node }) => node);
+        return { kind: 'state', state: savedFrom(runningState(this.text ?? siteText, names)) };
       }
       case 'agents':
         return { kind: 'agents', agents: fakeAgents };

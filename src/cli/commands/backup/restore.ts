@@ -2,15 +2,17 @@ import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
+import { nodeId } from '../../../model/ids.ts';
 import { type BackupContent, readBackup } from '../../backup-file.ts';
 import { changedSections, restoreSection } from '../../backup-sections.ts';
-import { type ChangeOptions, finish } from '../../change.ts';
+import { type ChangeOptions, type Done, finish, makeChange } from '../../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
 import { confirm } from '../../confirm.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
 import { risksOf } from '../../planned-survival.ts';
 import { quoted } from '../../render/command-lines.ts';
 import { restoreTree, treeBackupFile } from '../../tree-backup.ts';
+import { supposeText } from '../../try-out.ts';
 import { UserError } from '../../user-error.ts';
 
 /** A permanent attribute that differs from the backup. */
@@ -58,24 +60,27 @@ export default class BackupRestore extends ChangeCommand {
       const what = `replace configuration ${version} with the one in ${args.file}`;
       await confirm(what, status.cluster, flags.yes);
     }
-    const done =
-      source === backup.config
-        ? { changed: false }
-        : await this.client.configure({
-            text: backup.config,
-            ifVersion: version,
-            what: `restored from ${args.file}`,
-            dryRun: options.dryRun,
-          });
-    for (const difference of differences) await this.#restore(difference, options.dryRun);
-    for (const [name, items] of sections) {
-      this.log(`${options.dryRun ? 'would restore' : 'restores'} section ${name}`);
-      if (!options.dryRun) await restoreSection(this.client, name, items);
-    }
-    this.#showTickets(backup, status);
-    const missing = nodesNotThere(backup, status);
-    if (missing.length > 0) this.log(missingNodesText(missing, args.file));
-    const result = await finish(this.client, { ...done, changed: !isSame }, options);
+    const write = async (): Promise<Done> => {
+      const { dryRun } = options;
+      const change = {
+        text: backup.config,
+        ifVersion: version,
+        what: `restored from ${args.file}`,
+      };
+      const done =
+        source === backup.config ? {} : await this.client.configure({ ...change, dryRun });
+      for (const difference of differences) await this.#restore(difference, dryRun);
+      for (const [name, items] of sections) {
+        this.log(`${dryRun ? 'would restore' : 'restores'} section ${name}`);
+        if (!dryRun) await restoreSection(this.client, name, items);
+      }
+      this.#showTickets(backup, status);
+      const missing = nodesNotThere(backup, status);
+      if (missing.length > 0) this.log(missingNodesText(missing, args.file));
+      if (!dryRun || isSame) return { ...done, changed: !isSame };
+      return supposeText(this.client, backup.config, differences.map(attributeCommand));
+    };
+    const result = await makeChange(this.client, write, options);
     return this.report(result, `restored the cluster from ${args.file}`);
   }
 
@@ -159,4 +164,9 @@ function differencesOf(backup: BackupContent, { facts }: StatusReport): readonly
         .filter(([name, value]) => facts.kept?.[node]?.[name] !== value)
         .map(([name, value]) => ({ node, name, value })),
     );
+}
+
+function attributeCommand({ node, name, value }: Difference) {
+  const whose = node === '' ? undefined : nodeId(node);
+  return { kind: 'keep-attribute', node: whose, name, value, by: '' } as const;
 }

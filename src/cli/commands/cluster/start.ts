@@ -1,17 +1,19 @@
 import type { StatusReport } from '../../../api/requests.ts';
-import { finish } from '../../change.ts';
+import type { MemberStatus } from '../../../model/status.ts';
+import { type Done, makeChange } from '../../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
+import { joinCommand } from '../../supposed-commands.ts';
+import { supposeThat } from '../../try-out.ts';
 import { waitUntilJoined } from '../../wait-until-settled.ts';
 
 /** Nodes that stopped with the cluster and whose agents are there: they join by themselves. */
-function comingBack({ facts, peers, self }: StatusReport): readonly string[] {
+function comingBack({ facts, peers, self }: StatusReport): readonly MemberStatus[] {
   const { halt, members } = facts;
   const isThere = (node: string): boolean =>
     node === self || peers.some((peer) => peer.node === node && peer.heard);
   return members
     .filter(({ presence, sinceMs }) => presence === 'left' && sinceMs >= (halt?.sinceMs ?? 0))
-    .map(({ node }) => node)
-    .filter(isThere);
+    .filter(({ node }) => isThere(node));
 }
 
 export default class ClusterStart extends ChangeCommand {
@@ -24,18 +26,19 @@ export default class ClusterStart extends ChangeCommand {
     const status = await this.client.status();
     const { cluster, facts } = status;
     const isStopped = facts.halt !== undefined;
-    const done =
-      options.dryRun || !isStopped
-        ? {
-            changed: isStopped,
-            steps: ['start all resources that are set to run'],
-          }
-        : await this.client.ask('halt', { on: false });
-    if (isStopped && !options.dryRun && options.waitMs !== undefined) {
-      const back = comingBack(status);
-      await waitUntilJoined(this.client, back, options.waitMs);
-    }
-    const result = await finish(this.client, done, options);
+    const back = comingBack(status);
+    const write = async (): Promise<Done> => {
+      if (!isStopped) return { changed: false };
+      if (options.dryRun) {
+        const start = { kind: 'halt', on: false, until: 'start', by: '' } as const;
+        return supposeThat(this.client, { commands: [start, ...back.map(joinCommand)] });
+      }
+      const done = await this.client.ask('halt', { on: false });
+      const nodes = back.map(({ node }) => node);
+      if (options.waitMs !== undefined) await waitUntilJoined(this.client, nodes, options.waitMs);
+      return done;
+    };
+    const result = await makeChange(this.client, write, options);
     return this.report(result, `cluster ${cluster} starts`, `cluster ${cluster} is not stopped`);
   }
 }

@@ -1,7 +1,9 @@
 import type { FlagInput } from '@oclif/core/interfaces';
+import { finish } from '../../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
 import { confirm } from '../../confirm.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
+import { tryOut } from '../../try-out.ts';
 import { waitUntilHalted } from '../../wait-until-settled.ts';
 
 export default class ClusterStop extends ChangeCommand {
@@ -22,14 +24,14 @@ export default class ClusterStop extends ChangeCommand {
     const until = flags.stay ? 'start' : 'boot';
     const stopped = `cluster ${cluster} is stopped`;
     if (dryRun) {
-      const running = facts.instances.filter(({ assignment }) => assignment !== undefined);
-      const result = { changed: facts.halt?.until !== until, dryRun, index: 0, status: undefined };
-      const report = this.report({ ...result, plan: [] }, stopped);
-      for (const { instance, node } of running) this.log(`  stop ${instance} on ${node}`);
-      return {
-        ...report,
-        plan: running.map(({ instance, node }) => `stop ${instance} on ${node}`),
-      };
+      // That nothing runs afterwards is the purpose of the command.
+      const { notRunning: _, ...would } = await tryOut(this.client, {
+        kind: 'halt',
+        on: true,
+        until,
+        by: '',
+      });
+      return this.report(await finish(this.client, would, { waitMs, dryRun }), stopped);
     }
     if (facts.halt === undefined) {
       await confirm(`stop everything on all nodes of cluster ${cluster}`, cluster, flags.yes);

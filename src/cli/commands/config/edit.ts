@@ -5,7 +5,7 @@ import { ClusterError } from '../../../client/cluster-error.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { readConfig } from '../../../model/config-file/read-config.ts';
 import { runProgram } from '../../../programs/run-program.ts';
-import { finish, generatedText } from '../../change.ts';
+import { finish, generatedText, writeText } from '../../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
 import { readConfigFile } from '../../config-input.ts';
 import { risksOf } from '../../planned-survival.ts';
@@ -38,14 +38,15 @@ export default class ConfigEdit extends ChangeCommand {
     }
     const { dryRun } = options;
     this.doubt(await risksOf(this.client, text));
-    const change = { text, ifVersion: version, what: 'config edit', dryRun };
-    const done = await this.client.configure(change).catch((error: unknown) => {
+    const change = { text, ifVersion: version, what: 'config edit' };
+    const result = await writeText(this.client, change, false, options).catch((error: unknown) => {
+      // Errors of --wait are about a text that was applied.
+      if (error instanceof UserError) file.remove();
       throw withPlace(error, placeText(file, text, config));
     });
     if (dryRun) this.log(placeText(file, text, config));
     else file.remove();
-    const changed = done.changed || dryRun;
-    return this.report(await finish(this.client, { ...done, changed }, options), sentence);
+    return this.report(result, sentence);
   }
 
   /** Opens the editor until the text is valid, or the user quits. */
