@@ -122,7 +122,7 @@ describe("a cluster's life", { timeout: 300_000 }, () => {
     const survivors = cluster.lab.hosts.filter((host) => !lost.includes(host));
     const [first] = survivors;
     if (first === undefined) throw new Error('no survivor');
-    for (const host of lost) await host.powerOff();
+    await Promise.all(lost.map((host) => host.powerOff()));
     await cluster.until('no quorum', ({ raft }) => !raft.quorate, {
       timeoutMs: patienceMs,
     });
