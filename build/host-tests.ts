@@ -34,6 +34,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/kept.test.ts',
   'test/e2e/notices.test.ts',
   'test/e2e/other-name.test.ts',
+  'test/e2e/readiness.test.ts',
   'test/e2e/services/coordination-clients.test.ts',
   'test/e2e/services/coordination-examples.test.ts',
   'test/e2e/services/database-tutorial.test.ts',

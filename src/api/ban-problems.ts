@@ -3,6 +3,7 @@ import { primitiveOf } from '../model/ids.ts';
 import { nextStep } from '../model/next-step.ts';
 import type { FailureBan } from '../model/plan.ts';
 import { reasonText } from '../model/reason-text.ts';
+import { lacksThatMatter } from './readiness-problems.ts';
 import type { StatusReport } from './requests.ts';
 import type { StatusProblem } from './status-problem.ts';
 
@@ -16,9 +17,15 @@ export function banProblems(status: StatusReport): readonly StatusProblem[] {
     ...assignments.filter(({ node }) => node === undefined).map(({ instance }) => instance),
     ...facts.instances.filter((item) => item.blocked).map(({ instance }) => primitiveOf(instance)),
   ]);
+  // A cleanup does not help while the node lacks something, and is not needed after the repair.
+  const lacks = lacksThatMatter(status);
   return bans
     .filter(({ resource }) => !reported.has(resource))
     .filter((ban) => !isMissingCopy(status, ban))
+    .filter(
+      (ban) =>
+        !lacks.some(({ node, resources }) => node === ban.node && resources.includes(ban.resource)),
+    )
     .map((ban) => {
       const text = `${reasonText(ban)}: it will not be started there ${endText(ban, wallMs)}`;
       const next = nextStep(ban, ban.resource)?.command;

@@ -1,4 +1,6 @@
 import type { NodeId, ResourceId } from '../model/ids.ts';
+import type { Lack } from '../model/readiness/lacks.ts';
+import type { Need } from '../model/readiness/needs.ts';
 import type { PartEnd } from '../model/tasks.ts';
 import type { HostCheckUp } from './host-check-up.ts';
 import type { HostCommandQuestion, HostCommandState } from './host-commands.ts';
@@ -21,6 +23,8 @@ export type HostQuestion =
   | { readonly kind: 'journal'; readonly query: JournalQuery }
   /** Ends the node's unit, or the host with it; its resources move away first. */
   | { readonly kind: 'power'; readonly action: PowerAction; readonly by: string }
+  /** Which of these needs the host does not meet. Since feature level 11. */
+  | { readonly kind: 'lacks'; readonly needs: readonly Need[] }
   /** Measures the host and its ways to the others; takes some seconds. */
   | { readonly kind: 'check-up' }
   /** A piece of what a report holds, as text without secrets. `after`: where the piece before it ended. */
@@ -43,6 +47,7 @@ export const questionLevels: Readonly<Record<HostQuestion['kind'], number>> = {
   'end-command': 7,
   'task-output': 7,
   'task-failures': 9,
+  lacks: 11,
 };
 
 export const powerActions = ['leave', 'reboot', 'poweroff'] as const;
@@ -59,6 +64,7 @@ export type HostAnswer =
   /** It has begun. */
   | { readonly kind: 'power' }
   | ({ readonly kind: 'journal' } & JournalPage)
+  | { readonly kind: 'lacks'; readonly lacks: readonly Lack[] }
   | { readonly kind: 'check-up'; readonly checkUp: HostCheckUp }
   /** `next`: how to ask for the rest; undefined where this is all. */
   | { readonly kind: 'report'; readonly text: string; readonly next: string | undefined };

@@ -17,6 +17,7 @@ import { interimProblem, ownProblems } from './own-problems.ts';
 import { survivalProblems } from './present-survival.ts';
 import { promotionProblems } from './primary-problems.ts';
 import { isStalled, muteVoters, quorumState, votersInReach, votersText } from './quorum.ts';
+import { readinessProblems } from './readiness-problems.ts';
 import { missingNodeProblems } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';
 import { resourceProblems } from './resource-problems.ts';
@@ -53,6 +54,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...farmProblems(status),
     ...alertProblems(status),
     ...taskProblems(status),
+    ...readinessProblems(status),
     ...resourceProblems(status),
     ...linkProblems(status),
     ...clockProblems(status),

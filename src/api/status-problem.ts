@@ -41,6 +41,7 @@ export type ProblemCode =
   | 'agent-down'
   | 'link-down'
   | 'not-connected'
+  | 'node-not-ready'
   | 'maintenance'
   | 'maintenance-late'
   | 'node-maintenance'

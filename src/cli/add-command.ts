@@ -12,12 +12,20 @@ import { safeText } from '../screen/safe-text.ts';
 import { dryRunFlag } from './flags.ts';
 import { invoker } from './invoker.ts';
 import { SshCommand } from './ssh-command.ts';
-import { packageFlag, readHosts, type SshFlags, sshFlags, sshOptions } from './ssh-flags.ts';
+import {
+  installFlag,
+  packageFlag,
+  readHosts,
+  type SshFlags,
+  sshFlags,
+  sshOptions,
+} from './ssh-flags.ts';
 import { UserError } from './user-error.ts';
 
 interface AddFlags extends SshFlags {
   via: string | undefined;
   package: string | undefined;
+  install: boolean;
   'dry-run': boolean;
 }
 
@@ -34,6 +42,7 @@ export abstract class AddCommand extends SshCommand {
   static override flags: FlagInput<AddFlags> = {
     via: viaFlag(),
     package: packageFlag(),
+    install: installFlag(),
     ...sshFlags(),
     'dry-run': dryRunFlag(),
   };
@@ -50,6 +59,7 @@ export abstract class AddCommand extends SshCommand {
       package: flags.package === undefined ? undefined : readPackageFile(flags.package),
       ssh,
       dryRun: flags['dry-run'],
+      installs: flags.install,
       replaces,
       say: (it) => {
         if (it.state !== 'doing') this.log(safeText(`${it.host}: ${it.text}`));

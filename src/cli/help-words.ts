@@ -97,6 +97,8 @@ const problems: Readonly<Record<ProblemCode, string>> = {
   'link-down': 'a network path to a node is down; other paths work.',
   'not-connected':
     'a node lacks a connection that floating addresses need; they run on other nodes if these have it.',
+  'node-not-ready':
+    'a node lacks something that a resource needs: a program, unit, port, path or device.',
   'links-differ': 'a node has other addresses than the configuration.',
   'node-unsteady': 'a node was lost several times and gets no resources for a while.',
   maintenance: nodes.maintenance,

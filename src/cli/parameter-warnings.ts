@@ -9,16 +9,18 @@ import { earlyAddressStops } from '../model/config-file/early-address-stop.ts';
 import { oversizedTasks } from '../model/config-file/oversized-tasks.ts';
 import { fencingDoubt } from '../model/config-file/unproven-fencing.ts';
 import { instanceId, type NodeId } from '../model/ids.ts';
+import { lackLines } from '../model/readiness/lacks.ts';
 import { allPrimitives, primitiveById } from '../model/resources.ts';
 import { tasksById, unitOfTask } from '../model/tasks.ts';
+import { lacksWith } from './lacks-with.ts';
 import { unstoppableWarnings } from './unstoppable-warnings.ts';
 
 /** Maximum number of new resources that are checked one by one. */
 const ASKED_MAX = 50;
 
 /**
- * The doubts of the agents on this node about new or changed resources, one line each. They are warnings only: the
- * agent may be installed elsewhere, or may need something that is not there yet.
+ * The doubts of the agents on this node about new or changed resources, and what any node lacks, one line each.
+ * They are warnings only: the agent may be installed elsewhere, or may need something that is not there yet.
  */
 export async function parameterWarnings(
   client: ControlClient,
@@ -60,7 +62,7 @@ export async function parameterWarnings(
     const { doubts } = await answer.catch(withoutDoubts);
     lines.push(...doubts.map((doubt) => `${id}: ${doubt}`));
   }
-  return lines;
+  return [...lines, ...lackLines(await lacksWith(client, before, after))];
 }
 
 function withoutDoubts(error: unknown): { readonly doubts: readonly string[] } {

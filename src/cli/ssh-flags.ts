@@ -94,3 +94,7 @@ export async function readNetworks(
     throw new UserError('bad-request', message, '--link net0=192.0.2.0/24');
   });
 }
+
+export function installFlag(): ReturnType<typeof switchFlag> {
+  return switchFlag('install missing Debian packages of the configured services, such as nginx');
+}

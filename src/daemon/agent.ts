@@ -55,6 +55,7 @@ import { nodeNoteText } from './node-note-text.ts';
 import { ownPathTrouble } from './own-addresses.ts';
 import { OwnFile } from './own-file.ts';
 import { type AgentMessage, PeerRequests } from './peer-requests.ts';
+import { ReadinessWatch } from './readiness-watch.ts';
 import { Refusals } from './refusals.ts';
 import { lesserSockets } from './role-socket.ts';
 import { writeStandIns } from './stand-ins.ts';
@@ -102,6 +103,7 @@ export class Agent {
   readonly #discovery: DiscoveryKeeper;
   readonly #farms: FarmPort;
   readonly #load: LoadMeter;
+  readonly #readiness: ReadinessWatch;
   readonly #machine: NodeMachine;
   readonly #driver: Driver<NodeInput, NodeEffect>;
   readonly #waiting = new Map<number, (response: ApiResponse) => void>();
@@ -240,6 +242,12 @@ export class Agent {
       },
       onLoad: (load) => this.#driver.feed({ kind: 'load', load }),
     });
+    this.#readiness = new ReadinessWatch({
+      self: node.node,
+      state: () => this.#machine.state,
+      devices: () => this.#resources.devices(),
+      feed: (input) => this.#driver.feed(input),
+    });
     this.#control = new ControlServer({
       socket: options.socket,
       group: groupOf('admin'),
@@ -319,6 +327,7 @@ export class Agent {
       this.#discovery.look();
       this.#farms.look();
       this.#load.look();
+      this.#readiness.look();
     }, WALL_CHECK_MS);
     this.#driver.feed({ kind: 'wake' });
   }

@@ -3,6 +3,7 @@ import { ClusterState } from '../core/store/cluster-state.ts';
 import { cloneShapeOf, isBound } from '../model/clone-shape.ts';
 import { type InstanceId, instanceId, type NodeId, primitiveOf } from '../model/ids.ts';
 import type { Plan } from '../model/plan.ts';
+import { lacksAbout, lacksOf, type NodeLack } from '../model/readiness/lacks.ts';
 import type { Reason } from '../model/reason.ts';
 import type { SavedState } from '../model/saved-state.ts';
 import { type Change, changesBetween } from './changes.ts';
@@ -29,6 +30,8 @@ export interface Forecast {
   readonly steps: readonly ForecastStep[];
   /** Resources that should run and actions that should be done, but cannot. */
   readonly unfulfilled: readonly Unfulfilled[];
+  /** Why starts among the steps would probably fail, as their nodes report; absent: no such reason is known. */
+  readonly lacks?: readonly NodeLack[];
   readonly end: ForecastEnd;
 }
 
@@ -106,7 +109,17 @@ export function forecast(saved: SavedState, question: Question): Forecast {
   const after = placesOf(state);
   const steps = log.steps();
   const changes = changesBetween(before, after, steps);
-  return { ...base, after, changes, steps, unfulfilled: unfulfilledOf(plan, after), end };
+  const lacks = lacksAbout(lacksOf(state.members()), (resource, node) =>
+    steps.some(
+      (step) =>
+        step.action === 'start' &&
+        step.node === node &&
+        step.instance !== undefined &&
+        primitiveOf(step.instance) === resource,
+    ),
+  );
+  const unfulfilled = unfulfilledOf(plan, after);
+  return { ...base, after, changes, steps, unfulfilled, ...(lacks.length > 0 && { lacks }), end };
 }
 
 /** Plans and carries out the allowed actions repeatedly, until there are none. */

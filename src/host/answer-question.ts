@@ -4,6 +4,9 @@ import type { HostAnswer, HostQuestion } from '../api/host-questions.ts';
 import { unreachable } from '../base/assert.ts';
 import { outputOf } from '../base/program-end.ts';
 import { journal } from '../runtime/journal.ts';
+import { findLacks } from '../runtime/readiness/find-lacks.ts';
+import { HostListeners } from '../runtime/readiness/listeners.ts';
+import { lookAtDevices } from '../runtime/resources/host-devices.ts';
 import { runProgram } from '../runtime/run-program.ts';
 import type { HostView } from './host-view.ts';
 import { journalScope } from './journal/journal-scope.ts';
@@ -56,6 +59,13 @@ export async function answerQuestion(
     }
     case 'power':
       return await endHost(question);
+    case 'lacks': {
+      const [devices, listeners] = await Promise.all([
+        lookAtDevices().catch(() => undefined),
+        new HostListeners().look(),
+      ]);
+      return { kind: 'lacks', lacks: await findLacks(question.needs, { devices, listeners }) };
+    }
     case 'check-up': {
       const { checkUp } = await import('./check-up/check-up.ts');
       return { kind: 'check-up', checkUp: await checkUp(view) };

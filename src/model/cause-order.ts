@@ -36,6 +36,7 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
   'node-lost': 'mode',
   'node-health': 'mode',
   'not-connected': 'mode',
+  'not-ready': 'mode',
   'not-joined': 'mode',
   'remote-offline': 'mode',
   witness: 'mode',

@@ -57,6 +57,7 @@ const steps: Steps = {
   'node-lost': nodeStatus,
   'node-health': nodeStatus,
   'not-connected': nodeStatus,
+  'not-ready': nodeStatus,
   'not-joined': nodeStatus,
   'remote-offline': ({ connection }) => look(`why ${connection}`),
   witness: nodeStatus,

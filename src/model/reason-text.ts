@@ -55,6 +55,7 @@ const texts: Texts = {
     device === undefined
       ? `${node} does not reach the addresses in reach`
       : `no carrier on ${device} of ${node}`,
+  'not-ready': ({ node, resource, text }) => `${node} is not ready for ${resource} (${text})`,
   'not-joined': ({ node }) => `${node} is not online`,
   'remote-offline': ({ node, connection }) =>
     `${connection}, the connection to ${node}, does not run`,

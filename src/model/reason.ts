@@ -214,6 +214,14 @@ export type Reason =
       readonly device: string | undefined;
       readonly score: number;
     }
+  /** The node reports that it lacks something that the resource needs, and others do not. */
+  | {
+      readonly rule: 'not-ready';
+      readonly node: NodeId;
+      readonly resource: ResourceId;
+      readonly text: string;
+      readonly score: number;
+    }
   /** The node has less left of something than the resource uses. */
   | {
       readonly rule: 'capacity';

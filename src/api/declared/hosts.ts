@@ -1,4 +1,5 @@
 import type { NodeId, ResourceId } from '../../model/ids.ts';
+import { isNeeds, type Need, needKinds } from '../../model/readiness/needs.ts';
 import {
   type HostQuestion,
   JOURNAL_LINES_MAX,
@@ -98,6 +99,25 @@ export const hostRequests = {
     answer: 'host',
     means: '`host`: measurements of `holdfast doctor`',
   },
+  lacks: {
+    route: 'POST /v1/nodes/{node}/lacks',
+    role: 'configure',
+    args: {
+      node: { type: 'node' },
+      needs: { type: 'list', means: 'each with `resource`, `kind` and `what`' },
+    },
+    check: ({ needs }: Values): string | undefined =>
+      isNeeds(needs)
+        ? undefined
+        : `each need has resource, what, and a kind of ${needKinds.join(', ')}`,
+    request: ({ node, needs }: LacksWish): AskHost => ({
+      kind: 'ask-host',
+      node,
+      question: { kind: 'lacks', needs },
+    }),
+    answer: 'host',
+    means: '`host`: `lacks`, the needs that the host does not meet; changes nothing',
+  },
   report: {
     route: 'GET /v1/nodes/{node}/report/{part}',
     role: 'operate',
@@ -158,6 +178,10 @@ interface OutputWish extends RunWish {
 interface AppliedWish extends OfNode {
   readonly index: number;
   readonly wait: number;
+}
+
+interface LacksWish extends OfNode {
+  readonly needs: readonly Need[];
 }
 
 interface ReportWish extends OfNode {

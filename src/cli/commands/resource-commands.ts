@@ -1,6 +1,10 @@
 import { string } from '@oclif/core/args';
+import { lacksThatMatter } from '../../api/readiness-problems.ts';
 import { type ClusterConfig, INFINITY_SCORE } from '../../model/config.ts';
 import { nodeId, resourceId } from '../../model/ids.ts';
+import { lackLines, lacksAbout } from '../../model/readiness/lacks.ts';
+import { chainTo } from '../../model/resource-settings.ts';
+import { primitivesOf } from '../../model/resources.ts';
 import { banId } from '../../model/rule-names.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
 import { askResource } from '../ask-resource.ts';
@@ -74,7 +78,18 @@ class ResourceMove extends ChangeCommand {
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(ResourceMove);
     const { resource, node } = args;
-    if (node !== undefined) checkKnown('node', node, nodeNames(await this.client.status()));
+    if (node !== undefined) {
+      const status = await this.client.status();
+      checkKnown('node', node, nodeNames(status));
+      const moved = chainTo(status.resources, resourceId(resource))
+        .flatMap(primitivesOf)
+        .map(({ id }) => id);
+      this.doubt(
+        lackLines(
+          lacksAbout(lacksThatMatter(status), (id, at) => at === node && moved.includes(id)),
+        ),
+      );
+    }
     const options = changeOptions(flags);
     const ask = () =>
       options.dryRun

@@ -12,6 +12,7 @@ import { ClusterCommand } from '../cluster-command.ts';
 import { readConfigFile } from '../config-input.ts';
 import { switchFlag } from '../flags.ts';
 import type { KeptText } from '../keep-settings.ts';
+import { lacksWith } from '../lacks-with.ts';
 import { type QuestionFlags, questionText, readQuestion } from '../question-input.ts';
 import { forecastLines } from '../render/forecast-text.ts';
 import { exportText, readSavedFile, trusting, writePrivate } from '../saved-input.ts';
@@ -127,7 +128,9 @@ export default class Simulate extends ClusterCommand {
     const wanted = await this.#wanted(flags);
     const question = readQuestion(flags, saved.wallMs, wanted?.config);
     const { forecast } = await import('../../forecast/forecast.ts');
-    const found = trusting(file, () => forecast(saved, question));
+    const planned = trusting(file, () => forecast(saved, question));
+    const isLive = wanted !== undefined && file === undefined;
+    const found = isLive ? await this.#withLacks(planned, wanted.config) : planned;
     if (dot === '-' && !this.jsonEnabled()) {
       await this.#graph(dot, found);
       return found;
@@ -136,6 +139,12 @@ export default class Simulate extends ClusterCommand {
     for (const { text } of wanted?.kept ?? []) this.log(safeText(`kept: ${text}`));
     if (dot !== undefined) await this.#graph(dot, found);
     return found;
+  }
+
+  /** The reports of the nodes are about the present configuration: they are asked about the other one. */
+  async #withLacks({ lacks: _, ...found }: Forecast, config: ClusterConfig): Promise<Forecast> {
+    const lacks = await lacksWith(this.client, (await this.client.config()).config, config);
+    return lacks.length === 0 ? found : { ...found, lacks };
   }
 
   async #state(file: string | undefined): Promise<SavedState> {

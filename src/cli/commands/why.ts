@@ -1,10 +1,14 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
+import { lacksThatMatter } from '../../api/readiness-problems.ts';
 import type { WhyAnswer } from '../../client/control-client.ts';
 import { INFINITY_SCORE, type ResourceConfig } from '../../model/config.ts';
 import { explainNodes, type NodeVerdict } from '../../model/explain-nodes.ts';
+import { resourceId } from '../../model/ids.ts';
 import type { Candidate, Placement } from '../../model/plan.ts';
+import { lackNotices, lacksAbout, type NodeLack } from '../../model/readiness/lacks.ts';
 import { reasonText } from '../../model/reason-text.ts';
+import { primitivesOf, resourceById } from '../../model/resources.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { switchFlag } from '../flags.ts';
@@ -15,6 +19,8 @@ import { isTask, taskView } from '../task-views.ts';
 interface WhyResult extends Pick<WhyAnswer, 'resource' | 'explanation' | 'placements'> {
   /** By instance: each node, whether it could run it, and what keeps it from there. */
   readonly nodes: Readonly<Record<string, readonly NodeVerdict[]>>;
+  /** What nodes lack for it; absent: nothing. */
+  readonly lacks?: readonly NodeLack[];
 }
 
 /** The additions of `holdfast why` to its sentence. */
@@ -23,6 +29,7 @@ interface WhyMore {
   readonly scores: boolean;
   /** Columns of the terminal; undefined: what is long stays on its line. */
   readonly width?: number;
+  readonly lacks?: readonly NodeLack[];
 }
 
 export default class Why extends ClusterCommand {
@@ -38,20 +45,24 @@ export default class Why extends ClusterCommand {
 
   async run(): Promise<WhyResult> {
     const { args, flags } = await this.parse(Why);
-    const { resources, wallMs, facts } = await this.client.status();
+    const status = await this.client.status();
+    const { resources, wallMs, facts } = status;
     const isResource = resourceNames(resources).includes(args.resource);
     if (!isResource && (await isTask(this.client, args.resource))) {
       return await this.#whyTask(args.resource, wallMs, facts.level ?? 1);
     }
     checkKnown('resource', args.resource, resourceNames(resources));
     const answer = await this.client.ask('why', { resource: args.resource });
-    const more = { allNodes: flags['all-nodes'], scores: flags.scores, width: this.width };
+    const found = resourceById(status, resourceId(args.resource));
+    const parts = found === undefined ? [] : primitivesOf(found).map(({ id }) => id);
+    const lacks = lacksAbout(lacksThatMatter(status), (id) => parts.includes(id));
+    const more = { allNodes: flags['all-nodes'], scores: flags.scores, width: this.width, lacks };
     this.log(whyLines(answer, resources, more).join('\n'));
     const { resource, explanation, placements } = answer;
     const nodes = Object.fromEntries(
       placements.map((item) => [item.instance, explainNodes(item, resources)]),
     );
-    return { resource, explanation, placements, nodes };
+    return { resource, explanation, placements, nodes, ...(lacks.length > 0 && { lacks }) };
   }
 
   async #whyTask(name: string, wallMs: number, level: number): Promise<WhyResult> {
@@ -71,7 +82,7 @@ export default class Why extends ClusterCommand {
 export function whyLines(
   answer: WhyAnswer,
   resources: readonly ResourceConfig[],
-  { allNodes, scores, width = Number.POSITIVE_INFINITY }: WhyMore,
+  { allNodes, scores, width = Number.POSITIVE_INFINITY, lacks = [] }: WhyMore,
 ): readonly string[] {
   const { explanation, placements, resource } = answer;
   if (explanation === undefined) return [`no decision about ${resource} yet`];
@@ -79,7 +90,11 @@ export function whyLines(
   return [
     ...wrap(safeText(statement), width),
     ...(command === undefined ? [] : [`  ${safeText(command)}`]),
-    ...(allNodes ? titled(placements, (placement) => nodeLines(placement, resources)) : []),
+    ...lackNotices(lacks).flatMap(({ text, next }) => [
+      ...wrap(safeText(text), width),
+      `  ${safeText(next)}`,
+    ]),
+    ...(allNodes ? titled(placements, (placement) => nodeLines(placement, resources, lacks)) : []),
     ...(scores ? titled(placements, scoreLines) : []),
   ];
 }
@@ -103,10 +118,18 @@ function titled(
   ]);
 }
 
-function nodeLines(placement: Placement, resources: readonly ResourceConfig[]): readonly string[] {
+function nodeLines(
+  placement: Placement,
+  resources: readonly ResourceConfig[],
+  lacks: readonly NodeLack[],
+): readonly string[] {
   const verdicts = explainNodes(placement, resources);
   const width = Math.max(0, ...verdicts.map(({ node }) => node.length));
-  return verdicts.map((verdict) => `${verdict.node.padEnd(width)}  ${verdictText(verdict)}`);
+  return verdicts.map((verdict) => {
+    const lack = lacks.find(({ node }) => node === verdict.node);
+    const isDoubted = lack !== undefined && verdict.possible && !verdict.chosen;
+    return `${verdict.node.padEnd(width)}  ${isDoubted ? `is not ready: ${lack.text}` : verdictText(verdict)}`;
+  });
 }
 
 function verdictText({ possible, chosen, text, command }: NodeVerdict): string {

@@ -2,6 +2,7 @@ import type { Change } from '../../forecast/changes.ts';
 import type { Forecast } from '../../forecast/forecast.ts';
 import type { Place } from '../../forecast/instance-places.ts';
 import type { ForecastStep } from '../../forecast/steps.ts';
+import { lackNotices } from '../../model/readiness/lacks.ts';
 import { reasonText } from '../../model/reason-text.ts';
 import type { Mood, Paint } from '../../screen/paint.ts';
 import { safeText } from '../../screen/safe-text.ts';
@@ -23,6 +24,7 @@ export function forecastLines(found: Forecast, paint: Paint): readonly string[] 
   return [
     ...changeLines(found, paint),
     ...unfulfilledLines(found, paint),
+    ...notReadyLines(found, paint),
     ...orderLines(found.steps),
     '',
     endText(found),
@@ -60,6 +62,15 @@ function unfulfilledLines({ unfulfilled }: Forecast, paint: Paint): readonly str
     return paint('bad', safeText(`  ${what}: ${reasonText(reason)}`));
   });
   return ['', 'blocked:', ...lines];
+}
+
+function notReadyLines({ lacks = [] }: Forecast, paint: Paint): readonly string[] {
+  if (lacks.length === 0) return [];
+  const lines = lackNotices(lacks).flatMap(({ text, next }) => [
+    paint('bad', safeText(`  ${text}`)),
+    safeText(`    ${next}`),
+  ]);
+  return ['', 'not ready:', ...lines];
 }
 
 /** Probes come first and are summarized in one line; the other steps are numbered. */

@@ -9,6 +9,7 @@ import type { FitConfig } from '../../model/fitness.ts';
 import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
 import type { NodeLoad } from '../../model/load.ts';
 import type { ReachTarget } from '../../model/reach-targets.ts';
+import type { Lack, Listening } from '../../model/readiness/lacks.ts';
 import type { KeptDecision } from '../../model/saved-state.ts';
 import type { MemberAddress } from '../../model/status.ts';
 import type { DueAnswer, DueQuestion, PartId, TaskRunEnd, TaskWish } from '../../model/tasks.ts';
@@ -43,6 +44,12 @@ export type NodeInput =
   | { readonly kind: 'connections'; readonly facts: ConnectionFacts }
   /** How busy the host was in the last minute. */
   | { readonly kind: 'load'; readonly load: NodeLoad }
+  /** The host was examined: what it lacks for resources, and the ports of those that run on it. */
+  | {
+      readonly kind: 'readiness';
+      readonly lacks: readonly Lack[];
+      readonly listening: readonly Listening[];
+    }
   | { readonly kind: 'fence-done'; readonly run: number; readonly result: FenceRunResult }
   | { readonly kind: 'alert-sent'; readonly id: number; readonly result: AlertResult }
   /** An alert was tested from this node; without a reason it has reached all recipients. */

@@ -39,6 +39,7 @@ import { openRaft } from './open-raft.ts';
 import { OwnLinks } from './own-links.ts';
 import { OwnLoad } from './own-load.ts';
 import { OwnMembership } from './own-membership.ts';
+import { OwnReadiness } from './own-readiness.ts';
 import { ownReport } from './own-report.ts';
 import { OwnWork } from './own-work.ts';
 import { PairController } from './pair-controller.ts';
@@ -89,6 +90,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   readonly #attributes = new Attributes(this.#proposals);
   readonly #connections = new Connections(this.#attributes);
   readonly #load = new OwnLoad(this.#attributes);
+  readonly #readiness = new OwnReadiness(this.#attributes);
   readonly #disk = new DiskQueue((effect) => this.#out.push(effect));
   readonly #requests: Requests;
   readonly #lookUps: LookUps;
@@ -188,6 +190,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       this.#connections,
       this.#load,
       this.#history,
+      this.#readiness,
       this.#proposals,
       this.#currentReads,
       this.#loss,
@@ -287,6 +290,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         return this.#connections.take(input.facts, this.#context);
       case 'load':
         return this.#load.take(input.load);
+      case 'readiness':
+        return this.#readiness.take(input.lacks, input.listening);
       case 'fence-done':
         return this.#fencing.runDone(input.run, input.result, this.#context);
       case 'alert-tested':

@@ -48,3 +48,13 @@ function groupByUnit(
   }
   return map;
 }
+
+/** A unit with all that are tied to it, in any number of steps. */
+export function tiedUnits(ties: Ties, unit: Unit): ReadonlySet<Unit> {
+  const tied = new Set<Unit>([unit]);
+  for (const item of tied) {
+    for (const tie of ties.ofDependent.get(item.index) ?? []) tied.add(tie.primary.unit);
+    for (const tie of ties.ofPrimary.get(item.index) ?? []) tied.add(tie.dependent.unit);
+  }
+  return tied;
+}

@@ -1,5 +1,8 @@
 import type { StatusReport } from '../../api/requests.ts';
+import { nodeId } from '../../model/ids.ts';
 import { networkOf } from '../../model/networks.ts';
+import { needsOn } from '../../model/readiness/node-needs.ts';
+import { allPrimitives } from '../../model/resources.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import type { LocalLink } from '../local-types.ts';
 import type { SshOptions } from '../ssh/ssh-connection.ts';
@@ -9,7 +12,8 @@ import type { Fault } from './fault.ts';
 import type { HostFacts } from './host-facts.ts';
 import { HostWork, type Progress } from './host-work.ts';
 import type { PackageFile } from './package-file.ts';
-import { preflight, type SurveyedHost } from './preflight.ts';
+import { packagesToInstall, preflight, type SurveyedHost } from './preflight.ts';
+import { neededBy } from './probe-script.ts';
 import { quoted } from './shell-words.ts';
 import { type OpenHost, openHosts, surveyHost, type WantedHost } from './survey.ts';
 
@@ -19,6 +23,8 @@ export interface AddOptions {
   readonly package: PackageFile | undefined;
   readonly ssh: SshOptions;
   readonly dryRun: boolean;
+  /** Missing packages of the configured services are installed as well. */
+  readonly installs: boolean;
   /** A member whose place it takes, under the same name unless the host was given one; it must not be at work. */
   readonly replaces: string | undefined;
   readonly say: (progress: Progress) => void;
@@ -48,10 +54,12 @@ export async function addNode(options: AddOptions): Promise<AddReport> {
       return { ...none, outcome: 'unfit', node, links, faults };
     }
     const mustJoin = facts.member === undefined;
+    const services = options.installs ? packagesToInstall(facts) : [];
     const steps = [
       ...(mustInstall(facts, options.package)
         ? [`install holdfast ${options.package?.version}`]
         : []),
+      ...(services.length > 0 ? [`install ${services.join(', ')}`] : []),
       ...(mustJoin ? ['join'] : facts.isActive ? [] : ['start']),
     ];
     if (options.dryRun) {
@@ -79,6 +87,8 @@ async function build(work: HostWork, status: StatusReport, options: AddOptions):
   const { cluster, package: file } = options;
   try {
     if (file !== undefined && mustInstall(work.facts, file)) await work.install(file);
+    const services = options.installs ? packagesToInstall(work.facts) : [];
+    if (services.length > 0) await work.installServices(services);
     if (work.facts.member === undefined) {
       const { replaces } = options;
       if (replaces !== undefined && replaces !== work.node) {
@@ -108,12 +118,13 @@ async function look(
     ({ node }) => node !== host.node && node !== replaces,
   );
   const port = status.facts.members[0]?.addresses[0]?.port ?? 0;
-  const question = { names: [], port, agents: [], fenceAgents: [] };
+  const question = { names: [], port, ...(await neededOn(replaces ?? host.node, options.cluster)) };
   const { facts, clock } = await surveyHost(host, question);
   const { links, faults } = linksTo(host.host, facts, members);
   const surveyed = { host: host.host, node: host.node, facts, clock, links };
   const { cluster, clusterId } = status;
-  const known = preflight([surveyed], { cluster, port, package: options.package });
+  const { package: file, installs } = options;
+  const known = preflight([surveyed], { cluster, port, package: file, installs, hasOthers: true });
   const former = status.facts.members.find(({ node }) => node === (replaces ?? host.node));
   const isNew = facts.member === undefined;
   const more: Fault[] = [];
@@ -153,6 +164,18 @@ async function look(
   }
   const reached = isNew ? await unreachable(host, members) : [];
   return { surveyed, faults: [...known, ...faults, ...more, ...reached] };
+}
+
+/** The agents and programs of the resources that may run on a node. */
+async function neededOn(name: string, cluster: ClusterSide): Promise<ReturnType<typeof neededBy>> {
+  const config = await cluster.config();
+  if (config === undefined || config.nodes[name]?.role === 'witness') return neededBy([], {});
+  const facts = { node: nodeId(name), attributes: {}, listening: [], wallMs: Date.now() };
+  const possible = new Set(needsOn(config, facts).map(({ resource }) => resource));
+  return neededBy(
+    allPrimitives(config).filter(({ id }) => possible.has(id)),
+    config,
+  );
 }
 
 /** Its own address on each path of the cluster: the one in whose network the others have theirs. */

@@ -1,5 +1,7 @@
 import { otherExitCodes } from '../../api/exit-codes.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import type { ClusterConfig } from '../../model/config.ts';
+import { readConfig } from '../../model/config-file/read-config.ts';
 import { renameNode } from '../../model/config-file/rename-node.ts';
 import { BY_COMMAND_VARIABLE } from '../../model/config-revision.ts';
 import type { RemoteHost } from './remote-host.ts';
@@ -10,6 +12,8 @@ export interface ClusterSide {
   /** The host through which it is asked. */
   readonly host: string;
   status(): Promise<StatusReport>;
+  /** Undefined: this version cannot read it. */
+  config(): Promise<ClusterConfig | undefined>;
   /** A token with which one node may join once. */
   token(): Promise<string>;
   /** Its certificate and keys are worthless from then on. What the configuration says of it stays. */
@@ -34,6 +38,12 @@ export class RemoteCluster implements ClusterSide {
   async status(): Promise<StatusReport> {
     const answer = await this.#ask<{ readonly status: StatusReport }>('holdfast status --json');
     return answer.status;
+  }
+
+  async config(): Promise<ClusterConfig | undefined> {
+    const { text } = await this.#ask<{ readonly text: string }>('holdfast config show --json');
+    const read = readConfig(text);
+    return read.kind === 'valid' ? read.config : undefined;
   }
 
   async token(): Promise<string> {

@@ -11,7 +11,7 @@ import { floatingFaults } from './floating-addresses.ts';
 import { HostWork, type Progress, until } from './host-work.ts';
 import type { PackageFile } from './package-file.ts';
 import { packagesToInstall, preflight, type SurveyedHost } from './preflight.ts';
-import type { ProbeQuestion } from './probe-script.ts';
+import { neededBy, type ProbeQuestion } from './probe-script.ts';
 import { reachesOf, reachFaults } from './reach-probe.ts';
 import { type OpenHost, openHosts, surveyHost, tryReaches, type WantedHost } from './survey.ts';
 
@@ -172,14 +172,8 @@ async function look(open: readonly OpenHost[], options: CreateOptions): Promise<
 
 /** Agents and programs that the configuration needs are looked for on every host. */
 function probeQuestion(names: readonly string[], options: CreateOptions): ProbeQuestion {
-  const primitives = allPrimitives(options.config.parsed).map(({ agent }) => agent);
-  const devices = (options.config.parsed.fencing?.devices ?? []).map(({ agent }) => agent);
-  return {
-    names,
-    port: options.port,
-    agents: [...new Map(primitives.map((agent) => [JSON.stringify(agent), agent])).values()],
-    fenceAgents: [...new Set(devices)],
-  };
+  const { parsed } = options.config;
+  return { names, port: options.port, ...neededBy(allPrimitives(parsed), parsed) };
 }
 
 function planned(

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { rivalOf } from '../../model/readiness/packages.ts';
 import { unpackTarball } from '../../runtime/unpack-tarball.ts';
 import type { LocalLink } from '../local-types.ts';
 import { type ClusterSide, errorWords } from './cluster-side.ts';
@@ -12,6 +13,7 @@ import {
 import type { HostFacts } from './host-facts.ts';
 import type { PackageFile } from './package-file.ts';
 import { isFromRecommended } from './preflight.ts';
+import { programPrefix } from './probe-script.ts';
 import { RemoteCommandError, type RemoteHost } from './remote-host.ts';
 import { quoted } from './shell-words.ts';
 
@@ -84,9 +86,11 @@ export class HostWork {
   async installServices(packages: readonly string[]): Promise<void> {
     const names = packages.join(', ');
     await this.#step(`installing ${names}`, `installed ${names}`, async () => {
-      const units = this.facts.missing.flatMap((agent) =>
-        agent.startsWith('systemd:') ? [agent.slice('systemd:'.length)] : [],
-      );
+      const units = this.facts.missing.flatMap((agent) => {
+        if (agent.startsWith(programPrefix))
+          return rivalOf(agent.slice(programPrefix.length)) ?? [];
+        return agent.startsWith('systemd:') ? [agent.slice('systemd:'.length)] : [];
+      });
       this.#undo.push(serviceRemoval(packages));
       const script = serviceInstallation(packages, units);
       await this.remote.shOrThrow(`${names} could not be installed`, script, installMs);

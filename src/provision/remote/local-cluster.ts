@@ -1,5 +1,6 @@
 import type { StatusReport } from '../../api/requests.ts';
 import { ControlClient } from '../../client/control-client.ts';
+import type { ClusterConfig } from '../../model/config.ts';
 import { renameNode } from '../../model/config-file/rename-node.ts';
 import { writeConfig } from '../../model/config-file/write-config.ts';
 import type { NodeDirectories } from '../../model/node-directories.ts';
@@ -31,6 +32,10 @@ export class LocalCluster implements ClusterSide {
 
   status(): Promise<StatusReport> {
     return this.#client.status();
+  }
+
+  async config(): Promise<ClusterConfig | undefined> {
+    return (await this.#client.config()).config;
   }
 
   async token(): Promise<string> {

@@ -1,6 +1,8 @@
+import { packageOf } from '../../model/readiness/packages.ts';
 import type { LocalLink } from '../local-types.ts';
 import type { Fault, FaultTopic } from './fault.ts';
 import type { HostFacts } from './host-facts.ts';
+import { programPrefix } from './probe-script.ts';
 
 /** A host that answered: its facts, and its clock relative to this one's. */
 export interface SurveyedHost {
@@ -22,6 +24,8 @@ export interface PreflightQuestion {
   readonly cluster: string;
   /** Missing packages of the configured services will be installed. */
   readonly installs?: boolean;
+  /** Other nodes run the services already: a host may join without them. */
+  readonly hasOthers?: boolean;
   /** No service writes shared data, so that a host which freezes and wakes up does no harm. */
   readonly isStateless?: boolean;
 }
@@ -264,15 +268,22 @@ function packageFaults(host: SurveyedHost, question: PreflightQuestion): readonl
     const flag = question.installs === false ? ', or --install' : '';
     const fix =
       name === undefined ? 'install the package that brings it' : `apt-get install ${name}${flag}`;
-    faults.push(fault(host, 'agent', `lacks ${agent}, which the configuration uses`, fix));
+    const isProgram = agent.startsWith(programPrefix);
+    const what = isProgram ? `the program ${agent.slice(programPrefix.length)}` : agent;
+    const say = isProgram || question.hasOthers === true ? warning : fault;
+    faults.push(say(host, 'agent', `lacks ${what}, which the configuration uses`, fix));
   }
   return faults;
 }
 
 /** Debian packages of the agents and units that a host lacks, without those that come with holdfast itself. */
-export function packagesToInstall({ missing, distribution }: HostFacts): readonly string[] {
+export function packagesToInstall({
+  missing,
+  distribution,
+  installed,
+}: HostFacts): readonly string[] {
   const names = missing
-    .filter((agent) => !isFromRecommended(agent))
+    .filter((agent) => installed !== undefined || !isFromRecommended(agent))
     .flatMap((agent) => debianPackageOf(agent, distribution)?.split(' ') ?? []);
   return [...new Set(names)];
 }
@@ -294,6 +305,9 @@ export function debianPackageOf(
   }
   if (agent.startsWith('check:')) return 'monitoring-plugins';
   if (agent.startsWith('fence_')) return 'fence-agents';
-  const [kind, unit] = agent.split(':');
-  return kind === 'systemd' ? unit?.replace(/(?:@.*)?(?:\.service)?$/, '') : undefined;
+  if (agent.startsWith(programPrefix)) return packageOf(agent.slice(programPrefix.length));
+  const [kind, unit = ''] = agent.split(':');
+  return kind === 'systemd'
+    ? (packageOf(unit) ?? unit.replace(/(?:@.*)?(?:\.service)?$/, ''))
+    : undefined;
 }

@@ -1,4 +1,7 @@
 import type { AgentSpec } from '../../model/agent-spec.ts';
+import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
+import { needsOf } from '../../model/readiness/needs.ts';
+import { packageOf } from '../../model/readiness/packages.ts';
 import { unitName } from '../../model/unit-name.ts';
 import { quoted } from './shell-words.ts';
 
@@ -9,6 +12,26 @@ export interface ProbeQuestion {
   /** The programs that the configuration needs. */
   readonly agents: readonly AgentSpec[];
   readonly fenceAgents: readonly string[];
+  /** Programs of known packages that resources run. */
+  readonly programs?: readonly string[];
+}
+
+/** In front of a program among the missing things of a host. */
+export const programPrefix = 'program:';
+
+/** What to look for on a host that is to run these resources of a configuration. */
+export function neededBy(
+  primitives: readonly PrimitiveConfig[],
+  { fencing }: Pick<ClusterConfig, 'fencing'>,
+): Pick<ProbeQuestion, 'agents' | 'fenceAgents' | 'programs'> {
+  const programs = primitives
+    .flatMap(needsOf)
+    .filter(({ kind, what }) => kind === 'program' && packageOf(what) !== undefined);
+  return {
+    agents: [...new Map(primitives.map(({ agent }) => [JSON.stringify(agent), agent])).values()],
+    fenceAgents: [...new Set((fencing?.devices ?? []).map(({ agent }) => agent))],
+    programs: [...new Set(programs.map(({ what }) => what))],
+  };
 }
 
 /**
@@ -16,13 +39,17 @@ export interface ProbeQuestion {
  * nothing. Its answers are read by `parseHostFacts`.
  */
 export function probeScript(question: ProbeQuestion): string {
-  const { names, port, agents, fenceAgents } = question;
+  const { names, port, agents, fenceAgents, programs = [] } = question;
   const lookUps = names.map(
     (name) =>
       `say name ${quoted(name)} "$(getent ahosts ${quoted(name)} | awk '{print $1; exit}')"`,
   );
   const needs = [
     ...agents.flatMap(agentCheck),
+    ...programs.map(
+      (name) =>
+        `command -v ${quoted(name)} >/dev/null || say missing ${quoted(`${programPrefix}${name}`)}`,
+    ),
     ...fenceAgents.map(
       (agent) => `command -v ${quoted(agent)} >/dev/null || say missing ${quoted(agent)}`,
     ),

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { gateOf } from '../../model/gate-number.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
+import { splitWords } from '../../model/words.ts';
 import type { Cell, Gate } from '../gate/gate.ts';
 import { readText } from '../gate/proc.ts';
 import { type CommandOutcome, pause, runCommand } from './command.ts';
@@ -10,7 +11,6 @@ import { type AgentPlaces, agentPlaces, isProgram, writableByOthers } from './fi
 import type { Launcher } from './launcher.ts';
 import { commandResult, gateShut, ocf, result } from './result.ts';
 import { lookUpUser, servicePath, userVariables } from './service-command.ts';
-import { splitWords } from './words.ts';
 
 /** The result for the node, after `rise` or `fall` equal results. */
 export type Verdict = 'ok' | 'failed';

@@ -1,5 +1,5 @@
 import { constants } from 'node:os';
-import { splitWords } from './words.ts';
+import { splitWords } from '../../model/words.ts';
 
 export interface ProcessParameters {
   readonly argv: readonly string[];

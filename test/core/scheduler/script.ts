@@ -24,6 +24,7 @@ import { World } from './world.ts';
  * A scripted case: blocks of commands, `----`, and what they print. Commands, one a line:
  *
  *   nodes alpha bravo            they join
+ *   level 11                     raises the feature level, which is 1 at first
  *   node alpha standby           also: online, maintenance, witness
  *   lose|down|leave|join|leaving|stay alpha
  *   option maintenance|opt-in|no-maintenance, option stickiness 0, option shutdown-lock 60
@@ -230,6 +231,8 @@ export class Script {
       case 'unfit':
       case 'fit':
         return this.#fitness(verb === 'fit', args);
+      case 'level':
+        return world.apply({ kind: 'raise-level', level: Number(first), by: 'test' }) as undefined;
       case 'ticket':
         return world.apply({
           kind: 'ticket',

@@ -18,6 +18,8 @@ export interface Answer {
 
 const good: Answer = { exitCode: 0, reason: '' };
 
+import { FEATURE_LEVEL } from '../../../src/model/version.ts';
+
 // Commands without the leader's time, which the world adds.
 type Unstamped<C> = C extends unknown ? Omit<C, 'atMs'> : never;
 
@@ -67,7 +69,15 @@ export class World {
       if (place.endsWith(`@${node}`) && this.#wasOrdered(place)) this.running.delete(place);
     }
     const previous = this.state.member(node)?.incarnation ?? 0;
-    this.apply({ kind: 'join', node, previous, addresses: [], selfStopMs: 500, version: '1' });
+    this.apply({
+      kind: 'join',
+      node,
+      previous,
+      addresses: [],
+      selfStopMs: 500,
+      version: '1',
+      level: FEATURE_LEVEL,
+    });
   }
 
   /** What the cluster had started there ends with the incarnation. */

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { instanceId } from '../../../src/model/ids.ts';
+import { splitWords } from '../../../src/model/words.ts';
 import { readDevices } from '../../../src/runtime/gate/devices.ts';
 import { readAddressParameters } from '../../../src/runtime/resources/address-parameters.ts';
 import { readProcessParameters } from '../../../src/runtime/resources/process-parameters.ts';
-import { splitWords } from '../../../src/runtime/resources/words.ts';
 
 const vip = instanceId('vip');
 const forever = 4_294_967_295;

@@ -8,13 +8,14 @@ import type { WantedHost } from '../../../provision/remote/survey.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { survivalLines } from '../../../screen/survival-lines.ts';
 import { readConfigFile } from '../../config-input.ts';
-import { dryRunFlag, switchFlag } from '../../flags.ts';
+import { dryRunFlag } from '../../flags.ts';
 import { endLines, planLines } from '../../render/create-lines.ts';
 import { ProgressLines } from '../../render/progress-lines.ts';
 import { SshCommand } from '../../ssh-command.ts';
 import {
   type BuildFlags,
   buildFlags,
+  installFlag,
   readHosts,
   readNetworks,
   type SshFlags,
@@ -61,9 +62,7 @@ export default class ClusterCreate extends SshCommand {
       default: [],
     }),
     ...buildFlags(),
-    install: switchFlag(
-      'install missing Debian packages of the configured services, such as nginx',
-    ),
+    install: installFlag(),
     profile: option({
       description: 'preset of the timeouts; fast: a node is lost after 150 ms of silence',
       options: ['default', 'fast'] as const,

@@ -12,9 +12,10 @@ import { decide } from '../policy/decide.ts';
 import type { Decision, PolicyPlacement } from '../policy/decision.ts';
 import type { BanInput, ConstraintInput, PolicyInput, ResourceInput } from '../policy/input.ts';
 import { nodeAt, partOf, readSituation, type Situation } from '../situation.ts';
-import type { Ties } from '../ties.ts';
+import { type Ties, tiedUnits } from '../ties.ts';
 import type { Instance, Unit } from '../units.ts';
 import { Names } from './names.ts';
+import { readinessWishes } from './readiness-wishes.ts';
 import { statusPart } from './status-part.ts';
 import { unpromotableCopies } from './unfit-copies.ts';
 
@@ -121,6 +122,7 @@ function inputFor(
       ...copyBans(situation),
       ...unfencingBans(situation),
       ...connectionWishes(situation),
+      ...readinessWishes(situation),
       ...wishes,
     ],
   };
@@ -321,11 +323,7 @@ function unfencingBans({ config, nodes, units }: Situation): readonly BanInput[]
 
 /** The nodes on which a unit, or another one that is colocated with it, is not probed yet. */
 function unprobedNodes(situation: Situation, ties: Ties, unit: Unit): readonly NodeId[] {
-  const tied = new Set<Unit>([unit]);
-  for (const item of tied) {
-    for (const tie of ties.ofDependent.get(item.index) ?? []) tied.add(tie.primary.unit);
-    for (const tie of ties.ofPrimary.get(item.index) ?? []) tied.add(tie.dependent.unit);
-  }
+  const tied = tiedUnits(ties, unit);
   const instances = [...tied].flatMap((item) => item.parts.flatMap((part) => part.instances));
   return situation.nodes
     .filter((node) => node.worker)

@@ -143,6 +143,7 @@ function strengthOf(reason: Reason): number {
     case 'colocation':
     case 'promotion':
     case 'not-connected':
+    case 'not-ready':
       return reason.score;
     case 'group':
       return INFINITE;

@@ -1,0 +1,28 @@
+import { primitiveOf } from '../model/ids.ts';
+import { lackNotices, lacksAbout, lacksOf, type NodeLack } from '../model/readiness/lacks.ts';
+import type { StatusReport } from './requests.ts';
+import { problem, type StatusProblem } from './status-problem.ts';
+
+/** Nodes on which resources could not start if they had to. */
+export function readinessProblems(status: StatusReport): readonly StatusProblem[] {
+  return lackNotices(lacksThatMatter(status)).map(({ resource, text, next }) =>
+    problem('warning', 'node-not-ready', resource, text, next),
+  );
+}
+
+/** Without resources that are stopped on purpose, and without those that have started on that node after all. */
+export function lacksThatMatter({ facts, assignments }: StatusReport): readonly NodeLack[] {
+  const lacks = lacksOf(facts.members);
+  if (lacks.length === 0) return [];
+  const wanted = new Set(
+    assignments
+      .filter(({ reason }) => reason.rule !== 'intended-stop')
+      .map(({ resource }) => resource),
+  );
+  const running = new Set(
+    facts.instances
+      .filter(({ role }) => role !== 'stopped')
+      .map(({ instance, node }) => `${primitiveOf(instance)} ${node}`),
+  );
+  return lacksAbout(lacks, (id, node) => wanted.has(id) && !running.has(`${id} ${node}`));
+}

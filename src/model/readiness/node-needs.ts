@@ -1,0 +1,217 @@
+import { conditionHolds } from '../condition-holds.ts';
+import { type ClusterConfig, INFINITY_SCORE, type PrimitiveConfig, type Rule } from '../config.ts';
+import { balancerName, readListener } from '../farm.ts';
+import { type NodeId, type ResourceId, resourceId } from '../ids.ts';
+import { relationsOf } from '../relations.ts';
+import { parametersOn } from '../resource-settings.ts';
+import { allPrimitives, primitivesOf } from '../resources.ts';
+import { addressText } from '../service.ts';
+import { unitName } from '../unit-name.ts';
+import type { Listening } from './lacks.ts';
+import { type Need, needsOf } from './needs.ts';
+
+export interface NodeFacts {
+  readonly node: NodeId;
+  /** Beside those of the configuration. */
+  readonly attributes: Readonly<Record<string, string>>;
+  /** The ports that resources were seen to use, on any node. */
+  readonly listening: readonly Listening[];
+  /** For rules with dates. */
+  readonly wallMs: number;
+}
+
+/** The primitives that a name in a rule stands for. */
+type Names = (name: string) => readonly ResourceId[];
+
+/** No resource mounts anything here. */
+const systemPath = /^(?:\/usr)?\/(?:s?bin|lib)\//;
+/** Files here come and go. */
+const passingPath = /^(?:\/var)?\/(?:run|tmp)(?:\/|$)/;
+
+/**
+ * What a node must have for the resources that may run on it. Needs that another resource may meet by its start, such as
+ * a path on a file system that it mounts, are left out: in doubt, there is no alarm.
+ */
+export function needsOn(config: ClusterConfig, facts: NodeFacts): readonly Need[] {
+  const { node } = facts;
+  if (config.nodes[node]?.role === 'witness') return [];
+  const attributes = { ...config.nodes[node]?.attributes, ...facts.attributes };
+  const names = namesOf(config);
+  const excluded = excludedFrom(config, names, { ...facts, attributes });
+  const prepared = preparedByOthers(config, names);
+  const primitives = allPrimitives(config).map((primitive) => ({
+    ...primitive,
+    parameters: parametersOn(primitive, node, attributes),
+  }));
+  const mounts = primitives.flatMap(mountOf);
+  const ports = portsOf(config, facts.listening);
+  const apart = apartFrom(config, names);
+  const holders = new Map(primitives.map((primitive) => [primitive.id, holderNames(primitive)]));
+  return primitives
+    .filter(({ id }) => !excluded.has(id))
+    .flatMap((primitive) => {
+      const { id: resource } = primitive;
+      const more = (ports.get(resource) ?? []).map(
+        (what): Need => ({ resource, kind: 'port', what }),
+      );
+      const sharedWith = [resource, ...(apart.get(resource) ?? [])].flatMap(
+        (id) => holders.get(id) ?? [],
+      );
+      return [...needsOf(primitive), ...more]
+        .filter((need) => isCertain(need, prepared.has(resource), mounts))
+        .map((need) => (need.kind === 'port' ? { ...need, sharedWith } : need));
+    });
+}
+
+function isCertain(
+  { kind, what, device }: Need,
+  isPrepared: boolean,
+  mounts: readonly string[],
+): boolean {
+  if (kind === 'agent' || kind === 'unit' || kind === 'port') return true;
+  if (kind === 'address') return !isPrepared || device === undefined;
+  if (kind === 'program' && (!what.includes('/') || systemPath.test(what))) return true;
+  if (isPrepared) return false;
+  if (kind === 'device') return true;
+  const isMounted = mounts.some((mount) => `${what}/`.startsWith(mount));
+  return what.startsWith('/') && !isMounted && !passingPath.test(what);
+}
+
+/** The directory on which a resource mounts a file system, with a final slash. */
+function mountOf({ agent, parameters }: PrimitiveConfig): readonly string[] {
+  if (agent.kind === 'systemd' && agent.unit.endsWith('.mount')) {
+    return [
+      `/${agent.unit.slice(0, -'.mount'.length).replaceAll('-', '/').replaceAll('\\x2d', '-')}/`,
+    ];
+  }
+  const isMount = agent.kind === 'ocf' && agent.type === 'Filesystem';
+  return isMount && parameters.directory ? [parameters.directory.replace(/\/*$/, '/')] : [];
+}
+
+/** The names under which the processes of a resource hold a port. */
+function holderNames({ id, agent }: PrimitiveConfig): readonly string[] {
+  if (agent.kind !== 'systemd') return [id];
+  const unit = unitName(agent.unit);
+  return [id, unit, unit.replace(/\.service$/, '.socket')];
+}
+
+function portsOf(
+  { farms = [] }: ClusterConfig,
+  listening: readonly Listening[],
+): ReadonlyMap<ResourceId, readonly string[]> {
+  const ports = new Map(listening.map(({ resource, addresses }) => [resource, addresses]));
+  for (const { name, listen } of farms) {
+    const listeners = listen.flatMap((text) => readListener(text) ?? []);
+    ports.set(
+      resourceId(balancerName(name)),
+      listeners.map(({ host: address, port }) => addressText({ address, port })),
+    );
+  }
+  return ports;
+}
+
+function namesOf({ resources, tags = {} }: ClusterConfig): Names {
+  const known = new Map<string, ResourceId[]>();
+  for (const resource of resources) {
+    const inner = resource.kind === 'clone' ? [resource.of.id] : [];
+    for (const { id, template } of primitivesOf(resource)) {
+      for (const name of new Set([id, resource.id, ...inner, ...(template ? [template] : [])])) {
+        add(known, name, id);
+      }
+    }
+  }
+  const direct: Names = (name) => known.get(name) ?? [];
+  return (name) => (Object.hasOwn(tags, name) ? (tags[name] ?? []).flatMap(direct) : direct(name));
+}
+
+/** The primitives that rules keep from the node, with those that must run beside them. */
+function excludedFrom(
+  config: ClusterConfig,
+  names: Names,
+  facts: NodeFacts,
+): ReadonlySet<ResourceId> {
+  const barred = new Set<ResourceId>();
+  const invited = new Set<ResourceId>();
+  for (const rule of config.rules) {
+    const verdict = verdictOf(rule, facts);
+    if (verdict === undefined || !('resource' in rule)) continue;
+    for (const id of names(rule.resource)) (verdict === 'barred' ? barred : invited).add(id);
+  }
+  const followers = new Map<ResourceId, ResourceId[]>();
+  for (const resource of config.resources) {
+    const ids = primitivesOf(resource).map(({ id }) => id);
+    const isInvited = config.options.symmetric !== false || ids.some((id) => invited.has(id));
+    // Containers have their programs in their images.
+    const isOut = !isInvited || resource.kind === 'bundle' || ids.some((id) => barred.has(id));
+    for (const id of isOut ? ids : []) barred.add(id);
+  }
+  for (const rule of config.rules) {
+    if (rule.kind !== 'colocation' || rule.score < INFINITY_SCORE) continue;
+    if (rule.by !== undefined || rule.dependentRole !== undefined) continue;
+    for (const primary of names(rule.primary)) add(followers, primary, ...names(rule.dependent));
+  }
+  return new Set([...barred, ...reachedFrom(barred, followers)]);
+}
+
+function verdictOf(
+  rule: Rule,
+  { node, attributes, wallMs }: NodeFacts,
+): 'barred' | 'invited' | undefined {
+  if (rule.kind !== 'location' && rule.kind !== 'only' && rule.kind !== 'condition')
+    return undefined;
+  // After a ban with an end, the node will be needed again.
+  if (rule.role !== undefined || rule.untilMs !== undefined) return undefined;
+  const valueFor = (name: string): string | undefined =>
+    name === '#uname' ? node : attributes[name];
+  const when = rule.kind === 'location' ? undefined : rule.when;
+  const holds = when !== undefined && conditionHolds(when, { nowMs: wallMs, valueOf: valueFor });
+  if (rule.kind === 'only') return rule.nodes.includes(node) || holds ? 'invited' : 'barred';
+  if (rule.kind === 'location' ? rule.node !== node : !holds) return undefined;
+  return typeof rule.score === 'number' && rule.score <= -INFINITY_SCORE ? 'barred' : 'invited';
+}
+
+/** The primitives that follow one whose start may bring files or devices. */
+function preparedByOthers(config: ClusterConfig, names: Names): ReadonlySet<ResourceId> {
+  const followers = new Map<ResourceId, ResourceId[]>();
+  for (const { primary, dependent, kind } of relationsOf(config)) {
+    if (kind === 'avoids') continue;
+    for (const id of names(primary)) add(followers, id, ...names(dependent));
+  }
+  const bringing = allPrimitives(config).filter(
+    ({ agent }) => agent.kind !== 'address' && agent.kind !== 'check',
+  );
+  return reachedFrom(
+    bringing.map(({ id }) => id),
+    followers,
+  );
+}
+
+/** For each primitive those that rules keep on other nodes. */
+function apartFrom(
+  config: ClusterConfig,
+  names: Names,
+): ReadonlyMap<ResourceId, readonly ResourceId[]> {
+  const apart = new Map<ResourceId, ResourceId[]>();
+  for (const { primary, dependent, kind } of relationsOf(config)) {
+    if (kind !== 'avoids') continue;
+    for (const id of names(primary)) add(apart, id, ...names(dependent));
+    for (const id of names(dependent)) add(apart, id, ...names(primary));
+  }
+  return apart;
+}
+
+/** All that follow one of the first ones, in any number of steps. */
+function reachedFrom(
+  first: Iterable<ResourceId>,
+  followers: ReadonlyMap<ResourceId, readonly ResourceId[]>,
+): ReadonlySet<ResourceId> {
+  const reached = new Set([...first].flatMap((id) => followers.get(id) ?? []));
+  for (const id of reached) for (const next of followers.get(id) ?? []) reached.add(next);
+  return reached;
+}
+
+function add<Key>(lists: Map<Key, ResourceId[]>, key: Key, ...ids: readonly ResourceId[]): void {
+  const list = lists.get(key) ?? [];
+  list.push(...ids);
+  lists.set(key, list);
+}

@@ -1,0 +1,167 @@
+import { stat } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { unreachable } from '../../base/assert.ts';
+import { parseAgent } from '../../model/agent-spec.ts';
+import { instanceId, type ResourceId } from '../../model/ids.ts';
+import type { Lack } from '../../model/readiness/lacks.ts';
+import type { Need } from '../../model/readiness/needs.ts';
+import { packageOf, rivalOf } from '../../model/readiness/packages.ts';
+import type { HeldAddress } from '../gate/addresses.ts';
+import { type Device, findDevice } from '../gate/devices.ts';
+import { readAddressParameters } from '../resources/address-parameters.ts';
+import { type AgentPlaces, agentPlaces } from '../resources/find-agents.ts';
+import { programTrouble } from '../resources/program-trouble.ts';
+import { servicePath } from '../resources/service-command.ts';
+import { isConflict, type Listener, portOf } from './listeners.ts';
+import { unitPath, unitTrouble } from './unit-trouble.ts';
+
+/** What is known of this host. Needs of something that is undefined count as met. */
+export interface HostFacts {
+  readonly devices: readonly Device[] | undefined;
+  readonly listeners: readonly Listener[] | undefined;
+  readonly places?: AgentPlaces;
+}
+
+type Trouble = Omit<Lack, 'resources'>;
+
+/** What this host lacks: the first unmet need of each resource. Starts no program, and changes nothing. */
+export async function findLacks(needs: readonly Need[], host: HostFacts): Promise<readonly Lack[]> {
+  // A cable that is out is reported as a missing connection.
+  const devices = host.devices?.map((device) => ({ ...device, hasCarrier: true }));
+  const held = needs.flatMap((need) => heldFor(need, devices));
+  const answers = new Map<string, Trouble | undefined>();
+  const lacks = new Map<string, Trouble & { readonly resources: ResourceId[] }>();
+  const lacking = new Set<ResourceId>();
+  for (const need of needs) {
+    if (lacking.has(need.resource)) continue;
+    const key = JSON.stringify({ ...need, resource: undefined });
+    if (!answers.has(key)) answers.set(key, await troubleOf(need, { ...host, devices }, held));
+    const trouble = answers.get(key);
+    if (trouble === undefined) continue;
+    lacking.add(need.resource);
+    const lack = lacks.get(trouble.text) ?? { resources: [], ...trouble };
+    lack.resources.push(need.resource);
+    lacks.set(trouble.text, lack);
+  }
+  return [...lacks.values()];
+}
+
+async function troubleOf(
+  need: Need,
+  host: HostFacts,
+  held: readonly HeldAddress[],
+): Promise<Trouble | undefined> {
+  const { kind, what } = need;
+  const { devices, listeners = [], places } = host;
+  switch (kind) {
+    case 'agent':
+      return await agentTrouble(what, places ?? agentPlaces);
+    case 'unit': {
+      const trouble = await unitTrouble(what, places?.unitDirectories ?? unitPath);
+      return (
+        trouble && {
+          text: trouble.text,
+          fix: trouble.isMasked ? `systemctl unmask ${what}` : installation(what),
+        }
+      );
+    }
+    case 'program': {
+      const text = await programTrouble(what, { path: servicePath });
+      return text === undefined ? undefined : { text, fix: programFix(what, text) };
+    }
+    case 'directory':
+      return await missing(what, `there is no directory ${what}`, `mkdir -p ${what}`);
+    case 'file':
+      return await missing(what, `${what} does not exist`, `create ${what} as on the other nodes`);
+    case 'disk':
+      return await missing(
+        what,
+        `there is no device ${what}`,
+        'attach the disk; lsblk shows those of the host',
+      );
+    case 'device':
+      if (devices === undefined || findDevice(what, devices) !== undefined) return undefined;
+      return { text: `this host has no device ${what}`, fix: 'ip -br address' };
+    case 'address': {
+      const read =
+        devices &&
+        readAddressParameters(instanceId(need.resource), parametersOf(need), devices, held);
+      if (read === undefined || !('reason' in read) || !read.mayPass) return undefined;
+      return { text: read.reason, fix: 'ip -br address' };
+    }
+    case 'port':
+      return portTrouble(need, listeners);
+    default:
+      return unreachable(kind);
+  }
+}
+
+async function agentTrouble(name: string, places: AgentPlaces): Promise<Trouble | undefined> {
+  const agent = parseAgent(name);
+  const text = `there is no agent ${name}`;
+  const copy = `install ${name} as on the other nodes`;
+  if (agent?.kind === 'ocf') {
+    const fix = agent.provider === 'heartbeat' ? 'apt-get install resource-agents' : copy;
+    return await missing(join(places.ocfRoot, 'resource.d', agent.provider, agent.type), text, fix);
+  }
+  if (agent?.kind === 'lsb')
+    return await missing(resolve(places.lsbDirectory, agent.script), text, copy);
+  if (agent?.kind !== 'check') return undefined;
+  const fix = 'apt-get install monitoring-plugins';
+  const found = await Promise.all(
+    places.pluginDirectories.map((directory) => missing(join(directory, agent.program), text, fix)),
+  );
+  return found.includes(undefined) ? undefined : found[0];
+}
+
+function programFix(program: string, trouble: string): string {
+  if (trouble.endsWith('not executable') && program.startsWith('/')) return `chmod +x ${program}`;
+  const rival = rivalOf(program);
+  return `${installation(program)}${rival === undefined ? '' : ` && systemctl disable --now ${rival}`}`;
+}
+
+function installation(name: string): string {
+  const known = packageOf(name);
+  return known === undefined ? `install ${name} as on the other nodes` : `apt-get install ${known}`;
+}
+
+function portTrouble(
+  { what, sharedWith = [] }: Need,
+  listeners: readonly Listener[],
+): Trouble | undefined {
+  const taken = listeners.find(
+    ({ address, holder }) => isConflict(address, what) && !sharedWith.includes(holder ?? ''),
+  );
+  if (taken === undefined) return undefined;
+  const { address, holder = 'another program' } = taken;
+  const port = portOf(address);
+  const text = `port ${port} is in use by ${holder}, which listens at ${address}`;
+  return {
+    text,
+    fix: `free the port, or give each service an address of its own; ss -ltnp 'sport = :${port}'`,
+  };
+}
+
+/** Only a clear answer counts: a file server that is away says nothing about the file. */
+async function missing(path: string, text: string, fix: string): Promise<Trouble | undefined> {
+  const code = await stat(path).then(
+    () => undefined,
+    (error: NodeJS.ErrnoException) => error.code,
+  );
+  return code === 'ENOENT' || code === 'ENOTDIR' ? { text, fix } : undefined;
+}
+
+/** An address with a device and a prefix brings a network of its own, in which others may lie. */
+function heldFor(need: Need, devices: readonly Device[] | undefined): readonly HeldAddress[] {
+  if (need.kind !== 'address' || need.device === undefined || devices === undefined) return [];
+  const read = readAddressParameters(instanceId(need.resource), parametersOf(need), devices);
+  return 'held' in read ? read.held : [];
+}
+
+function parametersOf({ what: ip, device, prefix }: Need): Readonly<Record<string, string>> {
+  return {
+    ip,
+    ...(device === undefined ? {} : { device }),
+    ...(prefix === undefined ? {} : { prefix }),
+  };
+}

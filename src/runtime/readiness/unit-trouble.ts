@@ -1,0 +1,65 @@
+import { lstat, readdir, readFile, readlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import { programTrouble } from '../resources/program-trouble.ts';
+
+/** The search path of systemd, the strongest first (systemd.unit(5)). */
+export const unitPath: readonly string[] = [
+  '/etc/systemd/system.control',
+  '/run/systemd/system.control',
+  '/run/systemd/transient',
+  '/run/systemd/generator.early',
+  '/etc/systemd/system',
+  '/etc/systemd/system.attached',
+  '/run/systemd/system',
+  '/run/systemd/system.attached',
+  '/run/systemd/generator',
+  '/usr/local/lib/systemd/system',
+  '/lib/systemd/system',
+  '/usr/lib/systemd/system',
+  '/run/systemd/generator.late',
+];
+
+export interface UnitTrouble {
+  readonly text: string;
+  readonly isMasked: boolean;
+}
+
+/** Why a unit could not start, by its files: a question to systemd would make it load the unit each time. */
+export async function unitTrouble(
+  unit: string,
+  directories: readonly string[],
+): Promise<UnitTrouble | undefined> {
+  // These need no file.
+  if (/\.(?:device|scope|slice)$/.test(unit)) return undefined;
+  const names = [...new Set([unit, unit.replace(/@.*\./, '@.')])];
+  const paths = names.flatMap((name) => directories.map((directory) => join(directory, name)));
+  for (const path of paths) {
+    if ((await lstat(path).catch(() => undefined)) === undefined) continue;
+    if ((await readlink(path).catch(() => '')) === '/dev/null') {
+      return { text: `the unit ${unit} is masked`, isMasked: true };
+    }
+    const trouble = await startTrouble(path, paths);
+    return trouble === undefined ? undefined : { text: `${trouble} (${unit})`, isMasked: false };
+  }
+  return { text: `there is no unit ${unit}`, isMasked: false };
+}
+
+/** A package that was removed may leave its unit behind. Only programs of packages count: others may be on a shared disk. */
+async function startTrouble(path: string, paths: readonly string[]): Promise<string | undefined> {
+  const text = await textOf(path);
+  const program = /^ExecStart=((?:\/usr)?\/s?bin\/[\w.+-]+)(?:\s|$)/m.exec(text)?.[1];
+  if (program === undefined || /^(?:Root(?:Directory|Image)|Bind\w*Paths)=/m.test(text))
+    return undefined;
+  const trouble = await programTrouble(program, { path: undefined });
+  if (trouble === undefined) return undefined;
+  for (const directory of paths.map((each) => `${each}.d`)) {
+    for (const name of await readdir(directory).catch(() => [])) {
+      if (/^(?:ExecStart|Root\w+)=/m.test(await textOf(join(directory, name)))) return undefined;
+    }
+  }
+  return trouble;
+}
+
+function textOf(path: string): Promise<string> {
+  return readFile(path, 'utf8').catch(() => '');
+}
