@@ -43,7 +43,7 @@ rm -rf /var/lib/apt/lists/*
 `;
 
 /** Where images are kept: outside the project, for all its checkouts. */
-function cacheDirectory(): string {
+export function cacheDirectory(): string {
   return join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'holdfast');
 }
 

@@ -1,36 +1,71 @@
-import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  symlinkSync,
+} from 'node:fs';
 import { join } from 'node:path';
-import { run, runOrThrow } from '../lab/command.ts';
+import { runOrThrow } from '../lab/command.ts';
+import { cacheDirectory } from '../lab/machine-image.ts';
 import { projectRoot } from '../lab/project.ts';
 
-/** What counts as the first release: it has no tag. */
-const firstRelease = 'cb7a3c4';
+export const firstRelease = 'cb7a3c4';
 
-/** What nodes run before an upgrade: `HOLDFAST_UPGRADE_FROM` (a tag or commit), else the newest release before this commit. */
-export async function formerRelease(): Promise<string> {
-  const asked = process.env.HOLDFAST_UPGRADE_FROM;
-  if (asked !== undefined) return asked;
-  const git = ['git', '-C', projectRoot];
-  // The tag of a release is on this very commit when that release is tried.
-  const tag = await run([...git, 'describe', '--tags', '--abbrev=0', '--match=v[0-9]*', 'HEAD^']);
-  return tag.exitCode === 0 ? tag.stdout.trim() : firstRelease;
+/** The first release, and the last one of each feature level that was released. */
+const releases: readonly string[] = [
+  firstRelease,
+  '66a263e6',
+  '9e9f891d',
+  '6b90429f',
+  '41ca2274',
+  '0014426a',
+];
+
+/** What nodes run before an upgrade: the commits or tags in `HOLDFAST_UPGRADE_FROM`, with commas, or else all releases above. */
+export function formerReleases(): readonly string[] {
+  return process.env.HOLDFAST_UPGRADE_FROM?.split(',') ?? releases;
 }
 
-/** Builds the package of a tag or commit by its own sources, below a directory; gives the Debian package. */
-export async function buildFormer(ref: string, directory: string): Promise<string> {
+/** The feature level of a commit or tag. */
+export async function levelOf(ref: string): Promise<number> {
+  const source = await git('show', `${ref}:src/model/version.ts`);
+  return Number(/FEATURE_LEVEL = (\d+)/.exec(source)?.[1]);
+}
+
+/** The Debian package of a commit or tag. It is built once, from its own sources, below a directory. */
+export async function packageOf(ref: string, directory: string): Promise<string> {
+  const commit = (await git('rev-parse', `${ref}^{commit}`)).trim();
+  const deb = join(cacheDirectory(), `release-${commit}.deb`);
+  if (existsSync(deb)) return deb;
+  const built = await build(commit, directory);
+  mkdirSync(cacheDirectory(), { recursive: true });
+  copyFileSync(built, `${deb}.${process.pid}`);
+  renameSync(`${deb}.${process.pid}`, deb);
+  return deb;
+}
+
+async function build(commit: string, directory: string): Promise<string> {
   const sources = join(directory, 'sources');
   mkdirSync(sources, { recursive: true });
   const archive = join(directory, 'sources.tar');
-  await runOrThrow(['git', '-C', projectRoot, 'archive', `--output=${archive}`, ref]);
+  await git('archive', `--output=${archive}`, commit);
   await runOrThrow(['tar', '-xf', archive, '-C', sources]);
-  const lock = (root: string): string => readFileSync(join(root, 'package-lock.json'), 'utf8');
-  if (lock(sources) === lock(projectRoot)) {
+  if (dependencies(sources) === dependencies(projectRoot)) {
     symlinkSync(join(projectRoot, 'node_modules'), join(sources, 'node_modules'));
-  } else await runOrThrow(['npm', 'ci', '--silent', '--prefix', sources]);
+  } else await runOrThrow(['npm', 'ci', '--silent', '--ignore-scripts', '--prefix', sources]);
   const outdir = join(directory, 'packages');
   await runOrThrow([process.execPath, join(sources, 'build/package.ts'), '--outdir', outdir]);
-  const made = await runOrThrow(['sh', '-c', 'ls "$1"/*.deb', 'sh', outdir]);
-  const deb = join(directory, 'former.deb');
-  copyFileSync(made.trim(), deb);
-  return deb;
+  return (await runOrThrow(['sh', '-c', 'ls "$1"/*.deb', 'sh', outdir])).trim();
+}
+
+/** The lock file without the project itself, whose version differs in each release. */
+function dependencies(root: string): string {
+  const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'));
+  return JSON.stringify({ ...packages, '': undefined });
+}
+
+function git(...argv: readonly string[]): Promise<string> {
+  return runOrThrow(['git', '-C', projectRoot, ...argv]);
 }

@@ -11,7 +11,7 @@ import { runOrThrow } from '../lab/command.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab, type LabOptions } from '../lab/lab.ts';
 import { gapAfter, type ObserverReport } from '../lab/observation.ts';
-import { buildFormer, formerRelease } from './former-release.ts';
+import { firstRelease, packageOf } from './former-release.ts';
 
 /** The floating address of the cluster. */
 export const floatingIp = '10.77.0.100';
@@ -54,9 +54,9 @@ export class TestPackages {
     return { deb: made('.deb'), tarball: made('.tar.gz') };
   }
 
-  /** That of the release before these sources, for an upgrade from it. */
-  async former(): Promise<string> {
-    return buildFormer(await formerRelease(), join(this.#directory, 'former'));
+  /** That of an earlier release, for an upgrade from it. */
+  async former(commit: string = firstRelease): Promise<string> {
+    return packageOf(commit, join(this.#directory, `former-${commit}`));
   }
 
   /** The same as a newer version. */
@@ -99,7 +99,7 @@ export async function install(host: Host, deb: string): Promise<string> {
   return host.execOrThrow(['apt-get', 'install', '-y', '-q', '/srv/holdfast.deb']);
 }
 
-/** Three machines that have become a cluster by the commands of docs/install.md, with a site behind a floating IP. */
+/** Machines, by default three, that have become a cluster by the commands of docs/install.md, with a site behind a floating IP. */
 export class MachineCluster {
   readonly lab: Lab;
 
@@ -110,7 +110,7 @@ export class MachineCluster {
   static async up(
     name: string,
     deb: string,
-    system: Pick<LabOptions, 'release' | 'network' | 'packages'> = {},
+    system: Pick<LabOptions, 'release' | 'network' | 'packages' | 'hosts'> = {},
     text: string = config,
   ): Promise<MachineCluster> {
     const options = { name, hosts: 3, machines: true, owned: true, say: console.log };
@@ -162,9 +162,12 @@ export class MachineCluster {
         readonly problems: readonly StatusProblem[];
       };
       const joined = status.facts.members.filter(({ presence }) => presence === 'joined');
-      const isWell = problems.every(({ severity }) => severity === 'note');
       const nodes = this.lab.hosts.length;
-      return joined.length === nodes && status.raft.voters.length === nodes && isWell;
+      if (joined.length < nodes) return false;
+      // Only one of two nodes votes, and some releases warn about that.
+      if (nodes === 2) return problems.every(({ severity }) => severity !== 'critical');
+      const isWell = problems.every(({ severity }) => severity === 'note');
+      return status.raft.voters.length === nodes && isWell;
     });
     await until('the site answers', async () => (await this.active()) !== undefined);
   }

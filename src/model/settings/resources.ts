@@ -147,7 +147,7 @@ export const resourceSettings = {
         type: 'flag',
         default: true,
         omitted: true,
-        since: 10,
+        since: 9,
         means: '`false`: a promoted copy that is not fit remains promoted',
       },
     },

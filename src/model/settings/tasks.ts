@@ -63,7 +63,7 @@ export const taskSettings = {
   },
   uses: {
     type: 'amounts',
-    since: 10,
+    since: 9,
     means:
       'its share of the [capacity](#capacity) of the node, with `instances` that of each part: `{ cpu: 1, memory: 2000 }`',
   },

@@ -23,7 +23,7 @@ test.each([
   [web('overlap: never'), 'resources.web.overlap', 5],
   [web('notify: { timeout: 5s }'), 'resources.web.notify', 5],
   [web('fit: { disk-free: 10% }'), 'resources.web.fit', 8],
-  [web('fit: { disk-free: 10%, demote: false }'), 'resources.web.fit.demote', 10],
+  [web('fit: { disk-free: 10%, demote: false }'), 'resources.web.fit.demote', 9],
   ['defaults: { resources: [{ overlap: allowed }] }', 'defaults.resources.0.overlap', 5],
   [
     `${web('')}\nclones: { all: { of: web, max: 2, replace-after: 1h } }`,

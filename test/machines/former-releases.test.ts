@@ -1,0 +1,110 @@
+import { basename } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { buildVersion } from '../../build/version.ts';
+import type { StatusReport } from '../../src/api/requests.ts';
+import { FEATURE_LEVEL } from '../../src/model/version.ts';
+import type { Host } from '../lab/host.ts';
+import { formerReleases, levelOf } from './former-release.ts';
+import {
+  config,
+  floatingIp,
+  holdfast,
+  MachineCluster,
+  TestPackages,
+  until,
+} from './machine-cluster.ts';
+
+const farmAddress = '10.77.0.120';
+/** The feature levels that brought each. */
+const since = { overlap: 5, coordination: 6, farms: 7 } as const;
+
+const packages = new TestPackages();
+let current: string;
+let cluster: MachineCluster | undefined;
+
+beforeAll(async () => {
+  current = (await packages.current()).deb;
+});
+afterEach(async () => {
+  await cluster?.down();
+  cluster = undefined;
+});
+afterAll(() => packages.remove());
+
+/** The configuration with all that a release has. Two nodes have README's first example. */
+function configOf(level: number, nodes: number): string {
+  const mayOverlap = nodes === 2 && level >= since.overlap;
+  const farm = `farms: { shop: { on: [alpha, beta], listen: [${farmAddress}/24:8080], to: [${floatingIp}:80] } }\n`;
+  return [
+    mayOverlap ? config.replace('[ip, web]', '[ip, web], overlap: allowed') : config,
+    level >= since.coordination ? 'coordination: {}\n' : '',
+    level >= since.farms ? farm : '',
+  ].join('');
+}
+
+async function statusOf(host: Host): Promise<StatusReport> {
+  return JSON.parse(await holdfast(host, 'status', '--json')).status;
+}
+
+/** The processes of the services. HAProxy's master stays while it replaces its workers. */
+async function services({ lab }: MachineCluster): Promise<readonly string[]> {
+  const script = 'pgrep -x nginx; pgrep -x -f "sleep 54321"; pgrep -x --oldest haproxy';
+  return Promise.all(lab.hosts.map(async (host) => (await host.exec(['sh', '-c', script])).stdout));
+}
+
+async function farmAnswers({ lab }: MachineCluster): Promise<boolean> {
+  const argv = ['curl', '--fail', '-s', '-m', '5', `http://${farmAddress}:8080/`];
+  return (await lab.execOutside(argv)).exitCode === 0;
+}
+
+describe.each(formerReleases())('a cluster of release %s', (release) => {
+  test.each([3, 2])(
+    'with %i nodes is upgraded by one command, and loses nothing',
+    async (hosts) => {
+      const level = await levelOf(release);
+      const text = configOf(level, hosts);
+      const system = { hosts, packages: ['haproxy'] };
+      const old = await MachineCluster.up(
+        'test-former',
+        await packages.former(release),
+        system,
+        text,
+      );
+      cluster = old;
+      const host = old.running;
+      if (level >= since.coordination) {
+        const create = ['holdfast', 'tree', 'create', '/hello', 'world'];
+        await until('a client can write', async () => (await host.exec(create)).exitCode === 0);
+      }
+      if (level >= since.farms) await until('the farm answers', () => farmAnswers(old));
+      const [ran, history] = [await services(old), await old.events(0)];
+
+      const file = `/srv/${basename(current)}`;
+      await host.copyIn(current, file);
+      const { report } = await old.observed(async () => {
+        await holdfast(host, 'cluster', 'upgrade', '--package', file, '--yes');
+      });
+      await old.settled();
+      expect(report.failures).toEqual({});
+      expect(await services(old)).toEqual(ran);
+      const { facts } = await statusOf(host);
+      const version = await buildVersion();
+      expect(facts.members.map((member) => member.version)).toEqual(Array(hosts).fill(version));
+      expect(facts.level).toBe(FEATURE_LEVEL);
+      expect((await old.events(0)).slice(0, history.length)).toMatchObject(history);
+      if (level >= since.farms) expect(await farmAnswers(old)).toBe(true);
+      if (level >= since.coordination) {
+        const get = ['holdfast', 'tree', 'get', '/hello'];
+        await until('the data is there', async () => (await host.execOrThrow(get)) === 'world');
+      }
+
+      // The file from which it was made changes nothing, and the cluster survives what it survived before.
+      await holdfast(host, 'apply', '-f', '/srv/cluster.yaml', '--yes', '--wait');
+      expect(await services(old)).toEqual(ran);
+      if (hosts === 2 && level < since.overlap) return;
+      const active = await old.activeHost();
+      await old.observed(() => active.powerOff(), { notFrom: active.name });
+      if (level >= since.farms) await until('the farm answers again', () => farmAnswers(old));
+    },
+  );
+});
