@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { httpRefusal, type OwnNames } from '../model/http-guard.ts';
 import { isLoopback } from '../model/ip-address.ts';
 import { adminCommands, answerCommand } from './admin-commands.ts';
 import type { ServerView } from './server-view.ts';
@@ -13,11 +15,19 @@ export interface AdminSource {
   readonly forAgent?: () => Readonly<Record<string, unknown>>;
 }
 
-/** `/commands/NAME` as ZooKeeper's admin server answers it. `isTrusted`: each caller is root or the agent. */
-export function adminServer(source: AdminSource, isTrusted: boolean): Server {
+/**
+ * `/commands/NAME` as ZooKeeper's admin server answers it.
+ * @param names those of a port. Without them it serves a socket, where each caller is root or the agent
+ */
+export function adminServer(source: AdminSource, names?: () => Omit<OwnNames, 'read'>): Server {
+  const isTrusted = names === undefined;
+  const read = (path: string): string => readFileSync(path, 'utf8');
   return createServer((request, response) => {
-    const { pathname } = new URL(request.url ?? '/', 'http://localhost');
-    if (request.method !== 'GET') {
+    const [pathname = '/'] = (request.url ?? '/').split('?');
+    const refusal = names && httpRefusal(request.headers, { ...names(), read });
+    if (refusal !== undefined) {
+      answer(response, 403, { error: refusal });
+    } else if (request.method !== 'GET') {
       answer(response, 405, { error: 'only GET is supported' });
     } else if (pathname === prefix || pathname === `${prefix}/`) {
       answer(response, 200, { commands: adminCommands });

@@ -107,18 +107,15 @@ export class CoordinationServer {
         if (text !== undefined) journal('warning', text);
       },
     });
-    this.#admin = adminServer(
-      {
-        view: () => this.#view(),
-        sendSnapshot: (to) => this.#backUp(to),
-        forAgent: () => ({
-          group: this.#file.group.id,
-          trouble: this.#trouble ?? this.#start.trouble,
-          members: this.#members(),
-        }),
-      },
-      true,
-    );
+    this.#admin = adminServer({
+      view: () => this.#view(),
+      sendSnapshot: (to) => this.#backUp(to),
+      forAgent: () => ({
+        group: this.#file.group.id,
+        trouble: this.#trouble ?? this.#start.trouble,
+        members: this.#members(),
+      }),
+    });
   }
 
   /** Rejects with a `DiskError` if the data directory cannot be used. */
@@ -202,7 +199,11 @@ export class CoordinationServer {
       services.push({ name: 'clients with TLS', port: tls.port, make });
     }
     if (adminPort !== undefined) {
-      const make: Service['make'] = () => adminServer({ view: () => this.#view() }, false);
+      const make: Service['make'] = () =>
+        adminServer({ view: () => this.#view() }, () => ({
+          nodes: this.#file.members.map(({ node }) => node),
+          configured: this.#file.clients.httpNames,
+        }));
       services.push({ name: 'monitoring', port: adminPort, make });
     }
     this.#listeners.follow(listen, services);

@@ -127,6 +127,7 @@ export class CoordinationKeeper {
         port: config.port,
         tls: this.#secrets.tls,
         adminPort: config.adminPort,
+        httpNames: state().config?.options.httpNames,
       },
       limits: {
         connections: config.connections,

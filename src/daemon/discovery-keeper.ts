@@ -73,6 +73,7 @@ export class DiscoveryKeeper {
       node: self,
       ...others,
       tokens: this.#tokens,
+      httpNames: config()?.options.httpNames,
       coordinationPort: config()?.coordination?.port,
       runDirectory: directories.run,
       ownDirectory: this.#place.ownDirectory,

@@ -67,6 +67,11 @@ export class DiscoveryServer {
       begin: (...asked) => this.#reads.begin(...asked),
       parts: this.#parts(),
       tokens: () => this.#file.tokens,
+      names: () => ({
+        nodes: [node, ...(this.#copy.catalog?.nodes ?? []).map((it) => it.node)],
+        configured: this.#file.httpNames,
+        domain: this.#file.domain,
+      }),
       journal: rare,
     });
     this.#local = this.#http.server(true);

@@ -109,6 +109,8 @@ export interface CoordinationClients {
     | undefined;
   /** HTTP for monitoring tools, on the same addresses; undefined: none. */
   readonly adminPort?: number | undefined;
+  /** The option `http-names`, for that port. */
+  readonly httpNames?: string | undefined;
 }
 
 export interface CoordinationLimits {

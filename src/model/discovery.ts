@@ -24,6 +24,8 @@ export interface DiscoveryFile extends Omit<DiscoveryConfig, 'tokens'> {
   /** This node. */
   readonly node: NodeId;
   readonly tokens: readonly TokenRole[];
+  /** The option `http-names`. */
+  readonly httpNames?: string | undefined;
   /** Port of the coordination service on its nodes, which keeps keys and locks; undefined: the cluster does not have it. */
   readonly coordinationPort?: number | undefined;
   /** Directory of the control sockets of the agent. */

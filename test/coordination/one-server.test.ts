@@ -10,6 +10,7 @@ import {
   readAnswer,
   requestFrame,
 } from '../../src/sim/coordination/client-codec.ts';
+import { statusCodeOf } from '../http-status.ts';
 import { ask, BareConnection } from './support/bare-connection.ts';
 import { RunningService, type ServerProcess } from './support/running-service.ts';
 import { TestClient } from './support/zookeeper-client.ts';
@@ -101,6 +102,7 @@ describe('monitoring', () => {
       error: null,
     });
     expect((await fetch(`${url}/nothing`)).status).toBe(404);
+    expect(await statusCodeOf(`${url}/monitor`, { host: 'foreign.example' })).toBe(403);
   });
 });
 

@@ -40,10 +40,11 @@ describe('a program', () => {
     expect(await node.put('/v1/agent/service/register', { ...body, check: { ttl: '10s' } })).toBe(
       '200',
     );
-    const beat = await node.ask('/v1/agent/check/pass/service:shop/cart?note=fine');
+    const old = { headers: { 'user-agent': 'python-requests/2.28.1' } };
+    const beat = await node.ask('/v1/agent/check/pass/service:shop/cart?note=fine', old);
     expect(beat.status).toBe(200);
     await eventually(async () => expect(await node.passing('cart')).toEqual(['shop/cart']));
-    expect((await node.ask('/v1/agent/service/deregister/shop%2Fcart')).status).toBe(200);
+    expect((await node.ask('/v1/agent/service/deregister/shop%2Fcart', old)).status).toBe(200);
   });
 
   test('that reports the same thousands of times causes no log entry', async () => {

@@ -27,7 +27,11 @@ export default class Metrics extends ClusterCommand {
     }
     const { parseListen, startExporter } = await import('../exporter/exporter.ts');
     const address = parseListen(flags.listen);
-    const server = await startExporter(address, () => this.client.status());
+    const server = await startExporter(
+      address,
+      () => this.client.status(),
+      async () => (await this.client.config()).config.options.httpNames,
+    );
     this.log(`metrics and health checks on ${flags.listen}`);
     await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
     server.close();

@@ -1,5 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { StatusReport } from '../../api/requests.ts';
+import { httpRefusal } from '../../model/http-guard.ts';
 import { isName } from '../../model/ids.ts';
 import { metricsText } from '../../screen/metrics-text.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
@@ -32,11 +34,14 @@ export function parseListen(text: string): ListenAddress {
 export function startExporter(
   { host, port }: ListenAddress,
   ask: () => Promise<StatusReport>,
+  askNames: () => Promise<string | undefined>,
 ): Promise<Server> {
-  const server = createServer((request, response) => {
-    void ask()
-      .catch(() => undefined)
-      .then((status) => answer(request, response, status));
+  const refusalOf = guard(askNames);
+  const server = createServer(async (request, response) => {
+    const status = await ask().catch(() => undefined);
+    const refusal = await refusalOf(request, status);
+    if (refusal === undefined) answer(request, response, status);
+    else response.writeHead(403, { 'content-type': 'text/plain' }).end(`${refusal}\n`);
   });
   server.requestTimeout = 10_000;
   return new Promise((resolve, reject) => {
@@ -46,6 +51,33 @@ export function startExporter(
     });
     server.listen(port, host, () => resolve(server));
   });
+}
+
+/** Says why a request is refused. It remembers the names, because metrics matter most while the agent does not answer. */
+function guard(
+  askNames: () => Promise<string | undefined>,
+): (request: IncomingMessage, status: StatusReport | undefined) => Promise<string | undefined> {
+  const read = (path: string): string => readFileSync(path, 'utf8');
+  let nodes: readonly string[] = [];
+  let configured: string | undefined;
+  let askedAtVersion: number | undefined;
+  return async ({ url = '/', headers }, status) => {
+    // Load balancers send the name of their site, and learn only what every client of that site sees.
+    if (url.startsWith('/health')) return undefined;
+    nodes = status?.facts.members.map(({ node }) => node) ?? nodes;
+    const refusal = (): string | undefined => httpRefusal(headers, { nodes, configured, read });
+    // Only where it matters: reading the configuration waits for the leader.
+    const matters = (): boolean => configured !== undefined || refusal() !== undefined;
+    if (status !== undefined && status.configVersion !== askedAtVersion && matters()) {
+      try {
+        configured = await askNames();
+        askedAtVersion = status.configVersion;
+      } catch {
+        // The names that are known remain, and the next request asks again.
+      }
+    }
+    return refusal();
+  };
 }
 
 function answer(

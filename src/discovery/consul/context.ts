@@ -26,8 +26,15 @@ export interface ConsulContext {
 }
 
 /** Refuses a client that may not do this. */
-export function needRole({ role }: HttpCall, needed: AccessRole): void {
-  if (includesRole(role, needed)) return;
+export function needRole({ role, method, mayWriteByGet }: HttpCall, needed: AccessRole): void {
+  if (includesRole(role, needed)) {
+    // Any web page can make a browser send GET, with no sign of where it comes from.
+    if ((method !== 'GET' && method !== 'HEAD') || mayWriteByGet === true) return;
+    throw new Refusal(
+      405,
+      `${method} changes nothing here: send PUT, or use the Unix socket or a token`,
+    );
+  }
   const message = `Permission denied: this needs the role ${needed}, and this client has ${role}. Programs on the node itself ask 127.0.0.1; others send a token of the file \`tokens\` as X-Consul-Token`;
   throw new Refusal(403, message);
 }

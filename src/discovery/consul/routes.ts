@@ -13,7 +13,7 @@ export interface Route {
 
 export const read = (path: string, handle: Handler): Route => ({ methods: ['GET'], path, handle });
 
-/** Old clients send GET where PUT is documented. */
+/** Old clients send GET where PUT is documented; `needRole` says which ones may. */
 export const write = (path: string, handle: Handler): Route => ({
   methods: ['PUT', 'POST', 'GET'],
   path,

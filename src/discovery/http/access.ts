@@ -22,9 +22,25 @@ export function roleOf(
 ): AccessRole {
   const isPage = headers.origin !== undefined || headers['sec-fetch-mode'] !== undefined;
   const usual = isLocal && !isPage ? localRole : 'view';
-  const token = tokenOf(headers) ?? query.get('token') ?? '';
-  const role = token === '' ? undefined : roleOfToken(token, tokens);
+  const role = roleByToken({ headers, query }, tokens);
   return role === undefined || includesRole(usual, role) ? usual : role;
+}
+
+/** Undefined: the request has no valid token. */
+export function roleByToken(
+  { headers, query }: Omit<Visitor, 'isLocal'>,
+  tokens: readonly TokenRole[],
+): AccessRole | undefined {
+  const token = tokenOf(headers) ?? query.get('token') ?? '';
+  return token === '' ? undefined : roleOfToken(token, tokens);
+}
+
+/**
+ * The client in Debian's `python3-consul` sends heartbeats and removals with GET. A page cannot send its name to another
+ * site: the browser would first ask by OPTIONS.
+ */
+export function isPythonClient(headers: IncomingHttpHeaders): boolean {
+  return /^(?:python|tornado)/i.test(headers['user-agent'] ?? '');
 }
 
 /** As clients of Consul send it. */

@@ -13,6 +13,8 @@ export const loadLimits: LoadLimits = { remote: 1000, local: 16_000 };
 /** Where a connection comes from. */
 export interface Origin {
   readonly isLocal: boolean;
+  /** By the Unix socket. */
+  readonly isSocket: boolean;
   /** Its IP address; all programs of this host count as one client. */
   readonly client: string;
 }
@@ -20,7 +22,7 @@ export interface Origin {
 /** `isSocket`: the server listens on a Unix socket. */
 export function originOf({ remoteAddress }: Socket, isSocket: boolean): Origin {
   const isLocal = isSocket || isLoopback(remoteAddress);
-  return { isLocal, client: isLocal ? 'this host' : (remoteAddress ?? 'unknown') };
+  return { isLocal, isSocket, client: isLocal ? 'this host' : (remoteAddress ?? 'unknown') };
 }
 
 /** Counts what each client has open. */

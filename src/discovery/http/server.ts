@@ -1,9 +1,11 @@
+import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { AccessRole } from '../../model/access.ts';
 import type { TokenRole } from '../../model/discovery.ts';
+import { httpRefusal, type OwnNames } from '../../model/http-guard.ts';
 import type { RareJournal } from '../../runtime/service/rare-journal.ts';
-import { roleOf } from './access.ts';
+import { isPythonClient, roleByToken, roleOf } from './access.ts';
 import type { HttpAnswer, HttpCall, HttpPart } from './call.ts';
 import { ClientLoad, type LoadLimits, loadLimits, type Origin, originOf } from './client-load.ts';
 import { type BeginWait, WaitingRoom } from './waiting-room.ts';
@@ -12,6 +14,7 @@ export interface DiscoveryHttpOptions {
   readonly parts: readonly HttpPart[];
   /** Those that are valid now. */
   readonly tokens: () => readonly TokenRole[];
+  readonly names: () => Omit<OwnNames, 'read'>;
   readonly journal: RareJournal;
   /** For requests that wait for news. */
   readonly begin?: BeginWait;
@@ -52,8 +55,8 @@ export class DiscoveryHttp {
       headersTimeout: SENDING_MS,
     });
     // Node's own listener, which reads the requests.
-    const [read] = server.listeners('connection');
-    const toHttp = (socket: Socket): void => void read?.call(server, socket);
+    const [readRequests] = server.listeners('connection');
+    const toHttp = (socket: Socket): void => void readRequests?.call(server, socket);
     server.removeAllListeners('connection');
     server.on('connection', (socket) => {
       if (this.#connected(socket, isSocket)) this.#room.receive(socket, toHttp);
@@ -99,29 +102,35 @@ export class DiscoveryHttp {
       return;
     }
     response.once('close', () => this.#requests.leave(origin));
-    const chunks: Buffer[] = [];
-    let size = 0;
-    request.on('data', (chunk: Buffer) => {
-      size += chunk.length;
-      if (size <= BODY_MAX_BYTES) chunks.push(chunk);
-      // Clients read the answer only after they have sent everything.
-      else if (size > READ_MAX_BYTES) request.destroy();
-    });
-    request.on('end', () => {
-      if (size <= BODY_MAX_BYTES) void this.#answer(request, response, Buffer.concat(chunks));
-      else refuse(response, 413, `the body has ${size} bytes, and the limit is ${BODY_MAX_BYTES}`);
+    const { headers, url = '/' } = request;
+    const query = new URLSearchParams(url.split('?').slice(1).join('?'));
+    const tokens = this.#options.tokens();
+    // A web page has neither.
+    const isProgram = origin.isSocket || roleByToken({ headers, query }, tokens) !== undefined;
+    const refusal = isProgram
+      ? undefined
+      : httpRefusal(headers, { ...this.#options.names(), read });
+    if (refusal !== undefined) {
+      this.#options.journal.warn('guard', `refused a request of ${origin.client}: ${refusal}`);
+      request.resume();
+      refuse(response, 403, refusal);
+      return;
+    }
+    const role = roleOf({ isLocal: origin.isLocal, headers, query }, tokens);
+    const mayWriteByGet = isProgram || isPythonClient(headers);
+    readBody(request, response, role, (body) => {
+      void this.#answer(request, response, { query, headers, body, role, mayWriteByGet });
     });
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse, body: Buffer): Promise<void> {
-    const { method = 'GET', url = '/', headers, socket } = request;
-    const [rawPath = '/', ...rest] = url.split('?');
-    const path = decoded(rawPath);
+  async #answer(
+    { method = 'GET', url = '/' }: IncomingMessage,
+    response: ServerResponse,
+    asked: Omit<Read, 'method' | 'path'>,
+  ): Promise<void> {
+    const path = decoded(url.split('?')[0] ?? '/');
     if (path === undefined) return refuse(response, 400, 'the path has a broken escape (%)');
-    const query = new URLSearchParams(rest.join('?'));
-    const isLocal = this.#origins.get(socket)?.isLocal ?? false;
-    const role = roleOf({ isLocal, headers, query }, this.#options.tokens());
-    const call = new Call({ method, path, query, headers, body, role }, response);
+    const call = new Call({ method, path, ...asked }, response);
     try {
       send(response, await this.#ask(call), method === 'HEAD');
     } catch (error) {
@@ -141,7 +150,32 @@ export class DiscoveryHttp {
   }
 }
 
-type Read = Omit<HttpCall, 'signal'>;
+function read(path: string): string {
+  return readFileSync(path, 'utf8');
+}
+
+/** The body of a client that may only read is not kept: no such request has one, and it would cost memory. */
+function readBody(
+  request: IncomingMessage,
+  response: ServerResponse,
+  role: AccessRole,
+  take: (body: Buffer) => void,
+): void {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  request.on('data', (chunk: Buffer) => {
+    size += chunk.length;
+    // Clients read the answer only after they have sent everything.
+    if (size > READ_MAX_BYTES) request.destroy();
+    else if (size <= BODY_MAX_BYTES && role !== 'view') chunks.push(chunk);
+  });
+  request.on('end', () => {
+    if (size <= BODY_MAX_BYTES) take(Buffer.concat(chunks));
+    else refuse(response, 413, `the body has ${size} bytes, and the limit is ${BODY_MAX_BYTES}`);
+  });
+}
+
+type Read = Required<Omit<HttpCall, 'signal'>>;
 
 /** Thousands of clients wait without a signal, which is made when a part asks for it. */
 class Call implements HttpCall {
@@ -151,16 +185,21 @@ class Call implements HttpCall {
   readonly headers: HttpCall['headers'];
   readonly body: Buffer;
   readonly role: AccessRole;
+  readonly mayWriteByGet: boolean;
   readonly #response: ServerResponse;
   #controller: AbortController | undefined;
 
-  constructor({ method, path, query, headers, body, role }: Read, response: ServerResponse) {
+  constructor(
+    { method, path, query, headers, body, role, mayWriteByGet }: Read,
+    response: ServerResponse,
+  ) {
     this.method = method;
     this.path = path;
     this.query = query;
     this.headers = headers;
     this.body = body;
     this.role = role;
+    this.mayWriteByGet = mayWriteByGet;
     this.#response = response;
   }
 

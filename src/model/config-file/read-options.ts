@@ -1,5 +1,6 @@
 import { type ClusterConfig, type ClusterOptions, defaultOptions } from '../config.ts';
 import { durationText } from '../duration.ts';
+import { readHttpNames } from '../http-guard.ts';
 import { readDisks } from '../load.ts';
 import { readReachTargets } from '../reach-targets.ts';
 import { clusterSettings } from '../settings/cluster.ts';
@@ -42,6 +43,9 @@ export function readOptions(
     ...written,
   };
   checkReach(options, place);
+  const names = readHttpNames(options.httpNames);
+  if (typeof names === 'string')
+    place.in('http-names').add(names, 'such as status.example.org, *.dc1.example.org');
   const disks = readDisks(options.disks);
   if (typeof disks === 'string') place.in('disks').add(disks, 'such as /srv, /var/lib/postgresql');
   checkContradictions(options, written.detectMinMs === undefined ? 'max' : 'min', root);

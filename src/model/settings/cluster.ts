@@ -89,6 +89,15 @@ export const clusterSettings = {
     means:
       'directories with commas between them, such as `/srv, /var/lib/postgresql`: their file systems count for the attribute [`load-disk`](#conditions), beside that of `/var/lib/holdfast`. A node ignores those that it does not have',
   },
+  httpNames: {
+    key: 'http-names',
+    type: 'text',
+    maxLength: 10_000,
+    otherwise: 'addresses and the names of the nodes',
+    since: 11,
+    means:
+      'further host names under which clients ask the HTTP ports of the nodes, with commas between them: `status.example.org, *.dc1.example.org` ([more](services.md#web-pages))',
+  },
   withoutQuorum: {
     key: 'without-quorum',
     choice: ['stop', 'freeze', 'ignore', 'demote', 'fence'],

@@ -5,6 +5,7 @@ import type { StatusReport } from '../../../src/api/requests.ts';
 import { healthAnswer, parseListen, startExporter } from '../../../src/cli/exporter/exporter.ts';
 import { instanceId, nodeId } from '../../../src/model/ids.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
+import { statusCodeOf } from '../../http-status.ts';
 import { calm, noQuorum } from '../support/status-fixture.ts';
 
 let server: Server | undefined;
@@ -16,13 +17,31 @@ afterEach(() => {
 });
 
 async function serve(ask: () => Promise<StatusReport>): Promise<string> {
-  server = await startExporter({ host: '127.0.0.1', port: 0 }, ask);
+  server = await startExporter(
+    { host: '127.0.0.1', port: 0 },
+    ask,
+    async () => 'metrics.example.org',
+  );
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
 const onBravo = (): StatusReport => ({ ...calm(), self: nodeId('bravo') });
 
 describe('metrics', () => {
+  test('are served under the names of the cluster, also while the agent is away', async () => {
+    let isAway = false;
+    const url = await serve(() =>
+      isAway ? Promise.reject(new Error('away')) : Promise.resolve(calm()),
+    );
+    for (isAway of [false, true]) {
+      expect(await statusCodeOf(`${url}/metrics`, { host: 'bravo:9617' })).toBe(200);
+      expect(await statusCodeOf(`${url}/metrics`, { host: 'metrics.example.org' })).toBe(200);
+      expect(await statusCodeOf(`${url}/metrics`, { host: 'foreign.example' })).toBe(403);
+    }
+    isAway = false;
+    expect(await statusCodeOf(`${url}/health`, { host: 'www.shop.example' })).toBe(200);
+  });
+
   test('every sample has its help and type before it, and a number behind it', () => {
     const lines = metricsText(calm()).trimEnd().split('\n');
     let named = '';
@@ -118,9 +137,13 @@ describe('the exporter', () => {
   test('an address that is taken or none is refused in words', async () => {
     const url = await serve(async () => calm());
     const port = Number(new URL(url).port);
-    await expect(startExporter({ host: '127.0.0.1', port }, async () => calm())).rejects.toThrow(
-      'EADDRINUSE',
-    );
+    await expect(
+      startExporter(
+        { host: '127.0.0.1', port },
+        async () => calm(),
+        async () => undefined,
+      ),
+    ).rejects.toThrow('EADDRINUSE');
     expect(parseListen(':9617')).toEqual({ host: '::', port: 9617 });
     expect(parseListen('[::1]:80')).toEqual({ host: '::1', port: 80 });
     expect(() => parseListen('9617')).toThrow('is not ADDRESS:PORT');

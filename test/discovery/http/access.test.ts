@@ -55,6 +55,42 @@ describe('the server', () => {
     expect((await node.ask('/v1/agent/services', { headers })).status).toBe(200);
   });
 
+  test('lets no web page remove a service or end a lock, however it hides', async () => {
+    const node = await ServedNode.start(undefined, { tokens, httpNames: 'status.example.org' });
+    ends.push(() => node.stop());
+    await node.put('/v1/agent/service/register', { Name: 'cart' });
+    const removal = '/v1/agent/service/deregister/cart';
+    const statusOf = async (
+      path: string,
+      headers: Record<string, string>,
+      method = 'GET',
+    ): Promise<number> => (await node.ask(path, { headers, method })).status;
+    // A name of the page that resolves to this host: the browser adds no header.
+    for (const path of [
+      removal,
+      '/v1/session/destroy/7',
+      '/v1/session/list',
+      '/v1/kv/?recurse',
+      '/',
+    ]) {
+      expect(await statusOf(path, { host: 'local.example:8500' }), path).toBe(403);
+    }
+    expect(await statusOf(removal, { host: 'local.example:8500' }, 'PUT')).toBe(403);
+    // An image at an address that the browser does not count as trustworthy: no header either.
+    for (const path of [removal, '/v1/agent/service/maintenance/cart?enable=true']) {
+      for (const method of ['GET', 'HEAD']) {
+        expect(await statusOf(path, { host: '0.0.0.0:8500' }, method), path).toBe(405);
+      }
+    }
+    expect(await statusOf(removal, { origin: 'http://foreign.example' }, 'POST')).toBe(403);
+    expect(node.writes).toHaveLength(1);
+
+    for (const host of ['alpha:8500', 'status.example.org', 'web.service.consul']) {
+      expect(await statusOf('/v1/agent/services', { host }), host).toBe(200);
+    }
+    expect(await statusOf(removal, { host: 'local.example', 'x-consul-token': token })).toBe(200);
+  });
+
   test('names the limit that a client has reached, and serves it again after that', async () => {
     const [port = 0] = await freePorts(1);
     const limits = { remote: 1, local: 2 };
@@ -62,6 +98,7 @@ describe('the server', () => {
     const http = new DiscoveryHttp({
       parts: [part],
       tokens: () => [],
+      names: () => ({ nodes: ['x'], configured: undefined }),
       journal: new RareJournal(),
       limits,
     });

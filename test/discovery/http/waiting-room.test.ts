@@ -23,7 +23,7 @@ afterEach(async () => {
 async function query(): Promise<string> {
   const { headers } = await node.ask('/v1/health/service/cart');
   const path = `/v1/health/service/cart?index=${headers['x-consul-index']}&wait=1m`;
-  return `GET ${path} HTTP/1.1\r\nhost: x\r\n\r\n`;
+  return `GET ${path} HTTP/1.1\r\nhost: localhost\r\n\r\n`;
 }
 
 const register = (): Promise<string> => node.put('/v1/agent/service/register', { Name: 'cart' });
@@ -52,7 +52,7 @@ describe('a request that waits', () => {
   test('is answered before the one that the client sends after it', async () => {
     socket.write(await query());
     await node.ask('/v1/status/leader');
-    socket.write('GET /v1/catalog/datacenters HTTP/1.1\r\nhost: x\r\n\r\n');
+    socket.write('GET /v1/catalog/datacenters HTTP/1.1\r\nhost: localhost\r\n\r\n');
     await node.ask('/v1/status/leader');
     expect(received).toBe('');
     await register();
