@@ -1,5 +1,6 @@
 import { userInfo } from 'node:os';
 import { isSecretName } from '../model/mask-secrets.ts';
+import { withoutSecrets } from '../model/redactor.ts';
 import { UNLIMITED_WIDTH } from '../screen/safe-text.ts';
 
 /** The user who typed the command, also behind sudo: for events, no proof. */
@@ -27,7 +28,7 @@ export function commandLine(words: readonly string[] = process.argv.slice(2)): s
     const text = isSecret ? `${name}=***` : isValue ? '***' : word;
     return /^[\w./:=@%+,*-]+$/.test(text) ? text : JSON.stringify(text);
   });
-  return shown.join(' ').slice(0, 500);
+  return withoutSecrets(shown.join(' ')).slice(0, 500);
 }
 
 /** Columns of the terminal. */

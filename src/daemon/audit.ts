@@ -3,6 +3,8 @@ import type { ApiResponse } from '../api/requests.ts';
 import type { AuditRecord } from '../model/audit.ts';
 import { auditText } from '../model/audit-text.ts';
 import type { NodeId } from '../model/ids.ts';
+import { withTexts } from '../model/mask-secrets.ts';
+import { withoutSecrets } from '../model/redactor.ts';
 import { journal } from '../runtime/journal.ts';
 import { runProgram } from '../runtime/run-program.ts';
 import type { AuditBook } from './audit-book.ts';
@@ -105,7 +107,9 @@ export class Audit {
     return this.#book.settled();
   }
 
-  #write(record: AuditRecord): void {
+  /** The journal often goes to another machine, and the role `view` reads the audit. */
+  #write(whole: AuditRecord): void {
+    const record = withTexts(whole, withoutSecrets);
     this.#book.write(record);
     writeToJournal(record);
   }

@@ -44,3 +44,24 @@ export function masksIn(data: unknown): readonly (readonly string[])[] {
   walk(data, [], false);
   return found;
 }
+
+/** A copy of plain data in which each text is changed. `keys` lead to it; the last one is its own. */
+export function withTexts<T>(
+  data: T,
+  change: (text: string, keys: readonly string[]) => string,
+): T {
+  const keys: string[] = [];
+  const walk = (value: unknown): unknown => {
+    if (typeof value === 'string') return change(value, keys);
+    if (Array.isArray(value)) return value.map(walk);
+    if (typeof value !== 'object' || value === null) return value;
+    const copy: Record<string, unknown> = { ...value };
+    for (const key of Object.keys(copy)) {
+      keys.push(key);
+      copy[key] = walk(copy[key]);
+      keys.pop();
+    }
+    return copy;
+  };
+  return walk(data) as T;
+}

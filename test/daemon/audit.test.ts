@@ -89,6 +89,18 @@ test('a newcomer is written down with its address, the name it wants and why it 
   });
 });
 
+test('a password does not reach the file, whatever the caller has masked', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-audit-'));
+  const book = new AuditBook(directory, () => {});
+  const what = 'set app with.environment=DB_PASSWORD=hush1 with.command="curl -u ann:hush2 x"';
+  new Audit(alpha, book).ordered({ by: 'ann', from: bravo, what });
+  const [written] = await book.newest(1);
+  rmSync(directory, { recursive: true, force: true });
+  expect(written?.what).toBe(
+    'set app with.environment=DB_PASSWORD=*** with.command="curl -u ann:*** x"',
+  );
+});
+
 test('the records of several nodes are one story, and a node that is silent is named', () => {
   const of = (node: NodeId, atMs: number): ApiResponse => {
     return { kind: 'audit', records: [record(atMs, { node })], silent: [] };

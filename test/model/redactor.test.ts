@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { Redactor } from '../../../src/host/report/report-piece.ts';
-import { fc } from '../../properties.ts';
+import { Redactor, withoutSecrets } from '../../src/model/redactor.ts';
+import { fc } from '../properties.ts';
 
 describe('a redactor', () => {
   const secret = `it's "x"\\7&ü`;
@@ -60,4 +60,33 @@ describe('a redactor', () => {
     const redactor = new Redactor(secrets);
     return { redact: (text) => redactor.redact(text) };
   }
+});
+
+describe('a password on a command line', () => {
+  test.each([
+    ['backup --password hush7 --all', 'backup --password *** --all'],
+    ['sh -c "backup --password hush7"', 'sh -c "backup --password ***"'],
+    ['environment=DB_PASSWORD=hush7 user=app', 'environment=DB_PASSWORD=*** user=app'],
+    ['with="PASS=hush7 LANG=C"', 'with="PASS=*** LANG=C"'],
+    ['MYSQL_PWD=hush7 mysqldump', 'MYSQL_PWD=*** mysqldump'],
+    ["curl -H 'Authorization: Bearer hush' x", "curl -H 'Authorization: Bearer ***' x"],
+    ['curl -u ann:hush7 http://x/', 'curl -u ann:*** http://x/'],
+    ['mysql -u app -phush7 shop', 'mysql -u app -p*** shop'],
+    ['redis-cli -h x -a hush7 ping', 'redis-cli -h x -a *** ping'],
+    ['sshpass -p hush7 ssh x', 'sshpass -p *** ssh x'],
+    ['ipmitool -U admin -P hush7 power', 'ipmitool -U admin -P *** power'],
+  ])('%s is masked, also inside JSON, which stays valid', (line, shown) => {
+    expect(withoutSecrets(line)).toBe(shown);
+    expect(JSON.parse(withoutSecrets(JSON.stringify({ line })))).toEqual({ line: shown });
+  });
+
+  test.each([
+    'ssh -p 22 root@alpha',
+    'docker run -u 1000:1000 web',
+    'backup --password-file /etc/holdfast/password',
+    'holdfast cluster token --valid 1h',
+    'the bearer of bad news',
+  ])('%s has none', (line) => {
+    expect(withoutSecrets(line)).toBe(line);
+  });
 });
