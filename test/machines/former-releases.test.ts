@@ -46,7 +46,7 @@ async function statusOf(host: Host): Promise<StatusReport> {
   return JSON.parse(await holdfast(host, 'status', '--json')).status;
 }
 
-/** The processes of the services. HAProxy's master stays while it replaces its workers. */
+/** The processes of the services. HAProxy's main process stays while it replaces its workers. */
 async function services({ lab }: MachineCluster): Promise<readonly string[]> {
   const script = 'pgrep -x nginx; pgrep -x -f "sleep 54321"; pgrep -x --oldest haproxy';
   return Promise.all(lab.hosts.map(async (host) => (await host.exec(['sh', '-c', script])).stdout));
