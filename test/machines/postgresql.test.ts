@@ -114,6 +114,17 @@ describe('examples/postgresql on machines', () => {
     expect(tookMs).toBeLessThan(targetMs);
   });
 
+  test('after a stop of the whole cluster all copies return by themselves', async () => {
+    const former = await safePrimary();
+    await holdfast(former, 'cluster', 'stop', '--wait=3min', '--yes');
+    await holdfast(former, 'cluster', 'start');
+    await until('a copy is promoted', async () =>
+      (await statusOn()).status.facts.instances.some(({ role }) => role === 'promoted'),
+    );
+    await safePrimary();
+    await expectNothingLost(former);
+  });
+
   test('after a power cut every screen names the safe way, which works as printed', async () => {
     const former = await safePrimary();
     const tookMs = await downtimeMs(() => former.powerOff());
