@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { servingNodes } from '../../src/api/coordination-problems.ts';
+import type { StatusReport } from '../../src/api/requests.ts';
 import type { Host } from '../lab/host.ts';
 import { agentUnit, holdfast, TestCluster } from './cluster.ts';
 import { startCoordination } from './coordination-unit.ts';
@@ -82,5 +83,25 @@ describe('the servers of the coordination service', { timeout: 180_000 }, () => 
     );
     const last = cluster.host(servingNodes(status)[0]?.node ?? '');
     await holdfast(last, ['tree', 'set', '/keep', 'me too']);
+  });
+
+  it('continue by the commands that the status names when their majority went with a dead node', async () => {
+    await cluster.configure(configWith(`nodes: [${alpha.name}, ${beta.name}]`));
+    await untilServers(alpha, alpha, beta);
+    const { raft } = await cluster.until('one node votes', (now) => now.raft.voters.length === 1, {
+      host: alpha,
+    });
+    const [last, lost] = raft.voters[0] === alpha.name ? [alpha, beta] : [beta, alpha];
+    await lost.powerOff();
+    const isDown = ({ facts }: StatusReport): boolean =>
+      facts.members.some(({ node, presence }) => node === lost.name && presence === 'down');
+    await cluster.until('the other one is down', isDown, { host: last });
+    await holdfast(last, ['node', 'remove', lost.name, '--yes']);
+    await expect
+      .poll(() => holdfast(last, ['status', '--all']), { timeout: 60_000, interval: 1000 })
+      .toMatch(/has\s+no\s+majority\s+without.*holdfast\s+backup\s+create/s);
+    await holdfast(last, ['backup', 'create', '/var/tmp/rest']);
+    await holdfast(last, ['backup', 'restore', '/var/tmp/rest', '--tree', '--yes', '--wait']);
+    expect(await holdfast(last, ['tree', 'get', '/keep'])).toBe('me too');
   });
 });

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { servingNodes } from '../../src/api/coordination-problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
 import type { Host } from '../lab/host.ts';
-import { holdfast, MachineCluster, TestPackages } from './machine-cluster.ts';
+import { config, holdfast, MachineCluster, TestPackages, until } from './machine-cluster.ts';
 
 const unit = 'holdfast-coordination';
 const soon = { timeout: 90_000, interval: 500 };
@@ -14,23 +14,20 @@ describe('three servers of the coordination service under systemd', { timeout: 4
 
   beforeAll(async () => {
     const { deb } = await packages.current();
-    cluster = await MachineCluster.up(
-      'tree-three',
-      deb,
-      {},
-      'cluster: machines\ncoordination: {}\n',
-    );
+    cluster = await MachineCluster.up('tree-three', deb, {}, `${config}coordination: {}\n`);
     hosts = cluster.lab.hosts as [Host, Host, Host];
-    await expect.poll(() => serving(hosts[0]), soon).toHaveLength(3);
+    await until('all serve', async () => (await serving(hosts[0])).length === 3);
     await holdfast(hosts[0], 'tree', 'create', '/keep', 'me');
   }, 900_000);
   afterAll(() => cluster?.down());
 
+  /** None while a server does not serve. */
   async function serving(asked: Host): Promise<readonly string[]> {
-    const status: StatusReport = JSON.parse(
+    const { status }: { readonly status: StatusReport } = JSON.parse(
       (await asked.exec(['holdfast', 'status', '--json'])).stdout,
     );
-    return servingNodes(status).map(({ node }) => node);
+    const nodes = servingNodes(status).map(({ node }) => node);
+    return nodes.length === status.coordination?.servers.length ? nodes : [];
   }
 
   const statusText = async (host: Host): Promise<string> =>

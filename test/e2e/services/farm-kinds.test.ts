@@ -43,6 +43,21 @@ describe('farms with TLS, a page and connections that are passed on', { timeout:
     expect(await ask('http://10.77.0.101/x')).toBe('308 https://10.77.0.101/x');
   });
 
+  it('serve with the last good certificate when HAProxy starts again after a bad one has come', async () => {
+    const gamma = cluster.host('gamma');
+    const balancers = ['alpha', 'beta'].map((name) => cluster.host(name));
+    const otherKey = `cd ${directory} && { cat certificate; openssl genrsa 2048; } > shop.pem`;
+    for (const host of balancers) await host.execOrThrow(['/bin/sh', '-c', otherKey]);
+    const status = (): Promise<string> => holdfast(gamma, ['farm', 'status', 'shop']);
+    for (const { name } of balancers) {
+      const refusal = new RegExp(`${name}: HAProxy does not accept.*${directory}/shop.pem`);
+      await expect.poll(status, { timeout: 60_000 }).toMatch(refusal);
+    }
+    await holdfast(gamma, ['resource', 'stop', 'shop', '--wait']);
+    await holdfast(gamma, ['resource', 'start', 'shop', '--wait']);
+    await expect.poll(() => ask('https://10.77.0.102/')).toMatch(/^\w+:8080 200$/);
+  });
+
   it('show the page while no back end works', async () => {
     await holdfast(cluster.host('gamma'), ['resource', 'stop', 'back-ends', '--wait']);
     await expect.poll(() => ask('https://10.77.0.101/'), { timeout: 20_000 }).toBe('back soon 503');
