@@ -5,6 +5,7 @@ import { createServer as createWebServer } from 'node:http';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { readBusyServers, STAT_COMMAND } from '../../src/core/farms/balancer-view.ts';
 import { OLD_WORKERS_MAX } from '../../src/core/farms/old-workers.ts';
 import type { FarmServer } from '../../src/core/farms/wanted-servers.ts';
 import { askBalancer } from '../../src/farms/balancer-socket.ts';
@@ -88,7 +89,11 @@ describe('connections from before a reload', () => {
     const socket = connect(port, '127.0.0.1').on('error', () => {});
     socket.write('x');
     await once(socket, 'data');
-    return socket;
+    const stat = await askBalancer(balancer.place.admin, [STAT_COMMAND]);
+    if (readBusyServers(stat ?? '')?.length) return socket;
+    // The former worker has accepted it in its last moment.
+    socket.destroy();
+    return await client();
   }
 
   test('keep a back end from being drained, and end after its removal', async () => {
