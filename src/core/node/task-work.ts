@@ -48,8 +48,9 @@ export class TaskWork implements NodePart {
     this.#parts = new PartWork(proposals, processors);
   }
 
-  deadline(): Instant | undefined {
-    return this.#parts.deadline();
+  /** A node that is no member takes no parts, so nothing is due. */
+  deadline({ incarnation }: Pick<NodeContext, 'incarnation'>): Instant | undefined {
+    return incarnation === 0 ? undefined : this.#parts.deadline();
   }
 
   advance(context: NodeContext): void {
