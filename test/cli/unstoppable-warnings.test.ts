@@ -51,7 +51,8 @@ test('resource create warns once about the text that it writes, and with --dry-r
       '',
       ['warning: box: the Docker daemon'],
     ]);
-    expect(agent.asked.at(-1)?.kind).toBe('configure');
+    // A dry run then simulates the change.
+    expect(agent.asked.at(-1)?.kind).toBe(flags.length === 0 ? 'configure' : 'state');
   }
   await agent.stop();
 });
