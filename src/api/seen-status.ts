@@ -82,6 +82,8 @@ export function nodesInReach(status: StatusReport): readonly MemberStatus[] {
 
 function isSilentForAll({ peers }: StatusReport, node: NodeId): boolean {
   const peer = peers.find((item) => item.node === node);
-  if (peer === undefined || peer.heard || peer.forMs < SILENT_MS) return false;
+  if (peer === undefined || peer.heard) return false;
+  // Without any heartbeat since the start of this node, the silence may be much older.
+  if (peer.forMs < SILENT_MS && peer.hears.length > 0) return false;
   return !peers.some(({ heard, hears }) => heard && hears.includes(node));
 }

@@ -1,7 +1,6 @@
 import { apiError } from '../api/api-error.ts';
-import type { ApiResponse } from '../api/requests.ts';
+import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import { unreachable } from '../base/assert.ts';
-import type { Machine } from '../base/machine.ts';
 import type { AgentToHeart } from '../core/membership/heart-protocol.ts';
 import type {
   DiskWrite,
@@ -15,6 +14,8 @@ import type { AlertNotification } from '../model/alerts.ts';
 import type { FenceRun } from '../model/fencing.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { DueQuestion, TaskWish } from '../model/tasks.ts';
+import type { HostClock } from './host-clock.ts';
+import type { AgentMachine } from './machines.ts';
 import type { ResourceRunner } from './resource-runner.ts';
 import { type ProcessSurroundings, SimulatedProcess } from './simulated-process.ts';
 
@@ -37,15 +38,20 @@ export interface AgentOutlets {
 }
 
 export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
+  readonly #machine: AgentMachine;
+  readonly #clock: HostClock;
   readonly #outlets: AgentOutlets;
 
-  constructor(
-    machine: Machine<NodeInput, NodeEffect>,
-    surroundings: ProcessSurroundings,
-    outlets: AgentOutlets,
-  ) {
+  constructor(machine: AgentMachine, surroundings: ProcessSurroundings, outlets: AgentOutlets) {
     super(machine, surroundings);
+    this.#machine = machine;
+    this.#clock = surroundings.clock;
     this.#outlets = outlets;
+  }
+
+  /** What a client that asks now would get; undefined: no answer. */
+  peek(request: ApiRequest): ApiResponse | undefined {
+    return this.stalled ? undefined : this.#machine.peek?.(request, this.#clock.now());
   }
 
   get runner(): ResourceRunner {

@@ -122,6 +122,23 @@ export class Network<Packet> {
     return false;
   }
 
+  /** Whether packets between this host and another one arrive, but all their paths lose or delay many of them. */
+  isPoor(host: number): boolean {
+    if (this.#paths.every(({ faults }) => faults.length === 0)) return false;
+    const isPoorWay = (from: number, to: number): boolean => {
+      const links = Array.from({ length: this.links }, (_, link) => this.#path(from, to, link));
+      const open = links.filter(({ cuts }) => cuts === 0);
+      return (
+        open.length > 0 &&
+        open.every(({ loss, delayMs, jitterMs }) => loss > 0.05 || delayMs + jitterMs > 50)
+      );
+    };
+    for (let other = 0; other < this.hosts; other += 1) {
+      if (other !== host && (isPoorWay(host, other) || isPoorWay(other, host))) return true;
+    }
+    return false;
+  }
+
   worsen(from: number, to: number, link: number, fault: PathQuality): void {
     const path = this.#path(from, to, link);
     path.faults.push(fault);

@@ -10,6 +10,8 @@ export interface SimOptions extends PlanWishes {
   readonly hours: number | undefined;
   /** The same for minutes of real time. */
   readonly minutes: number | undefined;
+  /** Mean time between two looks at the screens of all nodes, in ms. */
+  readonly screensEveryMs: number;
   readonly jobs: number;
   readonly json: boolean;
   readonly trace: boolean;
@@ -21,9 +23,12 @@ export interface SimOptions extends PlanWishes {
   readonly stop: boolean;
 }
 
+/** Rare enough to add only a few percent to the time of a seed. */
+export const SCREENS_EVERY_MS = 8000;
+
 export const usage = `npm run sim -- [--seeds N] [--seed FIRST] [--nodes 1..10] [--profile storm|calm|loss]
                 [--hours H] [--minutes M] [--kinds NAME,NAME] [--protection none|lease|fencing|keep|watchdog]
-                [--witness] [--jobs J] [--json] [--trace] [--freeze] [--stop] [--bugs] [--bug NAME]
+                [--witness] [--screens MS] [--jobs J] [--json] [--trace] [--freeze] [--stop] [--bugs] [--bug NAME]
                 coordination [--seeds N] [--seed FIRST] [--trace] [--bugs]
                 tasks [--seeds N | --dues N] [--seed FIRST] [--jobs J] [--trace]
 
@@ -32,6 +37,7 @@ Runs whole clusters in virtual time, each under one seed. A failing seed prints 
   --protection  what take-overs need: time, or fence devices; keep: a lost lease stops nothing;
              watchdog: time, and watchdogs that reset their hosts
   --witness  the last of three nodes is a witness (otherwise in every other seed)
+  --screens  mean time between two comparisons of status, why, check and metrics with what really runs
   --hours    continue until this number of virtual hours is simulated
   --minutes  continue for this time
   --trace    print the story of each seed
@@ -55,6 +61,7 @@ export function readOptions(args: readonly string[]): SimOptions | string {
         kinds: { type: 'string' },
         hours: { type: 'string' },
         minutes: { type: 'string' },
+        screens: { type: 'string' },
         jobs: { type: 'string' },
         json: { type: 'boolean' },
         trace: { type: 'boolean' },
@@ -67,6 +74,8 @@ export function readOptions(args: readonly string[]): SimOptions | string {
     });
     const nodes = numberOf(values.nodes, 'nodes');
     if (nodes !== undefined && (nodes < 1 || nodes > 10)) return '--nodes must be from 1 to 10';
+    const screensEveryMs = numberOf(values.screens, 'screens') ?? SCREENS_EVERY_MS;
+    if (screensEveryMs < 10) return '--screens must be at least 10';
     const profile = values.profile;
     if (profile !== undefined && !isProfile(profile)) return `no profile ${profile}`;
     const protection = values.protection;
@@ -86,6 +95,7 @@ export function readOptions(args: readonly string[]): SimOptions | string {
       kinds,
       hours: numberOf(values.hours, 'hours'),
       minutes: numberOf(values.minutes, 'minutes'),
+      screensEveryMs,
       jobs: numberOf(values.jobs, 'jobs') ?? 1,
       json: values.json ?? false,
       trace: values.trace ?? false,

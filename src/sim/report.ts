@@ -39,6 +39,7 @@ export interface Summary {
   readonly limits: number;
   readonly commands: number;
   readonly acknowledged: number;
+  readonly statements: number;
   readonly takeoverMedianMs: number | undefined;
   readonly takeoverMaxMs: number | undefined;
 }
@@ -60,6 +61,7 @@ export function summarize(results: readonly RunResult[], wallSeconds: number): S
     limits: sum((result) => result.limits),
     commands: sum((result) => result.commands),
     acknowledged: sum((result) => result.acknowledged),
+    statements: sum((result) => result.statements),
     takeoverMedianMs: gaps[Math.floor(gaps.length / 2)],
     takeoverMaxMs: gaps.at(-1),
   };
@@ -70,6 +72,7 @@ export function summaryText(summary: Summary): string {
     `${summary.seeds} seeds, ${summary.failures} with a failure`,
     `${summary.virtualHours.toFixed(2)} cluster-hours in ${summary.wallSeconds.toFixed(1)} s (${summary.speed.toFixed(0)} in one hour)`,
     `${summary.losses} losses, ${summary.takeovers} takeovers, ${summary.fencings} fencings, ${summary.commands} entries, ${summary.acknowledged} acknowledged writes`,
+    `${summary.statements} statements of screens compared with what really ran`,
   ];
   if (summary.limits > 0) {
     lines.push(

@@ -29,25 +29,13 @@ export async function runMany(
     virtualMs += result.virtualMs;
     if (onResult(result)) isEnough = true;
   };
-  const { nodes, profile, protection, witness, kinds, freeze, jobs } = options;
+  const { nodes, profile, protection, witness, kinds, freeze, screensEveryMs, jobs } = options;
+  const wishes = { nodes, profile, protection, witness, kinds, freeze, screensEveryMs };
   if (jobs > 1 && trace === undefined) {
-    const wishes = { nodes, profile, protection, witness, kinds, freeze };
     await inWorkers(new URL('./worker.ts', import.meta.url), wishes, jobs, next, take);
   } else {
     for (let at = next(); at !== undefined; at = next()) {
-      take(
-        runSeed({
-          seed: at,
-          nodes,
-          profile,
-          protection,
-          witness,
-          kinds,
-          freeze,
-          trace,
-          machines: realMachines,
-        }),
-      );
+      take(runSeed({ ...wishes, seed: at, trace, machines: realMachines }));
     }
   }
   return results.sort((a, b) => a.seed - b.seed);

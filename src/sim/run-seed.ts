@@ -14,6 +14,7 @@ import { LogChecker } from './checkers/log-checker.ts';
 import { checkFailedStops, exclusiveInstances, missing } from './checkers/recovery-checker.ts';
 import { TakeoverChecker } from './checkers/takeover-checker.ts';
 import { TaskChecker } from './checkers/task-checker.ts';
+import { TruthChecker } from './checkers/truth-checker.ts';
 import { drawPlan, type FaultPlan, type PlanWishes, type Profile, Storm } from './fault-plan.ts';
 import { FitDrill } from './fit-drill.ts';
 import type { Machines } from './machines.ts';
@@ -32,6 +33,7 @@ import {
 import { SectionLoad } from './section-load.ts';
 import { ServiceDrill, sampleServices } from './service-drill.ts';
 import { type Protection, Simulation } from './simulation.ts';
+import { ANSWER_AGE_MS } from './truth/reality.ts';
 import { Workload } from './workload.ts';
 
 /** Time within which the whole cluster must run after its first start, in ms. */
@@ -60,6 +62,8 @@ export interface RunOptions extends PlanWishes {
   readonly freeze: boolean;
   /** Whether clients follow the list of services; undefined: the seed draws. */
   readonly services?: boolean | undefined;
+  /** Mean time between two looks at the screens of all nodes, in ms; undefined: they are not looked at. */
+  readonly screensEveryMs?: number | undefined;
 }
 
 export interface RunResult {
@@ -77,6 +81,8 @@ export interface RunResult {
   readonly fencings: number;
   readonly commands: number;
   readonly acknowledged: number;
+  /** Statements of screens that were compared with the world. */
+  readonly statements: number;
   /** How long services of lost nodes were away, in ms (profile loss). */
   readonly takeoverMs: readonly number[];
 }
@@ -98,6 +104,7 @@ class Run {
   readonly #takeover: TakeoverChecker;
   readonly #calm: CalmChecker;
   readonly #tasks: TaskChecker;
+  readonly #truth: TruthChecker | undefined;
   readonly #workload: Workload;
   readonly #sections: SectionLoad;
   /** Undefined: the configuration has no services. */
@@ -134,6 +141,8 @@ class Run {
       this.#calm.onCommit(entry);
       this.#tasks.onCommit(entry);
     });
+    const { screensEveryMs } = options;
+    this.#truth = screensEveryMs === undefined ? undefined : new TruthChecker(screensEveryMs);
     this.#simulation = new Simulation({
       seed,
       nodes: size,
@@ -141,7 +150,7 @@ class Run {
       image: createdCluster(names, firstVoters(names, protection), this.#config),
       observers: [
         ...[this.#log, this.#takeover, this.#calm, this.#tasks, new DecisionChecker()],
-        ...(this.#services === undefined ? [] : [this.#services]),
+        ...[this.#services, this.#truth].filter((observer) => observer !== undefined),
       ],
       driftMax: this.#plan.driftMax,
       trace: options.trace,
@@ -149,6 +158,7 @@ class Run {
       protection,
     });
     this.#takeover.watch(this.#simulation);
+    this.#truth?.watch(this.#simulation);
     this.#services?.follow(this.#simulation);
     const writesEveryMs = between(forkPrng(seed, 'load'), 1000, 15_000);
     this.#workload = new Workload(this.#simulation, writesEveryMs);
@@ -172,6 +182,7 @@ class Run {
       fencings: this.#takeover.fencings,
       commands: this.#log.last,
       acknowledged: this.#workload.acknowledged.length,
+      statements: this.#truth?.statements ?? 0,
       takeoverMs: this.#takeoverMs,
     };
   }
@@ -200,6 +211,17 @@ class Run {
     if (!this.#checkServices() || !this.#checkFitness()) return;
     if (this.#sections.readEverywhere()) this.#checkLog();
     if (simulation.failure === undefined) this.#tasks.checkOnTime(simulation);
+    this.#checkScreensAtRest();
+  }
+
+  #checkScreensAtRest(): void {
+    const truth = this.#truth;
+    if (truth === undefined || !this.#simulation.runFor(ANSWER_AGE_MS)) return;
+    this.#judged(() => {
+      truth.ask(true);
+      truth.askAboutPast(this.#config.resources.flatMap(exclusiveInstances));
+      return undefined;
+    });
   }
 
   /** In a healthy cluster, long enough after the last fault that all heartbeats count as regular. */

@@ -243,7 +243,7 @@ export class World implements WorldView {
   kill(host: number, instance: InstanceId, isReported: boolean): boolean {
     const state = this.#host(host);
     if (!state.kernel.things.delete(instance)) return false;
-    this.#note(host, instance, false, 'died');
+    this.#note(host, instance, false, isReported ? 'died' : 'died unnoticed');
     if (isReported)
       this.onHost(host, between(this.#prng, 1, 50), () => this.#ended(host, instance));
     return true;

@@ -51,7 +51,7 @@ export const floors: readonly Floor[] = [
   { folder: 'programs', imports: ground, packages: ['execa'], isPure: false },
   {
     folder: 'sim',
-    imports: [...ground, 'sections', 'api', 'core', 'driver', 'calendar', 'programs'],
+    imports: [...ground, 'sections', 'api', 'screen', 'core', 'driver', 'calendar', 'programs'],
     isPure: false,
   },
   {

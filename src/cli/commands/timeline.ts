@@ -10,6 +10,7 @@ import {
   timelineOf,
 } from '../../model/timeline.ts';
 import { partsOf } from '../../screen/resource-view.ts';
+import { seenTimeline } from '../../screen/seen-timeline.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../screen/table.ts';
 import { ClusterCommand } from '../cluster-command.ts';
@@ -38,7 +39,7 @@ export default class Timeline extends ClusterCommand {
     checkKnown('resource', args.resource, [...resourceNames(status.resources), ...past]);
     const parts = new Set([args.resource, ...partsOf(status, args.resource)]);
     const isAsked = (instance: InstanceId): boolean => parts.has(primitiveOf(instance));
-    const spans = timelineOf(events, isAsked);
+    const spans = seenTimeline(status, timelineOf(events, isAsked));
     const downtimes = downtimesOf(events, isAsked);
     for (const line of timelineLines(spans, downtimes, status.wallMs, this.screen)) this.log(line);
     return { spans, downtimes };

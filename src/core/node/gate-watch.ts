@@ -1,4 +1,5 @@
 import type { HeartToAgent } from '../membership/heart-protocol.ts';
+import type { OwnMembership } from './own-membership.ts';
 
 /**
  * What has ended on this node without an order. gate: what needs a lease. incarnation: also what is kept without one.
@@ -14,27 +15,36 @@ export class GateWatch {
   #shut = 0;
   /** The newest incarnation of this boot that is over; undefined: the heart has not reported that. */
   #retired: number | undefined;
+  /** The gate is shut, and its processes have not all ended yet. */
+  #isClosing = false;
 
   /** Forgets everything. If a gate is open, the heart reports that next. */
   heartHello(): void {
     this.#open = 0;
     this.#shut = 0;
+    this.#retired = undefined;
+    this.#isClosing = false;
   }
 
   changed({ incarnation, open }: HeartToAgent & { readonly kind: 'gate' }): void {
     this.#open = open ? incarnation : 0;
     this.#shut = open ? 0 : incarnation;
+    this.#isClosing = !open;
   }
 
   allDown(retired: number): void {
     this.#open = 0;
     this.#retired = retired;
+    this.#isClosing = false;
   }
 
-  /** `incarnation`: the present one of this node; 0 while it is no member. */
-  stopped(incarnation: number): Stopped {
-    if (incarnation !== 0) return this.isOpen(incarnation) ? 'nothing' : 'gate';
-    if (this.#retired === undefined) return this.#open === 0 ? 'gate' : 'nothing';
+  stopped({
+    incarnation,
+    isPuttingDown,
+  }: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>): Stopped {
+    if (this.#isClosing) return 'nothing';
+    const isOver = incarnation === 0 && !isPuttingDown && this.#retired !== undefined;
+    if (!isOver) return this.#open === 0 ? 'gate' : 'nothing';
     return this.#retired === 0 ? 'everything' : 'incarnation';
   }
 

@@ -549,9 +549,6 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       if (refusal !== undefined) return this.#respond(id, refusal);
     }
     const read = this.#read(request);
-    if (read?.kind === 'events') {
-      return this.#respond(id, this.#history.completed(read, this.#context));
-    }
     if (read !== undefined) return this.#respond(id, read);
     if (request.kind === 'local') {
       return this.#respond(id, { kind: 'local', local: this.#attributes.report(this.#context) });
@@ -576,7 +573,12 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   #read(request: ApiRequest): ApiResponse | undefined {
     const { incarnation } = this.#membership;
-    const sources = { gates: this.#gates, interim: this.#interim, proposals: this.#proposals };
+    const sources = {
+      gates: this.#gates,
+      interim: this.#interim,
+      membership: this.#membership,
+      proposals: this.#proposals,
+    };
     const modes = (): OwnKnowledge => ({
       twoNode: this.#pair.report(this.#context),
       interim: this.#interim.report(this.#context),
@@ -584,7 +586,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       isOutdated: this.#commits.isOutdated(this.#now),
       assumed: this.#interim.state,
     });
-    return readAnswer(request, incarnation, this.#trouble, modes, this.#context);
+    const read = readAnswer(request, incarnation, this.#trouble, modes, this.#context);
+    return read?.kind === 'events' ? this.#history.completed(read, this.#context) : read;
   }
 
   /** Never from an old state: a lock that another client holds by now must not look free. */

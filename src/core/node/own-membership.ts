@@ -84,6 +84,11 @@ export class OwnMembership {
     this.#disk.changed(reason, now);
   }
 
+  /** It has asked the heart to stop everything, and has no answer yet. */
+  get isPuttingDown(): boolean {
+    return this.#phase.kind === 'putting-down';
+  }
+
   get hasLeft(): boolean {
     return this.#phase.kind === 'left';
   }

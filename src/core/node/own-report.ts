@@ -8,6 +8,7 @@ import type { NodeContext } from './context.ts';
 import { workOf } from './duties.ts';
 import type { GateWatch, Stopped } from './gate-watch.ts';
 import type { InterimWork } from './interim-work.ts';
+import type { OwnMembership } from './own-membership.ts';
 import type { PendingProposals } from './pending-proposals.ts';
 
 /** The log normally shows a result within milliseconds; the state is not copied for those. */
@@ -17,23 +18,24 @@ const LATE_MS = 1000;
 export interface OwnSources {
   readonly gates: Pick<GateWatch, 'stopped'>;
   readonly interim: Pick<InterimWork, 'state' | 'takes'>;
+  readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
 }
 
 /**
  * What runs on this node, where the log may be wrong about that: its results have not reached the log, its heart has
- * stopped resources, or it continues alone. Undefined: the log is right.
+ * stopped resources, or it continues alone. Undefined: it has its lease, and the log is right.
  */
 export function ownReport(
-  { gates, interim, proposals }: OwnSources,
+  { gates, interim, membership, proposals }: OwnSources,
   context: NodeContext,
 ): OwnReport | undefined {
-  const { self, incarnation } = context;
-  const stopped = gates.stopped(incarnation);
+  const { self, incarnation, view } = context;
+  const stopped = gates.stopped(membership);
   const state = withLateResults(proposals, context);
-  if (state === context.state && stopped === 'nothing' && interim.state === undefined) {
-    return undefined;
-  }
+  const hasLease = incarnation !== 0 && view?.leaseMs !== undefined;
+  const isUsual = hasLease && stopped === 'nothing' && interim.state === undefined;
+  if (isUsual && state === context.state) return undefined;
   const isInterim = ({ instance }: { readonly instance: InstanceId }): boolean =>
     interim.takes(instance, context);
   const usual = partOf(state, self, (item) => !isInterim(item));

@@ -34,6 +34,8 @@ export interface Bug {
   readonly witness?: boolean;
   /** Clients follow the list of services; undefined: in some seeds. */
   readonly services?: boolean;
+  /** Mean time between two looks at the screens of all nodes, in ms; undefined: they are not looked at. */
+  readonly screensEveryMs?: number;
   readonly heart?: () => Change<HeartInput, HeartEffect>;
   /** Changes each agent when it starts. */
   readonly node?: () => Change<NodeInput, NodeEffect>;
@@ -62,7 +64,11 @@ export function installBug(bug: Bug): { readonly machines: Machines; remove(): v
   return {
     machines: {
       heart: (start) => changedMachine(start.self, heart(start), bug.heart?.()),
-      node: (start) => changedMachine(start.self, node(start), bug.node?.()),
+      node: (start) => {
+        const machine = node(start);
+        const changed = changedMachine(start.self, machine, bug.node?.());
+        return { ...changed, peek: (request, now) => machine.peek?.(request, now) };
+      },
     },
     remove: () => {
       for (const undo of undos) undo();

@@ -10,6 +10,7 @@ import { leaseBugs } from './lease-bugs.ts';
 import { lossBugs } from './loss-bugs.ts';
 import { nodeBugs } from './node-bugs.ts';
 import { pairBugs } from './pair-bugs.ts';
+import { screenBugs } from './screen-bugs.ts';
 import { serviceBugs } from './service-bugs.ts';
 import { taskBugs } from './task-bugs.ts';
 import { voteBugs } from './vote-bugs.ts';
@@ -25,6 +26,7 @@ export const allBugs: readonly Bug[] = [
   ...serviceBugs,
   ...taskBugs,
   ...fitBugs,
+  ...screenBugs,
 ];
 
 export interface Catch {
@@ -79,6 +81,7 @@ function runWith(bug: Bug | undefined, seed: number, like = bug): RunResult {
       protection: like?.protection,
       witness: like?.witness,
       services: like?.services,
+      screensEveryMs: like?.screensEveryMs,
       hasTasks: like?.hasTasks ?? false,
       machines: installed?.machines ?? realMachines,
       trace: undefined,

@@ -1,0 +1,43 @@
+import type { StatusReport } from '../api/requests.ts';
+import { isOutdated, seenStatus, sightsOf } from '../api/seen-status.ts';
+import type { NodeId } from '../model/ids.ts';
+import { isAlive, works } from '../model/status.ts';
+import type { TimelineSpan } from '../model/timeline.ts';
+
+/**
+ * A timeline whose last lines agree with the status. Events say where an instance was last, and not whether it is still
+ * there: if the asked node knows better, or has no news, a line for the present follows.
+ */
+export function seenTimeline(
+  status: StatusReport,
+  spans: readonly TimelineSpan[],
+): readonly TimelineSpan[] {
+  const { self, wallMs } = status;
+  const { instances } = seenStatus(status).facts;
+  const sights = sightsOf(status);
+  const isOld = isOutdated(status) && sights.size > 1;
+  return spans.flatMap((span): readonly TimelineSpan[] => {
+    const { instance, node, also = [], untilMs, isUnknown } = span;
+    if (untilMs !== undefined) return [span];
+    const own = instances.find((item) => item.instance === instance && item.node === self);
+    const isThere = (place: NodeId): boolean =>
+      place === self ? own !== undefined && isAlive(own) : sights.get(place) === 'known';
+    const places = node === undefined ? [] : [node, ...also];
+    const isHere = own !== undefined && works(own) && status.own !== undefined;
+    const [first, ...others] = new Set([...places.filter(isThere), ...(isHere ? [self] : [])]);
+    const isDoubted = places.length > 0 ? !places.every(isThere) : isOld && isUnknown !== true;
+    if (!isDoubted && (!isHere || places.includes(self))) return [span];
+    const present = { instance, fromMs: wallMs, untilMs: undefined, node: first };
+    const where =
+      first === undefined
+        ? { isUnknown: true as const }
+        : others.length > 0
+          ? { also: others }
+          : {};
+    const why = 'the events since then have not reached the log';
+    return [
+      { ...span, untilMs: Math.max(span.fromMs, wallMs) },
+      { ...present, ...where, why },
+    ];
+  });
+}
