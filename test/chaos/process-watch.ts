@@ -11,6 +11,8 @@ const everyMs = 250;
 export interface Watched {
   readonly singles: readonly Single[];
   readonly addresses: readonly string[];
+  /** Gets the programs that each look has found. */
+  readonly onLook?: (running: readonly Running[]) => void;
 }
 
 /** A program that ran on two hosts simultaneously, or an address that two had. */
@@ -77,6 +79,7 @@ export class ProcessWatch {
 
   #lookAtPrograms(): void {
     const running = this.running();
+    this.#watched.onLook?.(running);
     const atMs = monotonicMs();
     for (const { resource, argument } of this.#watched.singles) {
       const found = running.filter((one) => one.argument === argument);

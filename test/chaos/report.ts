@@ -9,6 +9,7 @@ export const checkNames = [
   'runs-again',
   'as-the-cluster-says',
   'untouched',
+  'truth',
 ] as const;
 export type CheckName = (typeof checkNames)[number];
 

@@ -26,6 +26,7 @@ import {
   worstGaps,
 } from './report.ts';
 import { type Round, roundOf, type StepKind } from './schedule.ts';
+import { ScreenWatch } from './screen-watch.ts';
 import { Violations } from './violations.ts';
 import { Writer } from './writer.ts';
 
@@ -75,6 +76,7 @@ class ChaosRun {
   /** Starts of those that were told. */
   readonly #told = new Set<number>();
   readonly #watch: ProcessWatch;
+  readonly #screens: ScreenWatch;
   readonly #writer: Writer;
   readonly #violations: Violations;
   readonly #faults: Record<string, number> = {};
@@ -105,9 +107,11 @@ class ChaosRun {
     this.#options = options;
     this.#observer = observer;
     this.#overlaps = overlaps;
+    this.#screens = new ScreenWatch(chaos, new Prng(options.seed + 2));
     this.#watch = new ProcessWatch(chaos.cluster.lab, {
       singles: singlesOf(options),
       addresses: addressesOf(options),
+      onLook: (running) => this.#screens.see(running),
     });
     const prng = new Prng(options.seed + 1);
     this.#writer = new Writer(chaos.cluster, prng, chaos.turns);
@@ -119,6 +123,7 @@ class ChaosRun {
     this.#observerBeganMs = monotonicMs() - (await this.#observer.mark('begin'));
     await this.#untilRecovered();
     this.#writer.start();
+    this.#screens.start(() => this.#watch.running());
     this.#chaos.services.start();
     const endsAt = performance.now() + minutes * 60_000;
     while (performance.now() < endsAt && !this.#violations.isHopeless) {
@@ -141,7 +146,7 @@ class ChaosRun {
       rounds: this.#rounds,
       faults: this.#faults,
       notDone: this.#notDone,
-      checks: { ...this.#checks, 'two-owners': this.#watch.looks },
+      checks: { ...this.#checks, 'two-owners': this.#watch.looks, truth: this.#screens.statements },
       acknowledgedWrites: this.#writer.acknowledged,
       unansweredWrites: this.#writer.unanswered,
       storedFiles: this.#chaos.services.storedFiles,
@@ -157,6 +162,7 @@ class ChaosRun {
   /** Nobody writes or looks any more. */
   async end(): Promise<void> {
     await this.#writer.stop();
+    await this.#screens.stop();
     await this.#chaos.services.stop();
     this.#watch.stop();
   }
@@ -192,6 +198,8 @@ class ChaosRun {
     await this.#untilRecovered();
     if (!this.#violations.isHopeless) await this.#judgeRest(before);
     await this.#judgeOwners();
+    const [untrue] = this.#screens.found.splice(0);
+    if (untrue !== undefined) await this.#violations.add('truth', untrue);
     await pause(round.restMs);
   }
 

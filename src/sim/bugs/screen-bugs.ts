@@ -30,16 +30,16 @@ export const screenBugs: readonly Bug[] = [
     ],
   },
   {
-    ...twoNodes,
+    ...common,
     name: 'own-resources-by-the-log',
     what: 'without a quorum a node shows the resources that the log has given it, although it has stopped them',
+    nodes: 3,
+    protection: 'none',
     kinds: ['isolated'],
     methods: () => [
       changeStatus((status) => {
         const instances = status.facts.instances.filter(({ node }) => node === status.self);
-        const alone = status.own?.instances.filter(({ role }) => role !== 'stopped') ?? [];
-        const own = { instances: [...alone, ...instances], orders: status.own?.orders ?? [] };
-        return status.interim === undefined ? status : { ...status, own };
+        return status.raft.quorate ? status : { ...status, own: { instances, orders: [] } };
       }),
     ],
   },
