@@ -31,6 +31,8 @@ export class TimelineReader {
   readonly #unwitnessed = new Set<string>();
   /** When the leader had last heard the incarnations that it declared lost. */
   readonly #lastHeard = new Map<string, number>();
+  /** The newest incarnation of each node so far. */
+  readonly #incarnations = new Map<NodeId, number>();
   /** The last end of each node. */
   readonly #ends = new Map<NodeId, End>();
   readonly #reasons = new Map<InstanceId, Reason>();
@@ -78,7 +80,7 @@ export class TimelineReader {
       case 'lease-ended':
         return this.#leaseEnded(what, atMs);
       case 'alone-begun':
-        return what.hasBooted ? this.#bootedAlone(what) : undefined;
+        return what.hasBooted ? this.#bootedAlone(what, number === UNREPORTED) : undefined;
       case 'alone-ended': {
         const end = { fromMs: atMs, why: `${what.node} joins again` };
         return this.#endOn(what.node, end, ({ instance }) => what.stopped.includes(instance));
@@ -96,7 +98,8 @@ export class TimelineReader {
   }
 
   /** Only copies of clones outlive an incarnation, unless the host was off. */
-  #joined({ node, unnoticed }: Of<'node-joined'>, atMs: number): void {
+  #joined({ node, incarnation, unnoticed }: Of<'node-joined'>, atMs: number): void {
+    this.#incarnations.set(node, incarnation);
     if (unnoticed !== undefined) this.#endOn(node, this.#unseenEnd(`${node} was off`, atMs));
     const end = { fromMs: atMs, why: `${node} joins again` };
     for (const place of this.places.on(node)) {
@@ -135,9 +138,13 @@ export class TimelineReader {
     for (const instance of demoted) this.places.demote({ instance, node }, end);
   }
 
-  #bootedAlone({ node, peer }: Of<'alone-begun'>): void {
+  /** The peer may have been running all the time: the log shows later whether its incarnation has ended. */
+  #bootedAlone({ node, peer }: Of<'alone-begun'>, isUnreported: boolean): void {
     const end = { fromMs: this.#workedMs, isAtMost: true } as const;
     this.#endOn(node, { ...end, why: `${node} was off` });
+    const incarnation = this.#incarnations.get(peer);
+    const wasOff = incarnation === undefined || this.#unwitnessed.has(keyOf({ node: peer, incarnation }));
+    if (!wasOff && !isUnreported) return;
     this.#endOn(peer, { ...end, why: `${node} has no contact with ${peer}`, isUnknown: true });
   }
 

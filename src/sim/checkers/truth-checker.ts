@@ -39,8 +39,8 @@ export class TruthChecker extends Observer {
   readonly #past = new Past();
   /** The incarnation of each host that is a member. */
   readonly #members = new Map<number, number>();
-  /** A resource agent may have reported success for a resource that did not run. */
-  #wasDeceived = false;
+  /** Times of events are exact: no resource agent has lied, and no host has lost its power without a witness. */
+  #isTimed = true;
   #run:
     | { readonly simulation: Simulation; readonly reality: Reality; readonly prng: Prng }
     | undefined;
@@ -103,12 +103,13 @@ export class TruthChecker extends Observer {
     for (const host of this.#run?.simulation.hosts ?? []) {
       const events = eventsOf(host);
       if (events[0]?.number !== 1) continue; // The oldest ones are no longer kept.
-      const timed = this.#wasDeceived ? [] : instances;
+      const timed = this.#isTimed ? instances : [];
       const [text] = [
         this.#past.forgottenLoss(events),
+        ...instances.map((instance) => this.#past.forgottenPlace(events, instance)),
         ...timed.map((instance) => this.#past.forgottenTime(events, instance)),
       ].filter((found) => found !== undefined);
-      this.statements += 1 + timed.length;
+      this.statements += 1 + instances.length + timed.length;
       if (text !== undefined) throw new Violation('safety', 'truth', `${host.id} says in ${text}`);
     }
   }
@@ -130,13 +131,14 @@ export class TruthChecker extends Observer {
     if (this.#run === undefined) return;
     const { simulation, reality } = this.#run;
     const { now } = simulation;
+    this.#isTimed &&= simulation.hosts.filter(({ powered }) => !powered).length < 2;
     for (const { id, index, powered, agent, heart, quality } of simulation.hosts) {
       reality.power(id, powered, now);
       if (!powered) continue;
       const isBlind = agent === undefined || agent.stalled || heart?.stalled === true;
       if (simulation.network.isPoor(index)) reality.delay(id, now);
       if (isBlind) reality.hide(id, now);
-      this.#wasDeceived ||= quality.lie > 0;
+      this.#isTimed &&= quality.lie === 0;
       if (quality !== goodAgents) reality.hide(id, now + MONITOR_MS);
     }
   }

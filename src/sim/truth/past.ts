@@ -60,13 +60,18 @@ export class Past {
     );
   }
 
-  /** The first place or downtime that the timeline of an instance lacks, as the end of a sentence. */
+  /** The first node on which an instance has run, and which its timeline lacks, as the end of a sentence. */
+  forgottenPlace(events: readonly ClusterEvent[], instance: InstanceId): string | undefined {
+    const spans = timelineOf(events, (other) => other === instance);
+    const shown = new Set<string | undefined>(spans.flatMap(({ node, also = [] }) => [node, ...also]));
+    const place = [...(this.#lives.get(instance)?.stays ?? [])].find((node) => !shown.has(node));
+    return place && `timeline ${instance}: nothing of its time on ${place}`;
+  }
+
+  /** Set if the downtimes of an instance are shown shorter than they were, as the end of a sentence. */
   forgottenTime(events: readonly ClusterEvent[], instance: InstanceId): string | undefined {
-    const { outagesMs = [], stays = [] } = this.#lives.get(instance) ?? {};
+    const { outagesMs = [] } = this.#lives.get(instance) ?? {};
     const isAsked = (other: InstanceId): boolean => other === instance;
-    const places = timelineOf(events, isAsked).flatMap(({ node, also = [] }) => [node, ...also]);
-    const place = [...stays].find((node) => !places.some((shown) => shown === node));
-    if (place !== undefined) return `timeline ${instance}: nothing of its time on ${place}`;
     const shownMs = downtimesOf(events, isAsked).map(
       ({ fromMs, untilMs = fromMs }) => untilMs - fromMs,
     );
