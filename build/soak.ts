@@ -63,6 +63,17 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
       count: countSeeds,
     },
     {
+      name: 'screens',
+      packages: [],
+      argv: [
+        ...[process.execPath, 'src/sim/main.ts', `--seed=${firstSeed}`, `--minutes=${seeds}`],
+        ...['--nodes=2', '--screens=1000', `--jobs=${availableParallelism()}`],
+      ],
+      minutesMax: seeds + 10,
+      note: `from seed ${firstSeed}`,
+      count: countSeeds,
+    },
+    {
       name: 'groups',
       packages: [],
       argv: [

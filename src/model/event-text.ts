@@ -61,7 +61,7 @@ export function happeningText(what: Happening): string {
     case 'events-dropped':
       return localText(what);
     case 'node-down':
-      return `${what.node} is down: ${downText(what)}, so its resources have stopped${exceptText(what.outlasting)}`;
+      return `${what.node} is down: ${downText(what)}, so its resources ${what.proof === 'lease' ? 'count as' : 'have'} stopped${exceptText(what.outlasting)}`;
     case 'fence-wanted':
     case 'fence-begun':
     case 'fence-done':

@@ -21,7 +21,9 @@ export function seenTimeline(
     if (untilMs !== undefined) return [span];
     const own = instances.find((item) => item.instance === instance && item.node === self);
     const isThere = (place: NodeId): boolean =>
-      place === self ? own !== undefined && isAlive(own) : sights.get(place) === 'known';
+      place === self && status.own !== undefined
+        ? own !== undefined && isAlive(own)
+        : sights.get(place) !== 'unknown';
     const places = node === undefined ? [] : [node, ...also];
     const isHere = own !== undefined && works(own) && status.own !== undefined;
     const [first, ...others] = new Set([...places.filter(isThere), ...(isHere ? [self] : [])]);

@@ -23,8 +23,8 @@ export interface SimOptions extends PlanWishes {
   readonly stop: boolean;
 }
 
-/** Rare enough to add only a few percent to the time of a seed. */
-export const SCREENS_EVERY_MS = 8000;
+/** Rare enough to add only about a tenth to the time of a seed. */
+export const SCREENS_EVERY_MS = 6000;
 
 export const usage = `npm run sim -- [--seeds N] [--seed FIRST] [--nodes 1..10] [--profile storm|calm|loss]
                 [--hours H] [--minutes M] [--kinds NAME,NAME] [--protection none|lease|fencing|keep|watchdog]
@@ -37,7 +37,7 @@ Runs whole clusters in virtual time, each under one seed. A failing seed prints 
   --protection  what take-overs need: time, or fence devices; keep: a lost lease stops nothing;
              watchdog: time, and watchdogs that reset their hosts
   --witness  the last of three nodes is a witness (otherwise in every other seed)
-  --screens  mean time between two comparisons of status, why, check and metrics with what really runs
+  --screens  mean time between two comparisons of status, why, timeline, check and metrics with what really runs
   --hours    continue until this number of virtual hours is simulated
   --minutes  continue for this time
   --trace    print the story of each seed

@@ -98,7 +98,7 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
   ],
   'node-down': [
     { kind: 'node-down', node: alpha, incarnation: 5, proof: 'lease' },
-    'alpha is down: its lease has ended, so its resources have stopped',
+    'alpha is down: its lease has ended, so its resources count as stopped',
   ],
   'went-alone': [
     { kind: 'went-alone', node: alpha, peer: nodeId('bravo'), proof: 'confirmed', by: 'root' },
@@ -278,7 +278,7 @@ test('a node that is down names the resources that may still run there', () => {
   const outlasting = ['vm', 'disk'].map(resourceId);
   const what = { kind: 'node-down', node: alpha, incarnation: 5, proof: 'lease' } as const;
   expect(happeningText({ ...what, outlasting })).toBe(
-    'alpha is down: its lease has ended, so its resources have stopped except vm and disk, which may still run there',
+    'alpha is down: its lease has ended, so its resources count as stopped except vm and disk, which may still run there',
   );
 });
 

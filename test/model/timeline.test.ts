@@ -32,6 +32,16 @@ const brief = (list: readonly ClusterEvent[]) =>
   );
 
 describe('a timeline', () => {
+  test('a node that continues alone ends no stay on a peer that was only cut off', () => {
+    const list = events(
+      [5, { kind: 'node-joined', node: alpha, incarnation: 3 }],
+      [20, done('start', 'started')],
+      [100, { kind: 'alone-begun', node: bravo, peer: alpha, hasBooted: true, report: 1 }],
+      [200, { kind: 'node-joined', node: bravo, incarnation: 9 }],
+    );
+    expect(brief(list)).toEqual([[20, undefined, 'alpha', undefined]]);
+  });
+
   test('a loss ends a stay immediately, and a start elsewhere ends the gap', () => {
     const list = events(
       [10, ordered('start')],

@@ -32,6 +32,17 @@ describe('run of a seed', () => {
     expect(lines.some((line) => line.includes('everything is healed'))).toBe(true);
   });
 
+  it('is the same whether its screens are checked or not', { timeout: 60_000 }, () => {
+    const [plain, checked]: [string[], string[]] = [[], []];
+    const pair = { profile: 'storm', nodes: 2, protection: 'none' } as const;
+    run(2, { ...pair, trace: (line) => plain.push(line) });
+    const result = run(2, { ...pair, trace: (line) => checked.push(line), screensEveryMs: 2000 });
+    expect(result.failure).toBeUndefined();
+    expect(result.statements).toBeGreaterThan(1000);
+    // The check of the history follows at the end.
+    expect(checked.slice(0, plain.length)).toEqual(plain);
+  });
+
   it('finds nothing in some storms, with losses and takeovers in them', { timeout: 60_000 }, () => {
     const results = [1, 2, 3, 4, 5, 6].map((seed) => run(seed, { profile: 'storm' }));
     expect(results.map((result) => result.failure)).toEqual(results.map(() => undefined));

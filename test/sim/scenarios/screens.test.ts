@@ -1,0 +1,56 @@
+import { describe, expect, it } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
+import type { StatusReport } from '../../../src/api/requests.ts';
+import { nodeViews } from '../../../src/screen/node-view.ts';
+import type { Host } from '../../../src/sim/host.ts';
+import { cachesClone, primitive } from '../../../src/sim/sample-cluster.ts';
+import { Cluster } from '../support/cluster.ts';
+
+const unit = primitive('backup', { kind: 'systemd', unit: 'backup' });
+
+function statusOf(cluster: Cluster, host: Host): StatusReport {
+  return cluster.status(host.index) ?? expect.fail(`${host.id} does not answer`);
+}
+
+function ownRow(cluster: Cluster, host: Host): readonly string[] | undefined {
+  return nodeViews(statusOf(cluster, host)).find(({ self }) => self)?.runs;
+}
+
+describe('the status', () => {
+  it('does not call a unit stopped that runs on after holdfast was killed for good', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [unit] }).start();
+    const owner = cluster.ownerOf('backup');
+    owner.killHeart(60_000);
+    cluster.run(5000);
+    expect(cluster.ownersOf('backup')).toContain(owner.index);
+    const problems = problemsOf(statusOf(cluster, cluster.otherThan(owner)));
+    expect(problems.find(({ about }) => about === owner.id)?.text).toContain(
+      'if holdfast was killed there, they keep running until holdfast starts again',
+    );
+  });
+
+  it('shows a resource on a node without a lease until its process has ended', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [unit] }).start();
+    const owner = cluster.ownerOf('backup');
+    cluster.simulation.world.setUnkillable(owner.index, true);
+    cluster.faults.isolate(owner.index);
+    cluster.run(700);
+    expect(statusOf(cluster, owner).own).toBeDefined();
+    expect(ownRow(cluster, owner)).toEqual(['backup']);
+    cluster.simulation.world.setUnkillable(owner.index, false);
+    cluster.run(2000);
+    expect(ownRow(cluster, owner)).toEqual([]);
+  });
+
+  it('shows the copy of a clone on a node that is cut off, and not after its reboot', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+    const host = cluster.host(0);
+    cluster.faults.isolate(host.index);
+    cluster.run(3000);
+    expect(ownRow(cluster, host)).toEqual(['cache']);
+    host.powerOff();
+    host.powerOn();
+    cluster.run(3000);
+    expect(ownRow(cluster, host)).toEqual([]);
+  });
+});

@@ -1,0 +1,49 @@
+import { describe, expect, it } from 'vitest';
+import { Reality } from '../../../src/sim/truth/reality.ts';
+import type { Claim } from '../../../src/sim/truth/statements.ts';
+
+/** web has moved from alpha, which lost its power, to bravo. */
+function afterFailover(): Reality {
+  const reality = new Reality(['alpha', 'bravo']);
+  for (const node of ['alpha', 'bravo']) reality.power(node, true, 0);
+  reality.resource('alpha', 'web', true, 0);
+  reality.power('alpha', false, 10_000);
+  reality.resource('alpha', 'web', false, 10_000);
+  reality.resource('bravo', 'web', true, 10_000);
+  return reality;
+}
+
+function judge(reality: Reality, claim: Claim, atMs: number, isQuiet = false): string | undefined {
+  return reality.firstFalse([{ said: 'status', claim }], { node: 'bravo', atMs, isQuiet });
+}
+
+describe('the comparison of a statement with reality', () => {
+  it.each<[Claim, string]>([
+    [{ kind: 'runs', resource: 'web', node: 'alpha' }, 'web does not run on alpha'],
+    [{ kind: 'absent', resource: 'web', node: 'bravo' }, 'web runs on bravo'],
+    [{ kind: 'nowhere', resource: 'web' }, 'web runs on bravo'],
+    [{ kind: 'unknown', resource: 'web' }, 'web runs on bravo'],
+    [{ kind: 'up', node: 'alpha' }, 'alpha is off'],
+    [{ kind: 'nodes-up', count: 2 }, '1 have power'],
+  ])('accepts %j for three seconds, and no longer', (claim, truth) => {
+    expect(judge(afterFailover(), claim, 13_000)).toBeUndefined();
+    expect(judge(afterFailover(), claim, 13_001)).toBe(`bravo says in status, but ${truth}`);
+  });
+
+  it('accepts "unknown" about other nodes, unless all is quiet', () => {
+    const claim = { kind: 'unknown', resource: 'db' } as const;
+    expect(judge(afterFailover(), claim, 20_000)).toBeUndefined();
+    expect(judge(afterFailover(), claim, 20_000, true)).toContain('all is quiet');
+  });
+
+  it('excuses a poor network for statements about other nodes only', () => {
+    const reality = afterFailover();
+    reality.delay('bravo', 20_000);
+    expect(
+      judge(reality, { kind: 'runs', resource: 'web', node: 'alpha' }, 20_000),
+    ).toBeUndefined();
+    expect(
+      judge(reality, { kind: 'absent', resource: 'web', node: 'bravo' }, 20_000),
+    ).toBeDefined();
+  });
+});
