@@ -50,6 +50,17 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
   const seeds = minutes ?? 30;
   const chaos = minutes ?? 60;
   const [firstSeed, chaosSeed] = [newSeed(), newSeed()];
+  const screens = (name: string, more: readonly string[]): SoakPart => ({
+    name,
+    packages: [],
+    argv: [
+      ...[process.execPath, 'src/sim/main.ts', `--seed=${firstSeed}`, `--minutes=${seeds}`],
+      ...[...more, '--screens=2000', `--jobs=${availableParallelism()}`],
+    ],
+    minutesMax: seeds + 10,
+    note: `from seed ${firstSeed}`,
+    count: countSeeds,
+  });
   return [
     {
       name: 'seeds',
@@ -62,17 +73,8 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
       note: `from seed ${firstSeed}`,
       count: countSeeds,
     },
-    {
-      name: 'screens',
-      packages: [],
-      argv: [
-        ...[process.execPath, 'src/sim/main.ts', `--seed=${firstSeed}`, `--minutes=${seeds}`],
-        ...['--nodes=2', '--screens=1000', `--jobs=${availableParallelism()}`],
-      ],
-      minutesMax: seeds + 10,
-      note: `from seed ${firstSeed}`,
-      count: countSeeds,
-    },
+    screens('screens', []),
+    screens('screens-of-two', ['--nodes=2']),
     {
       name: 'groups',
       packages: [],

@@ -61,6 +61,6 @@ export function seenExplanation(
     .map(({ node }) => node)
     .filter((node) => logged.some((item) => item.node === node));
   if (silent.length === 0) return planned;
-  const text = `${resource} last ran on ${listText(silent)}, from which no heartbeats arrive; ${fact}`;
-  return say('unknown', text, 'holdfast link status');
+  const text = `${resource} last ran on ${listText(silent)}, which is silent or being fenced; ${fact}`;
+  return say('unknown', text, 'holdfast status');
 }

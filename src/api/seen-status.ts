@@ -5,6 +5,7 @@
  */
 
 import { beyondLease } from '../model/beyond-lease.ts';
+import { isBeingFenced } from '../model/fencing.ts';
 import { isExclusive, type NodeId, primitiveOf } from '../model/ids.ts';
 import { settingsOf } from '../model/resource-settings.ts';
 import { primitiveById } from '../model/resources.ts';
@@ -62,10 +63,13 @@ export type Sight = 'known' | 'unknown' | 'gone';
 
 export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
   const isOld = isOutdated(status);
-  const sightOf = ({ node, presence }: MemberStatus): Sight => {
+  const sightOf = ({ node, presence, incarnation }: MemberStatus): Sight => {
     if (node === status.self && (status.own !== undefined || presence === 'joined')) return 'known';
     if (presence === 'lost') return 'unknown';
     if (presence !== 'joined') return 'gone';
+    // A node stops its resources as soon as it learns that it is being fenced.
+    const { fencing } = status;
+    if (fencing !== undefined && isBeingFenced(fencing.status, node, incarnation)) return 'unknown';
     return isOld || isSilentForAll(status, node) ? 'unknown' : 'known';
   };
   return new Map(status.facts.members.map((member) => [member.node, sightOf(member)]));

@@ -1,4 +1,4 @@
-import { readOptions, SCREENS_EVERY_MS, type SimOptions, usage } from './options.ts';
+import { readOptions, type SimOptions, usage } from './options.ts';
 import {
   commitName,
   exitCodes,
@@ -56,8 +56,7 @@ function fixedOptions(options: SimOptions): string[] {
   if (options.nodes !== undefined) fixed.push(`--nodes ${options.nodes}`);
   if (options.kinds !== undefined) fixed.push(`--kinds '${options.kinds.join(',')}'`);
   if (options.protection !== undefined) fixed.push(`--protection ${options.protection}`);
-  if (options.screensEveryMs !== SCREENS_EVERY_MS)
-    fixed.push(`--screens ${options.screensEveryMs}`);
+  if (options.screensEveryMs !== 'usual') fixed.push(`--screens ${options.screensEveryMs}`);
   if (options.witness) fixed.push('--witness');
   if (options.profile !== undefined) fixed.push(`--profile ${options.profile}`);
   return fixed;

@@ -11,7 +11,7 @@ export interface SimOptions extends PlanWishes {
   /** The same for minutes of real time. */
   readonly minutes: number | undefined;
   /** Mean time between two looks at the screens of all nodes, in ms. */
-  readonly screensEveryMs: number;
+  readonly screensEveryMs: number | 'usual';
   readonly jobs: number;
   readonly json: boolean;
   readonly trace: boolean;
@@ -22,9 +22,6 @@ export interface SimOptions extends PlanWishes {
   /** Stop at the first failure. */
   readonly stop: boolean;
 }
-
-/** Rare enough to add only about a tenth to the time of a seed. */
-export const SCREENS_EVERY_MS = 6000;
 
 export const usage = `npm run sim -- [--seeds N] [--seed FIRST] [--nodes 1..10] [--profile storm|calm|loss]
                 [--hours H] [--minutes M] [--kinds NAME,NAME] [--protection none|lease|fencing|keep|watchdog]
@@ -37,7 +34,8 @@ Runs whole clusters in virtual time, each under one seed. A failing seed prints 
   --protection  what take-overs need: time, or fence devices; keep: a lost lease stops nothing;
              watchdog: time, and watchdogs that reset their hosts
   --witness  the last of three nodes is a witness (otherwise in every other seed)
-  --screens  mean time between two comparisons of status, why, timeline, check and metrics with what really runs
+  --screens  mean time between two comparisons of status, why, timeline, check and metrics with what really runs,
+             also during storms
   --hours    continue until this number of virtual hours is simulated
   --minutes  continue for this time
   --trace    print the story of each seed
@@ -74,8 +72,8 @@ export function readOptions(args: readonly string[]): SimOptions | string {
     });
     const nodes = numberOf(values.nodes, 'nodes');
     if (nodes !== undefined && (nodes < 1 || nodes > 10)) return '--nodes must be from 1 to 10';
-    const screensEveryMs = numberOf(values.screens, 'screens') ?? SCREENS_EVERY_MS;
-    if (screensEveryMs < 10) return '--screens must be at least 10';
+    const screensEveryMs = numberOf(values.screens, 'screens') ?? 'usual';
+    if (screensEveryMs !== 'usual' && screensEveryMs < 10) return '--screens must be at least 10';
     const profile = values.profile;
     if (profile !== undefined && !isProfile(profile)) return `no profile ${profile}`;
     const protection = values.protection;

@@ -38,6 +38,8 @@ import { Workload } from './workload.ts';
 
 /** Time within which the whole cluster must run after its first start, in ms. */
 const START_LIMIT_MS = 10_000;
+/** Rare enough to add only about a tenth to the time of a seed. */
+const SCREENS_EVERY_MS = 6000;
 /** Longer than Dmax + m. */
 const SETTLE_MS = 10_000;
 /** Time within which the cluster must recover after all faults have ended, in ms. */
@@ -62,8 +64,11 @@ export interface RunOptions extends PlanWishes {
   readonly freeze: boolean;
   /** Whether clients follow the list of services; undefined: the seed draws. */
   readonly services?: boolean | undefined;
-  /** Mean time between two looks at the screens of all nodes, in ms; undefined: they are not looked at. */
-  readonly screensEveryMs?: number | undefined;
+  /**
+   * Mean time between two looks at the screens of all nodes, in ms. `usual`: rarely, and in a storm only at its end.
+   * Undefined: never.
+   */
+  readonly screensEveryMs?: number | 'usual' | undefined;
 }
 
 export interface RunResult {
@@ -142,7 +147,9 @@ class Run {
       this.#tasks.onCommit(entry);
     });
     const { screensEveryMs } = options;
-    this.#truth = screensEveryMs === undefined ? undefined : new TruthChecker(screensEveryMs);
+    const usualMs = this.#plan.profile === 'storm' ? undefined : SCREENS_EVERY_MS;
+    const everyMs = screensEveryMs === 'usual' ? usualMs : screensEveryMs;
+    this.#truth = screensEveryMs === undefined ? undefined : new TruthChecker(everyMs);
     this.#simulation = new Simulation({
       seed,
       nodes: size,
@@ -219,7 +226,9 @@ class Run {
     if (truth === undefined || !this.#simulation.runFor(ANSWER_AGE_MS)) return;
     this.#judged(() => {
       truth.ask(true);
-      truth.askAboutPast(this.#config.resources.flatMap(exclusiveInstances));
+      const instances = this.#config.resources.flatMap(exclusiveInstances);
+      // In a storm, hosts fail without a witness and clocks are set.
+      truth.askAboutPast(instances, this.#plan.profile === 'storm' ? [] : instances);
       return undefined;
     });
   }

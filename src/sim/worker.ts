@@ -7,7 +7,7 @@ import { runSeed } from './run-seed.ts';
 export interface WorkerOptions extends PlanWishes {
   readonly nodes: number | undefined;
   readonly freeze: boolean;
-  readonly screensEveryMs: number;
+  readonly screensEveryMs: number | 'usual';
 }
 
 // Runs one seed after the other, as they are handed to it.

@@ -48,6 +48,11 @@ export class GateWatch {
     return this.#retired === 0 ? 'everything' : 'incarnation';
   }
 
+  /** No incarnation has ended since the boot: nothing runs here from before the last join. */
+  get isFirstOfBoot(): boolean {
+    return this.#retired === 0;
+  }
+
   isOpen(incarnation: number): boolean {
     return incarnation !== 0 && this.#open === incarnation;
   }

@@ -2,7 +2,7 @@ import type { OwnReport } from '../../api/seen-status.ts';
 import { beyondLease } from '../../model/beyond-lease.ts';
 import { isBound } from '../../model/clone-shape.ts';
 import type { InstanceId, NodeId } from '../../model/ids.ts';
-import type { InstanceStatus } from '../../model/status.ts';
+import type { InstanceRole, InstanceStatus } from '../../model/status.ts';
 import { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
 import { workOf } from './duties.ts';
@@ -16,7 +16,7 @@ const LATE_MS = 1000;
 
 /** The parts of a node that know more about its resources than the log. */
 export interface OwnSources {
-  readonly gates: Pick<GateWatch, 'stopped'>;
+  readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot'>;
   readonly interim: Pick<InterimWork, 'state' | 'takes'>;
   readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
@@ -24,7 +24,7 @@ export interface OwnSources {
 
 /**
  * What runs on this node, where the log may be wrong about that: its results have not reached the log, its heart has
- * stopped resources, or it continues alone. Undefined: it has its lease, and the log is right.
+ * stopped resources, it continues alone, or its copies have outlived a membership. Undefined: it has its lease, and the log is right.
  */
 export function ownReport(
   { gates, interim, membership, proposals }: OwnSources,
@@ -35,7 +35,8 @@ export function ownReport(
   const state = withLateResults(proposals, context);
   const hasLease = incarnation !== 0 && view?.leaseMs !== undefined;
   const isUsual = hasLease && stopped === 'nothing' && interim.state === undefined;
-  if (isUsual && state === context.state) return undefined;
+  const copies = gates.isFirstOfBoot ? [] : state.unprobedCopies(self);
+  if (isUsual && state === context.state && copies.length === 0) return undefined;
   const isInterim = ({ instance }: { readonly instance: InstanceId }): boolean =>
     interim.takes(instance, context);
   const usual = partOf(state, self, (item) => !isInterim(item));
@@ -45,6 +46,7 @@ export function ownReport(
     instances: [
       ...usual.instances.map((item) => after(endOf(item.instance), item)),
       ...alone.instances,
+      ...copies.map((instance) => plain(instance, self, 'started')),
     ],
     orders: [...usual.orders.filter(({ instance }) => endOf(instance) === 'none'), ...alone.orders],
   };
@@ -91,15 +93,19 @@ function after(end: End, item: InstanceStatus): InstanceStatus {
   if (end === 'none' || item.role === 'stopped') return item;
   if (end === 'demoted') return { ...item, role: 'started' };
   // That it has ended is no failure of its own.
-  const { instance, node, assignment } = item;
-  const sinceMs = item.failed?.atMs ?? 0; // 0: not known.
+  const { instance, node, assignment, failed } = item;
+  return { ...plain(instance, node, 'stopped'), assignment, sinceMs: failed?.atMs ?? 0 };
+}
+
+/** Since when is not known. */
+function plain(instance: InstanceId, node: NodeId, role: InstanceRole): InstanceStatus {
   return {
     instance,
     node,
-    role: 'stopped',
-    assignment,
+    role,
+    assignment: undefined,
     failed: undefined,
     blocked: undefined,
-    sinceMs,
+    sinceMs: 0,
   };
 }

@@ -27,7 +27,7 @@ import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } fr
 import { fitness } from './fitness.ts';
 import { halt } from './halt.ts';
 import { imageOf, stateOfImage } from './image.ts';
-import { degraded, failure, found, order, restored, result } from './instances.ts';
+import { degraded, failure, found, order, restored, result, unprobedCopies } from './instances.ts';
 import { assertInvariants } from './invariants.ts';
 import {
   addNode,
@@ -184,6 +184,11 @@ export class ClusterState {
   /** The definition of the resource when the start of this instance on this node was ordered. */
   definition(instance: InstanceId, node: NodeId): PrimitiveConfig | undefined {
     return this.#state.definitions.get(instanceKey(instance, node));
+  }
+
+  /** Copies of clones that ran on a node before it joined again, and have not been probed since. */
+  unprobedCopies(node: NodeId): readonly InstanceId[] {
+    return unprobedCopies(this.#state, node);
   }
 
   /** The present definition of the resource, with the parameters that apply on that node. */

@@ -294,6 +294,18 @@ export function recallCopies(state: State, atMs: number): void {
   }
 }
 
+export function unprobedCopies(state: State, node: NodeId): readonly InstanceId[] {
+  const unknown = [...state.definitions.keys()].filter((key) => !state.instances.has(key));
+  if (unknown.length === 0) return [];
+  const starts = [...state.orders.values()].filter(({ action }) => action !== 'probe');
+  const starting = new Set(starts.map((order) => instanceKey(order.instance, order.node)));
+  return unknown
+    .filter((key) => !starting.has(key))
+    .map(fromInstanceKey)
+    .filter((place) => place.node === node && !isExclusive(place.instance))
+    .map(({ instance }) => instance);
+}
+
 /** Forgets instances that do not run and are not configured. */
 export function forgetLeftovers(state: State): void {
   for (const [key, status] of state.instances) {

@@ -8,7 +8,6 @@ import { listText } from '../../model/reason-text.ts';
 import { type TimelineSpan, timelineOf } from '../../model/timeline.ts';
 import { eventMoods } from '../../screen/event-moods.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
-import { seenTimeline } from '../../screen/seen-timeline.ts';
 import type { ClusterAnswer } from './cluster-view.ts';
 import { type Failover, failoversOf } from './failovers.ts';
 import { type Html, html } from './html.ts';
@@ -32,10 +31,7 @@ export function failoverSection({ status, events }: ClusterAnswer): Html {
       .filter(({ kind, stoppedByWish }) => kind === 'primitive' && !stoppedByWish)
       .map(({ name }) => name),
   );
-  const spans = seenTimeline(
-    status,
-    timelineOf(events, (instance) => wanted.has(primitiveOf(instance))),
-  );
+  const spans = timelineOf(events, (instance) => wanted.has(primitiveOf(instance)));
   const failovers = failoversOf(spans);
   const [first] = events;
   if (failovers.length === 0) {

@@ -86,6 +86,8 @@ export const screenBugs: readonly Bug[] = [
   {
     ...common,
     name: 'stopped-without-a-proof',
+    seedsMax: 60,
+    firstSeed: 8,
     what: 'a resource that may still run on a node that is down is shown as stopped',
     nodes: 3,
     witness: false,
@@ -113,7 +115,8 @@ export const screenBugs: readonly Bug[] = [
     what: 'a downtime counts from the loss of its node, not from the last heartbeat',
     nodes: 3,
     protection: 'none',
-    kinds: ['power-off'],
+    profile: 'loss',
+    screensEveryMs: 60_000,
     methods: () => [
       changeEvents((events) =>
         events.map((event) =>

@@ -35,18 +35,16 @@ const HOSTS_MS = 100;
 export class TruthChecker extends Observer {
   /** Number of statements that were compared. */
   statements = 0;
-  readonly #everyMs: number;
+  readonly #everyMs: number | undefined;
   readonly #past = new Past();
   /** The incarnation of each host that is a member. */
   readonly #members = new Map<number, number>();
-  /** Times of events are exact: no resource agent has lied, and no host has lost its power without a witness. */
-  #isTimed = true;
   #run:
     | { readonly simulation: Simulation; readonly reality: Reality; readonly prng: Prng }
     | undefined;
 
-  /** `everyMs`: the mean time between two rounds of questions. */
-  constructor(everyMs: number) {
+  /** `everyMs`: the mean time between two rounds of questions; undefined: it asks only when it is called. */
+  constructor(everyMs: number | undefined) {
     super();
     this.#everyMs = everyMs;
   }
@@ -54,6 +52,8 @@ export class TruthChecker extends Observer {
   watch(simulation: Simulation): void {
     const prng = forkPrng(simulation.seed, 'truth');
     this.#run = { simulation, reality: new Reality(simulation.names), prng };
+    const everyMs = this.#everyMs;
+    if (everyMs === undefined) return;
     const repeat = (action: () => void, afterMs: () => number): void =>
       simulation.queue.after(afterMs(), () => {
         action();
@@ -65,7 +65,7 @@ export class TruthChecker extends Observer {
     );
     repeat(
       () => this.ask(false),
-      () => exponential(prng, this.#everyMs),
+      () => exponential(prng, everyMs),
     );
   }
 
@@ -98,12 +98,11 @@ export class TruthChecker extends Observer {
     this.#members.delete(host);
   }
 
-  /** In the morning: the history of each node has all that has happened. Throws a `Violation` if not. */
-  askAboutPast(instances: readonly InstanceId[]): void {
+  /** In the morning: the history of each node has all that has happened, and the downtimes of `timed`. Throws a `Violation` if not. */
+  askAboutPast(instances: readonly InstanceId[], timed: readonly InstanceId[]): void {
     for (const host of this.#run?.simulation.hosts ?? []) {
       const events = eventsOf(host);
       if (events[0]?.number !== 1) continue; // The oldest ones are no longer kept.
-      const timed = this.#isTimed ? instances : [];
       const [text] = [
         this.#past.forgottenLoss(events),
         ...instances.map((instance) => this.#past.forgottenPlace(events, instance)),
@@ -131,14 +130,12 @@ export class TruthChecker extends Observer {
     if (this.#run === undefined) return;
     const { simulation, reality } = this.#run;
     const { now } = simulation;
-    this.#isTimed &&= simulation.hosts.filter(({ powered }) => !powered).length < 2;
     for (const { id, index, powered, agent, heart, quality } of simulation.hosts) {
       reality.power(id, powered, now);
       if (!powered) continue;
       const isBlind = agent === undefined || agent.stalled || heart?.stalled === true;
       if (simulation.network.isPoor(index)) reality.delay(id, now);
       if (isBlind) reality.hide(id, now);
-      this.#isTimed &&= quality.lie === 0;
       if (quality !== goodAgents) reality.hide(id, now + MONITOR_MS);
     }
   }

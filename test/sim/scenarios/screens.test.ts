@@ -42,6 +42,18 @@ describe('the status', () => {
     expect(ownRow(cluster, owner)).toEqual([]);
   });
 
+  it('shows the copy of a clone on its node all the time while that joins again', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+    const host = cluster.otherThan(cluster.leader());
+    const before = statusOf(cluster, host).lease.incarnation;
+    const heal = cluster.faults.isolate(host.index);
+    cluster.run(2000);
+    heal();
+    const hasJoined = (): boolean => statusOf(cluster, host).lease.incarnation > before;
+    expect(cluster.simulation.waitFor(5000, hasJoined, 5)).toBe(true);
+    expect(ownRow(cluster, host)).toEqual(['cache']);
+  });
+
   it('shows the copy of a clone on a node that is cut off, and not after its reboot', () => {
     const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
     const host = cluster.host(0);
