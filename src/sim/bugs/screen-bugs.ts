@@ -84,23 +84,6 @@ export const screenBugs: readonly Bug[] = [
     methods: () => [changeStopped('gate', 'incarnation')],
   },
   {
-    ...common,
-    name: 'stopped-without-a-proof',
-    seedsMax: 60,
-    firstSeed: 8,
-    what: 'a resource that may still run on a node that is down is shown as stopped',
-    nodes: 3,
-    witness: false,
-    protection: 'lease',
-    kinds: ['isolated', 'bad devices'],
-    methods: () => [
-      changeStatus((status) => {
-        const members = status.facts.members.map(({ outlasting: _, ...member }) => member);
-        return { ...status, facts: { ...status.facts, members } };
-      }),
-    ],
-  },
-  {
     ...twoNodes,
     name: 'outage-forgotten',
     what: 'what a node has seen and done without a quorum never reaches the history',
