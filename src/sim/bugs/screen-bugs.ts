@@ -13,6 +13,7 @@ export const screenBugs: readonly Bug[] = [
   {
     ...twoNodes,
     name: 'alone-shown-as-stopped',
+    firstSeed: 2,
     what: 'a node that continues alone is shown as one that has stopped its resources',
     kinds: ['power-off'],
     methods: () => [changeStatus((status) => ({ ...status, own: undefined, interim: undefined }))],
@@ -20,6 +21,7 @@ export const screenBugs: readonly Bug[] = [
   {
     ...twoNodes,
     name: 'silent-shown-as-online',
+    firstSeed: 2,
     what: 'a node without power is shown as online as long as the log has it as a member',
     kinds: ['power-off'],
     methods: () => [
@@ -53,6 +55,7 @@ export const screenBugs: readonly Bug[] = [
   {
     ...twoNodes,
     name: 'why-from-a-cache',
+    firstSeed: 3,
     what: 'the reason of a placement is computed once for each resource',
     kinds: ['power-off'],
     methods: () => [cacheAnswers('why', Number.POSITIVE_INFINITY)],
@@ -86,15 +89,25 @@ export const screenBugs: readonly Bug[] = [
   {
     ...twoNodes,
     name: 'outage-forgotten',
-    what: 'what a node has seen and done without a quorum never reaches the history',
+    what: 'an outage during which there was no quorum leaves no trace in the history',
     kinds: ['power-off'],
+    screensEveryMs: 60_000,
     methods: () => [
-      changeEvents((events) => events.filter(({ follows }) => follows === undefined)),
+      changeEvents((events) =>
+        events
+          .filter(({ follows }) => follows === undefined)
+          .map(({ what, ...event }) => {
+            if (what.kind !== 'node-joined') return { ...event, what };
+            const { unnoticed: _, ...joined } = what;
+            return { ...event, what: joined };
+          }),
+      ),
     ],
   },
   {
     ...common,
     name: 'downtime-from-the-decision',
+    firstSeed: 2,
     what: 'a downtime counts from the loss of its node, not from the last heartbeat',
     nodes: 3,
     protection: 'none',
