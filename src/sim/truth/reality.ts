@@ -18,7 +18,7 @@ export interface Question {
   readonly isQuiet: boolean;
 }
 
-/** What really runs on each host, as somebody outside has seen it: the simulator, or a test on real hosts. */
+/** What really runs on each host, as seen from outside by the simulator or by a test on real hosts. */
 export class Reality {
   readonly #nodes: readonly string[];
   /** By node, and by node and resource. What is not listed has never been so. */
