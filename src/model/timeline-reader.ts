@@ -143,7 +143,8 @@ export class TimelineReader {
     const end = { fromMs: this.#workedMs, isAtMost: true } as const;
     this.#endOn(node, { ...end, why: `${node} was off` });
     const incarnation = this.#incarnations.get(peer);
-    const wasOff = incarnation === undefined || this.#unwitnessed.has(keyOf({ node: peer, incarnation }));
+    const wasOff =
+      incarnation === undefined || this.#unwitnessed.has(keyOf({ node: peer, incarnation }));
     if (!wasOff && !isUnreported) return;
     this.#endOn(peer, { ...end, why: `${node} has no contact with ${peer}`, isUnknown: true });
   }

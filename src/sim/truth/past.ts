@@ -63,7 +63,9 @@ export class Past {
   /** The first node on which an instance has run, and which its timeline lacks, as the end of a sentence. */
   forgottenPlace(events: readonly ClusterEvent[], instance: InstanceId): string | undefined {
     const spans = timelineOf(events, (other) => other === instance);
-    const shown = new Set<string | undefined>(spans.flatMap(({ node, also = [] }) => [node, ...also]));
+    const shown = new Set<string | undefined>(
+      spans.flatMap(({ node, also = [] }) => [node, ...also]),
+    );
     const place = [...(this.#lives.get(instance)?.stays ?? [])].find((node) => !shown.has(node));
     return place && `timeline ${instance}: nothing of its time on ${place}`;
   }
