@@ -1,4 +1,5 @@
 import { clockDifferenceText } from '../model/duration.ts';
+import { SYNCHRONIZE_CLOCK } from '../model/time-sync.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
@@ -20,9 +21,7 @@ export function clockProblems(status: StatusReport): readonly StatusProblem[] {
     const text =
       `the clock of ${second.node} is ${clockDifferenceText(byMs)} ahead of that of ${first.node}: ` +
       `tasks and rules with dates follow the clock of the leader, ${raft.leader ?? 'once there is one'}`;
-    return [
-      problem('warning', 'clocks-differ', undefined, text, 'on both: timedatectl set-ntp true'),
-    ];
+    return [problem('warning', 'clocks-differ', undefined, text, `on both: ${SYNCHRONIZE_CLOCK}`)];
   }
   const usualMs = clocks[Math.floor((clocks.length - 1) / 2)]?.aheadMs ?? 0;
   return clocks.flatMap(({ node, aheadMs }) => {
@@ -34,8 +33,6 @@ export function clockProblems(status: StatusReport): readonly StatusProblem[] {
         ? 'tasks and rules with dates follow it, because this node leads'
         : 'times in its logs are misleading';
     const text = `the clock of ${node} is ${clockDifferenceText(byMs)} ${side} those of the other nodes: ${effect}`;
-    return [
-      problem('warning', 'clocks-differ', node, text, `on ${node}: timedatectl set-ntp true`),
-    ];
+    return [problem('warning', 'clocks-differ', node, text, `on ${node}: ${SYNCHRONIZE_CLOCK}`)];
   });
 }

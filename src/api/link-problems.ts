@@ -1,5 +1,7 @@
 import { spanText } from '../model/duration.ts';
 import { linkAddressText, sameAddress } from '../model/member-links.ts';
+import { listText } from '../model/reason-text.ts';
+import type { MemberStatus } from '../model/status.ts';
 import type { StatusReport } from './requests.ts';
 import type { StatusProblem } from './status-problem.ts';
 
@@ -30,4 +32,19 @@ function otherAddresses({ facts, nodes }: StatusReport): readonly StatusProblem[
     const next = `holdfast link set ${node} ${words}`;
     return [{ severity: 'note', code: 'links-differ', about: node, text, next }];
   });
+}
+
+/** Members with only one address. */
+export function singlePathProblems(members: readonly MemberStatus[]): readonly StatusProblem[] {
+  const single = members.filter(({ addresses }) => addresses.length < 2);
+  const [first] = single;
+  if (first === undefined) return [];
+  const [has, it] = single.length === 1 ? ['has', 'it'] : ['have', 'a node'];
+  const names = listText(single.map(({ node }) => node));
+  const text = `${names} ${has} a single network path: one faulty cable or switch can cut ${it} off`;
+  // Paths connect the addresses of the same name.
+  const used = members.flatMap(({ addresses }) => addresses.map(({ link }): string => link));
+  const link = [...used, 'net1', 'net0'].find((name) => name !== first.addresses[0]?.link);
+  const next = `holdfast link set ${first.node} ${link}=ADDRESS`;
+  return [{ severity: 'note', code: 'single-path', about: undefined, text, next }];
 }

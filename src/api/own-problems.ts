@@ -27,7 +27,7 @@ export function interimProblem(status: StatusReport): StatusProblem | undefined 
   const text =
     `no quorum: ${node} has been silent for ${spanText(forMs)}; ${what}. Nothing else can be started ` +
     `or changed until ${node} is back: switch it on, or repair the network`;
-  const next = `if ${node} is gone for good: systemctl stop holdfast; holdfast quorum recover --lost ${node}`;
+  const next = `if ${node} is gone for good: systemctl stop holdfast; holdfast quorum recover --lost ${node}; systemctl start holdfast`;
   return problem('critical', 'no-quorum', undefined, text, next);
 }
 

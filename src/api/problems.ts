@@ -12,10 +12,11 @@ import { coordinationProblems } from './coordination-problems.ts';
 import { downProblem } from './down-problem.ts';
 import { farmProblems } from './farm-problems.ts';
 import { fencingProblems } from './fencing-problems.ts';
-import { linkProblems } from './link-problems.ts';
+import { linkProblems, singlePathProblems } from './link-problems.ts';
 import { interimProblem, ownProblems } from './own-problems.ts';
 import { survivalProblems } from './present-survival.ts';
 import { promotionProblems } from './primary-problems.ts';
+import { inOrderOfUrgency } from './problem-order.ts';
 import { isStalled, muteVoters, quorumState, votersInReach, votersText } from './quorum.ts';
 import { readinessProblems } from './readiness-problems.ts';
 import { missingNodeProblems } from './redundancy.ts';
@@ -23,7 +24,7 @@ import type { StatusReport } from './requests.ts';
 import { resourceProblems } from './resource-problems.ts';
 import { seenStatus } from './seen-status.ts';
 import { serviceProblems } from './service-problems.ts';
-import { problem, type Severity, type StatusProblem } from './status-problem.ts';
+import { problem, type StatusProblem } from './status-problem.ts';
 import { taskProblems } from './task-problems.ts';
 import { twoNodeText } from './two-node-report.ts';
 import { unstoppableProblems } from './unstoppable-problems.ts';
@@ -33,8 +34,6 @@ const FIRST_LOSSES_MS = 5000;
 
 /** A server with much memory and many disks needs minutes. */
 const BOOT_MS = 300_000;
-
-const severityOrder: readonly Severity[] = ['critical', 'warning', 'note'];
 
 /** Everything that a person should know about the cluster, worst first. */
 export function problemsOf(report: StatusReport): readonly StatusProblem[] {
@@ -61,7 +60,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...modeProblems(status),
     ...protectionProblems(status),
   ];
-  return severityOrder.flatMap((severity) => found.filter((item) => item.severity === severity));
+  return inOrderOfUrgency(found, status);
 }
 
 function quorumProblems(status: StatusReport): readonly StatusProblem[] {
@@ -288,14 +287,9 @@ function protectionProblems(status: StatusReport): readonly StatusProblem[] {
     const text =
       `${raft.voters.length} voters survive no more failures than ${raft.voters.length - 1}; ` +
       'add or remove one, so that the number is odd';
-    found.push(problem('note', 'even-voters', undefined, text, 'holdfast cluster token'));
+    found.push(problem('note', 'even-voters', undefined, text, 'holdfast quorum status'));
   }
-  const single = joined.filter(({ addresses }) => addresses.length < 2).map(({ node }) => node);
-  if (single.length > 0 && known.length > 1) {
-    const [has, it] = single.length === 1 ? ['has', 'it'] : ['have', 'a node'];
-    const text = `${listText(single)} ${has} a single network path: one faulty cable or switch can cut ${it} off`;
-    found.push(problem('note', 'single-path', undefined, text, 'holdfast link status'));
-  }
+  if (known.length > 1) found.push(...singlePathProblems(joined));
   const exposed = resources
     .filter(({ kind }) => kind !== 'clone')
     .filter((resource) => needsFencing(resource) && !isStateless(resource, status));

@@ -19,6 +19,8 @@ export interface UpgradeStep {
   readonly build: string | undefined;
   /** Sees every status on the way. */
   readonly look: (status: StatusReport) => void;
+  /** Gets a line about the node when it has to wait, and when its upgrade begins. */
+  readonly say?: (text: string) => void;
   /** For one node. */
   readonly timeoutMs: number;
 }
@@ -29,6 +31,7 @@ type Client = Pick<ControlClient, 'status' | 'ask' | 'checkUp'>;
 export async function upgradeNode(client: Client, step: UpgradeStep): Promise<void> {
   const { node, file, version, build, timeoutMs } = step;
   const before = await calmBefore(client, step);
+  step.say?.('is being upgraded');
   if (before.raft.leader === node) await handOver(client, before);
   await client.ask('upgrade-node', { node, file });
   const endsAt = performance.now() + timeoutMs;
@@ -49,9 +52,9 @@ export async function upgradeNode(client: Client, step: UpgradeStep): Promise<vo
 }
 
 /** Waits until the node can be upgraded safely. */
-async function calmBefore(client: Client, { node, look }: UpgradeStep): Promise<StatusReport> {
+async function calmBefore(client: Client, { node, look, say }: UpgradeStep): Promise<StatusReport> {
   const endsAt = performance.now() + CALM_MS;
-  for (;;) {
+  for (let isFirst = true; ; isFirst = false) {
     const status = await answered(client);
     if (status !== undefined) look(status);
     const obstacle =
@@ -60,6 +63,7 @@ async function calmBefore(client: Client, { node, look }: UpgradeStep): Promise<
         : (upgradeObstacle(status, problemsOf(status), node) ??
           (status.settled ? undefined : 'the cluster has not settled'));
     if (status !== undefined && obstacle === undefined) return status;
+    if (isFirst) say?.(`waits for up to ${CALM_MS / 1000} s, because ${obstacle}`);
     if (performance.now() > endsAt) {
       const message = `${node} is not upgraded now: ${obstacle}`;
       throw new UserError('unsafe', message, 'repair that, then run the same command again');

@@ -64,7 +64,7 @@ const steps: Steps = {
   ticket: ({ ticket }) => fix(`ticket grant ${ticket}`),
   'shutdown-lock': ({ resource }) => fix(`resource cleanup ${resource}`),
 
-  'stop-all': showConfig,
+  'stop-all': () => fix('set stop-all=false'),
   'intended-stop': ({ resource }) => fix(`resource start ${resource}`),
   'intended-role': showConfig,
   'resource-maintenance': ({ resource }) => fix(`resource maintenance ${resource} --off`),
@@ -156,7 +156,9 @@ export function easiestNode(
   const rank = ({ causes }: BarredNode): readonly number[] => {
     const stuck = causes.filter((cause) => nextStep(cause, resource)?.kind !== 'fix').length;
     const first = causes[0];
-    return [stuck, causes.length, first === undefined ? 0 : causeKinds.indexOf(causeKindOf(first))];
+    const kind = first === undefined ? 'quorum' : causeKindOf(first);
+    // A rule was written for a reason, such as data that only some nodes have: to delete it comes last.
+    return [stuck, causes.length, kind === 'ban' ? causeKinds.length : causeKinds.indexOf(kind)];
   };
   return barredNodes(refusals)
     .map((barred) => ({ barred, rank: rank(barred) }))

@@ -263,6 +263,10 @@ function isBarThere(
   { node, terms }: Candidate,
 ): boolean {
   if (reason.rule === 'group') return isPartOf(input, resource, reason.member);
+  // The policy also takes a resource that stays stopped after a failure for one that is set to stopped.
+  if (reason.rule === 'intended-stop') {
+    return modesOf(input, reason.resource).some(({ rule }) => rule === 'intended-stop');
+  }
   if (reason.rule !== 'colocation') return true;
   if (!isPartOf(input, resource, reason.dependent)) return false;
   if (terms !== undefined) return true;

@@ -189,6 +189,8 @@ export interface Failure {
   readonly exitCode: number;
   readonly reason: string;
   readonly atMs: number;
+  /** A cleanup has ended its `on-fail: block`: the instance is restarted. Since feature level 11. */
+  readonly isCleared?: true;
 }
 
 /**

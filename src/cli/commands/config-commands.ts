@@ -184,7 +184,8 @@ class ConfigRollback extends ChangeCommand {
     const what = `${ROLLBACK}${args.revision}`;
     const check = async (): Promise<void> => this.doubt(await risksOf(this.client, text));
     const result = await changeConfig(this.client, what, edit, { ...changeOptions(flags), check });
-    return this.report(result, `restored revision ${args.revision} of the configuration`);
+    const before = `the configuration already equals revision ${args.revision}`;
+    return this.report(result, `restored revision ${args.revision} of the configuration`, before);
   }
 }
 

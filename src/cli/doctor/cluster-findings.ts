@@ -3,6 +3,7 @@ import type { ProblemCode } from '../../api/status-problem.ts';
 import { sortedTexts } from '../../base/order.ts';
 import { clockDifferenceText } from '../../model/duration.ts';
 import { listText } from '../../model/reason-text.ts';
+import { SYNCHRONIZE_CLOCK } from '../../model/time-sync.ts';
 import type { Examination, ExaminedHost, Finding } from './finding.ts';
 
 const CLOCK_WARNING_MS = 500;
@@ -64,7 +65,7 @@ function clockFindings(hosts: readonly ExaminedHost[]): readonly Finding[] {
     if (Math.abs(aheadMs) - clock.uncertainMs < CLOCK_WARNING_MS) return [];
     const side = aheadMs > 0 ? 'ahead of' : 'behind';
     const text = `its clock is ${clockDifferenceText(aheadMs)} ${side} that of ${own}; times in logs are misleading, and date rules begin and end at the wrong time`;
-    const fix = 'timedatectl set-ntp true, on both';
+    const fix = `on both: ${SYNCHRONIZE_CLOCK}`;
     return [{ severity: 'warning', topic: 'time', node, text, fix }];
   });
 }
@@ -83,7 +84,8 @@ function sameFindings(hosts: readonly ExaminedHost[]): readonly Finding[] {
       'warning',
       'names',
       `${listText(nodes)} have the same machine-id, like copies of one image: DHCP and the journal treat them as one machine`,
-      'on all but one: rm /etc/machine-id && systemd-machine-id-setup, then reboot',
+      // An id that D-Bus still has would be used again.
+      'on all but one: rm -f /etc/machine-id /var/lib/dbus/machine-id && systemd-machine-id-setup, then reboot',
     ),
   );
   return [...names, ...machines];

@@ -1,4 +1,5 @@
 import type { HostWay } from '../../api/host-check-up.ts';
+import { SYNCHRONIZE_CLOCK } from '../../model/time-sync.ts';
 import type { ExaminedHost, Finding } from './finding.ts';
 
 /** Each change of the cluster waits for the disks of a majority of the voters. */
@@ -105,7 +106,7 @@ function clockFindings({ checkUp: { clock } }: ExaminedHost, say: Say): readonly
   const found: Finding[] = [];
   if (clock.isKept === false) {
     const text = 'its clock is not synchronized (NTP): times in logs and date rules drift';
-    found.push(say('warning', 'time', text, 'timedatectl set-ntp true'));
+    found.push(say('warning', 'time', text, SYNCHRONIZE_CLOCK));
   }
   if (clock.source !== undefined && slowClockSources.includes(clock.source)) {
     const text = `the clock source of the kernel is ${clock.source}, which is slow`;
@@ -191,8 +192,9 @@ function wayFindings({ checkUp, node }: ExaminedHost, way: HostWay, say: Say): r
   return found;
 }
 
+/** A rule at the end of the chain would come after the one that drops the packets. */
 function openPort(protocol: 'udp' | 'tcp', port: number, where: string): string {
-  return `on ${where}: nft add rule inet filter input ${protocol} dport ${port} accept`;
+  return `open it in the firewall of ${where}; with nftables, until the next boot: nft insert rule inet filter input ${protocol} dport ${port} accept`;
 }
 
 function nameFindings({ checkUp, node }: ExaminedHost, say: Say): readonly Finding[] {

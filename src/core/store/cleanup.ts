@@ -1,5 +1,6 @@
 import type { Command } from '../../model/command.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { onFailOf } from '../../model/on-fail.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { resourceContains } from '../../model/resources.ts';
 import type { InstanceStatus } from '../../model/status.ts';
@@ -9,6 +10,9 @@ import { endLocks } from './shutdown-locks.ts';
 import type { State } from './state.ts';
 
 type Asked = Extract<Command, { kind: 'cleanup' | 'refresh' }>;
+
+/** The feature level from which on a cleanup ends `on-fail: block`. */
+const CLEARED_LEVEL = 11;
 
 /**
  * Clears failures, and the wait for lost nodes. A blocked instance counts as
@@ -75,6 +79,24 @@ function forgetFailures(state: State, command: Asked): boolean {
     changed = true;
   }
   if (changed) endStopFencing(state, command.atMs);
+  return endBlocks(state, command) || changed;
+}
+
+/** An instance that was left as it is after its failure (`on-fail: block`) is recovered now. */
+function endBlocks(state: State, command: Asked): boolean {
+  const { config, level, instances } = state;
+  if (config === undefined || level < CLEARED_LEVEL) return false;
+  let changed = false;
+  for (const [key, status] of instances) {
+    const { instance, node, failed } = status;
+    if (failed === undefined || failed.isCleared === true) continue;
+    // The scheduler takes a failed stop that was cleaned up for a failed monitor.
+    const action = failed.action === 'stop' ? 'monitor' : failed.action;
+    if (onFailOf(config, { instance, action }) !== 'block') continue;
+    if (!isMeant(state, command, instance, node)) continue;
+    instances.set(key, { ...status, failed: { ...failed, isCleared: true } });
+    changed = true;
+  }
   return changed;
 }
 

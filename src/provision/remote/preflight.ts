@@ -1,4 +1,5 @@
 import { packageOf } from '../../model/readiness/packages.ts';
+import { SYNCHRONIZE_CLOCK } from '../../model/time-sync.ts';
 import type { LocalLink } from '../local-types.ts';
 import type { Fault, FaultTopic } from './fault.ts';
 import type { HostFacts } from './host-facts.ts';
@@ -130,7 +131,7 @@ function clockFaults(host: SurveyedHost, hosts: readonly SurveyedHost[]): readon
   const others = hosts.find(({ clock }) => clock.aheadMs === middle);
   const words = `${Math.round(Math.abs(offMs) / 1000)} s ${offMs > 0 ? 'ahead of' : 'behind'}`;
   const text = `its clock is ${words} that of ${others?.host ?? 'the others'}`;
-  return [fault(host, 'time', text, 'timedatectl set-ntp true, with systemd-timesyncd or chrony')];
+  return [fault(host, 'time', text, SYNCHRONIZE_CLOCK)];
 }
 
 /** Names are for people and for some resource agents; a wrong meaning is worse than none. */

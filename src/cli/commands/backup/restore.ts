@@ -81,7 +81,8 @@ export default class BackupRestore extends ChangeCommand {
       return supposeText(this.client, backup.config, differences.map(attributeCommand));
     };
     const result = await makeChange(this.client, write, options);
-    return this.report(result, `restored the cluster from ${args.file}`);
+    const before = `the cluster already matches ${args.file}`;
+    return this.report(result, `restored the cluster from ${args.file}`, before);
   }
 
   async #restoreTree(

@@ -2,6 +2,7 @@ import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { CLOCK_WARNING_MS } from '../../../api/clock-problems.ts';
 import { clockDifferenceText } from '../../../model/duration.ts';
+import { SYNCHRONIZE_CLOCK } from '../../../model/time-sync.ts';
 import type { JoinReport } from '../../../provision/local-types.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { readInput } from '../../config-input.ts';
@@ -42,7 +43,7 @@ export default class ClusterJoin extends ClusterCommand {
       const side = aheadMs > 0 ? 'ahead of' : 'behind';
       process.stderr.write(
         `warning: the clock of this host is ${clockDifferenceText(aheadMs)} ${side} that of ${admittedBy}. The node works, ` +
-          'but tasks and rules with dates follow the clock of the leader: timedatectl set-ntp true\n',
+          `but tasks and rules with dates follow the clock of the leader: ${SYNCHRONIZE_CLOCK}\n`,
       );
     }
     this.log('next: systemctl enable --now holdfast');

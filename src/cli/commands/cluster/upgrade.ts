@@ -109,9 +109,9 @@ export default class ClusterUpgrade extends ClusterCommand {
     });
     const look = (status: StatusReport): void => losses.look(status);
     for (const node of nodes) {
-      this.logToStderr(`${node}: is being upgraded`);
+      const say = (text: string): void => this.logToStderr(`${node}: ${text}`);
       const build = rebuilt.has(node) ? debian : undefined;
-      await upgradeNode(this.client, { node, file, version, build, look, timeoutMs });
+      await upgradeNode(this.client, { node, file, version, build, look, say, timeoutMs });
       this.logToStderr(`${node}: runs ${nameOf(found)}`);
     }
     await watchAfter(this.client, look);
@@ -125,7 +125,7 @@ export default class ClusterUpgrade extends ClusterCommand {
     const problems = problemsOf(status);
     const [first] = nodes;
     const obstacle = first === undefined ? undefined : upgradeObstacle(status, problems, first);
-    if (obstacle !== undefined) this.log(`not possible now: ${obstacle}`);
+    if (obstacle !== undefined) this.log(`it cannot begin yet: ${obstacle}`);
     const away = status.facts.members.filter(({ presence }) => presence !== 'joined');
     for (const { node } of away) {
       this.log(`note: ${node} is offline: upgrade its package by hand before it joins again`);

@@ -179,7 +179,7 @@ function failedInput(
   if (state === 'blocked') return home === undefined ? undefined : { task: 'stop', intervalMs: 0 };
   // A copy that stays stopped is banned from its node instead: after a failure the policy would stop all copies.
   const isBanned = home !== undefined && lasting.stopped.has(primitive.id);
-  if (state !== 'failed' || isBanned) return undefined;
+  if (state !== 'failed' || isBanned || failure?.isCleared === true) return undefined;
   const task = failure?.action;
   if (task === 'start') return { task, intervalMs: 0 };
   if (task === 'promote' || task === 'demote') {

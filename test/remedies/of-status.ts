@@ -1,0 +1,274 @@
+import { instanceId } from '../../src/model/ids.ts';
+import type { RemedyCase, Scene } from './scene.ts';
+
+const device = (node: string): string =>
+  `    power-${node}: { agent: fence_sim, nodes: { ${node}: ${node} } }\n`;
+const devices = (...nodes: readonly string[]): string =>
+  `fencing:\n  devices:\n${nodes.map(device).join('')}`;
+export const allDevices: string = devices('alpha', 'bravo', 'charlie');
+const fenced = { shape: { protection: 'fencing' }, config: allDevices } as const;
+const pair = {
+  shape: { nodes: 2, protection: 'pair' },
+  config: devices('alpha', 'bravo'),
+} as const;
+const byFencing = 'options: { takeover: fencing }\n';
+const backupTask = 'tasks:\n  backup: { run: "true", schedule: 1h }\n';
+const copies = 'cache systemd:cache --stopped';
+
+const powerOff =
+  (...names: readonly string[]) =>
+  (scene: Scene): void => {
+    for (const name of names) scene.host(name).powerOff();
+  };
+
+function refuseFencing(scene: Scene, node: string): void {
+  scene.cluster.simulation.devices.setMode(`power-${node}`, 'refuses');
+  scene.host(node).powerOff();
+}
+
+/** The problems of `status`, each with the command that it proposes. */
+export const ofStatus: readonly RemedyCase[] = [
+  { status: 'maintenance', cause: ['maintenance on'], proposes: 'holdfast maintenance off' },
+  {
+    status: 'maintenance-late',
+    config: 'options: { maintenance: true, maintenance-until: 2020-01-01T00:00:00Z }',
+    proposes: 'holdfast maintenance off',
+  },
+  {
+    status: 'node-maintenance',
+    cause: ['node maintenance bravo'],
+    proposes: 'holdfast node online bravo',
+  },
+  { status: 'standby', cause: ['node standby bravo'], proposes: 'holdfast node online bravo' },
+  {
+    status: 'node-unsteady',
+    config: 'options: { loss-limit: 2 }',
+    cause: (scene) => {
+      for (let time = 0; time < 3; time += 1) {
+        scene.host('charlie').powerOff();
+        scene.wait(8000);
+        scene.host('charlie').powerOn();
+        scene.wait(8000);
+      }
+    },
+    proposes: 'holdfast resource cleanup --node charlie',
+  },
+  {
+    status: 'resource-unmanaged',
+    cause: ['resource unmanage site'],
+    proposes: 'holdfast resource manage site',
+  },
+  {
+    status: 'resource-unmanaged',
+    cause: ['resource maintenance web'],
+    proposes: 'holdfast resource maintenance web --off',
+  },
+  {
+    status: 'resource-stopped',
+    cause: ['resource stop site'],
+    proposes: 'holdfast resource start site',
+  },
+  {
+    status: 'resource-not-running',
+    cause: ['rule never db alpha', 'rule never db bravo', 'node standby charlie'],
+    proposes: 'holdfast node online charlie',
+  },
+  {
+    status: 'resource-not-running',
+    config: 'rules:\n  - ticket: { name: east, resource: db }',
+    proposes: 'holdfast ticket list',
+    shows: /east/,
+  },
+  {
+    status: 'resource-blocked',
+    cause: async (scene) => {
+      scene.breakAgent('db', ['stop', 'monitor']);
+      await scene.type('resource restart db');
+    },
+    before: (scene) => scene.repairAgents(),
+    proposes: 'holdfast resource cleanup db',
+  },
+  {
+    status: 'node-barred',
+    cause: ({ cluster }) => {
+      const { index } = cluster.ownerOf('db');
+      for (let time = 0; time < 4; time += 1) {
+        cluster.simulation.world.kill(index, instanceId('db'), true);
+        cluster.run(6000);
+      }
+    },
+    proposes: 'holdfast resource cleanup db',
+  },
+  {
+    status: 'resource-failed',
+    cause: async (scene) => {
+      await scene.type('resource unmanage db');
+      const { cluster } = scene;
+      cluster.simulation.world.kill(cluster.ownerOf('db').index, instanceId('db'), true);
+    },
+    proposes: 'holdfast why db',
+    shows: /db.*(failed|died|unmanaged)/,
+  },
+  {
+    status: 'resource-unfit',
+    cause: async (scene) => {
+      for (const { fitness } of scene.cluster.simulation.hosts) fitness.settle();
+      await scene.type(`resource create ${copies}`, 'clone create cache fit.check=/bin/true');
+      await scene.type('resource start cache');
+      scene.host('bravo').fitness.trouble = 'it is far behind';
+    },
+    proposes: 'holdfast why cache',
+    shows: /it is far behind/,
+  },
+  {
+    status: 'not-promoted',
+    cause: [
+      `resource create ${copies}`,
+      'clone create cache promotable=true',
+      'resource start cache',
+    ],
+    proposes: 'holdfast logs --resource=cache',
+    shows: /cache/,
+  },
+  {
+    status: 'no-quorum',
+    cause: powerOff('bravo', 'charlie'),
+    proposes: 'holdfast link status',
+    shows: /bravo.*down/s,
+  },
+  {
+    status: 'no-quorum',
+    ...pair,
+    cause: (scene) => {
+      for (const host of scene.cluster.simulation.hosts) host.powerOff();
+      scene.cluster.simulation.devices.setMode('power-bravo', 'refuses');
+      scene.host('alpha').powerOn();
+    },
+    proposes: 'once bravo is off for certain: holdfast quorum override bravo',
+    answer: 'bravo',
+  },
+  {
+    status: 'lease-lost',
+    cause: ({ cluster }) => cluster.faults.partition([0]),
+    proposes: 'holdfast link status',
+    shows: /charlie.*down/s,
+  },
+  {
+    status: 'node-silent',
+    cause: ({ cluster }) => cluster.faults.cutPair(0, cluster.leader().index === 2 ? 1 : 2),
+    proposes: 'holdfast link status',
+    shows: /down/,
+  },
+  {
+    status: 'link-down',
+    cause: ({ cluster }) => cluster.faults.cutLink(1),
+    proposes: 'holdfast link status',
+    shows: /net1.*down/s,
+  },
+  {
+    status: 'quorum-at-risk',
+    cause: powerOff('charlie'),
+    proposes: 'holdfast quorum status',
+    shows: /charlie/,
+  },
+  {
+    status: 'node-lost',
+    config: `${byFencing}${devices('alpha', 'bravo')}`,
+    cause: powerOff('charlie'),
+    proposes: 'once it is off: holdfast fence confirm charlie',
+    answer: 'charlie',
+  },
+  {
+    status: 'fence-failed',
+    ...fenced,
+    cause: (scene) => refuseFencing(scene, 'charlie'),
+    proposes: 'switch charlie off by hand, then: holdfast fence confirm charlie',
+    answer: 'charlie',
+  },
+  {
+    status: 'fencing',
+    ...fenced,
+    cause: (scene) => {
+      scene.cluster.simulation.devices.setMode('power-charlie', 'hangs');
+      scene.host('charlie').powerOff();
+    },
+    proposes: 'holdfast fence status',
+    shows: /charlie.*power-charlie|power-charlie.*charlie/,
+  },
+  {
+    status: 'fence-device',
+    ...fenced,
+    cause: async (scene) => {
+      scene.cluster.simulation.devices.setMode('power-bravo', 'refuses');
+      await scene.served.run('fence', 'test');
+    },
+    before: ({ cluster }) => cluster.simulation.devices.heal(),
+    proposes: 'holdfast fence test',
+  },
+  {
+    status: 'unfenceable',
+    config: `${byFencing}${devices('alpha')}`,
+    proposes: 'holdfast help protection',
+    shows: /fence device/,
+  },
+  { status: 'unprotected', proposes: 'holdfast help protection', shows: /watchdog/ },
+  {
+    status: 'unstoppable',
+    cause: ['resource create ip2 ocf:heartbeat:IPaddr2 ip=10.0.0.101'],
+    proposes: 'holdfast help protection',
+    shows: /split brain/,
+  },
+  {
+    status: 'single-point-of-failure',
+    cause: ['node role bravo learner', 'node role charlie learner'],
+    proposes: 'holdfast node role NODE auto',
+    before: (scene) => scene.type('node role charlie auto'),
+    fills: { NODE: 'bravo' },
+  },
+  { status: 'single-node', shape: { nodes: 1 }, proposes: 'holdfast set accept-outage=true' },
+  {
+    status: 'single-point-of-failure',
+    ...pair,
+    config: `${pair.config}options: { two-node: false, takeover: lease }`,
+    proposes: 'holdfast set two-node=true takeover=fencing on-lease-lost=keep',
+  },
+  {
+    status: 'single-point-of-failure',
+    shape: { nodes: 2 },
+    cause: ['resource delete db --yes'],
+    proposes: 'holdfast resource set site overlap=allowed',
+  },
+  {
+    status: 'single-point-of-failure',
+    shape: { nodes: 2 },
+    proposes: 'holdfast fence create --help',
+    shows: /--nodes/,
+  },
+  {
+    status: 'single-path',
+    cause: ['link delete charlie net1'],
+    proposes: 'holdfast link set charlie net1=ADDRESS',
+    fills: { ADDRESS: '10.0.1.3' },
+  },
+  {
+    status: 'service-down',
+    config: 'services:\n  shop: { of: db, port: 5432 }',
+    cause: ['rule never db alpha', 'rule never db bravo', 'rule never db charlie'],
+    proposes: 'holdfast service list shop',
+    shows: /shop/,
+  },
+  {
+    status: 'task-late',
+    config: `${backupTask}rules:\n  - only: { resource: backup, nodes: [charlie] }`,
+    cause: ['node standby charlie', 'task run backup'],
+    proposes: 'holdfast why backup',
+    shows: /standby/,
+  },
+  {
+    status: 'coordination-servers',
+    shape: { nodes: 1 },
+    config: 'coordination: {}',
+    proposes: 'holdfast help coordination',
+    shows: /nodes/,
+  },
+];

@@ -1,0 +1,231 @@
+import { instanceId } from '../../src/model/ids.ts';
+import { allDevices } from './of-status.ts';
+import type { RemedyCase, Scene } from './scene.ts';
+
+const onlyCharlie = 'rule only db charlie';
+const nowhereElse = ['rule never db alpha', 'rule never db bravo'];
+
+/** Kills `db` after these commands, as often as it is started again within the time. */
+const killing =
+  (commands: readonly string[], times = 1) =>
+  async (scene: Scene): Promise<void> => {
+    await scene.type(...commands);
+    const { cluster } = scene;
+    for (let time = 0; time < times; time += 1) {
+      cluster.untilActive(['db'], 20_000);
+      scene.wait(500);
+      cluster.simulation.world.kill(cluster.ownerOf('db').index, instanceId('db'), true);
+    }
+  };
+
+/** `db` is stopped, the commands are typed, and it is to start again. */
+const stoppedDuring = (...commands: readonly string[]): readonly string[] => [
+  'resource stop db',
+  ...commands,
+  'resource start db',
+];
+
+/** The causes that `why` names, each with the command that it proposes. */
+export const ofWhy: readonly RemedyCase[] = [
+  {
+    why: 'db',
+    rule: 'intended-stop',
+    cause: ['resource stop db'],
+    proposes: 'holdfast resource start db',
+  },
+  {
+    why: 'web',
+    rule: 'intended-stop',
+    cause: ['resource stop site'],
+    proposes: 'holdfast resource start site',
+  },
+  {
+    why: 'db',
+    rule: 'cluster-maintenance',
+    cause: stoppedDuring('maintenance on'),
+    proposes: 'holdfast maintenance off',
+  },
+  {
+    why: 'db',
+    rule: 'node-standby',
+    cause: [onlyCharlie, 'node standby charlie'],
+    proposes: 'holdfast node online charlie',
+  },
+  {
+    why: 'db',
+    rule: 'node-maintenance',
+    cause: stoppedDuring(onlyCharlie, 'node maintenance charlie'),
+    proposes: 'holdfast node online charlie',
+  },
+  {
+    why: 'db',
+    rule: 'node-lost',
+    cause: async (scene) => {
+      await scene.type(onlyCharlie);
+      scene.host('charlie').powerOff();
+      scene.wait(3000);
+    },
+    proposes: 'holdfast rule delete only-db-charlie',
+  },
+  {
+    why: 'db',
+    rule: 'resource-maintenance',
+    cause: stoppedDuring('resource maintenance db'),
+    proposes: 'holdfast resource maintenance db --off',
+  },
+  {
+    why: 'web',
+    rule: 'resource-maintenance',
+    cause: ['resource stop site', 'resource maintenance site', 'resource start site'],
+    proposes: 'holdfast resource maintenance site --off',
+  },
+  {
+    why: 'db',
+    rule: 'unmanaged',
+    cause: stoppedDuring('resource unmanage db'),
+    proposes: 'holdfast resource manage db',
+  },
+  {
+    why: 'web',
+    rule: 'unmanaged',
+    cause: ['resource stop site', 'resource unmanage site', 'resource start site'],
+    proposes: 'holdfast resource manage site',
+  },
+  {
+    why: 'db',
+    rule: 'unmanaged',
+    cause: stoppedDuring('defaults managed=false'),
+    proposes: 'holdfast resource manage db',
+  },
+  {
+    why: 'db',
+    rule: 'intended-stop',
+    cause: ['defaults stopped=true'],
+    proposes: 'holdfast resource start db',
+  },
+  {
+    why: 'db',
+    rule: 'stop-all',
+    cause: ['set stop-all=true'],
+    proposes: 'holdfast set stop-all=false',
+  },
+  {
+    why: 'db',
+    rule: 'ticket',
+    config: 'rules:\n  - ticket: { name: east, resource: db }',
+    proposes: 'holdfast ticket grant east',
+    answer: 'east',
+  },
+  {
+    why: 'db',
+    rule: 'location',
+    cause: [...nowhereElse, 'rule never db charlie'],
+    proposes: 'holdfast rule delete never-db-alpha',
+  },
+  {
+    why: 'db',
+    rule: 'colocation',
+    cause: ['rule only site alpha', 'rule only db alpha', 'rule apart db site --id apart'],
+    proposes: 'holdfast rule delete apart',
+  },
+  {
+    why: 'db',
+    rule: 'too-many-failures',
+    cause: killing([onlyCharlie, 'resource set db restarts=0']),
+    proposes: 'holdfast resource cleanup db',
+  },
+  {
+    why: 'db',
+    rule: 'backs-off',
+    cause: killing(['resource set db restarts=20'], 6),
+    proposes: 'holdfast resource cleanup db',
+  },
+  {
+    why: 'db',
+    rule: 'failure-stops',
+    cause: killing(['resource set db monitor.on-fail=stop']),
+    proposes: 'holdfast resource cleanup db',
+  },
+  {
+    why: 'db',
+    rule: 'failure-blocks',
+    cause: killing(['resource set db monitor.on-fail=block']),
+    proposes: 'holdfast resource cleanup db',
+  },
+  {
+    why: 'db',
+    rule: 'failure-standby',
+    cause: killing([onlyCharlie, 'resource set db monitor.on-fail=standby']),
+    proposes: 'holdfast resource cleanup db',
+  },
+  {
+    why: 'db',
+    rule: 'blocked',
+    cause: async (scene) => {
+      scene.breakAgent('db', ['stop', 'monitor']);
+      await scene.type('resource restart db');
+    },
+    before: (scene) => scene.repairAgents(),
+    proposes: 'holdfast resource cleanup db',
+  },
+  {
+    why: 'db',
+    rule: 'unusable',
+    cause: async (scene) => {
+      scene.breakAgent('db', ['start'], 6);
+      await scene.type('resource restart db');
+    },
+    before: (scene) => scene.repairAgents(),
+    proposes: 'holdfast resource cleanup db',
+  },
+  {
+    why: 'db',
+    rule: 'shutdown-lock',
+    config: 'options: { shutdown-lock: forever }',
+    cause: async (scene) => {
+      await scene.type('resource move db charlie');
+      scene.cluster.askAndWait(2, { kind: 'leave', by: 'test' }, 1000);
+    },
+    proposes: 'holdfast resource cleanup db',
+  },
+  {
+    why: 'db',
+    rule: 'intended-stop',
+    cause: ['rule order site db', 'resource stop site'],
+    proposes: 'holdfast resource start site',
+  },
+];
+
+/** What `doctor` finds in the settings. */
+export const ofDoctor: readonly RemedyCase[] = [
+  {
+    doctor: /rule old expired/,
+    config:
+      'rules:\n  - never: { id: old, resource: db, node: alpha, until: 2020-01-01T00:00:00Z }',
+    proposes: 'holdfast rule delete old',
+  },
+  {
+    doctor: /the rules allow only alpha for db/,
+    cause: ['rule only db alpha --id here'],
+    proposes: 'holdfast rule list db',
+    shows: /here/,
+  },
+  {
+    doctor: /a monitor that hangs/,
+    cause: ['resource set db monitor.every=2s monitor.timeout=5m'],
+    proposes: 'set a shorter timeout: holdfast resource set db monitor.timeout=TIME',
+    fills: { TIME: '10s' },
+  },
+  {
+    doctor: /without waiting for a confirmed fencing/,
+    shape: { protection: 'lease' },
+    config: `${allDevices}options: { takeover: lease }`,
+    proposes: 'holdfast set takeover=fencing',
+  },
+  {
+    doctor: /the round trip on a link/,
+    cause: ({ cluster }) =>
+      cluster.faults.worsen({ loss: 0, duplication: 0, delayMs: 60, jitterMs: 0 }, () => true),
+    proposes: 'holdfast set detect.min=1300ms',
+  },
+];
