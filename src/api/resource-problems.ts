@@ -55,7 +55,7 @@ function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProb
   }
   if (failed === undefined && degraded !== undefined) {
     const text = `${instance} is degraded on ${node}: ${degraded.reason}`;
-    const next = `holdfast resource debug ${resource} monitor`;
+    const next = `on ${node}: holdfast resource debug ${resource} monitor`;
     return [problem('warning', 'resource-degraded', instance, text, next)];
   }
   if (failed === undefined) return [];

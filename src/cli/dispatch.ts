@@ -14,6 +14,9 @@ export type CommandLine =
 /** The flag of `holdfast help --all`, and the topic that it shows. */
 export const ALL_COMMANDS = '--all';
 
+/** Nouns without the verb `create`. */
+const writtenInFile: readonly string[] = ['service', 'farm', 'task'];
+
 const helpFlags: readonly string[] = ['--help', '-h'];
 
 /** Finds the command of a command line. Throws a `UserError` with the nearest command. */
@@ -65,6 +68,10 @@ function unknownCommand(argv: readonly string[]): UserError {
     const line = first < 0 ? ['help'] : [...argv.slice(first), ...argv.slice(0, first)];
     const message = `the command must come before its flags, not after ${noun}`;
     return new UserError('bad-request', message, `holdfast ${line.join(' ')}`);
+  }
+  if (verb === 'create' && writtenInFile.includes(noun)) {
+    const message = `a ${noun} is created in the configuration, under \`${noun}s:\``;
+    return new UserError('bad-request', message, 'holdfast config edit');
   }
   const verbs = verbsOf(noun);
   if (verbs.length > 0) {

@@ -6,6 +6,7 @@ import type { ControlClient } from '../client/control-client.ts';
 import type { ClusterConfig, Rule } from '../model/config.ts';
 import type { WrittenRule } from '../model/config-file/parse-rule.ts';
 import { readConfig } from '../model/config-file/read-config.ts';
+import { allRules } from '../model/rule-names.ts';
 import { ruleSentence } from '../model/rule-text.ts';
 import { parseUtc, utcText } from '../model/utc-time.ts';
 import { type ChangeOptions, type ChangeResult, changeConfig } from './change.ts';
@@ -124,7 +125,7 @@ async function addRule(
   const edit = (text: string, config: ClusterConfig): string => {
     const alone = ruleAlone(editing.addRule(editing.withoutRules(text), rule));
     wanted = alone;
-    const same = config.rules.find(({ id }) => id === alone.id);
+    const same = allRules(config).find(({ id }) => id === alone.id);
     if (same === undefined) return checkedText(editing.addRule(text, rule), trouble);
     if (canonicalJson(same) === canonicalJson(alone)) return text;
     // A permanent rule must not end because of that.
@@ -154,7 +155,7 @@ function isSameButEnd(one: Rule, other: Rule): boolean {
 function ruleAlone(text: string): Rule {
   const read = readConfig(text);
   if (read.kind === 'invalid') throw refusedText(read.problems, trouble);
-  const [rule] = read.config.rules;
+  const [rule] = allRules(read.config);
   if (rule === undefined) throw new RangeError('the added rule is missing');
   return rule;
 }

@@ -1,4 +1,5 @@
 import { instanceId } from '../../src/model/ids.ts';
+import { goodAgents } from '../../src/sim/operation-script.ts';
 import type { RemedyCase, Scene } from './scene.ts';
 
 const device = (node: string): string =>
@@ -20,6 +21,15 @@ const powerOff =
   (scene: Scene): void => {
     for (const name of names) scene.host(name).powerOff();
   };
+
+export function loseOften(scene: Scene): void {
+  for (let time = 0; time < 3; time += 1) {
+    scene.host('charlie').powerOff();
+    scene.wait(8000);
+    scene.host('charlie').powerOn();
+    scene.wait(8000);
+  }
+}
 
 function refuseFencing(scene: Scene, node: string): void {
   scene.cluster.simulation.devices.setMode(`power-${node}`, 'refuses');
@@ -43,14 +53,7 @@ export const ofStatus: readonly RemedyCase[] = [
   {
     status: 'node-unsteady',
     config: 'options: { loss-limit: 2 }',
-    cause: (scene) => {
-      for (let time = 0; time < 3; time += 1) {
-        scene.host('charlie').powerOff();
-        scene.wait(8000);
-        scene.host('charlie').powerOn();
-        scene.wait(8000);
-      }
-    },
+    cause: loseOften,
     proposes: 'holdfast resource cleanup --node charlie',
   },
   {
@@ -249,6 +252,100 @@ export const ofStatus: readonly RemedyCase[] = [
     cause: ['link delete charlie net1'],
     proposes: 'holdfast link set charlie net1=ADDRESS',
     fills: { ADDRESS: '10.0.1.3' },
+  },
+  {
+    status: 'disk-trouble',
+    cause: (scene) => {
+      scene.host('charlie').disk.fill();
+      return scene.type('resource restart db');
+    },
+    proposes: 'on charlie: df -h /var/lib/holdfast',
+  },
+  {
+    status: 'own-trouble',
+    cause: async (scene) => {
+      scene.host('alpha').disk.fill();
+      scene.cluster.askAndWait(
+        1,
+        { kind: 'cleanup', resource: undefined, node: undefined, by: 'test' },
+        1000,
+      );
+      scene.host('charlie').killAgent();
+      await scene.served.run('node', 'standby', 'charlie');
+    },
+    proposes: 'journalctl -u holdfast -e',
+  },
+  {
+    status: 'agent-down',
+    cause: (scene) => scene.host('charlie').breakAgent(60_000),
+    proposes: 'on charlie: journalctl -u holdfast -e',
+  },
+  {
+    status: 'node-lost',
+    cause: powerOff('charlie'),
+    proposes: 'on charlie: systemctl status holdfast',
+  },
+  {
+    status: 'node-leaving',
+    cause: async (scene) => {
+      await scene.type('resource move db charlie');
+      scene.host('charlie').quality = { ...goodAgents, hang: 1 };
+      scene.cluster.askAndWait(2, { kind: 'leave', by: 'test' }, 1000);
+    },
+    proposes: 'holdfast status charlie',
+    shows: /db/,
+  },
+  {
+    status: 'no-quorum',
+    ...pair,
+    config: `${devices('alpha', 'bravo')}options: { two-node: true, takeover: fencing, on-lease-lost: keep }`,
+    cause: async (scene) => {
+      scene.host('bravo').powerOff();
+      scene.cluster.simulation.devices.setMode('power-bravo', 'hangs');
+    },
+    proposes: 'holdfast fence status',
+    shows: /power-bravo/,
+  },
+  {
+    status: 'two-node',
+    ...pair,
+    config: `${devices('alpha', 'bravo')}options: { two-node: true, takeover: fencing, on-lease-lost: keep }`,
+    cause: ['node role bravo learner'],
+    proposes: 'holdfast fence status',
+    shows: /power-bravo/,
+  },
+  {
+    status: 'fence-held',
+    shape: { nodes: 5, protection: 'fencing' },
+    config: `${devices('alpha', 'bravo', 'charlie', 'delta', 'echo')}  storm-limit: 1\n  action: off`,
+    cause: (scene) => {
+      scene.host('delta').powerOff();
+      scene.wait(5000);
+      scene.host('echo').powerOff();
+    },
+    proposes: 'holdfast fence echo',
+    answer: 'echo',
+  },
+  {
+    status: 'copies-differ',
+    cause: async (scene) => {
+      await scene.type(`resource create ${copies}`, 'clone create cache max=2 replace-after=1h');
+      await scene.type('rule never cache-clone alpha', 'resource start cache');
+      scene.host('charlie').powerOff();
+    },
+    proposes: 'holdfast why cache-clone',
+    shows: /charlie/,
+  },
+  {
+    status: 'task-failed',
+    config: 'tasks:\n  backup: { run: "true", schedule: 1h, interrupted: leave }',
+    cause: async (scene) => {
+      await scene.type('rule only backup charlie');
+      await scene.served.run('task', 'run', 'backup');
+      scene.host('charlie').powerOff();
+    },
+    proposes: 'holdfast task history backup',
+    shows: /charlie/,
   },
   {
     status: 'service-down',

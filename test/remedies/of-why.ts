@@ -1,5 +1,6 @@
+import { vi } from 'vitest';
 import { instanceId } from '../../src/model/ids.ts';
-import { allDevices } from './of-status.ts';
+import { allDevices, loseOften } from './of-status.ts';
 import type { RemedyCase, Scene } from './scene.ts';
 
 const onlyCharlie = 'rule only db charlie';
@@ -180,6 +181,36 @@ export const ofWhy: readonly RemedyCase[] = [
   },
   {
     why: 'db',
+    rule: 'no-node',
+    config:
+      'nodes:\n  alpha: { standby: true }\n  bravo: { standby: true }\n  charlie: { standby: true }',
+    proposes: 'holdfast node online alpha',
+  },
+  {
+    why: 'db',
+    rule: 'node-unsteady',
+    config: 'options: { loss-limit: 2 }',
+    cause: async (scene) => {
+      await scene.type(onlyCharlie);
+      loseOften(scene);
+    },
+    proposes: 'holdfast resource cleanup --node charlie',
+  },
+  {
+    why: 'db',
+    rule: 'waits-for',
+    cause: [
+      'resource stop db',
+      'rule order site db',
+      'resource stop site',
+      'resource unmanage site',
+      'resource start site',
+      'resource start db',
+    ],
+    proposes: 'holdfast resource manage site',
+  },
+  {
+    why: 'db',
     rule: 'shutdown-lock',
     config: 'options: { shutdown-lock: forever }',
     cause: async (scene) => {
@@ -209,6 +240,12 @@ export const ofDoctor: readonly RemedyCase[] = [
     cause: ['rule only db alpha --id here'],
     proposes: 'holdfast rule list db',
     shows: /here/,
+  },
+  {
+    doctor: /settings for delta/,
+    config: 'nodes: { delta: { standby: true } }',
+    before: () => vi.stubEnv('VISUAL', 'sed -i /delta/d'),
+    proposes: 'holdfast config edit',
   },
   {
     doctor: /a monitor that hangs/,

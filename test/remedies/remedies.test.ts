@@ -1,11 +1,11 @@
 /** Each problem is made in a simulated cluster, and the command that is proposed for it is typed as it is printed. */
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
 import type { Finding } from '../../src/cli/doctor/finding.ts';
 import type { Explanation } from '../../src/model/explain.ts';
 import { runAtTerminal } from '../cli/support/run-command.ts';
 import { type RemedyCase, Scene } from './scene.ts';
-import { inSimulation } from './table.ts';
+import { inSimulation, looks, onHosts } from './table.ts';
 
 /** In simulated time. The second is short, so that no problem ends by itself. */
 const APPEARS_MS = 180_000;
@@ -13,7 +13,10 @@ const ENDS_MS = 8000;
 const STEP_MS = 2000;
 
 let scene: Scene | undefined;
-afterEach(() => scene?.served.stop());
+afterEach(async () => {
+  vi.unstubAllEnvs();
+  await scene?.served.stop();
+});
 
 /** What is proposed for the problem of a case now; nothing if the problem is not there. */
 async function proposals({ served }: Scene, item: RemedyCase): Promise<readonly string[]> {
@@ -64,6 +67,11 @@ describe('a command that is proposed', () => {
     expect(await proposals(here, item), screen).toContain(proposes);
     expect(screen.replace(/\s+/g, ' ')).toContain(proposes);
 
+    const ofHost = /^(?:on \w+: )?((?!holdfast)(?:journalctl|systemctl|df) .*)/.exec(proposes)?.[1];
+    // A simulated host has no shell: the tests on machines execute these.
+    if (ofHost !== undefined) {
+      return expect([...looks, ...onHosts.map((other) => other.proposes)]).toContain(ofHost);
+    }
     await item.before?.(here);
     const words = proposes.slice(proposes.indexOf('holdfast ')).split(' ').slice(1);
     const typed = words.map((word) => word.replace(/[A-Z]{2,}/, (name) => fills[name] ?? name));
