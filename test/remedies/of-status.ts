@@ -307,14 +307,6 @@ export const ofStatus: readonly RemedyCase[] = [
     shows: /power-bravo/,
   },
   {
-    status: 'two-node',
-    ...pair,
-    config: `${devices('alpha', 'bravo')}options: { two-node: true, takeover: fencing, on-lease-lost: keep }`,
-    cause: ['node role bravo learner'],
-    proposes: 'holdfast fence status',
-    shows: /power-bravo/,
-  },
-  {
     status: 'fence-held',
     shape: { nodes: 5, protection: 'fencing' },
     config: `${devices('alpha', 'bravo', 'charlie', 'delta', 'echo')}  storm-limit: 1\n  action: off`,

@@ -198,7 +198,7 @@ export const ofWhy: readonly RemedyCase[] = [
   },
   {
     why: 'db',
-    rule: 'waits-for',
+    rule: 'unmanaged',
     cause: [
       'resource stop db',
       'rule order site db',

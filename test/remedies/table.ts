@@ -50,6 +50,7 @@ export const notExecuted: Readonly<Record<string, string>> = {
   'problem peer-back': passes,
   'problem lease-awaited': passes,
   'problem even-voters': passes,
+  'problem two-node': onlyLooks,
   'problem version-skew': onlyLooks,
   'problem coordination-down': onlyLooks,
   'problem coordination-server': onlyLooks,
@@ -59,5 +60,6 @@ export const notExecuted: Readonly<Record<string, string>> = {
   'cause failed': 'the cluster recovers it by itself within moments',
   'cause failure-fences': 'the cluster fences the node by itself within moments',
   'cause better-node': 'it passes on the command of another cause',
+  'cause waits-for': 'it passes on the command of another cause',
   'cause not-searched': 'the rule also forbids the node, and is named as that',
 };

@@ -24,6 +24,9 @@ import type { State } from './state.ts';
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 type Wanted = Omit<Of<'fence'>, 'kind'>;
 
+/** The feature level from which on a node that is down gets no second request. */
+const URGED_LEVEL = 11;
+
 /** A node is to be fenced: a new request, or another series of rounds for one that was given up. */
 export function fence(state: State, command: Of<'fence'>): Outcome {
   if (levelsFor(state.config?.fencing, command.node).length === 0) {
@@ -36,7 +39,16 @@ export function fence(state: State, command: Of<'fence'>): Outcome {
   if (incarnation !== command.incarnation) {
     return refused('stale', `${command.node} has another incarnation by now`);
   }
-  return wantFenced(state, command) ? applied : unchanged;
+  // The request for a node that is down by now may still be held back: it is the one that a person urges.
+  const earlier = state.fencing.requests.find(
+    (request) =>
+      request.node === command.node &&
+      request.incarnation === member.incarnation &&
+      isPending(request),
+  );
+  const isUrged = earlier !== undefined && member.presence === 'down' && state.level >= URGED_LEVEL;
+  const wanted = isUrged ? { ...command, incarnation: earlier.incarnation } : command;
+  return wantFenced(state, wanted) ? applied : unchanged;
 }
 
 /**
