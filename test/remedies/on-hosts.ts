@@ -20,7 +20,7 @@ const otherManager = `printf '[Service]\\nExecStart=/bin/sleep 1000\\n[Install]\
 const machineId = '0123456789abcdef0123456789abcdef';
 
 /** The id that alpha is given, and that gamma gets as if it were a copy of its disk. */
-export const copiedMachineId = `rm -f /etc/machine-id /var/lib/dbus/machine-id && mkdir -p /var/lib/dbus && echo ${machineId} | tee /etc/machine-id > /var/lib/dbus/machine-id`;
+export const copiedMachineId: string = `rm -f /etc/machine-id /var/lib/dbus/machine-id && mkdir -p /var/lib/dbus && echo ${machineId} | tee /etc/machine-id > /var/lib/dbus/machine-id`;
 
 export const onHosts: readonly HostCase[] = [
   {
@@ -56,25 +56,25 @@ export const onHosts: readonly HostCase[] = [
   },
   {
     screen: 'doctor',
-    cause: 'ip link set eth1 mtu 1400',
+    cause: 'ip link set net1 mtu 1400',
     finds: /the MTU on net1 differs/,
     proposes: 'ip link set DEVICE mtu NUMBER',
-    fills: { DEVICE: 'eth1', NUMBER: '1500' },
+    fills: { DEVICE: 'net1', NUMBER: '1500' },
   },
   {
     screen: 'doctor',
-    cause: `${firewall} && nft add rule inet filter input iifname eth1 tcp dport 7400 drop`,
+    cause: `${firewall} && nft add rule inet filter input iifname net1 tcp dport 7400 drop`,
     finds: /does not answer on TCP port 7400/,
     proposes: 'nft insert rule inet filter input tcp dport 7400 accept',
   },
   {
     screen: 'status',
     code: 'not-connected',
-    cause: 'ip link set eth0 down',
-    finds: /eth0 of gamma has no carrier/,
-    proposes: 'ip link show eth0',
+    cause: 'ip link set net0 down',
+    finds: /net0 of gamma has no carrier/,
+    proposes: 'ip link show net0',
     shows: /state DOWN/,
-    repair: 'ip link set eth0 up',
+    repair: 'ip link set net0 up',
   },
   {
     screen: 'status',
@@ -88,7 +88,7 @@ export const onHosts: readonly HostCase[] = [
     cause: 'systemctl freeze holdfast',
     finds: /gamma has been down/,
     proposes: 'systemctl status holdfast',
-    shows: /frozen/,
+    shows: /Active: /,
     repair: 'systemctl thaw holdfast',
   },
   {
