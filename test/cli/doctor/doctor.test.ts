@@ -88,7 +88,9 @@ describe('holdfast doctor', () => {
     ]);
     const end = await run('doctor');
     expect(end.exitCode).toBe(2);
-    expect(end.out).toContain('on bravo: nft add rule inet filter input udp dport 7400 accept');
+    expect(end.out.replace(/\s+/g, ' ')).toContain(
+      'firewall of bravo; with nftables, until the next boot: nft insert rule inet filter input udp dport 7400 accept',
+    );
   });
 
   test('says what hosts differ in: clocks, versions, MTU, images', async () => {
