@@ -26,7 +26,7 @@ describe('the command that a sentence ends with', () => {
     const words = line.rest.filter((word) => !word.startsWith('-'));
     for (const flag of flags) expect(Object.keys(flagsOf(command))).toContain(flag.slice(2));
     const args = Object.values(command.args);
-    expect(words.length).toBeLessThanOrEqual(args.length);
+    if (command.strict) expect(words.length).toBeLessThanOrEqual(args.length);
     expect(words.length).toBeGreaterThanOrEqual(args.filter((arg) => arg.required).length);
   });
 });

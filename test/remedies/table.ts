@@ -24,6 +24,7 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'holdfast resource reinit': 'test/machines/postgresql.test.ts',
   'holdfast resource restart': 'test/remedies/of-status.ts',
   'holdfast witness list': 'test/e2e/witness.test.ts',
+  'problem node-not-ready': 'test/machines/readiness.test.ts',
   'problem farm-drained': 'test/e2e/farms.test.ts',
 };
 
