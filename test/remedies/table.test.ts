@@ -10,6 +10,7 @@ import { inSimulation, looks, notExecuted, onHosts, recovery, testedElsewhere } 
 const proposing = [
   ...sourcesIn('api').filter((path) => /problem|explanation|redundancy/.test(path)),
   ...sourcesIn('cli/doctor'),
+  ...sourcesIn('model/readiness'),
   ...['explain', 'survival', 'time-sync', 'pgsql-agent'].map((name) => `src/model/${name}.ts`),
 ];
 
