@@ -104,7 +104,9 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
       if (hosts === 2 && level < since.overlap) return;
       const active = await old.activeHost();
       await old.observed(() => active.powerOff(), { notFrom: active.name });
-      if (level >= since.farms) await until('the farm answers again', () => farmAnswers(old));
+      // The address of a farm is exclusive: one of two nodes cannot continue alone with it.
+      if (hosts === 3 && level >= since.farms)
+        await until('the farm answers again', () => farmAnswers(old));
     },
   );
 });
