@@ -134,6 +134,9 @@ function coordinationLines(status: StatusReport, { width, paint }: Screen): read
 export function coordinationText(status: StatusReport): string | undefined {
   if (status.coordination === undefined) return undefined;
   const { port, servers } = status.coordination;
+  // The servers report through the log of the cluster.
+  if (quorumState(status) === 'lost')
+    return `coordination service: unknown without a quorum, port ${port}`;
   const serving = servingNodes(status);
   const leader = serving.find(({ state }) => state === 'leads')?.node;
   const led = leader === undefined ? 'no leader' : `leader ${leader}`;

@@ -3,7 +3,7 @@ import type { StatusReport } from '../../src/api/requests.ts';
 import { resourceDetail } from '../../src/cli/render/detail.ts';
 import { instanceId, nodeId } from '../../src/model/ids.ts';
 import { colourPaint, paintFor, plainPaint } from '../../src/screen/paint.ts';
-import { statusScreen } from '../../src/screen/status-screen.ts';
+import { coordinationText, statusScreen } from '../../src/screen/status-screen.ts';
 import { expectGolden } from './support/golden.ts';
 import {
   calm,
@@ -136,4 +136,13 @@ describe('status', () => {
       /^ {2}haproxy +starting +alpha bravo charlie/m,
     );
   });
+});
+
+test('without a quorum the last report of the coordination service is not shown as its state', () => {
+  const servers = [{ node: nodeId('bravo'), votes: true, state: 'leads' } as const];
+  const coordination = { port: 2181, sinceMs: 0, servers };
+  expect(coordinationText({ ...calm(), coordination })).toContain('1 of 1 node, leader bravo');
+  expect(coordinationText({ ...noQuorum(), coordination })).toBe(
+    'coordination service: unknown without a quorum, port 2181',
+  );
 });
