@@ -10,6 +10,7 @@ export const VERSION = '0.2.1091';
  * services (`services:`, and what programs register), the cluster runs tasks, and agents run commands for each other.
  * Level 8: they report copies that are not fit. Level 9: tasks may have `instances`. Level 10: the times in the state
  * follow the clock of the leader when that is set, and the state says what a node that is down may still run.
- * Level 11: see the table of formats in docs/operations.md.
+ * Level 11: the state knows shared witnesses, the settings that commands made, the servers of the coordination service and
+ * what nodes did without a quorum; schedules are read as cron reads them; a cluster has at most 500 nodes.
  */
 export const FEATURE_LEVEL = 11;
