@@ -9,7 +9,7 @@ export const taskBugs: readonly Bug[] = [
     rule: 'R11',
     what: 'a task runs outside the gate of its incarnation, and continues after the end of the lease',
     seedsMax: 40,
-    firstSeed: 16,
+    firstSeed: 18,
     hasTasks: true,
     kinds: ['isolated'],
     node: () => (input, step) =>
@@ -50,7 +50,7 @@ export const taskBugs: readonly Bug[] = [
     name: 'killed-part-is-done',
     rule: 'P2',
     what: 'a part of a run whose processes were killed counts as done',
-    firstSeed: 18,
+    firstSeed: 28,
     seedsMax: 40,
     hasTasks: true,
     kinds: ['isolated'],
