@@ -229,8 +229,8 @@ describe('the screens of the node that continues alone', () => {
     expect(text).toContain('bravo continues alone and runs vip and web');
     expect(text).toContain('holdfast quorum recover --lost alpha');
     expect(text).not.toContain('has stopped');
-    expect(text).toMatch(/^alpha +silent .* unknown$/m);
-    expect(text).toMatch(/^bravo \(here\) .* vip web$/m);
+    expect(text).toMatch(/^alpha +silent .* unknown +-$/m);
+    expect(text).toMatch(/^bravo \(here\) .* vip web +-$/m);
     expect(text).toMatch(/^ {2}web +running +bravo /m);
     expect(text).toMatch(/^db +unknown +alpha /m);
     expect(why(cluster, other, 'web')).toBe(
@@ -258,7 +258,7 @@ describe('the screens of the node that continues alone', () => {
     cluster.run(3000);
     const text = statusScreen(statusOf(cluster, other), screen);
     expect(text).toContain('! bravo has stopped db: without a lease');
-    expect(text).toMatch(/^bravo \(here\) .* {2}vip web$/m);
+    expect(text).toMatch(/^bravo \(here\) .* {2}vip web +-$/m);
   });
 
   it('ask for no confirmation about services that may overlap', () => {
