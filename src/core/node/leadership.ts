@@ -8,6 +8,7 @@ import type { RaftConfiguration } from '../raft/entry.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { nextOrders } from '../transition/next-orders.ts';
 import { isHeard, later, type NodeContext, type Unstamped } from './context.ts';
+import { startsWithoutSource } from './copy-sources.ts';
 import { goingNodes } from './leave-check.ts';
 import type { Applied, NodePart, Role } from './node-part.ts';
 import { planNow } from './planning.ts';
@@ -24,6 +25,7 @@ const OTHERS_LEAVE_MS = 2000;
 const IN_STEP_MS = 1000;
 const IN_STEP_ENTRIES = 100;
 
+const WITHHELD_LOOK_MS = 1000;
 /** The plan is checked at least this often, also without any new fact, in case a deadline was missed. */
 const LOOK_AGAIN_MS = 60_000;
 /** The same plan would be refused again: this delay leaves the leader time for everything else. */
@@ -208,7 +210,14 @@ export class Decisions {
     for (const note of plan.copyNotes ?? []) {
       this.#append({ kind: 'keep-attribute', ...note, by: 'the cluster' }, context);
     }
-    const orders = nextOrders(plan, context.state.facts(), { isQuick: quickOf(context) });
+    const isWithheld = startsWithoutSource(context);
+    // The source may be heard again without any new fact in the log.
+    if (plan.actions.some(isWithheld))
+      this.#lookAt = earliest(this.#lookAt, later(context, WITHHELD_LOOK_MS));
+    const orders = nextOrders(plan, context.state.facts(), {
+      isQuick: quickOf(context),
+      isWithheld,
+    });
     if (orders.length === 0) return;
     this.#decision = Math.max(this.#decision + 1, context.state.index);
     const decision = this.#decision;

@@ -25,6 +25,8 @@ export interface OrderLimits {
    * time could not be reconsidered in the meantime.
    */
   readonly isQuick?: (instance: InstanceId) => boolean;
+  /** Actions that are not ordered now, with all that wait for them. */
+  readonly isWithheld?: (action: PlannedAction) => boolean;
 }
 
 /**
@@ -35,7 +37,11 @@ export interface OrderLimits {
 export function nextOrders(
   plan: Plan,
   status: ClusterStatus,
-  { perNodeMax = ORDERS_PER_NODE, isQuick = () => false }: OrderLimits = {},
+  {
+    perNodeMax = ORDERS_PER_NODE,
+    isQuick = () => false,
+    isWithheld = () => false,
+  }: OrderLimits = {},
 ): readonly NewOrder[] {
   const incarnations = new Map<NodeId, number>();
   for (const member of status.members) {
@@ -50,6 +56,7 @@ export function nextOrders(
     const { id, node, instance } = action;
     const incarnation = incarnations.get(node);
     if (action.inFlight || action.blockedBy !== undefined || incarnation === undefined) continue;
+    if (isWithheld(action)) continue;
     const before = action.after.map((item) => quick.get(item));
     if (before.some((item) => item?.node !== node) || !isChainable(action)) continue;
     // An instance has one order at a time: a start waits until its probe or stop is answered.

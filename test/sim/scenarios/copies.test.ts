@@ -58,6 +58,25 @@ describe('copies with data', () => {
     expect([...copies.active].sort()).toEqual(after);
   });
 
+  it('are not replaced while the only source has failed unnoticed, during a loss of the quorum', () => {
+    const { cluster, copies } = databaseCluster(1);
+    const [first, last] = holders(cluster, copies);
+    const voter = cluster.simulation.hosts.find(({ index }) => !copies.active.has(index));
+    if (first === undefined || last === undefined || voter === undefined)
+      throw new Error('no hosts');
+    first.powerOff();
+    cluster.run(3000);
+    last.powerOff();
+    voter.powerOff();
+    cluster.run(AFTER_MS * 2);
+    voter.powerOn();
+    cluster.run(REACTS_MS);
+    expect(copies.active.size).toBe(0);
+    last.powerOn();
+    cluster.run(AFTER_MS + 2 * REACTS_MS);
+    expect(copies.active.size).toBe(2);
+  });
+
   it('are as many as possible, whichever hosts lose their power', () => {
     for (let seed = 1; seed <= 3; seed += 1) {
       const { cluster, copies } = databaseCluster(seed);
