@@ -55,7 +55,7 @@ export class AppliedLog {
     }
     this.#state.skip(entry.index);
     if (entry.kind === 'configuration') {
-      this.#state.votersChanged(entry.configuration.voters);
+      this.#state.votersChanged(entry.configuration.voters, entry.configuration.atMs);
     }
     return undefined;
   }

@@ -120,7 +120,8 @@ export class Leadership implements NodePart {
     // Refused until a new voter has caught up, so it is tried again soon.
     this.#votersAt = later(context, RETRY_MS);
     if (!this.#mayLeavePair(context)) return;
-    context.raftStep({ kind: 'change-configuration', configuration: next });
+    const configuration = { ...next, atMs: context.wallMs };
+    context.raftStep({ kind: 'change-configuration', configuration });
   }
 
   #nextVoters(

@@ -6,6 +6,8 @@ export interface RaftConfiguration {
   readonly voters: readonly NodeId[];
   /** They receive the log and never vote, campaign or count. */
   readonly learners: readonly NodeId[];
+  /** The wall clock of the leader that made the change, for the history. Raft does not read it. */
+  readonly atMs?: number;
 }
 
 /** A record of the log. Indexes start at 1 and have no gaps; terms never fall along the log. */

@@ -49,6 +49,9 @@ import { sharedWitness } from './shared-witness.ts';
 import { SnapshotText } from './snapshot-text.ts';
 import { emptyState, instanceKey, type State } from './state.ts';
 
+/** From this feature level on, all nodes take the time of a voter set from its entry. */
+const TIMED_VOTERS_LEVEL = 11;
+
 /** Format of the text that `snapshot` returns. */
 const FORMAT = 1;
 
@@ -284,9 +287,13 @@ export class ClusterState {
     this.#state.index = index;
   }
 
-  /** Adds an event about a voter set that came into force. */
-  votersChanged(voters: readonly NodeId[]): void {
-    record(this.#state, this.#state.lastMs, { kind: 'voters-changed', voters });
+  /** Adds an event about a voter set that came into force. Without a time of its own it has that of the last command. */
+  votersChanged(voters: readonly NodeId[], atMs?: number): void {
+    const { level, lastMs } = this.#state;
+    record(this.#state, level >= TIMED_VOTERS_LEVEL ? (atMs ?? lastMs) : lastMs, {
+      kind: 'voters-changed',
+      voters,
+    });
   }
 
   apply(command: Command, index: number): Outcome {

@@ -62,6 +62,18 @@ describe('votes follow the nodes that work', () => {
     expect(votersOf(cluster)).toEqual(namesOf(others));
   });
 
+  it('the history has the time at which the voters changed, not that of the event before', () => {
+    const cluster = new Cluster({ seed: 62 }).start();
+    cluster.otherThan(cluster.leader()).powerOff();
+    cluster.run(AWAY_MS + CHANGES_MS);
+    const answer = cluster.ask(cluster.leader().index, { kind: 'events', after: 0, limit: 10_000 });
+    const events = answer?.kind === 'events' ? answer.events : [];
+    const [lost, changed] = ['node-lost', 'voters-changed'].map(
+      (kind) => events.findLast(({ what }) => what.kind === kind)?.atMs ?? Number.NaN,
+    );
+    expect(Number(changed) - Number(lost)).toBeGreaterThanOrEqual(AWAY_MS);
+  });
+
   it('a new leader continues the wait and the changes of the former one', () => {
     const cluster = new Cluster({ seed: 62 }).start();
     const dead = cluster.otherThan(cluster.leader());
