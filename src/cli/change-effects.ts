@@ -52,7 +52,13 @@ export class ChangeEffects {
       (item) =>
         this.#oldFailures.has(failureKey(item)) && !this.#changed.has(primitiveOf(item.instance)),
     );
-    this.#brokenPlaces = new Set(old.map(placeOf).filter((place) => !healthy.has(place)));
+    // A resource that has recovered and was then stopped, as on standby, is not broken.
+    const missing = missingResources(before);
+    const pending = new Set(before.actions.map(placeOf));
+    const lasting = old.filter(
+      (item) => missing.has(primitiveOf(item.instance)) || pending.has(placeOf(item)),
+    );
+    this.#brokenPlaces = new Set(lasting.map(placeOf).filter((place) => !healthy.has(place)));
   }
 
   /** Whether nothing is pending, except further attempts to repair what was broken before. */
@@ -98,8 +104,13 @@ export class ChangeEffects {
   #notRunning(): readonly Shortfall[] {
     const [was, is] = [missingResources(this.#before), missingResources(this.#now)];
     const { failures } = this;
+    const working = new Set<string>(
+      healthyInstances(this.#now).map(({ instance }) => primitiveOf(instance)),
+    );
     return resourceViews(this.#now).flatMap(({ name: resource, kind, state, stoppedByWish }) => {
       if (kind !== 'primitive' || state === 'running' || stoppedByWish) return [];
+      // Other copies of a clone work while one that was broken before is tried again.
+      if (working.has(resource)) return [];
       const failure = failures.findLast(({ instance }) => primitiveOf(instance) === resource);
       const isOurs = this.#changed.has(resource) || !was.has(resource) || failure !== undefined;
       const isMissing = this.#named.includes(resource) || (is.has(resource) && isOurs);
@@ -150,12 +161,15 @@ function failureKey(failure: Failure | undefined): string {
   return failure === undefined ? '' : `${placeOf(failure)} ${failure.action} ${failure.atMs}`;
 }
 
-function healthyPlaces({ facts }: StatusReport): ReadonlySet<string> {
-  const healthy = facts.instances.filter(
+function healthyInstances({ facts }: StatusReport): readonly Place[] {
+  return facts.instances.filter(
     ({ role, failed, blocked }) =>
       role !== 'stopped' && failed === undefined && blocked === undefined,
   );
-  return new Set(healthy.map(placeOf));
+}
+
+function healthyPlaces(status: StatusReport): ReadonlySet<string> {
+  return new Set(healthyInstances(status).map(placeOf));
 }
 
 function namesOf(resource: ResourceConfig): readonly string[] {

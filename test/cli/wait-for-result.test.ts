@@ -79,6 +79,26 @@ describe('--wait of a change', () => {
     expect((await run('resource cleanup db')).exitCode).toBe(113);
   });
 
+  test('waits for a copy on a node where it has failed once and recovered', async () => {
+    expect((await apply(`${site}clones: { all: { of: db, restarts: 3 } }\n`)).error).toBe('');
+    await run('node standby charlie');
+    breaks('db', 'start', [2]);
+    await served.run('node', 'online', 'charlie');
+    served.cluster.simulation.waitFor(5000, () => served.status.facts.failures.length > 0);
+    const host = served.cluster.host(2);
+    host.quality = goodAgents;
+    served.cluster.run(10_000);
+    const copies = (): number =>
+      served.status.facts.instances.filter(
+        ({ instance, role }) => instance.startsWith('db') && role !== 'stopped',
+      ).length;
+    expect([copies(), served.status.facts.failures.length]).toEqual([3, 1]);
+    expect((await run('node standby charlie')).error).toBe('');
+    host.quality = { ...goodAgents, slowness: 50 };
+    expect((await run('node online charlie')).error).toBe('');
+    expect(copies()).toBe(3);
+  });
+
   test('does not fail for what is meant to be stopped, or depends on that', async () => {
     const rules = [
       'order: { first: db, then: site }',
