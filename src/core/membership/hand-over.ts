@@ -68,14 +68,6 @@ export class HandOver {
   }
 
   /**
-   * The round-trip time that a heartbeat states. Voters of every version adapt their grant to it (`Grant`), so a
-   * round trip of half of Dmax asks for all of Dmax.
-   */
-  roundTripMs(timing: HeartTiming): number {
-    return timing.detectMaxMs / 2;
-  }
-
-  /**
    * Whether the process may end now; true only once. `isNeeded`: another node still waits for its longer lease.
    */
   completes(
@@ -92,4 +84,12 @@ export class HandOver {
     this.#isOver = isLong || now >= this.due();
     return this.#isOver;
   }
+}
+
+/**
+ * The round-trip time that a heartbeat states to ask for Dmax. Voters of every version adapt their grant to it (`Grant`),
+ * so half of Dmax asks for all of it.
+ */
+export function longestRoundTripMs(timing: HeartTiming): number {
+  return timing.detectMaxMs / 2;
 }

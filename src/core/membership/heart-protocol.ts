@@ -92,6 +92,8 @@ export type AgentToHeart =
       readonly onLeaseLost: 'stop' | 'keep';
       /** This node votes and runs no resources. */
       readonly witness?: true;
+      /** A voter that this node cannot do without may restart unannounced: the heart always asks for Dmax. */
+      readonly wantsLongLease?: true;
     }
   /** The newest voter set in this node's applied log (R14). */
   | {

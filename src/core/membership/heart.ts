@@ -4,7 +4,7 @@ import { addMs, type Instant, instant, msBetween } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
 import { AgentWatch } from './agent-watch.ts';
-import { HandOver, outageTerms } from './hand-over.ts';
+import { HandOver, longestRoundTripMs, outageTerms } from './hand-over.ts';
 import type { HeartEffect, HeartInput, HeartStart } from './heart-machine.ts';
 import { HeartOutbox } from './heart-outbox.ts';
 import type { AgentToHeart, HeartTiming, HeldPromise } from './heart-protocol.ts';
@@ -552,6 +552,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
     const incarnation = this.#guard.lost || this.#givenUp ? 0 : this.#guard.lease.incarnation;
     if (incarnation > 0) this.#guard.lease.sent(now, this.#ownGrantMs(timing));
     const { isLearner } = this.#guard.lease;
+    const asksForLongest = announced !== undefined || this.#configure?.wantsLongLease === true;
     for (const peer of receivers) {
       const calm = announced === undefined && peer.isCalm(sequence);
       for (const watch of peer.links) {
@@ -564,7 +565,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
           peerRun: peer.run,
           hears: this.#peers.hears,
           agent: this.#agent.working,
-          rttMs: announced === undefined ? watch.rttMs : announced.roundTripMs(timing),
+          rttMs: asksForLongest ? longestRoundTripMs(timing) : watch.rttMs,
           calm,
           ...(this.#pace.isWitness ? { witness: true } : {}),
           ...(isLearner ? { learner: true } : {}),

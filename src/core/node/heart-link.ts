@@ -3,7 +3,7 @@ import { addMs, type Instant } from '../../base/instant.ts';
 import { sortedTexts } from '../../base/order.ts';
 import { beyondLease } from '../../model/beyond-lease.ts';
 import { defaultOptions } from '../../model/config.ts';
-import { type InstanceId, isExclusive } from '../../model/ids.ts';
+import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
 import type { GuardEntry, HeartPeer, HeartTiming } from '../membership/heart-protocol.ts';
 import { marginMs } from '../membership/margin.ts';
 import type { NodeContext } from './context.ts';
@@ -111,7 +111,10 @@ export class HeartLink implements NodePart {
       agentGraceMs: options.agentGraceMs,
     };
     const onLeaseLost = options.onLeaseLost === 'keep' ? 'keep' : 'stop';
-    const role = isWitness(context) ? { witness: true as const } : {};
+    const role = {
+      ...(isWitness(context) ? { witness: true as const } : {}),
+      ...(dependsOnOldVoter(context) ? { wantsLongLease: true as const } : {}),
+    };
     this.#sayOnce('configure', { others, timing, onLeaseLost, ...role }, () =>
       context.toHeart({ kind: 'configure', peers: others, timing, onLeaseLost, ...role }),
     );
@@ -140,6 +143,18 @@ export class HeartLink implements NodePart {
     this.#sent.set(what, text);
     say();
   }
+}
+
+/** From this feature level on, a voter grants Dmax to all nodes before it restarts. */
+const ANNOUNCING_LEVEL = 9;
+
+/** Of one or two voters each is needed, so the upgrade of an old one would cost this node its lease. */
+function dependsOnOldVoter({ raft, state, self }: NodeContext): boolean {
+  if (state.level >= ANNOUNCING_LEVEL) return false;
+  const { voters } = raft.configurationStatus().configuration;
+  const isOld = (voter: NodeId): boolean =>
+    voter !== self && (state.member(voter)?.level ?? ANNOUNCING_LEVEL) < ANNOUNCING_LEVEL;
+  return voters.length <= 2 && voters.some(isOld);
 }
 
 /**
