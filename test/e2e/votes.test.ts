@@ -55,9 +55,12 @@ test('of five hosts the last two serve, and after a power cut all wait for the l
     );
     await cluster.until('the hosts that are on have the only coordination servers', (status) => {
       const { length } = cluster.running;
-      return (
-        status.coordination?.servers.length === length && servingNodes(status).length === length
-      );
+      const servers = status.coordination?.servers ?? [];
+      // The group began with the first node alone, and new servers serve before they vote.
+      const voting = servers.filter(({ votes }) => votes).length;
+      const isWhole =
+        servers.length === length && voting >= (length % 2 === 1 ? length : length - 1);
+      return isWhole && servingNodes(status).length === length;
     });
     await cluster.untilCalm();
     const host = await cluster.activeHost();
