@@ -71,6 +71,8 @@ export class CommandHosts {
       return apiError('unavailable', `no connection to ${node}`);
     }
     const answer = await host.commands.answer(question);
+    // An agent that was replaced meanwhile has ended, and its answer with it.
+    if (this.#hosts.get(node) !== host) return apiError('unavailable', `${node} has disconnected`);
     return { kind: 'host', node, answer, clock: undefined };
   }
 }
