@@ -54,7 +54,7 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
     name,
     packages: [],
     argv: [
-      ...[process.execPath, 'src/sim/main.ts', `--seed=${firstSeed}`, `--minutes=${seeds}`],
+      ...[process.execPath, 'test/sim/main.ts', `--seed=${firstSeed}`, `--minutes=${seeds}`],
       ...[...more, '--screens=2000', `--jobs=${availableParallelism()}`],
     ],
     minutesMax: seeds + 10,
@@ -66,7 +66,7 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
       name: 'seeds',
       packages: [],
       argv: [
-        ...[process.execPath, 'src/sim/main.ts', `--seed=${firstSeed}`, `--minutes=${seeds}`],
+        ...[process.execPath, 'test/sim/main.ts', `--seed=${firstSeed}`, `--minutes=${seeds}`],
         `--jobs=${availableParallelism()}`,
       ],
       minutesMax: seeds + 10,
@@ -79,7 +79,7 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
       name: 'groups',
       packages: [],
       argv: [
-        ...[process.execPath, 'src/sim/main.ts', 'coordination'],
+        ...[process.execPath, 'test/sim/main.ts', 'coordination'],
         ...[`--seed=${firstSeed}`, `--minutes=${seeds}`],
       ],
       minutesMax: seeds + 10,
@@ -90,7 +90,7 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
       name: 'dues',
       packages: [],
       argv: [
-        ...[process.execPath, 'src/sim/main.ts', 'tasks', `--seed=${firstSeed}`],
+        ...[process.execPath, 'test/sim/main.ts', 'tasks', `--seed=${firstSeed}`],
         ...[`--dues=${DUES}`, `--jobs=${availableParallelism()}`],
       ],
       minutesMax: 60,

@@ -77,7 +77,7 @@ async function main(filters: readonly string[]): Promise<number> {
   });
   const parts = [await runner.run(unit)];
   if (filters.length === 0) {
-    const argv = [process.execPath, join(root, 'src/sim/main.ts'), `--seeds=${seeds}`];
+    const argv = [process.execPath, join(root, 'test/sim/main.ts'), `--seeds=${seeds}`];
     const jobs = `--jobs=${availableParallelism()}`;
     const simulator = { name: 'simulator', argv: [...argv, jobs], minutesMax: 30 };
     parts.push(await runner.run({ ...simulator, count: countSeeds }));

@@ -11,7 +11,7 @@ const seedsOfARun = 20;
 export async function simulator(options: BenchOptions): Promise<void> {
   const seeds = options.runs * seedsOfARun;
   options.progress(`${seeds} seeds with ${nodes} nodes`);
-  const script = join(projectRoot, 'src/sim/main.ts');
+  const script = join(projectRoot, 'test/sim/main.ts');
   const argv = ['--seeds', String(seeds), '--nodes', String(nodes), '--jobs', '2', '--json'];
   const { stdout, stderr } = await run([nodePath, script, ...argv]);
   const summary = JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as {

@@ -1,13 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { answerDue, isTimeZone, nextDue } from '../../src/calendar/due-times.ts';
 import { resourceId } from '../../src/model/ids.ts';
-import { clockChanges, zones } from '../../src/sim/tasks/clock-changes.ts';
-import {
-  daily,
-  duesBetween,
-  eachMinutes,
-  type Pattern,
-} from '../../src/sim/tasks/second-calendar.ts';
+import { clockChanges, zones } from '../sim/tasks/clock-changes.ts';
+import { daily, duesBetween, eachMinutes, type Pattern } from '../sim/tasks/second-calendar.ts';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;

@@ -2,8 +2,8 @@ import { Cron } from 'croner';
 import { expect, test } from 'vitest';
 import { nextDue } from '../../src/calendar/due-times.ts';
 import { parseSchedule } from '../../src/model/task-schedule.ts';
-import { clockChanges, zones } from '../../src/sim/tasks/clock-changes.ts';
 import { fc, runs } from '../properties.ts';
+import { clockChanges, zones } from '../sim/tasks/clock-changes.ts';
 
 const DAY_MS = 86_400_000;
 

@@ -1,15 +1,15 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Prng } from '../../src/base/prng.ts';
 import { knownEvents } from '../../src/model/timeline.ts';
-import { Reality } from '../../src/sim/truth/reality.ts';
+import { floatingIp } from '../e2e/cluster.ts';
+import type { Host } from '../lab/host.ts';
+import { Reality } from '../sim/truth/reality.ts';
 import {
   type Statement,
   statusStatements,
   timelineStatements,
   whyStatements,
-} from '../../src/sim/truth/statements.ts';
-import { floatingIp } from '../e2e/cluster.ts';
-import type { Host } from '../lab/host.ts';
+} from '../sim/truth/statements.ts';
 import type { ChaosCluster } from './chaos-cluster.ts';
 import { copyArgument, type Single, singlesOf } from './chaos-config.ts';
 import { monotonicMs } from './freezes.ts';

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ControlClient } from '../../src/client/control-client.ts';
 import type { NodeEffect } from '../../src/core/node/node-io.ts';
-import { Observer } from '../../src/sim/observer.ts';
-import { hostNames } from '../../src/sim/sample-cluster.ts';
 import { fc, runs } from '../properties.ts';
+import { Observer } from '../sim/observer.ts';
+import { hostNames } from '../sim/sample-cluster.ts';
 import { ServedCluster } from './support/served-cluster.ts';
 
 const siteWith = (address: number, port: number, more = ''): string => `cluster: simulated

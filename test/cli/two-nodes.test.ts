@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { Host } from '../../src/sim/host.ts';
+import type { Host } from '../sim/host.ts';
 import { ServedCluster } from './support/served-cluster.ts';
 import { configOf } from './support/status-fixture.ts';
 

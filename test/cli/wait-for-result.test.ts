@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { CoordinationState } from '../../src/model/coordination-status.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { Operation } from '../../src/model/operation.ts';
-import { goodAgents } from '../../src/sim/operation-script.ts';
+import { goodAgents } from '../sim/operation-script.ts';
 import { FakeAgent } from './support/fake-agent.ts';
 import { type CommandEnd, runCommand } from './support/run-command.ts';
 import { ServedCluster } from './support/served-cluster.ts';

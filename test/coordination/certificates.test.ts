@@ -5,13 +5,13 @@ import { connect } from 'node:tls';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { code, op } from '../../src/core/tree/operations.ts';
 import { coordinationFileText } from '../../src/model/coordination.ts';
+import { create, type Request, read } from '../core/tree/requests.ts';
 import {
   connectFrame,
   framesOf,
   readAnswer,
   requestFrame,
-} from '../../src/sim/coordination/client-codec.ts';
-import { create, type Request, read } from '../core/tree/requests.ts';
+} from '../sim/coordination/client-codec.ts';
 import { BareConnection } from './support/bare-connection.ts';
 import { RunningService, type ServerProcess } from './support/running-service.ts';
 

@@ -3,14 +3,14 @@ import { dirname, join } from 'node:path';
 import zookeeper from 'node-zookeeper-client';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { code, op } from '../../src/core/tree/operations.ts';
+import { statusCodeOf } from '../http-status.ts';
 import {
   connectFrame,
   createRecord,
   framesOf,
   readAnswer,
   requestFrame,
-} from '../../src/sim/coordination/client-codec.ts';
-import { statusCodeOf } from '../http-status.ts';
+} from '../sim/coordination/client-codec.ts';
 import { ask, BareConnection } from './support/bare-connection.ts';
 import { RunningService, type ServerProcess } from './support/running-service.ts';
 import { TestClient } from './support/zookeeper-client.ts';

@@ -7,7 +7,7 @@ import {
   readRecord,
   requestFrame,
   setDataRecord,
-} from '../../src/sim/coordination/client-codec.ts';
+} from '../sim/coordination/client-codec.ts';
 import { ask, BareConnection } from './support/bare-connection.ts';
 import { RunningService, type ServerProcess } from './support/running-service.ts';
 import { TestClient } from './support/zookeeper-client.ts';

@@ -1,5 +1,5 @@
 import { instanceId } from '../../src/model/ids.ts';
-import { goodAgents } from '../../src/sim/operation-script.ts';
+import { goodAgents } from '../sim/operation-script.ts';
 import type { RemedyCase, Scene } from './scene.ts';
 
 const device = (node: string): string =>

@@ -4,9 +4,9 @@ import { expect } from 'vitest';
 import type { ProblemCode } from '../../src/api/status-problem.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import type { Reason } from '../../src/model/reason.ts';
-import type { Host } from '../../src/sim/host.ts';
-import { goodAgents } from '../../src/sim/operation-script.ts';
 import { ServedCluster } from '../cli/support/served-cluster.ts';
+import type { Host } from '../sim/host.ts';
+import { goodAgents } from '../sim/operation-script.ts';
 import type { Cluster, ClusterShape } from '../sim/support/cluster.ts';
 
 /** Where a problem shows: in `status`, as the cause in `why`, or in `doctor`. */

@@ -1,7 +1,7 @@
 import './with-counter.ts';
 import { afterEach, describe, expect, it } from 'vitest';
-import { realMachines } from '../../src/sim/real-machines.ts';
-import { type RunResult, runSeed } from '../../src/sim/run-seed.ts';
+import { realMachines } from '../sim/real-machines.ts';
+import { type RunResult, runSeed } from '../sim/run-seed.ts';
 import { counter } from './counter/counter.ts';
 
 const { apply } = counter;

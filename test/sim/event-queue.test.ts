@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
-import { EventQueue } from '../../src/sim/event-queue.ts';
+import { EventQueue } from './event-queue.ts';
 
 const never = (): boolean => false;
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
-import { EventQueue } from '../../src/sim/event-queue.ts';
-import { Network } from '../../src/sim/network.ts';
+import { EventQueue } from './event-queue.ts';
+import { Network } from './network.ts';
 
 const none = { loss: 0, duplication: 0, delayMs: 0, jitterMs: 0 };
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { realMachines } from '../../src/sim/real-machines.ts';
-import { type RunOptions, type RunResult, runSeed } from '../../src/sim/run-seed.ts';
+import { realMachines } from './real-machines.ts';
+import { type RunOptions, type RunResult, runSeed } from './run-seed.ts';
 
 function run(seed: number, more: Partial<RunOptions> = {}): RunResult {
   return runSeed({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
-import { EventQueue } from '../../src/sim/event-queue.ts';
-import { SimulatedDisk } from '../../src/sim/simulated-disk.ts';
+import { EventQueue } from './event-queue.ts';
+import { SimulatedDisk } from './simulated-disk.ts';
 
 class Setup {
   readonly queue: EventQueue = new EventQueue();

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { addMs, type Instant } from '../../src/base/instant.ts';
 import type { Machine } from '../../src/base/machine.ts';
 import { Prng } from '../../src/base/prng.ts';
-import { EventQueue } from '../../src/sim/event-queue.ts';
-import { HostClock } from '../../src/sim/host-clock.ts';
-import { SimulatedProcess } from '../../src/sim/simulated-process.ts';
+import { EventQueue } from './event-queue.ts';
+import { HostClock } from './host-clock.ts';
+import { SimulatedProcess } from './simulated-process.ts';
 
 /** Wants to be woken every 100 ms; tells what it got and when. */
 class Ticker implements Machine<string, string> {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
-import { EventQueue } from '../../src/sim/event-queue.ts';
-import { Network } from '../../src/sim/network.ts';
-import { Streams } from '../../src/sim/streams.ts';
+import { EventQueue } from './event-queue.ts';
+import { Network } from './network.ts';
+import { Streams } from './streams.ts';
 
 class Setup {
   readonly queue = new EventQueue();

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import { instanceId } from '../../src/model/ids.ts';
-import { EventQueue } from '../../src/sim/event-queue.ts';
-import { World } from '../../src/sim/world.ts';
+import { EventQueue } from './event-queue.ts';
+import { World } from './world.ts';
 
 const web = instanceId('web');
 const vip = instanceId('vip');

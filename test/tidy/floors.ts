@@ -50,11 +50,6 @@ export const floors: readonly Floor[] = [
   { folder: 'calendar', imports: ground, packages: [], isPure: false },
   { folder: 'programs', imports: ground, packages: ['execa'], isPure: false },
   {
-    folder: 'sim',
-    imports: [...ground, 'sections', 'api', 'screen', 'core', 'driver', 'calendar', 'programs'],
-    isPure: false,
-  },
-  {
     folder: 'heart',
     imports: [...ground, 'core/membership', 'driver', 'runtime'],
     types: ['core/node'],

@@ -11,7 +11,7 @@ import {
   pingXid,
   readRecord,
   setDataRecord,
-} from '../../../src/sim/coordination/client-codec.ts';
+} from '../../sim/coordination/client-codec.ts';
 import { SoloServer, testSettings } from './support/solo-server.ts';
 
 const noPassword = '\0'.repeat(16);

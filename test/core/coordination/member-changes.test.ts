@@ -7,8 +7,8 @@ import {
   withMembers,
   withWanted,
 } from '../../../src/sections/coordination/server-list.ts';
-import { SimGroup } from '../../../src/sim/coordination/sim-group.ts';
-import { EventQueue } from '../../../src/sim/event-queue.ts';
+import { SimGroup } from '../../sim/coordination/sim-group.ts';
+import { EventQueue } from '../../sim/event-queue.ts';
 import { testSettings } from './support/solo-server.ts';
 
 const nodes = ['alpha', 'bravo', 'charlie', 'delta', 'echo'].map(nodeId);

@@ -7,7 +7,7 @@ import {
   pathRecord,
   readRecord,
   setDataRecord,
-} from '../../../src/sim/coordination/client-codec.ts';
+} from '../../sim/coordination/client-codec.ts';
 import { bravo, charlie, type GroupClient, SmallGroup } from './support/small-group.ts';
 
 /** A group that has lost its majority, and a client that had a session before. */

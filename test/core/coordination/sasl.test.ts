@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { digestHash } from '../../../src/core/coordination/digest-md5.ts';
 import { md5 } from '../../../src/core/coordination/md5.ts';
 import { code, op } from '../../../src/core/tree/operations.ts';
-import { readRecord } from '../../../src/sim/coordination/client-codec.ts';
+import { readRecord } from '../../sim/coordination/client-codec.ts';
 import { create } from '../tree/requests.ts';
 import { SoloServer, testSettings } from './support/solo-server.ts';
 

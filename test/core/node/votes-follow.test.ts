@@ -5,7 +5,7 @@ import type { RaftConfiguration } from '../../../src/core/raft/entry.ts';
 import { defaultNode, type NodeConfig } from '../../../src/model/config.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';
 import type { MemberStatus } from '../../../src/model/status.ts';
-import { forkPrng } from '../../../src/sim/random-streams.ts';
+import { forkPrng } from '../../sim/random-streams.ts';
 import { configOf } from '../store/store-world.ts';
 
 /** Nodes are letters. */

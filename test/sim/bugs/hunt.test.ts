@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { allBugs, huntBug } from '../../../src/sim/bugs/hunt.ts';
+import { allBugs, huntBug } from './hunt.ts';
 
 // `npm run sim -- --bugs` hunts all of them, which takes minutes; .ci/run does that.
 describe('deliberate bugs', () => {

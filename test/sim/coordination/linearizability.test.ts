@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type Call, isLinearizable } from '../../../src/sim/coordination/linearizability.ts';
+import { type Call, isLinearizable } from './linearizability.ts';
 
 function write(written: string, beganAt: number, endedAt: number = Infinity): Call {
   return { written, read: undefined, beganAt, endedAt };

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { groupBugs } from '../../../src/sim/coordination/group-bugs.ts';
-import { runGroup } from '../../../src/sim/coordination/run-group.ts';
+import { groupBugs } from './group-bugs.ts';
+import { runGroup } from './run-group.ts';
 
 /** Few, because `npm run soak` runs many. Each deliberate bug must be found within them as well. */
 const seeds = [1, 2, 3, 4, 5] as const;

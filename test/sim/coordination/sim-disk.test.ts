@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SimDisk } from '../../../src/sim/coordination/sim-disk.ts';
+import { SimDisk } from './sim-disk.ts';
 
 const write = { term: 1, commit: 0 };
 

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { type CloneConfig, defaultMeta } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
-import type { Host } from '../../../src/sim/host.ts';
-import { primitive } from '../../../src/sim/sample-cluster.ts';
+import type { Host } from '../host.ts';
+import { primitive } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
 import { CopyChecker } from '../support/copy-checker.ts';
 

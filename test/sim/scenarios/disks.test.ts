@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { defaultNode } from '../../../src/model/config.ts';
-import { readImage } from '../../../src/sim/disk-image.ts';
+import { readImage } from '../disk-image.ts';
 import { Cluster, services } from '../support/cluster.ts';
 
 describe('disks', () => {

@@ -4,10 +4,10 @@ import type { ApiRequest } from '../../../src/api/requests.ts';
 import type { FenceRequest } from '../../../src/model/fencing.ts';
 import { resourceId } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
-import { simulatedDevices } from '../../../src/sim/fence-devices.ts';
-import type { Host } from '../../../src/sim/host.ts';
-import { goodAgents } from '../../../src/sim/operation-script.ts';
-import { hostNames } from '../../../src/sim/sample-cluster.ts';
+import { simulatedDevices } from '../fence-devices.ts';
+import type { Host } from '../host.ts';
+import { goodAgents } from '../operation-script.ts';
+import { hostNames } from '../sample-cluster.ts';
 import { Cluster, services } from '../support/cluster.ts';
 
 /** D, S and what devices, commits and starts may take. */

@@ -4,11 +4,11 @@ import { inOrderOfTime } from '../../../src/model/event-order.ts';
 import { eventText } from '../../../src/model/event-text.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { downtimesOf, knownEvents, timelineOf } from '../../../src/model/timeline.ts';
-import type { Host } from '../../../src/sim/host.ts';
-import { Observer } from '../../../src/sim/observer.ts';
-import { frontGroup, primitive } from '../../../src/sim/sample-cluster.ts';
-import type { Activation } from '../../../src/sim/world.ts';
+import type { Host } from '../host.ts';
+import { Observer } from '../observer.ts';
+import { frontGroup, primitive } from '../sample-cluster.ts';
 import { Cluster, type ClusterShape } from '../support/cluster.ts';
+import type { Activation } from '../world.ts';
 
 const seeds = [1, 3];
 /** How far the history may be from what a client has seen. */

@@ -7,10 +7,10 @@ import { metricsText } from '../../../src/screen/metrics-text.ts';
 import { plainPaint } from '../../../src/screen/paint.ts';
 import { checkedCluster } from '../../../src/screen/plugin-result.ts';
 import { statusScreen } from '../../../src/screen/status-screen.ts';
-import type { Host } from '../../../src/sim/host.ts';
-import { realMachines } from '../../../src/sim/real-machines.ts';
-import { runSeed } from '../../../src/sim/run-seed.ts';
-import { frontGroup, primitive } from '../../../src/sim/sample-cluster.ts';
+import type { Host } from '../host.ts';
+import { realMachines } from '../real-machines.ts';
+import { runSeed } from '../run-seed.ts';
+import { frontGroup, primitive } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
 
 const seeds = [1, 2, 3];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Host } from '../../../src/sim/host.ts';
+import type { Host } from '../host.ts';
 import { Cluster, services } from '../support/cluster.ts';
 
 /** Asks a host to leave, as a shutdown does, and waits until its program may end: then its power goes. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { resourceId } from '../../../src/model/ids.ts';
-import { TAKEOVER_LIMIT_MS } from '../../../src/sim/run-seed.ts';
+import { TAKEOVER_LIMIT_MS } from '../run-seed.ts';
 import { Cluster, services } from '../support/cluster.ts';
 
 const seeds = [1, 2, 3];

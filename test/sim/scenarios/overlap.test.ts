@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { frontGroup, primitive } from '../../../src/sim/sample-cluster.ts';
+import { frontGroup, primitive } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
 
 const seeds = [1, 2, 3];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ApiResponse } from '../../../src/api/requests.ts';
-import type { Host } from '../../../src/sim/host.ts';
+import type { Host } from '../host.ts';
 import { Cluster } from '../support/cluster.ts';
 
 type ConfigAnswer = Extract<ApiResponse, { readonly kind: 'config' }>;

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import type { StatusReport } from '../../../src/api/requests.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
-import type { Host } from '../../../src/sim/host.ts';
-import { cachesClone, primitive } from '../../../src/sim/sample-cluster.ts';
+import type { Host } from '../host.ts';
+import { cachesClone, primitive } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
 
 const unit = primitive('backup', { kind: 'systemd', unit: 'backup' });

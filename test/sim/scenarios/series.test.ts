@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { defaultMeta, type ResourceConfig } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
-import type { Host } from '../../../src/sim/host.ts';
-import { goodAgents } from '../../../src/sim/operation-script.ts';
-import { primitive } from '../../../src/sim/sample-cluster.ts';
+import type { Host } from '../host.ts';
+import { goodAgents } from '../operation-script.ts';
+import { primitive } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
 
 const count = 20;

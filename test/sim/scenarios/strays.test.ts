@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { MetaConfig, PrimitiveConfig } from '../../../src/model/config.ts';
 import { instanceId } from '../../../src/model/ids.ts';
-import { primitive } from '../../../src/sim/sample-cluster.ts';
+import { primitive } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
 
 const db = instanceId('db');

@@ -3,9 +3,9 @@ import { defined } from '../../../src/base/assert.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
 import type { TaskStatus } from '../../../src/model/tasks.ts';
-import { hostNames, primitive, sampleTasks } from '../../../src/sim/sample-cluster.ts';
-import { isTaskRun, taskInstance } from '../../../src/sim/task-host.ts';
+import { hostNames, primitive, sampleTasks } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
+import { isTaskRun, taskInstance } from '../task-host.ts';
 
 const tick = defined(sampleTasks[0], 'a task');
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Host } from '../../../src/sim/host.ts';
+import type { Host } from '../host.ts';
 import { Cluster, services } from '../support/cluster.ts';
 
 /** D, the delay of the one that runs less, devices, commits, starts. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type ClusterConfig, defaultNode } from '../../../src/model/config.ts';
-import type { Host } from '../../../src/sim/host.ts';
+import type { Host } from '../host.ts';
 import { Cluster, services } from '../support/cluster.ts';
 
 /** Asks that a node vote no more, or again. */

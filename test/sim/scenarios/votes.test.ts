@@ -3,8 +3,8 @@ import { problemsOf } from '../../../src/api/problems.ts';
 import { quorumLines, quorumView } from '../../../src/cli/render/quorum-view.ts';
 import { AWAY_MS, BACK_MS } from '../../../src/core/node/voter-choice.ts';
 import { plainPaint } from '../../../src/screen/paint.ts';
-import type { Host } from '../../../src/sim/host.ts';
-import { TAKEOVER_LIMIT_MS } from '../../../src/sim/run-seed.ts';
+import type { Host } from '../host.ts';
+import { TAKEOVER_LIMIT_MS } from '../run-seed.ts';
 import { Cluster, services } from '../support/cluster.ts';
 
 /** Time for two changes of the voter set. */

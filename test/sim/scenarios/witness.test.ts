@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Host } from '../../../src/sim/host.ts';
+import type { Host } from '../host.ts';
 import { Cluster, services } from '../support/cluster.ts';
 
 /** D, S, and 200 ms for commits and starts: no longer than with a third node. */

@@ -9,16 +9,16 @@ import type {
 import type { FenceDevice } from '../../../src/model/fencing.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import type { TaskConfig } from '../../../src/model/tasks.ts';
-import { CalmChecker } from '../../../src/sim/checkers/calm-checker.ts';
-import { LogChecker } from '../../../src/sim/checkers/log-checker.ts';
-import { missing } from '../../../src/sim/checkers/recovery-checker.ts';
-import { TakeoverChecker } from '../../../src/sim/checkers/takeover-checker.ts';
-import { TaskChecker } from '../../../src/sim/checkers/task-checker.ts';
-import { Faults } from '../../../src/sim/faults.ts';
-import type { Host } from '../../../src/sim/host.ts';
-import type { Observer } from '../../../src/sim/observer.ts';
-import { realMachines } from '../../../src/sim/real-machines.ts';
-import { DecisionChecker } from '../../../src/sim/run-seed.ts';
+import { CalmChecker } from '../checkers/calm-checker.ts';
+import { LogChecker } from '../checkers/log-checker.ts';
+import { missing } from '../checkers/recovery-checker.ts';
+import { TakeoverChecker } from '../checkers/takeover-checker.ts';
+import { TaskChecker } from '../checkers/task-checker.ts';
+import { Faults } from '../faults.ts';
+import type { Host } from '../host.ts';
+import type { Observer } from '../observer.ts';
+import { realMachines } from '../real-machines.ts';
+import { DecisionChecker } from '../run-seed.ts';
 import {
   createdCluster,
   firstVoters,
@@ -28,8 +28,8 @@ import {
   protect,
   sampleConfig,
   withWitness,
-} from '../../../src/sim/sample-cluster.ts';
-import { type Protection, Simulation } from '../../../src/sim/simulation.ts';
+} from '../sample-cluster.ts';
+import { type Protection, Simulation } from '../simulation.ts';
 
 export interface ClusterShape {
   /** Beside those that the protection brings. */

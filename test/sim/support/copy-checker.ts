@@ -1,8 +1,8 @@
 import type { CloneConfig } from '../../../src/model/config.ts';
 import { primitiveOf } from '../../../src/model/ids.ts';
 import { primitivesOf } from '../../../src/model/resources.ts';
-import { Observer, Violation } from '../../../src/sim/observer.ts';
-import type { Activation } from '../../../src/sim/world.ts';
+import { Observer, Violation } from '../observer.ts';
+import type { Activation } from '../world.ts';
 
 /** The cluster may not have noticed yet what happened in this time. */
 const UNNOTICED_MS = 8000;

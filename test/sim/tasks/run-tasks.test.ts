@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { TaskBook } from '../../../src/sections/tasks/task-book.ts';
 import { TaskLeader } from '../../../src/sections/tasks/task-leader.ts';
-import { replaceMethod } from '../../../src/sim/bugs/bug.ts';
-import { TaskHost } from '../../../src/sim/task-host.ts';
-import { runTasks } from '../../../src/sim/tasks/run-tasks.ts';
+import { replaceMethod } from '../bugs/bug.ts';
+import { TaskHost } from '../task-host.ts';
+import { runTasks } from './run-tasks.ts';
 
 /** Few, because `npm run soak` runs many. */
 const seeds = [2, 3] as const;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Reality } from '../../../src/sim/truth/reality.ts';
-import type { Claim } from '../../../src/sim/truth/statements.ts';
+import { Reality } from './reality.ts';
+import type { Claim } from './statements.ts';
 
 /** web has moved from alpha, which lost its power, to bravo. */
 function afterFailover(): Reality {

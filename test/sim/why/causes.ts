@@ -3,8 +3,8 @@ import { addRule } from '../../../src/model/config-file/edit-config.ts';
 import { editText, removeAt, setAt } from '../../../src/model/config-file/edit-text.ts';
 import { type InstanceId, instanceId } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
-import type { Undo } from '../../../src/sim/faults.ts';
-import { goodAgents } from '../../../src/sim/operation-script.ts';
+import type { Undo } from '../faults.ts';
+import { goodAgents } from '../operation-script.ts';
 import type { Cluster } from '../support/cluster.ts';
 import type { Operator } from './operator.ts';
 

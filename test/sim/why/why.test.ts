@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { causeKinds } from '../../../src/model/cause-order.ts';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
-import { primitive } from '../../../src/sim/sample-cluster.ts';
+import { primitive } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
 import { type Cause, causes, desk, web } from './causes.ts';
 import { Operator } from './operator.ts';

@@ -7,9 +7,9 @@ import {
   framesOf,
   readAnswer,
   requestFrame,
-} from '../../../../src/sim/coordination/client-codec.ts';
-import { SimGroup } from '../../../../src/sim/coordination/sim-group.ts';
-import { EventQueue } from '../../../../src/sim/event-queue.ts';
+} from '../../../sim/coordination/client-codec.ts';
+import { SimGroup } from '../../../sim/coordination/sim-group.ts';
+import { EventQueue } from '../../../sim/event-queue.ts';
 import { testSettings } from './solo-server.ts';
 
 const alpha = 'alpha' as NodeId;

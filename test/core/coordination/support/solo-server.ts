@@ -17,7 +17,7 @@ import {
   framesOf,
   readAnswer,
   requestFrame,
-} from '../../../../src/sim/coordination/client-codec.ts';
+} from '../../../sim/coordination/client-codec.ts';
 
 export const testSettings: ServiceSettings = {
   members: [{ node: 'alpha' as NodeId, votes: true }],

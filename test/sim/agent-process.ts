@@ -1,0 +1,159 @@
+import { apiError } from '../../src/api/api-error.ts';
+import type { ApiRequest, ApiResponse } from '../../src/api/requests.ts';
+import { unreachable } from '../../src/base/assert.ts';
+import type { AgentToHeart } from '../../src/core/membership/heart-protocol.ts';
+import type {
+  DiskWrite,
+  FitCheck,
+  NodeEffect,
+  NodeInput,
+  PeerAddress,
+} from '../../src/core/node/node-io.ts';
+import type { PeerMessage } from '../../src/core/node/peer-message.ts';
+import type { AlertNotification } from '../../src/model/alerts.ts';
+import type { FenceRun } from '../../src/model/fencing.ts';
+import type { NodeId } from '../../src/model/ids.ts';
+import type { DueQuestion, TaskWish } from '../../src/model/tasks.ts';
+import type { HostClock } from './host-clock.ts';
+import type { AgentMachine } from './machines.ts';
+import type { ResourceRunner } from './resource-runner.ts';
+import { type ProcessSurroundings, SimulatedProcess } from './simulated-process.ts';
+
+export interface AgentOutlets {
+  readonly runner: ResourceRunner;
+  send(to: NodeId, message: PeerMessage): void;
+  persist(ticket: number, write: DiskWrite): void;
+  toHeart(message: AgentToHeart): void;
+  peers(peers: readonly PeerAddress[]): void;
+  respond(id: number, response: ApiResponse): void;
+  end(reason: string): void;
+  fence(run: FenceRun): void;
+  cancelFence(run: number): void;
+  task(wish: TaskWish): void;
+  checkFit(copy: FitCheck): void;
+  findDues(questions: readonly DueQuestion[]): void;
+  sendAlert(notification: AlertNotification): void;
+  onInput(input: NodeInput): void;
+  onEffect(effect: NodeEffect): void;
+}
+
+export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
+  readonly #machine: AgentMachine;
+  readonly #clock: HostClock;
+  readonly #outlets: AgentOutlets;
+
+  constructor(machine: AgentMachine, surroundings: ProcessSurroundings, outlets: AgentOutlets) {
+    super(machine, surroundings);
+    this.#machine = machine;
+    this.#clock = surroundings.clock;
+    this.#outlets = outlets;
+  }
+
+  /** What a client that asks now would get; undefined: no answer. */
+  peek(request: ApiRequest): ApiResponse | undefined {
+    return this.stalled ? undefined : this.#machine.peek?.(request, this.#clock.now());
+  }
+
+  get runner(): ResourceRunner {
+    return this.#outlets.runner;
+  }
+
+  /** Answers about addresses are for the part of the agent that asked, not for the machine. */
+  override deliver(input: NodeInput): void {
+    if (this.alive && !this.stalled && input.kind === 'heart') {
+      const { message } = input;
+      if (message.kind === 'address-done') {
+        this.#outlets.runner.addressDone(message.request, message.error);
+        return;
+      }
+    }
+    super.deliver(input);
+  }
+
+  protected override wakeInput(): NodeInput {
+    return { kind: 'wake' };
+  }
+
+  protected override beforeStep(input: NodeInput): void {
+    this.#outlets.onInput(input);
+  }
+
+  protected override afterStep(_input: NodeInput): void {}
+
+  protected override perform(effect: NodeEffect): void {
+    this.#outlets.onEffect(effect);
+    switch (effect.kind) {
+      case 'send':
+        this.#outlets.send(effect.to, effect.message);
+        break;
+      case 'persist':
+        this.#outlets.persist(effect.ticket, effect.write);
+        break;
+      case 'heart':
+        this.#outlets.toHeart(effect.message);
+        break;
+      case 'operate':
+        this.#outlets.runner.operate(effect.operation);
+        break;
+      case 'cancel':
+        this.#outlets.runner.cancel(effect.operation);
+        break;
+      case 'prepare':
+        this.#outlets.runner.prepare(effect.operation);
+        break;
+      case 'watch':
+        this.#outlets.runner.watch(effect.instance, effect.on);
+        break;
+      case 'connections':
+        this.#outlets.runner.followConnections(effect.needs);
+        break;
+      case 'respond':
+        this.#outlets.respond(effect.id, effect.response);
+        break;
+      case 'peers':
+        this.#outlets.peers(effect.peers);
+        break;
+      case 'end':
+        this.#outlets.end(effect.reason);
+        break;
+      case 'unfit':
+        this.#outlets.end(effect.reason);
+        break;
+      case 'fence-run':
+        this.#outlets.fence(effect.run);
+        break;
+      case 'send-alert':
+        this.#outlets.sendAlert(effect.notification);
+        break;
+      case 'task':
+        this.#outlets.task(effect.wish);
+        break;
+      case 'find-dues':
+        this.#outlets.findDues(effect.questions);
+        break;
+      case 'check-fit':
+        this.#outlets.checkFit(effect.copy);
+        break;
+      case 'fence-cancel':
+        this.#outlets.cancelFence(effect.run);
+        break;
+      case 'look-up':
+        // Nothing is kept here.
+        this.deliver({
+          kind: 'looked-up',
+          id: effect.id,
+          response: apiError('not-found', 'nothing is kept here'),
+        });
+        break;
+      case 'links':
+      case 'decided':
+      case 'events':
+      case 'sections':
+      case 'catalog':
+      case 'note':
+        break;
+      default:
+        unreachable(effect);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+import type { ApiResponse } from '../../../src/api/requests.ts';
+import { CatalogKeeper } from '../../../src/core/node/catalog-keeper.ts';
+import { CurrentReads } from '../../../src/core/node/current-reads.ts';
+import { LeaveFirst } from '../../../src/sections/services/leave-first.ts';
+import { type Bug, replaceMethod } from './bug.ts';
+
+const CACHED_MS = 3000;
+
+/** Mistakes in the list of services that clients use. */
+export const serviceBugs: readonly Bug[] = [
+  {
+    name: 'stop-before-leaving',
+    rule: 'services',
+    what: 'an instance is stopped immediately, while clients of other nodes still get it',
+    seedsMax: 20,
+    firstSeed: 104,
+    services: true,
+    nodes: 5,
+    methods: () => [replaceMethod(LeaveFirst, 'msFor', () => 0)],
+  },
+  {
+    name: 'old-list-at-start',
+    rule: 'services',
+    what: 'an agent that has just started answers with the list that it had on its disk',
+    seedsMax: 60,
+    services: true,
+    methods: () => [replaceMethod(CurrentReads, 'ask', (_ask, [respond]) => respond(true))],
+  },
+  {
+    name: 'list-in-cache',
+    rule: 'services',
+    what: 'a node repeats its answer for three seconds',
+    seedsMax: 8,
+    services: true,
+    nodes: 5,
+    methods: () => {
+      const cached = new WeakMap<CatalogKeeper, { answer: ApiResponse; untilMs: number }>();
+      return [
+        replaceMethod(CatalogKeeper, 'ask', (ask, [after, respond, context], keeper) =>
+          ask(
+            after,
+            (fresh) => {
+              const known = cached.get(keeper);
+              const isOld = known === undefined || known.untilMs < context.now;
+              const kept = isOld ? { answer: fresh, untilMs: context.now + CACHED_MS } : known;
+              cached.set(keeper, kept);
+              respond(kept.answer);
+            },
+            context,
+          ),
+        ),
+      ];
+    },
+  },
+];

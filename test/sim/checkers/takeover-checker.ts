@@ -1,0 +1,202 @@
+import type { Entry } from '../../../src/core/raft/entry.ts';
+import type { Command } from '../../../src/model/command.ts';
+import type { ClusterConfig, PrimitiveConfig } from '../../../src/model/config.ts';
+import { gateNumber } from '../../../src/model/gate-number.ts';
+import {
+  type InstanceId,
+  isExclusive,
+  type NodeId,
+  primitiveOf,
+  type ResourceId,
+} from '../../../src/model/ids.ts';
+import { settingsOf } from '../../../src/model/resource-settings.ts';
+import { allPrimitives } from '../../../src/model/resources.ts';
+import { Observer, Violation } from '../observer.ts';
+import { type Protection, type Simulation, waitsForProof } from '../simulation.ts';
+
+/** R16, and the grain of a timer: a gate may shut so much after the promises were counted. */
+const TOLERANCE_MS = 25;
+
+type Down = Extract<Command, { readonly kind: 'down' }>;
+
+/**
+ * Checks R6, R7 and R11 to R13 against the simulated world. When the log declares an incarnation lost, its gate is
+ * shut. When the log declares it down, nothing of it runs. A node gets no instance that is active on another one,
+ * except resources that may overlap, from a lost node.
+ */
+export class TakeoverChecker extends Observer {
+  #simulation: Simulation | undefined;
+  /** Losses and takeovers that were seen, so that a quiet run is not taken for a proof. */
+  losses = 0;
+  takeovers = 0;
+  fencings = 0;
+  readonly #protection: Protection;
+  readonly #overlapping: ReadonlySet<ResourceId>;
+  /** Nodes whose incarnation is lost in the log. */
+  readonly #lostNodes = new Set<NodeId>();
+  readonly #offAt = new Map<number, number>();
+  readonly #joinedAt = new Map<NodeId, number>();
+  readonly #incarnation = new Map<NodeId, number>();
+  readonly #endedBy = new Map<NodeId, Down['proof']>();
+  readonly #heldAtLoss = new Map<NodeId, ReadonlySet<InstanceId>>();
+
+  constructor(protection: Protection, config: ClusterConfig) {
+    super();
+    this.#protection = protection;
+    const mayOverlap = ({ id }: PrimitiveConfig): boolean =>
+      settingsOf(config, id).overlap === 'allowed';
+    this.#overlapping = new Set(
+      allPrimitives(config)
+        .filter(mayOverlap)
+        .map(({ id }) => id),
+    );
+  }
+
+  get #keeps(): boolean {
+    return this.#protection === 'keep' || this.#protection === 'pair';
+  }
+
+  watch(simulation: Simulation): void {
+    this.#simulation = simulation;
+    simulation.world.overlaps = (host, instance) => {
+      const node = simulation.names[host];
+      // Of two nodes, one may continue alone before the other one has declared it lost.
+      const isPair = simulation.names.length === 2;
+      const isLost = node !== undefined && this.#lostNodes.has(node);
+      return (isLost || isPair) && this.#overlapping.has(primitiveOf(instance));
+    };
+  }
+
+  onCommit(entry: Entry): void {
+    const simulation = this.#simulation;
+    if (simulation === undefined || entry.kind !== 'command') return;
+    const command = entry.command as Command;
+    if (command.kind === 'lost') this.#lost(simulation, command.node, command.incarnation);
+    if (
+      command.kind === 'join' &&
+      command.previous === (this.#incarnation.get(command.node) ?? 0)
+    ) {
+      this.#joined(simulation, command.node, command.previous);
+      this.#lostNodes.delete(command.node);
+      this.#incarnation.set(command.node, entry.index);
+      this.#joinedAt.set(command.node, this.#lastPower(simulation, command.node));
+      this.#endedBy.delete(command.node);
+    }
+    if (command.kind === 'down') this.#down(simulation, command);
+    if (command.kind === 'alone') {
+      this.#lost(simulation, command.peer, command.incarnation);
+      this.#down(simulation, { ...command, kind: 'down', node: command.peer });
+    }
+    if (command.kind === 'order') {
+      for (const order of command.orders) {
+        if (order.action === 'start' && isExclusive(order.instance)) {
+          this.#started(simulation, order.instance, order.node);
+        }
+        if (order.takeover) this.takeovers += 1;
+      }
+    }
+  }
+
+  /** R12: a node that requests to join has stopped all of its former incarnation, also what continued without a lease. */
+  #joined({ names, world, now }: Simulation, node: NodeId, previous: number): void {
+    if (previous === 0) return;
+    const kernel = world.kernel(names.indexOf(node));
+    const gates = [false, true].map((keeps) => gateNumber(previous, keeps));
+    const left = gates.flatMap((gate) => kernel.left(gate, now));
+    if (left.length === 0 && !gates.some((gate) => kernel.gates.get(gate) === true)) return;
+    throw new Violation(
+      'safety',
+      'joined-too-early',
+      `${node} joins, and of its incarnation ${previous} still has: ${left.join(', ') || 'an open gate'}`,
+    );
+  }
+
+  #lost(simulation: Simulation, node: NodeId, incarnation: number): void {
+    this.losses += 1;
+    this.#lostNodes.add(node);
+    this.#noteHeld(simulation, node);
+    if (this.#keeps) return; // Its gate stays open without a lease.
+    const host = simulation.names.indexOf(node);
+    const { world } = simulation;
+    const kernel = world.kernel(host);
+    simulation.queue.after(TOLERANCE_MS, () => {
+      const isOpen = world.kernel(host) === kernel && kernel.gates.get(incarnation) === true;
+      if (!isOpen || world.wasImpaired(host)) return;
+      simulation.fail(
+        'safety',
+        'lost-with-lease',
+        `incarnation ${incarnation} of ${node} is lost in the log, and its gate is still open`,
+      );
+    });
+  }
+
+  /** Now; of a host that was switched off after it had asked for what is committed now, the time of that. */
+  #lastPower({ names, world, now }: Simulation, node: NodeId): number {
+    const host = names.indexOf(node);
+    return world.hasPower(host) ? now : (this.#offAt.get(host) ?? now);
+  }
+
+  override onPowerOff(host: number): void {
+    this.#offAt.set(host, this.#simulation?.now ?? 0);
+  }
+
+  #down(simulation: Simulation, { node, incarnation, proof }: Down): void {
+    const host = simulation.names.indexOf(node);
+    const { world, devices } = simulation;
+    // Repeated by a leader with a slow log, about a former incarnation: the state refuses it.
+    if (incarnation !== this.#incarnation.get(node)) return;
+    this.#endedBy.set(node, proof);
+    const offAt = this.#offAt.get(host) ?? 0;
+    const isOff = offAt >= (this.#joinedAt.get(node) ?? 0);
+    if (proof === 'fencing' && !isOff && !devices.wasLiedAbout(host)) {
+      const text = `${node} counts as fenced and has had power ever since it joined`;
+      throw new Violation('safety', 'not-fenced', text);
+    }
+    if (proof === 'fencing') this.fencings += 1;
+    // For a frozen host the time alone is no proof, unless a watchdog has reset it. Nor is a device that reports a
+    // false success, unless the host also stops by itself.
+    const mayStop = !this.#keeps;
+    const isFrozen = world.wasImpaired(host) && this.#protection !== 'watchdog';
+    const isLie = devices.wasLiedAbout(host) && (isFrozen || !mayStop);
+    if (proof === 'lease' ? isFrozen : isLie) return;
+    const kernel = world.kernel(host);
+    const left = kernel.left(incarnation, simulation.now);
+    if (left.length === 0 && kernel.gates.get(incarnation) !== true) return;
+    throw new Violation(
+      'safety',
+      'down-too-early',
+      `incarnation ${incarnation} of ${node} is down in the log, and still has: ${left.join(', ') || 'an open gate'}`,
+    );
+  }
+
+  /** Records the instances that ran on a node when it was lost. */
+  #noteHeld({ names, world }: Simulation, node: NodeId): void {
+    const kernel = world.kernel(names.indexOf(node));
+    this.#heldAtLoss.set(node, new Set([...kernel.things.keys(), ...kernel.addresses.keys()]));
+  }
+
+  /** What needs a proof is not given away while its former node is down by time alone. */
+  #checkProof(instance: InstanceId, to: NodeId): void {
+    if (!waitsForProof(this.#protection, instance)) return;
+    for (const [node, held] of this.#heldAtLoss) {
+      if (node === to || this.#endedBy.get(node) !== 'lease' || !held.has(instance)) continue;
+      const text = `${instance} is given to ${to} and needs a proof that ${node} is off`;
+      throw new Violation('safety', 'not-fenced', text);
+    }
+  }
+
+  #started(simulation: Simulation, instance: Parameters<typeof isExclusive>[0], to: NodeId): void {
+    const { world } = simulation;
+    this.#checkProof(instance, to);
+    for (const host of world.activeOn(instance)) {
+      const name = simulation.names[host];
+      if (name === to || world.isExcused(host, instance)) continue;
+      if (world.mayOverlap(host, instance)) continue;
+      throw new Violation(
+        'safety',
+        'given-while-active',
+        `${instance} is given to ${to} while it is active on ${name}`,
+      );
+    }
+  }
+}

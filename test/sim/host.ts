@@ -1,0 +1,701 @@
+/**
+ * One simulated machine: power, clock, disk and processes. It connects the machines of the product (heart and agent) to
+ * the simulated network, disks and resources, as `src/heart` and `src/daemon` do on a real host, and it has the faults
+ * that a host can have. `World` knows what really runs on it.
+ *
+ *   off --powerOn()--> on --20 to 200 ms--> heart runs --`start-agent`, 80 to 350 ms--> agent runs
+ *
+ * From every state `powerOff()`, a reset or leaving the cluster leads back to off. While the power is on, `freeze()`
+ * stops everything until `thaw()`, and each process may stall, crash and restart alone.
+ *
+ * What survives:
+ *  - the end of a process: running resources, the memory of the heart (`/run` on a real host), synced writes
+ *  - a power-off: synced writes
+ *
+ * Invariants:
+ *  - Nothing that was scheduled on the host (`#later`) happens after a power-off. While it is frozen, it is deferred.
+ *  - Messages between heart and agent arrive in order, and only if the receiver is still the same process.
+ *  - All random numbers come from streams of the seed, so equal seeds give equal runs.
+ *
+ * The world notes when no process could stop resources here: the host was frozen, its heart had crashed, or it stalled
+ * for more than `SHORT_MS`. Then, and for up to `AFTERMATH_MS` afterwards, a second owner of a resource is a known
+ * limit and not a fault. An ordinary `restart()` has no such excuse.
+ */
+
+import type { ApiRequest, ApiResponse } from '../../src/api/requests.ts';
+import { assert, unreachable } from '../../src/base/assert.ts';
+import type { Prng } from '../../src/base/prng.ts';
+import type { HeartInput, HeartMemory } from '../../src/core/membership/heart-machine.ts';
+import type { AgentToHeart, HeartToAgent } from '../../src/core/membership/heart-protocol.ts';
+import { withLease } from '../../src/core/membership/memory-lease.ts';
+import type { Packet } from '../../src/core/membership/packet.ts';
+import type { VoterNote } from '../../src/core/membership/voter.ts';
+import type { DiskWrite, PeerAddress } from '../../src/core/node/node-io.ts';
+import type { PeerMessage } from '../../src/core/node/peer-message.ts';
+import type { AlertNotification } from '../../src/model/alerts.ts';
+import type { FenceRun } from '../../src/model/fencing.ts';
+import { type InstanceId, type LinkId, linkId, type NodeId } from '../../src/model/ids.ts';
+import type { MemberAddress } from '../../src/model/status.ts';
+import { FEATURE_LEVEL, VERSION } from '../../src/model/version.ts';
+import { AgentProcess } from './agent-process.ts';
+import type { AlertSink } from './alert-sink.ts';
+import { applyWrite, type DiskImage, readImage } from './disk-image.ts';
+import type { EventQueue } from './event-queue.ts';
+import type { FenceDevices } from './fence-devices.ts';
+import { FitHost } from './fit-host.ts';
+import { HeartProcess, type HostEffect } from './heart-process.ts';
+import { HostClock } from './host-clock.ts';
+import type { Machines } from './machines.ts';
+import type { Network } from './network.ts';
+import type { Observer } from './observer.ts';
+import { type AgentQuality, goodAgents } from './operation-script.ts';
+import { between, forkPrng } from './random-streams.ts';
+import { ResourceRunner } from './resource-runner.ts';
+import { SimulatedDisk } from './simulated-disk.ts';
+import type { Streams } from './streams.ts';
+import { TaskHost } from './task-host.ts';
+import { traceText } from './trace-text.ts';
+import type { Activation, World } from './world.ts';
+
+/** The parts of a simulation that all hosts share. */
+export interface Surroundings {
+  readonly seed: number;
+  readonly queue: EventQueue;
+  readonly world: World;
+  readonly devices: FenceDevices;
+  readonly alertSink: AlertSink;
+  /** Timeout of each host's watchdog; undefined: hosts have no watchdog. */
+  readonly watchdogMs: number | undefined;
+  readonly network: Network<Packet>;
+  readonly streams: Streams<PeerMessage>;
+  readonly machines: Machines;
+  readonly names: readonly NodeId[];
+  readonly links: readonly LinkId[];
+  readonly observers: readonly Observer[];
+  /** Clock rates stay within 1 ± this (R16). */
+  readonly driftMax: number;
+  /** What the wall clocks show at the start. */
+  readonly wallMs: number;
+  indexOf(node: NodeId): number | undefined;
+  respond(host: number, id: number, response: ApiResponse): void;
+  trace(host: number, text: () => string | undefined): void;
+}
+
+/** Longest time without a working heart that counts as a short stall, in ms. */
+const SHORT_MS = 40;
+/** Time until an alert arrives, and again until its result is known, in ms. */
+const ALERT_MS = 15;
+/** The heart is held up for this time while its agent ends: the longest seen, at a load average of 20. */
+const REAP_MS = 950;
+/** After a stall of heart or host, resources are stopped within S and a small margin, in ms. */
+export const AFTERMATH_MS = 800;
+
+export class Host {
+  readonly index: number;
+  readonly id: NodeId;
+  readonly disk: SimulatedDisk<DiskImage, DiskWrite>;
+  readonly seeds: readonly PeerAddress[];
+  readonly #world: Surroundings;
+  readonly #prng: Prng;
+  readonly #addresses: readonly MemberAddress[];
+  clock: HostClock;
+  quality: AgentQuality = goodAgents;
+  heart: HeartProcess | undefined;
+  agent: AgentProcess | undefined;
+  powered = false;
+  frozen = false;
+  /** It has left the cluster; only a power-on starts it again. */
+  left = false;
+  memory: HeartMemory | undefined;
+  #note: VoterNote | undefined;
+  #heartRun = 0;
+  #agentRuns = 0;
+  #agentBrokenUntil = 0;
+  #boots = 0;
+  #fedAtMs = 0;
+  #firstOperation = 1;
+  #toAgentAt = 0;
+  #toHeartAt = 0;
+  #heartDownSinceMs: number | undefined;
+  /** The heart that ends in a restart, and the time until the next one begins. */
+  #restart: { readonly heart: HeartProcess; readonly downMs: number } | undefined;
+  readonly #fenceRuns = new Set<number>();
+  readonly #tasks: TaskHost;
+  readonly fitness: FitHost;
+
+  constructor(
+    index: number,
+    id: NodeId,
+    image: DiskImage,
+    seeds: readonly PeerAddress[],
+    surroundings: Surroundings,
+  ) {
+    this.index = index;
+    this.id = id;
+    this.seeds = seeds;
+    this.#world = surroundings;
+    this.#prng = forkPrng(surroundings.seed, `host ${index}`);
+    this.#addresses = addressesOf(index, surroundings.links);
+    const diskPrng = forkPrng(surroundings.seed, `disk ${index}`);
+    this.disk = new SimulatedDisk(surroundings.queue, diskPrng, image, (at, write) => {
+      applyWrite(at, write);
+      for (const observer of surroundings.observers) observer.onDurable(index, write, at);
+      return at;
+    });
+    this.#tasks = new TaskHost(
+      index,
+      surroundings.world,
+      forkPrng(surroundings.seed, `tasks ${index}`),
+      (input) => this.agent?.deliver(input),
+    );
+    this.fitness = new FitHost(
+      index,
+      surroundings.world,
+      forkPrng(surroundings.seed, `fitness ${index}`),
+      (input) => this.agent?.deliver(input),
+    );
+    this.clock = this.#newClock();
+    surroundings.network.onChange(() => this.agent?.runner.carrierChanged());
+  }
+
+  powerOn(): void {
+    if (this.powered) return;
+    this.powered = true;
+    this.left = false;
+    this.#boots += 1;
+    this.clock = this.#newClock();
+    this.#world.world.powerOn(this.index);
+    this.#trace(() => 'power on');
+    this.#later(between(this.#prng, 20, 200), () => this.startHeart());
+  }
+
+  /** Ends everything on it in the same moment; writes that were not synced are lost. */
+  powerOff(): void {
+    if (!this.powered) return;
+    this.#trace(() => 'power off');
+    this.#endAgent('silent');
+    this.#endHeart();
+    this.#settleImpairment();
+    this.powered = false;
+    this.frozen = false;
+    this.#goDark();
+  }
+
+  #goDark(): void {
+    this.memory = undefined;
+    this.#note = undefined;
+    this.#tasks.poweredOff();
+    this.#world.world.powerOff(this.index);
+    this.#world.devices.poweredOff(this.index);
+    for (const observer of this.#world.observers) observer.onPowerOff(this.index);
+  }
+
+  /** All processes stop; the kernel still answers for its addresses until they expire. */
+  freeze(): void {
+    if (!this.powered || this.frozen) return;
+    this.#trace(() => 'frozen');
+    this.frozen = true;
+    this.#world.world.freeze(this.index);
+    this.heart?.stall();
+    this.agent?.stall();
+  }
+
+  thaw(): void {
+    if (!this.frozen) return;
+    this.#trace(() => 'thawed');
+    this.frozen = false;
+    this.#world.world.thaw(this.index, AFTERMATH_MS);
+    this.heart?.resume();
+    this.agent?.resume();
+  }
+
+  killHeart(downMs: number): void {
+    if (this.heart === undefined) return;
+    this.#trace(() => `heart killed, down for ${Math.round(downMs)} ms`);
+    this.#endHeart();
+    this.#endAgent('closed');
+    if (this.#heartDownSinceMs === undefined) {
+      this.#heartDownSinceMs = this.#world.queue.now;
+      this.#world.world.impair(this.index);
+    }
+    this.#later(downMs, () => this.startHeart());
+  }
+
+  /**
+   * Restarts the systemd unit: the heart gets a long lease, the agent ends, the heart hands over its lease and ends, and
+   * the next one begins `downMs` later. Unlike after a crash, no service may stop.
+   */
+  restart(downMs: number): void {
+    const { heart } = this;
+    if (heart === undefined || this.#restart?.heart === heart) return;
+    this.#trace(() => `restart, down for ${Math.round(downMs)} ms`);
+    this.#restart = { heart, downMs };
+    heart.deliver({ kind: 'hand-over' });
+  }
+
+  /** If the lease is too short for the restart, the restart continues like a crash. */
+  #mayEnd(leaseMs: number): void {
+    const { heart } = this;
+    if (heart === undefined || this.#restart?.heart !== heart) return;
+    const { downMs } = this.#restart;
+    if (this.agent !== undefined) {
+      this.#endAgent('closed');
+      heart.stall();
+      this.#later(REAP_MS, () => {
+        if (!heart.alive) return;
+        heart.resume();
+        heart.deliver({ kind: 'hand-over' });
+      });
+      return;
+    }
+    if (leaseMs > 0 && leaseMs < downMs) return this.killHeart(downMs);
+    this.#endHeart();
+    this.#feedWatchdog(leaseMs);
+    this.#later(downMs, () => this.startHeart());
+  }
+
+  killAgent(): void {
+    if (this.agent === undefined) return;
+    this.#trace(() => 'agent killed');
+    this.#endAgent('closed');
+    this.#reportAgentDown();
+  }
+
+  /** The agent dies, and no new one comes up for this time. */
+  breakAgent(ms: number): void {
+    this.#agentBrokenUntil = this.#world.queue.now + ms;
+    this.killAgent();
+  }
+
+  /** A process stops for a while (SIGSTOP, swapping, a long garbage collection). */
+  stallHeart(ms: number): void {
+    const { heart } = this;
+    if (heart === undefined) return;
+    this.#trace(() => `heart stalls for ${Math.round(ms)} ms`);
+    heart.stall();
+    if (ms > SHORT_MS) this.#world.world.impair(this.index);
+    const boots = this.#boots;
+    this.#world.queue.after(ms, () => {
+      if (ms > SHORT_MS && boots === this.#boots && this.powered) {
+        this.#world.world.repair(this.index, AFTERMATH_MS);
+      } else if (ms > SHORT_MS) this.#world.world.repair(this.index, 0);
+      if (heart.alive) heart.resume();
+    });
+  }
+
+  stallAgent(ms: number): void {
+    const { agent } = this;
+    if (agent === undefined) return;
+    this.#trace(() => `agent stalls for ${Math.round(ms)} ms`);
+    agent.stall();
+    this.#world.queue.after(ms, () => {
+      if (agent.alive) agent.resume();
+    });
+  }
+
+  /** Sets the wall clock. That may change only what is displayed. */
+  stepWallClock(byMs: number): void {
+    this.clock.wallOffsetMs += byMs;
+    const offsetMs = this.clock.wallOffsetMs;
+    this.#trace(() => `wall clock steps by ${Math.round(byMs / 1000)} s`);
+    this.agent?.deliver({ kind: 'wall-clock', offsetMs });
+  }
+
+  setClockRate(rate: number): void {
+    this.clock.setRate(rate);
+    this.heart?.arm();
+    this.agent?.arm();
+  }
+
+  /** Ends all faults of resource agents. */
+  healAgents(): void {
+    this.quality = goodAgents;
+  }
+
+  request(id: number, request: ApiRequest): boolean {
+    const { agent } = this;
+    if (agent === undefined || agent.stalled) return false;
+    agent.deliver({ kind: 'request', id, request });
+    return true;
+  }
+
+  startHeart(): void {
+    if (!this.powered || this.heart !== undefined) return;
+    if (this.#heartDownSinceMs !== undefined) {
+      const short = this.#world.queue.now - this.#heartDownSinceMs <= SHORT_MS;
+      this.#heartDownSinceMs = undefined;
+      this.#world.world.repair(this.index, short ? 0 : AFTERMATH_MS);
+    }
+    this.#heartRun += 1;
+    const run = this.#heartRun;
+    const machine = this.#world.machines.heart({
+      self: this.id,
+      run,
+      memory: this.memory,
+      note: this.#note,
+      now: this.clock.now(),
+      prng: forkPrng(this.#world.seed, `heart ${this.index} ${run}`),
+    });
+    this.#trace(() => `heart starts (run ${run})`);
+    const surroundings = { queue: this.#world.queue, clock: this.clock, prng: this.#prng };
+    this.heart = new HeartProcess(machine, surroundings, {
+      send: (to, link, packet) => this.#send(to, link, packet),
+      toAgent: (message) => this.#toAgent(message),
+      carryOut: (effect) => this.#carryOut(effect),
+      trace: (input) => this.#traceItem('heart <', input),
+    });
+    if (this.frozen) this.heart.stall();
+    this.#feedWatchdog();
+    this.heart.deliver({ kind: 'wake' });
+  }
+
+  /** The watchdog runs independently of the processes, and resets the host if it is not fed in time. */
+  #feedWatchdog(moreMs = 0): void {
+    const { watchdogMs, queue } = this.#world;
+    if (watchdogMs === undefined) return;
+    const fedAtMs = queue.now;
+    this.#fedAtMs = fedAtMs;
+    const boots = this.#boots;
+    queue.after(watchdogMs + moreMs, () => {
+      const isHungry = this.powered && this.#boots === boots && this.#fedAtMs === fedAtMs;
+      if (isHungry) this.#reset('its watchdog was not fed');
+    });
+  }
+
+  #send(to: NodeId, link: LinkId, packet: Packet): void {
+    const target = this.#world.indexOf(to);
+    const number = this.#world.links.indexOf(link);
+    if (target === undefined || number < 0) return;
+    this.#world.network.send(this.index, target, number, packet);
+  }
+
+  /** The local channel keeps the order; a message is lost if the receiver has ended. */
+  #toAgent(message: HeartToAgent): void {
+    const { agent } = this;
+    if (agent === undefined) return;
+    this.#traceItem('heart > agent', message);
+    this.#toAgentAt = this.#channelTime(this.#toAgentAt);
+    this.#world.queue.call(this.#toAgentAt, () => {
+      if (this.agent === agent) agent.deliver({ kind: 'heart', message });
+    });
+  }
+
+  #toHeart(message: AgentToHeart): void {
+    const { heart, agent } = this;
+    if (heart === undefined) return;
+    this.#toHeartAt = this.#channelTime(this.#toHeartAt);
+    this.#world.queue.call(this.#toHeartAt, () => {
+      // The heart still reads what an agent wrote before it died.
+      if (this.heart === heart && (this.agent === agent || this.agent === undefined)) {
+        heart.deliver({ kind: 'agent', message });
+      }
+    });
+  }
+
+  #channelTime(last: number): number {
+    return Math.max(last, this.#world.queue.now + between(this.#prng, 0.05, 0.4));
+  }
+
+  #carryOut(effect: HostEffect): void {
+    for (const observer of this.#world.observers) observer.onHeartEffect(this.index, effect);
+    if (effect.kind !== 'renew-addresses' && effect.kind !== 'feed-watchdog') {
+      this.#traceItem('heart >', effect);
+    }
+    const { world } = this.#world;
+    switch (effect.kind) {
+      case 'start-agent':
+        this.#later(between(this.#prng, 80, 350), () => this.#startAgent());
+        break;
+      case 'kill-agent':
+        this.killAgent();
+        break;
+      case 'open-gate':
+        world.openGate(this.index, effect.gate);
+        break;
+      case 'put-down':
+        this.#putDown(effect);
+        break;
+      case 'set-address': {
+        const { request, held } = effect;
+        world.setAddress(this.index, held, (error) => this.#addressDone(request, error));
+        break;
+      }
+      case 'remove-address': {
+        const { request, held } = effect;
+        world.removeAddress(this.index, held.instance, () => this.#addressDone(request, undefined));
+        break;
+      }
+      case 'renew-addresses':
+        world.renewAddresses(
+          this.index,
+          effect.held.map((held) => held.instance),
+          effect.forMs,
+        );
+        break;
+      case 'remember':
+        this.memory = effect.memory;
+        break;
+      case 'remember-voter':
+        this.#note = effect.note;
+        break;
+      case 'remember-lease':
+        this.memory = withLease(this.memory, effect.incarnation, effect.until);
+        break;
+      case 'reset-host':
+        this.#later(0, () => this.#reset(effect.reason));
+        break;
+      case 'feed-watchdog':
+        this.#feedWatchdog();
+        break;
+      case 'may-end':
+        this.#later(0, () => this.#mayEnd(effect.leaseMs));
+        break;
+      case 'note':
+      case 'outrun': // Simulated hosts are never cloned.
+      case 'outage-announced': // They also never take down their own network.
+        break;
+      default:
+        unreachable(effect);
+    }
+  }
+
+  #putDown(effect: Extract<HostEffect, { kind: 'put-down' }>): void {
+    const { world } = this.#world;
+    const { gate, controlGroups, spared } = effect;
+    const addresses = effect.addresses.map((held) => held.instance);
+    world.putDown(this.index, gate, effect.signal, controlGroups, addresses);
+    this.#feedHeart(between(this.#prng, 1, 6), () => ({
+      kind: 'put-down-progress',
+      gate,
+      left: this.#left(gate, [...controlGroups, ...spared], addresses),
+    }));
+  }
+
+  /** What still runs, as far as the real gate can see it: its own group, the named groups, and the addresses. */
+  #left(
+    gate: number,
+    controlGroups: readonly string[],
+    addresses: readonly InstanceId[],
+  ): string[] {
+    const kernel = this.#world.world.kernel(this.index);
+    const things = kernel.reached(gate, controlGroups).map((thing) => thing.instance);
+    const held = addresses.filter((address) => kernel.holds(address, this.#world.queue.now));
+    return [...things, ...held];
+  }
+
+  #addressDone(request: number, error: string | undefined): void {
+    this.#feedHeart(0.1, () => ({ kind: 'address-done', request, error }));
+  }
+
+  #feedHeart(delayMs: number, input: () => HeartInput): void {
+    const { heart } = this;
+    this.#later(delayMs, () => {
+      if (this.heart === heart) heart?.deliver(input());
+    });
+  }
+
+  #reportAgentDown(): void {
+    this.#feedHeart(between(this.#prng, 0.5, 3), () => ({ kind: 'agent-down' }));
+  }
+
+  #reset(reason: string): void {
+    this.#trace(() => `resets itself: ${reason}`);
+    this.powerOff();
+    this.#world.queue.after(between(this.#prng, 3000, 8000), () => this.powerOn());
+  }
+
+  #startAgent(): void {
+    const { heart } = this;
+    if (!this.powered || heart === undefined || this.agent !== undefined || this.left) return;
+    if (this.#world.queue.now < this.#agentBrokenUntil) return this.#reportAgentDown();
+    this.#agentRuns += 1;
+    const run = this.#agentRuns;
+    this.#trace(() => `agent starts (run ${run})`);
+    for (const observer of this.#world.observers) {
+      observer.onAgentStart(this.index, this.disk.image);
+    }
+    const machine = this.#world.machines.node({
+      self: this.id,
+      version: VERSION,
+      level: FEATURE_LEVEL,
+      addresses: this.#addresses,
+      disk: readImage(this.disk.image),
+      seeds: this.seeds,
+      secrets: { datagramKeys: [] },
+      prng: forkPrng(this.#world.seed, `agent ${this.index} ${run}`),
+      now: this.clock.now(),
+      wallOffsetMs: this.clock.wallOffsetMs,
+      firstOperation: this.#firstOperation,
+      watchdogMs: this.#world.watchdogMs,
+    });
+    this.#firstOperation += 100_000;
+    const surroundings = { queue: this.#world.queue, clock: this.clock, prng: this.#prng };
+    const agent: AgentProcess = new AgentProcess(machine, surroundings, {
+      runner: this.#makeRunner(() => agent),
+      send: (to, message) => {
+        const target = this.#world.indexOf(to);
+        if (target !== undefined) this.#world.streams.send(this.index, target, message);
+      },
+      persist: (ticket, write) => this.disk.write(ticket, write),
+      toHeart: (message) => this.#toHeart(message),
+      peers: (peers) => this.#setPeers(peers),
+      respond: (id, response) => this.#world.respond(this.index, id, response),
+      end: (reason) => this.#later(0, () => this.#leave(reason)),
+      fence: (run) => this.#fence(run, agent),
+      cancelFence: (run) => {
+        this.#fenceRuns.delete(run);
+      },
+      sendAlert: (notification) => this.#alert(notification, agent),
+      task: (wish) => this.#tasks.do(wish),
+      checkFit: (copy) => this.fitness.check(copy),
+      findDues: (questions) => this.#tasks.findDues(questions),
+      onInput: (input) => {
+        for (const observer of this.#world.observers) observer.onNodeInput(this.index, input);
+        this.#traceItem('agent <', input);
+      },
+      onEffect: (effect) => {
+        for (const observer of this.#world.observers) observer.onNodeEffect(this.index, effect);
+        this.#traceItem('agent >', effect);
+      },
+    });
+    this.agent = agent;
+    this.#openPorts(agent);
+    if (this.frozen) agent.stall();
+    heart.deliver({ kind: 'agent-up' });
+    agent.deliver({ kind: 'wake' });
+  }
+
+  #openPorts(agent: AgentProcess): void {
+    this.disk.open({
+      persisted: (ticket) => agent.deliver({ kind: 'persisted', ticket }),
+      trouble: (reason) => agent.deliver({ kind: 'disk-trouble', reason }),
+    });
+    const name = (peer: number): NodeId => this.#nameOf(peer);
+    this.#world.streams.open(this.index, {
+      streamUp: (peer) => agent.deliver({ kind: 'stream', peer: name(peer), up: true }),
+      streamDown: (peer) => agent.deliver({ kind: 'stream', peer: name(peer), up: false }),
+      message: (peer, message) => agent.deliver({ kind: 'message', from: name(peer), message }),
+    });
+  }
+
+  #makeRunner(agent: () => AgentProcess): ResourceRunner {
+    return new ResourceRunner({
+      host: this.index,
+      world: this.#world.world,
+      prng: this.#prng,
+      now: () => this.#world.queue.now,
+      quality: () => this.quality,
+      outlets: {
+        done: (operation, result) => agent().deliver({ kind: 'operation-done', operation, result }),
+        ended: (instance, detail) =>
+          agent().deliver({ kind: 'ended', instance, detail, certain: this.#prng.chance(0.7) }),
+        toHeart: (message) => this.#toHeart(message),
+        connections: (facts) => agent().deliver({ kind: 'connections', facts }),
+        hasCarrier: () => this.#world.network.hasCarrier(this.index, 0),
+        reaches: (other) =>
+          this.#world.network.reaches(this.index, other) &&
+          this.#world.network.reaches(other, this.index),
+      },
+    });
+  }
+
+  /** A fence device completes its command even if the agent that sent it dies. */
+  #fence(run: FenceRun, agent: AgentProcess): void {
+    this.#fenceRuns.add(run.id);
+    this.#world.devices.run(run, (result) => {
+      if (!this.#fenceRuns.delete(run.id) || this.agent !== agent) return;
+      agent.deliver({ kind: 'fence-done', run: run.id, result });
+    });
+  }
+
+  /** Delivers an alert. The agent may end before it learns the result. */
+  #alert(notification: AlertNotification, agent: AgentProcess): void {
+    this.#later(ALERT_MS, () => {
+      if (this.agent !== agent) return;
+      const succeeded = this.#world.alertSink.hear(notification, this.id);
+      const result = { succeeded, reason: succeeded ? '' : 'no recipient answers' };
+      this.#later(ALERT_MS, () => {
+        if (this.agent === agent)
+          agent.deliver({ kind: 'alert-sent', id: notification.id, result });
+      });
+    });
+  }
+
+  #setPeers(peers: readonly PeerAddress[]): void {
+    const numbers: number[] = [];
+    for (const { node } of peers) {
+      const number = this.#world.indexOf(node);
+      if (number !== undefined && number !== this.index) numbers.push(number);
+    }
+    this.#world.streams.setPeers(this.index, numbers);
+  }
+
+  #leave(reason: string): void {
+    this.#trace(() => `agent ends: ${reason}`);
+    this.left = true;
+    this.#endAgent('closed');
+    this.#endHeart();
+    this.powered = false;
+    this.#goDark();
+  }
+
+  #endAgent(how: 'closed' | 'silent'): void {
+    const { agent } = this;
+    if (agent === undefined) return;
+    this.agent = undefined;
+    agent.end();
+    agent.runner.end();
+    this.disk.crash();
+    this.#world.streams.close(this.index, how);
+  }
+
+  #endHeart(): void {
+    this.heart?.end();
+    this.heart = undefined;
+  }
+
+  #settleImpairment(): void {
+    if (this.frozen) this.#world.world.repair(this.index, 0);
+    if (this.#heartDownSinceMs === undefined) return;
+    this.#heartDownSinceMs = undefined;
+    this.#world.world.repair(this.index, 0);
+  }
+
+  #newClock(): HostClock {
+    const own = between(this.#prng, 1_000, 1_000_000);
+    const drift = this.#world.driftMax * (2 * this.#prng.fraction() - 1);
+    const wall = this.#world.wallMs + between(this.#prng, -5000, 5000) - own;
+    return new HostClock(this.#world.queue, own, 1 + drift, wall + this.#world.queue.now);
+  }
+
+  #later(ms: number, action: () => void): void {
+    this.#world.world.onHost(this.index, ms, action);
+  }
+
+  #nameOf(peer: number): NodeId {
+    const name = this.#world.names[peer];
+    assert(name !== undefined, `no host ${peer}`);
+    return name;
+  }
+
+  #traceItem(prefix: string, item: { readonly kind: string }): void {
+    this.#world.trace(this.index, () => traceText(prefix, item));
+  }
+
+  #trace(text: () => string): void {
+    this.#world.trace(this.index, text);
+  }
+}
+
+/** The addresses on which a host listens: one on each link. */
+export function addressesOf(index: number, links: readonly LinkId[]): MemberAddress[] {
+  return links.map((link, number) => ({
+    link: linkId(link),
+    host: `10.0.${number}.${index + 1}`,
+    port: 7000,
+  }));
+}
+
+export function describeActivation(change: Activation): string {
+  return `${change.active ? '+' : '-'} ${change.instance} (${change.why})`;
+}

@@ -1,0 +1,73 @@
+import type { InstanceId } from '../../src/model/ids.ts';
+
+/**
+ * How long the kernel may keep an address after a renewal for `seconds`, in ms. It checks lifetimes at most once a
+ * second, so an address can live nearly a second too long.
+ */
+export function addressLifetimeMs(seconds: number = 1): number {
+  return (seconds + 1) * 1000;
+}
+
+/** Something that runs on a host, other than an address: a daemon with its processes. */
+export interface RunningThing {
+  readonly instance: InstanceId;
+  /** It runs inside the gate of this incarnation; undefined: in no gate, because it may run many times. */
+  readonly gate: number | undefined;
+  /** Its own control group outside the gate's, such as a systemd unit's; undefined: inside the gate's. */
+  readonly controlGroup: string | undefined;
+  /** It ignores SIGTERM. */
+  readonly stubborn: boolean;
+  /** A session manager has moved it out of the gate's control group, though it was started inside. */
+  readonly escaped: boolean;
+}
+
+export interface KernelAddress {
+  readonly instance: InstanceId;
+  /** It stays when the lease ends. */
+  readonly keeps: boolean;
+  expiresAtMs: number;
+}
+
+/** What the kernel of one host holds in one boot: gates, running things, addresses. True times. */
+export class HostKernel {
+  readonly gates: Map<number, boolean> = new Map();
+  readonly things: Map<InstanceId, RunningThing> = new Map();
+  readonly addresses: Map<InstanceId, KernelAddress> = new Map();
+  /** Address commands are carried out one after the other. */
+  commandsUntilMs = 0;
+
+  isOpen(gate: number | undefined): boolean {
+    return gate === undefined || this.gates.get(gate) === true;
+  }
+
+  /** The remaining processes of an incarnation. */
+  left(gate: number, nowMs: number): string[] {
+    const left: string[] = [];
+    for (const thing of this.things.values()) if (thing.gate === gate) left.push(thing.instance);
+    for (const address of this.addresses.values()) {
+      if (address.keeps === gate < 0 && address.expiresAtMs > nowMs) left.push(address.instance);
+    }
+    return left;
+  }
+
+  /** The processes that are stopped with the gate, together with the given control groups. */
+  reached(gate: number, controlGroups: readonly string[]): RunningThing[] {
+    const inGroups = [...this.things.values()].filter(({ gate: own, controlGroup, escaped }) =>
+      controlGroup === undefined ? own === gate && !escaped : controlGroups.includes(controlGroup),
+    );
+    return [...inGroups, ...this.escapedFrom(gate)];
+  }
+
+  /**
+   * Processes that were started inside the gate and are in none of the known control groups. They are found among all
+   * processes.
+   */
+  escapedFrom(gate: number): RunningThing[] {
+    return [...this.things.values()].filter((thing) => thing.gate === gate && thing.escaped);
+  }
+
+  holds(instance: InstanceId, nowMs: number): boolean {
+    const address = this.addresses.get(instance);
+    return address !== undefined && address.expiresAtMs > nowMs;
+  }
+}

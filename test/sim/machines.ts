@@ -1,0 +1,20 @@
+import type { ApiRequest, ApiResponse } from '../../src/api/requests.ts';
+import type { Instant } from '../../src/base/instant.ts';
+import type { Machine } from '../../src/base/machine.ts';
+import type {
+  HeartEffect,
+  HeartInput,
+  HeartStart,
+} from '../../src/core/membership/heart-machine.ts';
+import type { NodeEffect, NodeInput, NodeStart } from '../../src/core/node/node-io.ts';
+
+export interface AgentMachine extends Machine<NodeInput, NodeEffect> {
+  /** Answers a request that only reads, without a step. */
+  peek?(request: ApiRequest, now: Instant): ApiResponse | undefined;
+}
+
+/** Creates the machines of every simulated host. Deliberate bugs wrap them. */
+export interface Machines {
+  heart(start: HeartStart): Machine<HeartInput, HeartEffect>;
+  node(start: NodeStart): AgentMachine;
+}

@@ -1,0 +1,55 @@
+import { type InstanceId, isExclusive } from '../../src/model/ids.ts';
+
+/** Two hosts on which one exclusive instance was active at the same true time. */
+export interface DoubleOwner {
+  readonly atMs: number;
+  readonly instance: InstanceId;
+  readonly hosts: readonly [number, number];
+  /**
+   * `limit`: a known limit, outside the proof: the host or heart of the older owner was frozen, so that no process
+   * could stop the instance, and no fence device was used; or one was, and lied.
+   */
+  readonly kind: 'violation' | 'limit';
+}
+
+/** Sees from outside, in true time, what is active where. */
+export interface WorldView {
+  /** Whether an observer would find the instance active on that host now. */
+  isActive(host: number, instance: InstanceId): boolean;
+  /** Whether a double owner on that host is outside what is promised. */
+  isExcused(host: number, instance: InstanceId): boolean;
+  /** Whether others may run the instance while that host still does. */
+  mayOverlap(host: number, instance: InstanceId): boolean;
+}
+
+/** P1, judged by the world and not by what nodes believe: no exclusive instance is active on two hosts. */
+export class OwnershipJudge {
+  readonly #view: WorldView;
+  readonly #hosts: number;
+  readonly doubles: DoubleOwner[] = [];
+
+  constructor(view: WorldView, hosts: number) {
+    this.#view = view;
+    this.#hosts = hosts;
+  }
+
+  /** Called whenever an instance becomes active on a host, or its host serves again. */
+  activated(host: number, instance: InstanceId, nowMs: number): void {
+    if (!isExclusive(instance)) return;
+    for (let other = 0; other < this.#hosts; other += 1) {
+      if (other === host || !this.#view.isActive(other, instance)) continue;
+      if ([host, other].some((owner) => this.#view.mayOverlap(owner, instance))) continue;
+      const limit = this.#view.isExcused(other, instance) || this.#view.isExcused(host, instance);
+      this.doubles.push({
+        atMs: nowMs,
+        instance,
+        hosts: [other, host],
+        kind: limit ? 'limit' : 'violation',
+      });
+    }
+  }
+
+  get violation(): DoubleOwner | undefined {
+    return this.doubles.find((double) => double.kind === 'violation');
+  }
+}

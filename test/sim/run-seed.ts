@@ -1,0 +1,378 @@
+import type { StatusReport } from '../../src/api/requests.ts';
+import { canonicalJson } from '../../src/base/canonical-json.ts';
+import type { NodeEffect } from '../../src/core/node/node-io.ts';
+import { schedule } from '../../src/core/scheduler/schedule.ts';
+import { ClusterState } from '../../src/core/store/cluster-state.ts';
+import type { ClusterConfig } from '../../src/model/config.ts';
+import { fitResources } from '../../src/model/fitness.ts';
+import { primitiveOf } from '../../src/model/ids.ts';
+import { settingsOf } from '../../src/model/resource-settings.ts';
+import type { KeptDecision } from '../../src/model/saved-state.ts';
+import { mayOverlap } from '../../src/model/takeover-needs.ts';
+import { CalmChecker } from './checkers/calm-checker.ts';
+import { LogChecker } from './checkers/log-checker.ts';
+import { checkFailedStops, exclusiveInstances, missing } from './checkers/recovery-checker.ts';
+import { TakeoverChecker } from './checkers/takeover-checker.ts';
+import { TaskChecker } from './checkers/task-checker.ts';
+import { TruthChecker } from './checkers/truth-checker.ts';
+import { drawPlan, type FaultPlan, type PlanWishes, type Profile, Storm } from './fault-plan.ts';
+import { FitDrill } from './fit-drill.ts';
+import type { Machines } from './machines.ts';
+import { type Failure, Observer, Violation } from './observer.ts';
+import { between, forkPrng } from './random-streams.ts';
+import {
+  createdCluster,
+  drawResources,
+  firstVoters,
+  hostNames,
+  protect,
+  sampleConfig,
+  sampleTasks,
+  withWitness,
+} from './sample-cluster.ts';
+import { SectionLoad } from './section-load.ts';
+import { ServiceDrill, sampleServices } from './service-drill.ts';
+import { type Protection, Simulation } from './simulation.ts';
+import { ANSWER_AGE_MS } from './truth/reality.ts';
+import { Workload } from './workload.ts';
+
+/** Time within which the whole cluster must run after its first start, in ms. */
+const START_LIMIT_MS = 10_000;
+/** Rare enough to add only about a tenth to the time of a seed. */
+const SCREENS_EVERY_MS = 6000;
+/** Longer than Dmax + m. */
+const SETTLE_MS = 10_000;
+/** Time within which the cluster must recover after all faults have ended, in ms. */
+const RECOVERY_LIMIT_MS = 90_000;
+/** A lost node's services answer again within this, in ms: D + S + m, and what election, commit and start may take. */
+export const TAKEOVER_LIMIT_MS = 2500;
+
+/**
+ * A watchdog has to have reset the node for certain before anything starts elsewhere; the one of two nodes that runs
+ * less lets the other fence first.
+ */
+const waitsMs: Partial<Readonly<Record<Protection, number>>> = { watchdog: 2000, pair: 6500 };
+
+export interface RunOptions extends PlanWishes {
+  readonly seed: number;
+  /** 2 to 10; undefined: the seed draws. */
+  readonly nodes: number | undefined;
+  readonly machines: Machines;
+  /** Whether the cluster has tasks; undefined: in every third seed. */
+  readonly hasTasks?: boolean;
+  readonly trace: ((line: string) => void) | undefined;
+  readonly freeze: boolean;
+  /** Whether clients follow the list of services; undefined: the seed draws. */
+  readonly services?: boolean | undefined;
+  /**
+   * Mean time between two looks at the screens of all nodes, in ms. `usual`: rarely, and in a storm only at its end.
+   * Undefined: never.
+   */
+  readonly screensEveryMs?: number | 'usual' | undefined;
+}
+
+export interface RunResult {
+  readonly seed: number;
+  readonly nodes: number;
+  readonly profile: Profile;
+  readonly failure: Failure | undefined;
+  readonly virtualMs: number;
+  readonly hash: number;
+  readonly events: number;
+  /** Double owners that a frozen host or heart explains: the stated limit. */
+  readonly limits: number;
+  readonly losses: number;
+  readonly takeovers: number;
+  readonly fencings: number;
+  readonly commands: number;
+  readonly acknowledged: number;
+  /** Statements of screens that were compared with the world. */
+  readonly statements: number;
+  /** How long services of lost nodes were away, in ms (profile loss). */
+  readonly takeoverMs: readonly number[];
+}
+
+/** Number of decisions of which one is repeated. */
+const SAMPLE = 7;
+
+/** One run: start, random faults from the seed (safety), then recovery without faults (liveness). */
+export function runSeed(options: RunOptions): RunResult {
+  return new Run(options).result();
+}
+
+class Run {
+  readonly #options: RunOptions;
+  readonly #plan: FaultPlan;
+  readonly #config: ClusterConfig;
+  readonly #simulation: Simulation;
+  readonly #log: LogChecker;
+  readonly #takeover: TakeoverChecker;
+  readonly #calm: CalmChecker;
+  readonly #tasks: TaskChecker;
+  readonly #truth: TruthChecker | undefined;
+  readonly #workload: Workload;
+  readonly #sections: SectionLoad;
+  /** Undefined: the configuration has no services. */
+  readonly #services: ServiceDrill | undefined;
+  readonly #takeoverMs: number[] = [];
+
+  constructor(options: RunOptions) {
+    const { seed } = options;
+    const prng = forkPrng(seed, 'cluster');
+    this.#options = options;
+    this.#plan = drawPlan(seed, options);
+    const { protection } = this.#plan;
+    const drawn = options.nodes ?? prng.pick([3, 3, 4, 5, 5, 5, 6, 7]);
+    const size = protection === 'pair' ? 2 : drawn;
+    const names = hostNames.slice(0, size);
+    const hasOverlap = protection === 'none' && (size === 2 || seed % 2 === 0);
+    const resources = drawResources(prng, hasOverlap);
+    const plain = protect(sampleConfig(resources), protection, names);
+    const hasWitness = options.witness ?? forkPrng(seed, 'witness').chance(0.5);
+    const whole = hasWitness ? withWitness(plain, names) : plain;
+    const hasTasks = options.hasTasks ?? seed % 3 === 0;
+    const hasServices = options.services ?? forkPrng(seed, 'services').chance(0.25);
+    this.#config = {
+      ...whole,
+      ...(hasServices ? { services: sampleServices } : {}),
+      ...(hasTasks ? { tasks: sampleTasks } : {}),
+    };
+    this.#services = hasServices ? new ServiceDrill() : undefined;
+    this.#tasks = new TaskChecker(hasTasks ? sampleTasks : []);
+    this.#takeover = new TakeoverChecker(protection, this.#config);
+    this.#calm = new CalmChecker(names, protection === 'pair');
+    this.#log = new LogChecker(names, (entry) => {
+      this.#takeover.onCommit(entry);
+      this.#calm.onCommit(entry);
+      this.#tasks.onCommit(entry);
+    });
+    const { screensEveryMs } = options;
+    const usualMs = this.#plan.profile === 'storm' ? undefined : SCREENS_EVERY_MS;
+    const everyMs = screensEveryMs === 'usual' ? usualMs : screensEveryMs;
+    this.#truth = screensEveryMs === undefined ? undefined : new TruthChecker(everyMs);
+    this.#simulation = new Simulation({
+      seed,
+      nodes: size,
+      machines: options.machines,
+      image: createdCluster(names, firstVoters(names, protection), this.#config),
+      observers: [
+        ...[this.#log, this.#takeover, this.#calm, this.#tasks, new DecisionChecker()],
+        ...[this.#services, this.#truth].filter((observer) => observer !== undefined),
+      ],
+      driftMax: this.#plan.driftMax,
+      trace: options.trace,
+      freeze: options.freeze,
+      protection,
+    });
+    this.#takeover.watch(this.#simulation);
+    this.#truth?.watch(this.#simulation);
+    this.#services?.follow(this.#simulation);
+    const writesEveryMs = between(forkPrng(seed, 'load'), 1000, 15_000);
+    this.#workload = new Workload(this.#simulation, writesEveryMs);
+    this.#sections = new SectionLoad(this.#simulation);
+  }
+
+  result(): RunResult {
+    const simulation = this.#simulation;
+    this.#drive();
+    return {
+      seed: this.#options.seed,
+      nodes: simulation.hosts.length,
+      profile: this.#plan.profile,
+      failure: simulation.failure,
+      virtualMs: simulation.now,
+      hash: simulation.queue.hash,
+      events: simulation.queue.fired,
+      limits: simulation.world.judge.doubles.filter((double) => double.kind === 'limit').length,
+      losses: this.#takeover.losses,
+      takeovers: this.#takeover.takeovers,
+      fencings: this.#takeover.fencings,
+      commands: this.#log.last,
+      acknowledged: this.#workload.acknowledged.length,
+      statements: this.#truth?.statements ?? 0,
+      takeoverMs: this.#takeoverMs,
+    };
+  }
+
+  #drive(): void {
+    const simulation = this.#simulation;
+    const { kinds, profile } = this.#plan;
+    simulation.note(`profile ${profile}: ${kinds.map((kind) => kind.name).join(', ')}`);
+    simulation.powerOnAll();
+    if (!this.#awaitWhole('start', START_LIMIT_MS, 'started')) return;
+    const storm = new Storm(simulation, this.#plan);
+    if (profile === 'storm') this.#workload.begin();
+    this.#sections.begin();
+    this.#calm.arm(profile === 'calm');
+    // R8: hearts that have just started promise nothing, so no node can be declared lost yet.
+    if (profile === 'loss' && !simulation.runFor(SETTLE_MS)) return;
+    storm.begin();
+    if (profile === 'loss') this.#watchServices(between(forkPrng(simulation.seed, 'end'), 60, 200));
+    else simulation.runFor(between(forkPrng(simulation.seed, 'end'), 20_000, 100_000));
+    this.#calm.arm(false);
+    this.#workload.end();
+    this.#sections.end();
+    storm.heal();
+    for (const { fitness } of simulation.hosts) fitness.settle();
+    if (!this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'healed')) return;
+    if (!this.#checkServices() || !this.#checkFitness()) return;
+    if (this.#sections.readEverywhere()) this.#checkLog();
+    if (simulation.failure === undefined) this.#tasks.checkOnTime(simulation);
+    this.#checkScreensAtRest();
+  }
+
+  #checkScreensAtRest(): void {
+    const truth = this.#truth;
+    if (truth === undefined || !this.#simulation.runFor(ANSWER_AGE_MS)) return;
+    this.#judged(() => {
+      truth.ask(true);
+      const instances = this.#config.resources.flatMap(exclusiveInstances);
+      // In a storm, hosts fail without a witness and clocks are set.
+      truth.askAboutPast(instances, this.#plan.profile === 'storm' ? [] : instances);
+      return undefined;
+    });
+  }
+
+  /** In a healthy cluster, long enough after the last fault that all heartbeats count as regular. */
+  #checkServices(): boolean {
+    if (this.#services === undefined) return true;
+    if (!this.#simulation.runFor(SETTLE_MS) || !this.#services.run()) return false;
+    return this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'healed again');
+  }
+
+  #checkFitness(): boolean {
+    if (fitResources(this.#config).size === 0) return true;
+    if (!this.#simulation.runFor(SETTLE_MS) || !new FitDrill(this.#simulation).run()) return false;
+    return this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'healed again');
+  }
+
+  #checkLog(): void {
+    this.#judged(() => {
+      this.#reports().forEach((report, host) => {
+        const { image } = this.#simulation.host(host).disk;
+        this.#log.settle(host, image, report?.raft.commitIndex ?? 0);
+      });
+      this.#log.checkAcknowledged(this.#workload.acknowledged);
+      this.#log.checkAcknowledged(this.#sections.acknowledged);
+      this.#log.checkMadeOnce();
+      return undefined;
+    });
+  }
+
+  /** The result of a check, which may find a violation. */
+  #judged(check: () => string | undefined): string | undefined {
+    try {
+      return check();
+    } catch (error) {
+      const simulation = this.#simulation;
+      if (error instanceof Violation) simulation.fail(error.kind, error.rule, error.message);
+      else
+        simulation.fail('crash', 'assert', error instanceof Error ? `${error.stack}` : `${error}`);
+      return 'something else';
+    }
+  }
+
+  /** Waits until the cluster has recovered: all nodes are members, everything runs, nothing is left to do. */
+  #awaitWhole(rule: string, limitMs: number, since: string): boolean {
+    const simulation = this.#simulation;
+    const began = simulation.now;
+    let lacks: string | undefined = 'nothing was looked at';
+    let cleanAt = began + 5000;
+    while (simulation.now < began + limitMs) {
+      if (!simulation.runFor(250)) return false;
+      lacks = this.#judged(() => missing(simulation, this.#reports()));
+      if (lacks === undefined) return true;
+      simulation.trace(0, () => `still missing: ${lacks}`);
+      if (simulation.now < cleanAt) continue;
+      cleanAt = simulation.now + 5000;
+      this.#judged(() => {
+        for (const report of this.#reports()) if (report !== undefined) checkFailedStops(report);
+        return undefined;
+      });
+      this.#tidy();
+    }
+    const seconds = limitMs / 1000;
+    simulation.fail('liveness', rule, `${seconds} s after the cluster was ${since}: ${lacks}`);
+    return false;
+  }
+
+  /** What an operator does after faults: brings nodes online again and clears failures. */
+  #tidy(): void {
+    const simulation = this.#simulation;
+    const by = 'operator';
+    for (const host of simulation.hosts) host.powerOn(); // One that was asked to leave may be gone since.
+    for (let host = 0; host < simulation.hosts.length; host += 1) {
+      simulation.request(host, { kind: 'config' }, (response) => {
+        if (response.kind !== 'config') return;
+        const { nodes } = this.#config;
+        if (canonicalJson(response.config.nodes) === canonicalJson(nodes)) return;
+        const config = { ...response.config, nodes };
+        const { version: ifVersion } = response;
+        const what = 'all online';
+        simulation.queue.after(1, () => {
+          simulation.request(
+            host,
+            { kind: 'configure', config, source: by, ifVersion, by, what, dryRun: false },
+            () => {},
+          );
+        });
+      });
+      const cleanup = { kind: 'cleanup', resource: undefined, node: undefined, by } as const;
+      simulation.queue.after(100, () => simulation.request(host, cleanup, () => {}));
+    }
+  }
+
+  #reports(): (StatusReport | undefined)[] {
+    const simulation = this.#simulation;
+    return simulation.hosts.map((_host, index) => {
+      let report: StatusReport | undefined;
+      simulation.request(index, { kind: 'status' }, (response) => {
+        if (response.kind === 'status') report = response.status;
+      });
+      return report;
+    });
+  }
+
+  /** P4: after each loss every service is active again within the limit, seen by the world. */
+  #watchServices(seconds: number): void {
+    const simulation = this.#simulation;
+    const instances = this.#config.resources.flatMap(exclusiveInstances).filter((instance) => {
+      // Of two nodes one votes. If that one fails, the other one starts only what may overlap.
+      const isSurvivable = simulation.hosts.length > 2 || this.#plan.protection === 'pair';
+      return isSurvivable || mayOverlap(settingsOf(this.#config, primitiveOf(instance)));
+    });
+    let awaySince: number | undefined;
+    for (const end = simulation.now + seconds * 1000; simulation.now < end; ) {
+      if (!simulation.runFor(5)) return;
+      const away = instances.filter((id) => simulation.world.activeOn(id).length === 0);
+      if (away.length === 0) {
+        if (awaySince !== undefined) this.#takeoverMs.push(simulation.now - awaySince);
+        awaySince = undefined;
+        continue;
+      }
+      awaySince ??= simulation.now;
+      const limitMs = TAKEOVER_LIMIT_MS + (waitsMs[this.#plan.protection] ?? 0);
+      if (simulation.now - awaySince <= limitMs) continue;
+      const text = `${away.join(', ')} not active for more than ${limitMs} ms`;
+      simulation.fail('liveness', 'takeover-time', text);
+      return;
+    }
+  }
+}
+
+/** A recorded decision must be the same when it is repeated from its file. */
+export class DecisionChecker extends Observer {
+  #seen = 0;
+
+  override onNodeEffect(_host: number, effect: NodeEffect): void {
+    if (effect.kind !== 'decided') return;
+    this.#seen += 1;
+    if (this.#seen % SAMPLE !== 1) return;
+    const text = JSON.stringify(effect.decision);
+    const { decision, state, plan } = JSON.parse(text) as KeptDecision;
+    const input = ClusterState.fromImage(state.image).schedulerInput(state.wallMs);
+    const again = input === undefined ? undefined : schedule(input);
+    if (JSON.stringify(again) === JSON.stringify(plan)) return;
+    throw new Violation('safety', 'replay', `decision ${decision} is decided otherwise again`);
+  }
+}

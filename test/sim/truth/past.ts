@@ -1,0 +1,96 @@
+import type { ClusterEvent } from '../../../src/model/event.ts';
+import type { InstanceId } from '../../../src/model/ids.ts';
+import { downtimesOf, timelineOf } from '../../../src/model/timeline.ts';
+import { ANSWER_AGE_MS } from './reality.ts';
+
+/** Shorter outages may vanish between the times that two hosts have noted. */
+const OUTAGE_MS = 1000;
+/** How much shorter than it was an outage may be shown. */
+const TOLERANCE_MS = 200;
+
+interface Life {
+  /** Since when it runs on each of its present nodes. */
+  readonly since: Map<string, number>;
+  /** Undefined: it runs, or has never run. */
+  downAtMs: number | undefined;
+  readonly outagesMs: number[];
+  /** Nodes on which it ran for longer than an answer may be old. */
+  readonly stays: Set<string>;
+}
+
+/**
+ * What has really happened in a run, to be compared with `timeline` and `events` after all nodes have reported. Only
+ * lengths are compared, because the wall clocks of hosts differ.
+ */
+export class Past {
+  readonly #lives = new Map<InstanceId, Life>();
+  readonly #powerOffs: { readonly node: string; readonly incarnation: number }[] = [];
+
+  /** Of an instance that runs only once. */
+  change(instance: InstanceId, node: string, isRunning: boolean, atMs: number): void {
+    const life = this.#lives.get(instance) ?? {
+      ...{ since: new Map<string, number>(), downAtMs: undefined },
+      ...{ outagesMs: [], stays: new Set<string>() },
+    };
+    this.#lives.set(instance, life);
+    if (isRunning) {
+      if (atMs - (life.downAtMs ?? atMs) >= OUTAGE_MS)
+        life.outagesMs.push(atMs - (life.downAtMs ?? 0));
+      life.downAtMs = undefined;
+      life.since.set(node, atMs);
+      return;
+    }
+    if (atMs - (life.since.get(node) ?? atMs) > ANSWER_AGE_MS) life.stays.add(node);
+    if (life.since.delete(node) && life.since.size === 0) life.downAtMs = atMs;
+  }
+
+  /** A member has lost its power. */
+  poweredOff(node: string, incarnation: number): void {
+    this.#powerOffs.push({ node, incarnation });
+  }
+
+  /** The first power-off that the events do not mention, as the end of a sentence. */
+  forgottenLoss(events: readonly ClusterEvent[]): string | undefined {
+    const forgotten = this.#powerOffs.find(
+      ({ node, incarnation }) => !events.some(({ what }) => isEndOf(what, node, incarnation)),
+    );
+    return (
+      forgotten &&
+      `events: nothing of the power-off of ${forgotten.node} in incarnation ${forgotten.incarnation}`
+    );
+  }
+
+  /** The first node on which an instance has run, and which its timeline lacks, as the end of a sentence. */
+  forgottenPlace(events: readonly ClusterEvent[], instance: InstanceId): string | undefined {
+    const spans = timelineOf(events, (other) => other === instance);
+    const shown = new Set<string | undefined>(
+      spans.flatMap(({ node, also = [] }) => [node, ...also]),
+    );
+    const place = [...(this.#lives.get(instance)?.stays ?? [])].find((node) => !shown.has(node));
+    return place && `timeline ${instance}: nothing of its time on ${place}`;
+  }
+
+  /** Set if the downtimes of an instance are shown shorter than they were, as the end of a sentence. */
+  forgottenTime(events: readonly ClusterEvent[], instance: InstanceId): string | undefined {
+    const { outagesMs = [] } = this.#lives.get(instance) ?? {};
+    const isAsked = (other: InstanceId): boolean => other === instance;
+    const shownMs = downtimesOf(events, isAsked).map(
+      ({ fromMs, untilMs = fromMs }) => untilMs - fromMs,
+    );
+    if (sum(shownMs) >= sum(outagesMs) - TOLERANCE_MS * outagesMs.length) return undefined;
+    const text = (lengths: readonly number[]): string => lengths.map(Math.round).join(' + ') || '0';
+    return `timeline ${instance}: down for ${text(shownMs)} ms, but it was for ${text(outagesMs)} ms`;
+  }
+}
+
+function isEndOf(what: ClusterEvent['what'], node: string, incarnation: number): boolean {
+  if (!('node' in what) || what.node !== node) return false;
+  if (what.kind === 'node-joined') return what.unnoticed === incarnation;
+  return (
+    (what.kind === 'node-lost' || what.kind === 'node-left') && what.incarnation === incarnation
+  );
+}
+
+function sum(lengths: readonly number[]): number {
+  return lengths.reduce((total, ms) => total + ms, 0);
+}

@@ -1,0 +1,252 @@
+/**
+ * What a node says about the cluster, as statements that can be true or false. They are read from the tables and texts
+ * that people and monitoring systems get, not from the data behind them.
+ */
+
+import { problemsOf } from '../../../src/api/problems.ts';
+import type { StatusReport } from '../../../src/api/requests.ts';
+import type { ClusterEvent } from '../../../src/model/event.ts';
+import type { Explanation } from '../../../src/model/explain.ts';
+import { primitiveOf, type ResourceId } from '../../../src/model/ids.ts';
+import { chainTo } from '../../../src/model/resource-settings.ts';
+import { primitivesOf, resourceById } from '../../../src/model/resources.ts';
+import { timelineOf } from '../../../src/model/timeline.ts';
+import { metricsText } from '../../../src/screen/metrics-text.ts';
+import { checkedCluster } from '../../../src/screen/plugin-result.ts';
+import { resourceViews } from '../../../src/screen/resource-view.ts';
+import { seenTimeline } from '../../../src/screen/seen-timeline.ts';
+import { headlineOf, nodeTable, resourceTable } from '../../../src/screen/status-screen.ts';
+import type { Row } from '../../../src/screen/table.ts';
+
+/** Resources are primitives; a copy of a clone counts as its primitive. */
+export type Claim =
+  | { readonly kind: 'runs' | 'absent'; readonly resource: string; readonly node: string }
+  | { readonly kind: 'somewhere' | 'nowhere'; readonly resource: string }
+  /** The asked node does not know where it runs. */
+  | { readonly kind: 'unknown'; readonly resource: string }
+  /** It is being started or stopped, or has failed. */
+  | { readonly kind: 'unsettled'; readonly resource: string }
+  | { readonly kind: 'up' | 'away'; readonly node: string }
+  | { readonly kind: 'nodes-up'; readonly count: number };
+
+export interface Statement {
+  /** The command, and the words in its output. */
+  readonly said: string;
+  readonly claim: Claim;
+}
+
+/** The statements of `status` (the status page has the same tables), `check` and `/metrics`. */
+export function statusStatements(status: StatusReport): readonly Statement[] {
+  const changing = changingResources(status);
+  return [
+    ...headStatements(status),
+    ...nodeStatements(status, changing),
+    ...resourceStatements(status),
+    ...problemStatements(status),
+    ...checkStatements(status, changing),
+    ...metricStatements(status, changing),
+  ];
+}
+
+/** The statements of `why`. */
+export function whyStatements(
+  status: StatusReport,
+  resource: string,
+  { statement, state }: Explanation,
+): readonly Statement[] {
+  const parts = primitivesIn(status, resource);
+  const nodes = nodesOf(status);
+  const claims: Claim[] = [];
+  const places = /(?<!part of )\b(\S+) runs on ([^;.]+)/g;
+  for (const [, name = '', where = ''] of statement.matchAll(places)) {
+    const named = name === 'it' ? parts : primitivesIn(status, name);
+    for (const node of namesIn(where, nodes)) claims.push(...each('runs', named, node));
+  }
+  const [, absentOn] = /; it does not run on (\S+)$/.exec(statement) ?? [];
+  const changing = changingResources(status);
+  const steady = parts.filter((part) => !changing.has(part));
+  if (absentOn !== undefined) claims.push(...each('absent', steady, absentOn));
+  const [only, second] = parts;
+  if (only !== undefined && second === undefined && isSingle(status, only)) {
+    if (state === 'running') claims.push({ kind: 'somewhere', resource: only });
+    if (state === 'stopped' && steady.length > 0) claims.push({ kind: 'nowhere', resource: only });
+    if (state === 'unknown' && steady.length > 0) claims.push({ kind: 'unknown', resource: only });
+  }
+  return claims.map((claim) => ({ said: `why ${resource}: "${statement}"`, claim }));
+}
+
+/** The statement of the last line of `timeline`: where a resource that runs only once is "until now". */
+export function timelineStatements(
+  status: StatusReport,
+  resource: string,
+  events: readonly ClusterEvent[],
+): readonly Statement[] {
+  if (!allPrimitives(status).includes(resource) || !isSingle(status, resource)) return [];
+  const last = seenTimeline(
+    status,
+    timelineOf(events, (instance) => instance === resource),
+  ).at(-1);
+  if (last === undefined || changingResources(status).has(resource)) return [];
+  const { node, also = [], isUnknown } = last;
+  if (node === undefined) {
+    const said = `timeline ${resource}: "${isUnknown ? 'unknown' : 'away'} until now (${last.why})"`;
+    return [{ said, claim: { kind: isUnknown ? 'unknown' : 'nowhere', resource } }];
+  }
+  const said = `timeline ${resource}: "${[node, ...also].join(' ')} until now"`;
+  return [node, ...also].map((place) => ({ said, claim: { kind: 'runs', resource, node: place } }));
+}
+
+/** Those of which the screen says that they may be there or not. */
+function changingResources(status: StatusReport): ReadonlySet<string> {
+  const steady: readonly string[] = ['running', 'stopped', 'unknown'];
+  const views = resourceViews(status).filter(({ state }) => !steady.includes(state));
+  return new Set(views.map(({ name }) => name));
+}
+
+function headStatements(status: StatusReport): readonly Statement[] {
+  const { rest } = headlineOf(status, 0);
+  return [
+    { said: `status: "${rest}"`, claim: { kind: 'nodes-up', count: Number.parseInt(rest, 10) } },
+  ];
+}
+
+function nodeStatements(status: StatusReport, changing: ReadonlySet<string>): readonly Statement[] {
+  const steady = allPrimitives(status).filter((name) => !changing.has(name));
+  const { head, rows } = nodeTable(status);
+  return rows.flatMap((row) => {
+    const cells = textsOf(row);
+    const [node = ''] = (cells[0] ?? '').split(' ');
+    const [state = '', runs = ''] = ['STATE', 'RUNS'].map((name) => cells[head.indexOf(name)]);
+    const isMember = ['online', 'standby', 'maintenance', 'leaving'].includes(state);
+    const claims: Claim[] = isMember ? [{ kind: 'up', node }] : [];
+    if (!isMember) claims.push({ kind: 'away', node });
+    const listed = runs.split(' ');
+    const isComplete = node === status.self || (isMember && runs !== 'unknown');
+    for (const resource of steady) {
+      if (listed.includes(resource)) claims.push({ kind: 'runs', resource, node });
+      else if (isComplete) claims.push({ kind: 'absent', resource, node });
+    }
+    return claims.map((claim) => ({ said: `status: "${cells.join(' ')}"`, claim }));
+  });
+}
+
+function resourceStatements(status: StatusReport): readonly Statement[] {
+  const views = resourceViews(status).filter(({ kind }) => kind === 'primitive');
+  return resourceTable(status, views).rows.flatMap((row) => {
+    const cells = textsOf(row);
+    const [resource = '', state = '', places = ''] = cells;
+    const claims = stateClaims(status, resource, state.split(' ')[0] ?? '');
+    const nodes = state.startsWith('running') ? namesIn(places, nodesOf(status)) : [];
+    return [...claims, ...nodes.flatMap((node) => each('runs', [resource], node))].map((claim) => ({
+      said: `status: "${cells.join(' ')}"`,
+      claim,
+    }));
+  });
+}
+
+function stateClaims(status: StatusReport, resource: string, state: string): readonly Claim[] {
+  if (state === 'running') return [{ kind: 'somewhere', resource }];
+  if (state === 'unknown') return [{ kind: 'unknown', resource }];
+  if (state !== 'stopped') return [{ kind: 'unsettled', resource }];
+  // Copies of a clone continue on a node that is no member.
+  return isSingle(status, resource) ? [{ kind: 'nowhere', resource }] : [];
+}
+
+function problemStatements(status: StatusReport): readonly Statement[] {
+  const all = allPrimitives(status);
+  const exclusive = all.filter((name) => isSingle(status, name));
+  return problemsOf(status).flatMap(({ text, about = '', code }) => {
+    const claims: Claim[] = [];
+    const [, alone] = /continues alone and runs ([^.]+)/.exec(text) ?? [];
+    if (alone !== undefined) claims.push(...each('runs', namesIn(alone, all), status.self));
+    const [, stopped] = /^\S+ has stopped ([^:]+)/.exec(text) ?? [];
+    if (stopped !== undefined) claims.push(...each('absent', namesIn(stopped, all), about));
+    const ended = /(?:stopped its exclusive resources|; its resources have stopped)([^:]*)/.exec(
+      text,
+    );
+    if (ended !== null) {
+      const left = namesIn(ended[1] ?? '', all);
+      const others = exclusive.filter((name) => !left.includes(name));
+      claims.push(...each('absent', others, about));
+    }
+    if (code === 'resource-not-running' && exclusive.includes(about)) {
+      claims.push({ kind: 'nowhere', resource: about });
+    }
+    return claims.map((claim) => ({ said: `status: "${text}"`, claim }));
+  });
+}
+
+/** OK means that each resource runs which should, unless it is being moved at this moment. */
+function checkStatements(
+  status: StatusReport,
+  changing: ReadonlySet<string>,
+): readonly Statement[] {
+  const { state, summary, figures } = checkedCluster(status);
+  const count = figures.find(({ label }) => label === 'nodes')?.value ?? 0;
+  const claims: Claim[] = [{ kind: 'nodes-up', count }];
+  if (state === 'OK') {
+    const planned = new Set<string>(status.actions.map(({ instance }) => primitiveOf(instance)));
+    for (const { name, kind, stoppedByWish } of resourceViews(status)) {
+      const isDue = kind === 'primitive' && !stoppedByWish && !changing.has(name);
+      if (isDue && !planned.has(name)) claims.push({ kind: 'somewhere', resource: name });
+    }
+  }
+  return claims.map((claim) => ({ said: `check: "${state} - ${summary}"`, claim }));
+}
+
+function metricStatements(
+  status: StatusReport,
+  changing: ReadonlySet<string>,
+): readonly Statement[] {
+  const samples = metricsText(status).matchAll(
+    /^holdfast_(resource_\w+|node_online)\{(.*)\} (\d)$/gm,
+  );
+  return [...samples].flatMap(([line, name, labels = '', value]) => {
+    const label = (key: string): string =>
+      new RegExp(`\\b${key}="([^"]*)"`).exec(labels)?.[1] ?? '';
+    const [resource, node] = [label('resource'), label('node')];
+    const claims: Claim[] = [];
+    if (name === 'node_online') claims.push({ kind: value === '1' ? 'up' : 'away', node });
+    if (name === 'resource_state') claims.push(...stateClaims(status, resource, label('state')));
+    if (!changing.has(resource)) {
+      if (name === 'resource_place') claims.push({ kind: 'runs', resource, node });
+      if (name === 'resource_running' && value === '1')
+        claims.push({ kind: 'somewhere', resource });
+      if (name === 'resource_running' && value === '0') {
+        claims.push({ kind: 'absent', resource, node: status.self });
+      }
+    }
+    return claims.map((claim) => ({ said: `metrics: ${line}`, claim }));
+  });
+}
+
+function each(kind: 'runs' | 'absent', resources: readonly string[], node: string): Claim[] {
+  return resources.map((resource) => ({ kind, resource, node }));
+}
+
+function namesIn(text: string, names: readonly string[]): readonly string[] {
+  const words = text.split(/[\s,]+/);
+  return names.filter((name) => words.includes(name));
+}
+
+function nodesOf({ facts }: StatusReport): readonly string[] {
+  return facts.members.map(({ node }) => node);
+}
+
+function allPrimitives({ resources }: StatusReport): readonly string[] {
+  return resources.flatMap(primitivesOf).map(({ id }) => id);
+}
+
+function primitivesIn(status: StatusReport, name: string): readonly string[] {
+  const [id = ''] = name.split(':');
+  const resource = resourceById(status, id as ResourceId);
+  return resource === undefined ? [] : primitivesOf(resource).map((primitive) => primitive.id);
+}
+
+function isSingle(status: StatusReport, name: string): boolean {
+  return chainTo(status.resources, name as ResourceId).every(({ kind }) => kind !== 'clone');
+}
+
+function textsOf(row: Row): readonly string[] {
+  return row.map((cell) => (typeof cell === 'string' ? cell : cell.text).trim());
+}
