@@ -39,7 +39,8 @@ export class HostCommands {
     if (running.length >= RUNNING_MAX) {
       throw new Error(`${RUNNING_MAX} commands of administrators already run there`);
     }
-    const cell = this.#gate.makeCell(undefined, commandPlace, `run-${command}`);
+    // Without control groups the name is the mark of the processes, and several nodes may share a machine.
+    const cell = this.#gate.makeCell(undefined, commandPlace, `run-${command}-${this.#node}`);
     if (cell === undefined) throw new Error('no control group can be made');
     const environment = { HOLDFAST_NODE: this.#node };
     try {
