@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { storedTexts } from '../src/model/stored-texts.ts';
 import { VERSION } from '../src/model/version.ts';
-import { bannedNames, type Floor, floors } from './tidy/floors.ts';
+import { bannedNames, type Floor, floors, layerPath } from './tidy/floors.ts';
 import { bannedIdentifiers, bannedLines, proseOf } from './tidy/plain-words.ts';
 import { fileSizes, functionSizes } from './tidy/sizes.ts';
 import { SourceCutter } from './tidy/source-text.ts';
@@ -70,10 +70,11 @@ function scripts(): readonly string[] {
 
 describe('floors', () => {
   function floorOf(path: string): Floor | undefined {
-    return floors.find(({ folder }) => path.startsWith(`src/${folder}/`));
+    return floors.find(({ folder }) => layerPath(path).startsWith(`src/${folder}/`));
   }
 
-  function isBelow(target: string, folders: readonly string[] | undefined): boolean {
+  function isBelow(path: string, folders: readonly string[] | undefined): boolean {
+    const target = layerPath(path);
     return (
       folders?.some(
         (folder) => target === `src/${folder}` || target.startsWith(`src/${folder}/`),

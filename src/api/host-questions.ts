@@ -1,7 +1,7 @@
+import type { PartEnd } from '../features/tasks/model.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
 import type { Lack } from '../model/readiness/lacks.ts';
 import type { Need } from '../model/readiness/needs.ts';
-import type { PartEnd } from '../model/tasks.ts';
 import type { HostCheckUp } from './host-check-up.ts';
 import type { HostCommandQuestion, HostCommandState } from './host-commands.ts';
 

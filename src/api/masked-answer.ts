@@ -1,7 +1,7 @@
+import { unitOfTask } from '../features/tasks/model.ts';
 import { type AccessRole, includesRole } from '../model/access.ts';
 import { maskSecrets, SECRET_MASK, withTexts } from '../model/mask-secrets.ts';
 import { withoutSecrets } from '../model/redactor.ts';
-import { unitOfTask } from '../model/tasks.ts';
 import type { ApiResponse } from './requests.ts';
 
 /**

@@ -1,4 +1,8 @@
 import { sortedTexts } from '../base/order.ts';
+import { coordinationProblems } from '../features/coordination/problems.ts';
+import { farmProblems } from '../features/farms/problems.ts';
+import { serviceProblems } from '../features/services/problems.ts';
+import { taskProblems } from '../features/tasks/problems.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { spanText } from '../model/duration.ts';
 import { listText } from '../model/reason-text.ts';
@@ -8,9 +12,7 @@ import { isStateless } from '../model/survival.ts';
 import { unsteadyNodes } from '../model/unsteady.ts';
 import { clockProblems } from './clock-problems.ts';
 import { connectionProblems } from './connection-problems.ts';
-import { coordinationProblems } from './coordination-problems.ts';
 import { downProblem } from './down-problem.ts';
-import { farmProblems } from './farm-problems.ts';
 import { fencingProblems } from './fencing-problems.ts';
 import { linkProblems, singlePathProblems } from './link-problems.ts';
 import { interimProblem, ownProblems } from './own-problems.ts';
@@ -23,9 +25,7 @@ import { missingNodeProblems } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';
 import { resourceProblems } from './resource-problems.ts';
 import { seenStatus } from './seen-status.ts';
-import { serviceProblems } from './service-problems.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
-import { taskProblems } from './task-problems.ts';
 import { twoNodeText } from './two-node-report.ts';
 import { unstoppableProblems } from './unstoppable-problems.ts';
 

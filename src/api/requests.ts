@@ -1,7 +1,11 @@
+import type { AlertConfig, AlertResult, AlertStatus } from '../features/alerts/model.ts';
+import type { CoordinationReport } from '../features/coordination/problems.ts';
+import type { FarmReport } from '../features/farms/problems.ts';
+import type { Catalog } from '../features/services/model/catalog.ts';
+import type { ServiceReport } from '../features/services/problems.ts';
+import type { TaskReport } from '../features/tasks/problems.ts';
 import type { AgentMetadata } from '../model/agent-metadata.ts';
-import type { AlertConfig, AlertResult, AlertStatus } from '../model/alerts.ts';
 import type { AuditRecord } from '../model/audit.ts';
-import type { Catalog } from '../model/catalog.ts';
 import type { ClusterConfig, DefaultsConfig } from '../model/config.ts';
 import type { ConfigProblem } from '../model/config-file/config-problem.ts';
 import type { ConfigRevision } from '../model/config-revision.ts';
@@ -13,15 +17,11 @@ import type { Assignment, FailureBan, Placement, PlannedAction } from '../model/
 import type { DecisionSummary, SavedState } from '../model/saved-state.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
 import type { ClusterStatus, MemberAddress } from '../model/status.ts';
-import type { CoordinationReport } from './coordination-problems.ts';
 import type { DeclaredRequest } from './declared/declared.ts';
-import type { FarmReport } from './farm-problems.ts';
 import type { FencingReport } from './fencing-report.ts';
 import type { BegunCommand } from './host-commands.ts';
 import type { HostResponse } from './host-questions.ts';
 import type { OwnReport } from './seen-status.ts';
-import type { ServiceReport } from './service-problems.ts';
-import type { TaskReport } from './task-problems.ts';
 import type { TwoNodeReport } from './two-node-report.ts';
 
 /** Version of the control API: grows when an answer loses or changes a field. */

@@ -1,3 +1,4 @@
+import { fitnessProblems } from '../features/fit/problems.ts';
 import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { explain, explainInstance } from '../model/explain.ts';
@@ -14,7 +15,6 @@ import { primitivesOf } from '../model/resources.ts';
 import type { InstanceStatus, MemberStatus } from '../model/status.ts';
 import { banProblems } from './ban-problems.ts';
 import { copyProblems } from './copy-problems.ts';
-import { fitnessProblems } from './fitness-problems.ts';
 import { awaitsPromotion } from './primary-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { isOutdated } from './seen-status.ts';

@@ -1,4 +1,4 @@
-import { webhookPlace } from '../model/alerts.ts';
+import { webhookPlace } from '../features/alerts/model.ts';
 import type { Setting } from '../model/config-file/edit-parts.ts';
 import { parseSettings } from './change-settings.ts';
 import { UserError } from './user-error.ts';
@@ -12,7 +12,7 @@ export async function alertSettings(
   alert: string,
   words: readonly string[],
 ): Promise<readonly Setting[]> {
-  const { isSecretParameter } = await import('../model/config-file/read-alerts.ts');
+  const { isSecretParameter } = await import('../features/alerts/config.ts');
   const settings = await parseSettings(words.map(asWritten), example);
   const secret = settings.find(
     ({ path: [head, name], value }) =>

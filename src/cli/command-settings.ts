@@ -1,5 +1,5 @@
+import { alertSettings } from '../features/alerts/config/settings.ts';
 import { optionsByPath } from '../model/config-file/option-paths.ts';
-import { alertSettings } from '../model/settings/alerts.ts';
 import { cloneSettings } from '../model/settings/copies.ts';
 import { fenceDeviceSettings } from '../model/settings/fencing.ts';
 import { nodeSettings } from '../model/settings/nodes.ts';

@@ -1,7 +1,7 @@
 import type { StatusReport } from '../api/requests.ts';
 import { nearestWord } from '../base/nearest-word.ts';
+import { farmOf } from '../features/farms/model.ts';
 import type { ClusterConfig, ResourceConfig } from '../model/config.ts';
-import { farmOf } from '../model/farm.ts';
 import { primitiveOf } from '../model/ids.ts';
 import { UserError } from './user-error.ts';
 

@@ -34,7 +34,7 @@ export async function refuseLateProblems(
   const zones =
     config.tasks === undefined
       ? []
-      : (await import('../calendar/zone-problems.ts')).zoneProblems(config);
+      : (await import('../features/tasks/calendar/zone-problems.ts')).zoneProblems(config);
   const found = [
     ...masksForSecrets(config, seesSecrets ? present?.config : undefined),
     ...addressProblems(config, present?.members ?? [], present?.config),

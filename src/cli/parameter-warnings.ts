@@ -1,17 +1,17 @@
 import { canonicalJson } from '../base/canonical-json.ts';
 import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient } from '../client/control-client.ts';
+import { oversizedTasks } from '../features/tasks/config/oversized-tasks.ts';
+import { tasksById, unitOfTask } from '../features/tasks/model.ts';
 import { agentName } from '../model/agent-spec.ts';
 import { cloneMeta, cloneShapeOf } from '../model/clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../model/config.ts';
 import { doubtfulCommands } from '../model/config-file/doubtful-commands.ts';
 import { earlyAddressStops } from '../model/config-file/early-address-stop.ts';
-import { oversizedTasks } from '../model/config-file/oversized-tasks.ts';
 import { fencingDoubt } from '../model/config-file/unproven-fencing.ts';
 import { instanceId, type NodeId } from '../model/ids.ts';
 import { lackLines } from '../model/readiness/lacks.ts';
 import { allPrimitives, primitiveById } from '../model/resources.ts';
-import { tasksById, unitOfTask } from '../model/tasks.ts';
 import { lacksWith } from './lacks-with.ts';
 import { unstoppableWarnings } from './unstoppable-warnings.ts';
 

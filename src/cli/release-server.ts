@@ -1,7 +1,7 @@
-import { servingNodes } from '../api/coordination-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient } from '../client/control-client.ts';
+import { servingNodes } from '../features/coordination/problems.ts';
 import { UserError } from './user-error.ts';
 import { poll } from './wait-until-settled.ts';
 

@@ -1,7 +1,7 @@
 import type { ControlClient } from '../client/control-client.ts';
+import { hasPart } from '../features/tasks/model/part-set.ts';
+import type { EndedParts, PartEnd, TaskStatus } from '../features/tasks/model.ts';
 import { type NodeId, resourceId } from '../model/ids.ts';
-import { hasPart } from '../model/part-set.ts';
-import type { EndedParts, PartEnd, TaskStatus } from '../model/tasks.ts';
 import { UserError } from './user-error.ts';
 
 export interface FailedPart extends PartEnd {

@@ -1,5 +1,5 @@
 import type { ControlClient } from '../client/control-client.ts';
-import { type TaskConfig, type TaskStatus, tasksById } from '../model/tasks.ts';
+import { type TaskConfig, type TaskStatus, tasksById } from '../features/tasks/model.ts';
 import { checkKnown } from './known-names.ts';
 import type { TaskView } from './render/task-lines.ts';
 
@@ -14,7 +14,7 @@ export async function taskViews(
   const { config } = await client.config();
   const { tasks = [] } = config;
   if (tasks.length === 0) return [];
-  const { nextDue } = await import('../calendar/due-times.ts');
+  const { nextDue } = await import('../features/tasks/calendar/due-times.ts');
   const statuses = new Map((await taskStatuses(client)).map((status) => [status.task, status]));
   const next = (schedule: string, timeZone: string, afterMs: number): number | undefined =>
     nextDue(schedule, timeZone, afterMs, level);

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { otherExitCodes } from '../api/exit-codes.ts';
+import type { ArrayRun, TaskEnd, TaskStatus } from '../features/tasks/model.ts';
 import { spanText } from '../model/duration.ts';
-import type { ArrayRun, TaskEnd, TaskStatus } from '../model/tasks.ts';
 import { paintFor } from '../screen/paint.ts';
 import { safeText } from '../screen/safe-text.ts';
 import { LastingNote } from './lasting-note.ts';

@@ -8,10 +8,13 @@ import {
 } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { servingNodes } from '../api/coordination-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import type { ControlClient } from '../client/control-client.ts';
-import { coordinationPlace, restoredSnapshot } from '../model/coordination-place.ts';
+import {
+  coordinationPlace,
+  restoredSnapshot,
+} from '../features/coordination/model/coordination-place.ts';
+import { servingNodes } from '../features/coordination/problems.ts';
 import type { NodeId } from '../model/ids.ts';
 import { nodeDirectories } from '../model/node-directories.ts';
 import { listText } from '../model/reason-text.ts';

@@ -1,13 +1,13 @@
 import { string } from '@oclif/core/args';
 import { string as textFlag } from '@oclif/core/flags';
 import type { Arg, FlagInput } from '@oclif/core/interfaces';
-import { servingNodes } from '../api/coordination-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { ClusterError } from '../client/cluster-error.ts';
-import { coordinationSettings } from '../model/settings/coordination.ts';
-import type { TreeClient } from '../tree-client/tree-client.ts';
-import type { TreeServer } from '../tree-client/tree-connection.ts';
-import type { TreeReason } from '../tree-client/tree-error.ts';
+import type { TreeClient } from '../features/coordination/client/tree-client.ts';
+import type { TreeServer } from '../features/coordination/client/tree-connection.ts';
+import type { TreeReason } from '../features/coordination/client/tree-error.ts';
+import { coordinationSettings } from '../features/coordination/config/settings.ts';
+import { servingNodes } from '../features/coordination/problems.ts';
 import { ClusterCommand } from './cluster-command.ts';
 import { readInput } from './config-input.ts';
 import { UserError } from './user-error.ts';
@@ -79,8 +79,8 @@ export async function withTreeAt<T>(
   authFile: string | undefined,
   work: (tree: TreeClient) => Promise<T>,
 ): Promise<T> {
-  const { TreeConnection } = await import('../tree-client/tree-connection.ts');
-  const { TreeClient: Client } = await import('../tree-client/tree-client.ts');
+  const { TreeConnection } = await import('../features/coordination/client/tree-connection.ts');
+  const { TreeClient: Client } = await import('../features/coordination/client/tree-client.ts');
   try {
     const connection = await TreeConnection.open(server);
     try {
@@ -96,7 +96,9 @@ export async function withTreeAt<T>(
 }
 
 async function commandError(error: unknown): Promise<unknown> {
-  const { ConnectionError, TreeError } = await import('../tree-client/tree-error.ts');
+  const { ConnectionError, TreeError } = await import(
+    '../features/coordination/client/tree-error.ts'
+  );
   if (error instanceof ConnectionError) {
     const hint = 'holdfast status; journalctl -u holdfast-coordination -e';
     const text = `the coordination service does not answer: ${error.message}`;

@@ -1,8 +1,8 @@
 import { connect } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import { servingNodes } from '../api/coordination-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import type { ControlClient } from '../client/control-client.ts';
+import { servingNodes } from '../features/coordination/problems.ts';
 import { listText } from '../model/reason-text.ts';
 import { UserError } from './user-error.ts';
 import { POLL_MS, poll } from './wait-until-settled.ts';

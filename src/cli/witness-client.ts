@@ -1,8 +1,12 @@
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { ErrorCode } from '../api/requests.ts';
-import { witnessPlace } from '../model/witness-place.ts';
-import type { ClusterReport, WitnessAnswer, WitnessRequest } from '../witness/witness-protocol.ts';
+import { witnessPlace } from '../features/witness/model.ts';
+import type {
+  ClusterReport,
+  WitnessAnswer,
+  WitnessRequest,
+} from '../features/witness/process/witness-protocol.ts';
 import { UserError } from './user-error.ts';
 
 const START_HINT = 'systemctl enable --now holdfast-witness';

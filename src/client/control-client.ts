@@ -14,7 +14,7 @@ import type {
   ReportPart,
 } from '../api/host-questions.ts';
 import type { ApiResponse, StatusReport } from '../api/requests.ts';
-import type { Catalog } from '../model/catalog.ts';
+import type { Catalog } from '../features/services/model/catalog.ts';
 import type { SavedState } from '../model/saved-state.ts';
 import { ClusterError } from './cluster-error.ts';
 import { type Exchange, exchange } from './exchange.ts';

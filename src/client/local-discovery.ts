@@ -1,4 +1,4 @@
-import { discoveryPlace, localSocket } from '../model/discovery.ts';
+import { discoveryPlace, localSocket } from '../features/services/model/discovery.ts';
 import { nodeDirectories } from '../model/node-directories.ts';
 import { ClusterError } from './cluster-error.ts';
 import { LateAnswer, type Reply, replyTo } from './exchange.ts';

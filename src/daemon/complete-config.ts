@@ -38,7 +38,7 @@ export async function completeConfig(
 }
 
 async function unknownZones(config: ClusterConfig): Promise<readonly LateProblem[]> {
-  const { zoneProblems } = await import('../calendar/zone-problems.ts');
+  const { zoneProblems } = await import('../features/tasks/calendar/zone-problems.ts');
   return zoneProblems(config);
 }
 

@@ -6,12 +6,13 @@ import type { ApiRequest, ApiResponse, NodeLinks } from '../api/requests.ts';
 import { endText } from '../base/program-end.ts';
 import type { PeerMessage } from '../core/node/peer-message.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
+import { type AlertPlaces, sendAlert } from '../features/alerts/host/alert-sender.ts';
+import type { TaskPort } from '../features/tasks/port.ts';
 import type { HostView } from '../host/host-view.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import type { MemberAddress } from '../model/status.ts';
-import { type AlertPlaces, sendAlert } from '../runtime/alerts/alert-sender.ts';
 import type { Gate } from '../runtime/gate/gate.ts';
 import { hasSystemd } from '../runtime/has-systemd.ts';
 import { journal } from '../runtime/journal.ts';
@@ -28,7 +29,6 @@ import { PackageCarrier, type PackageMessage } from './package-carrier.ts';
 import { installCode, installLog, PackageStore } from './package-store.ts';
 import { type NodeQuestion, PeerQuestions, type QuestionMessage } from './peer-questions.ts';
 import { refusalWords } from './refusals.ts';
-import type { TaskPort } from './task-port.ts';
 
 /** Messages between agents, beside those of their state machines. */
 export type AgentMessage = AuthorityMessage | PackageMessage | QuestionMessage;

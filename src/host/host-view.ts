@@ -1,9 +1,9 @@
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
+import type { PartEnd } from '../features/tasks/model.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import type { ClusterStatus, MemberAddress } from '../model/status.ts';
-import type { PartEnd } from '../model/tasks.ts';
 
 /** What runs of tasks on this host have left. */
 export interface TaskOutputs {

@@ -1,4 +1,4 @@
-import type { AlertStatus } from './alerts.ts';
+import type { AlertStatus } from '../features/alerts/model.ts';
 import type { ClusterConfig } from './config.ts';
 import type { LocalHappening } from './event.ts';
 import type { FenceAction, FenceCause, FenceTry } from './fencing.ts';

@@ -1,19 +1,19 @@
+import type { AlertConfig } from '../features/alerts/model.ts';
+import type { CoordinationConfig } from '../features/coordination/model.ts';
+import type { FarmConfig } from '../features/farms/model.ts';
+import type { DiscoveryConfig } from '../features/services/model/discovery.ts';
+import type { ServiceConfig } from '../features/services/model.ts';
+import type { TaskConfig } from '../features/tasks/model.ts';
 import type { AgentSpec } from './agent-spec.ts';
-import type { AlertConfig } from './alerts.ts';
 import type { Condition } from './condition.ts';
-import type { CoordinationConfig } from './coordination.ts';
-import type { DiscoveryConfig } from './discovery.ts';
-import type { FarmConfig } from './farm.ts';
 import type { FencingConfig } from './fencing.ts';
 import type { NodeId, ResourceId } from './ids.ts';
-import type { ServiceConfig } from './service.ts';
 import { clusterSettings } from './settings/cluster.ts';
 import type { bundleSettings, cloneSettings } from './settings/copies.ts';
 import { nodeSettings } from './settings/nodes.ts';
 import type { guestSettings, monitorSettings } from './settings/operations.ts';
 import { resourceSettings } from './settings/resources.ts';
 import { type Complete, complete, type Given } from './settings/setting.ts';
-import type { TaskConfig } from './tasks.ts';
 
 export { FOREVER_MS, UNLIMITED } from './settings/setting.ts';
 

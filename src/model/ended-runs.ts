@@ -1,4 +1,4 @@
-import type { TaskWish } from './tasks.ts';
+import type { TaskWish } from '../features/tasks/model.ts';
 
 /** More entries than an agent applies before it saves how far it has come. */
 const REMEMBERED_ENTRIES = 2000;

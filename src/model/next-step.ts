@@ -1,6 +1,6 @@
+import { farmOfOnRule } from '../features/farms/model.ts';
 import { causeKindOf, causeKinds, inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
-import { farmOfOnRule } from './farm.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
 import { reinitCommand } from './pgsql-agent.ts';
 import type { Reason, ReasonOf } from './reason.ts';

@@ -1,10 +1,10 @@
-import { servingNodes } from '../api/coordination-problems.ts';
 import { isAtRisk, presentSurvival } from '../api/present-survival.ts';
 import { problemsOf } from '../api/problems.ts';
 import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { nodesInReach } from '../api/seen-status.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
+import { servingNodes } from '../features/coordination/problems.ts';
 import { spanText } from '../model/duration.ts';
 import { highestLoad, loadText } from '../model/load.ts';
 import { counted, listText } from '../model/reason-text.ts';

@@ -1,10 +1,10 @@
-import { alerts } from './alerts/alerts.ts';
-import { coordination } from './coordination/coordination.ts';
-import { farms } from './farms/farms.ts';
+import { alerts } from '../features/alerts/state.ts';
+import { coordination } from '../features/coordination/state.ts';
+import { farms } from '../features/farms/state.ts';
+import { services } from '../features/services/state.ts';
+import { tasks } from '../features/tasks/state.ts';
 import { kept } from './kept/kept.ts';
 import type { Section } from './section.ts';
-import { services } from './services/services.ts';
-import { tasks } from './tasks/tasks.ts';
 import { tickets } from './tickets/tickets.ts';
 import { tokens } from './tokens/tokens.ts';
 

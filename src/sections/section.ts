@@ -1,7 +1,8 @@
 import type { Instant } from '../base/instant.ts';
 import type { Prng } from '../base/prng.ts';
+import type { AlertNotification } from '../features/alerts/model.ts';
+import type { DueQuestion } from '../features/tasks/model.ts';
 import type { AccessRole } from '../model/access.ts';
-import type { AlertNotification } from '../model/alerts.ts';
 import type { SectionKind } from '../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig, Rule } from '../model/config.ts';
 import type { ClusterEvent, Happening } from '../model/event.ts';
@@ -10,7 +11,6 @@ import type { Outcome, RefusalCode } from '../model/outcome.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
 import type { MemberStatus } from '../model/status.ts';
-import type { DueQuestion } from '../model/tasks.ts';
 import type { SectionCommandLine } from './section-command-line.ts';
 import type { SectionWorkload } from './section-workload.ts';
 

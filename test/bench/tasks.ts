@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { TaskStatus } from '../../src/model/tasks.ts';
+import type { TaskStatus } from '../../src/features/tasks/model.ts';
 import { holdfast, TestCluster } from '../e2e/cluster.ts';
 import type { Host } from '../lab/host.ts';
 import { defaultHostNames } from '../lab/topology.ts';

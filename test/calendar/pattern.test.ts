@@ -1,7 +1,7 @@
 import { Cron } from 'croner';
 import { expect, test } from 'vitest';
-import { nextDue } from '../../src/calendar/due-times.ts';
-import { parseSchedule } from '../../src/model/task-schedule.ts';
+import { nextDue } from '../../src/features/tasks/calendar/due-times.ts';
+import { parseSchedule } from '../../src/features/tasks/model/task-schedule.ts';
 import { fc, runs } from '../properties.ts';
 import { clockChanges, zones } from '../sim/tasks/clock-changes.ts';
 

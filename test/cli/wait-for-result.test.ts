@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { CoordinationState } from '../../src/model/coordination-status.ts';
+import type { CoordinationState } from '../../src/features/coordination/model/coordination-status.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import { goodAgents } from '../sim/operation-script.ts';

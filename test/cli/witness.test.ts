@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { serveWitness } from '../../src/witness/serve-witness.ts';
+import { serveWitness } from '../../src/features/witness/process/serve-witness.ts';
 import { runCommand } from './support/run-command.ts';
 
 let directory: string;

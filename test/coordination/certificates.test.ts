@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { code, op } from '../../src/core/tree/operations.ts';
-import { coordinationFileText } from '../../src/model/coordination.ts';
+import { coordinationFileText } from '../../src/features/coordination/model.ts';
+import { code, op } from '../../src/features/coordination/tree/operations.ts';
 import { create, type Request, read } from '../core/tree/requests.ts';
 import {
   connectFrame,

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ClientFrames } from '../../src/coordination/client-frames.ts';
+import { ClientFrames } from '../../src/features/coordination/process/client-frames.ts';
 
 const bytesMax = 300;
 

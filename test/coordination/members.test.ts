@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { coordinationFileText } from '../../src/model/coordination.ts';
+import { coordinationFileText } from '../../src/features/coordination/model.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { ask } from './support/bare-connection.ts';
 import { RunningService, type ServerProcess } from './support/running-service.ts';

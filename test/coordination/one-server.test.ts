@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import zookeeper from 'node-zookeeper-client';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { code, op } from '../../src/core/tree/operations.ts';
+import { code, op } from '../../src/features/coordination/tree/operations.ts';
 import { statusCodeOf } from '../http-status.ts';
 import {
   connectFrame,

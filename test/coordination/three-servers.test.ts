@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { code, op } from '../../src/core/tree/operations.ts';
+import { code, op } from '../../src/features/coordination/tree/operations.ts';
 import {
   connectFrame,
   framesOf,

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { prepareDirectory } from '../../src/daemon/coordination-directory.ts';
+import { prepareDirectory } from '../../src/features/coordination/port/coordination-directory.ts';
 
 describe('the data directory of the coordination service', () => {
   let parent = '';

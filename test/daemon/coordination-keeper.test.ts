@@ -12,11 +12,14 @@ import { createServer, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { CoordinationKeeper } from '../../src/daemon/coordination-keeper.ts';
-import { type CoordinationFile, readCoordinationFile } from '../../src/model/coordination.ts';
-import { coordinationPlace } from '../../src/model/coordination-place.ts';
+import { coordinationSettings } from '../../src/features/coordination/config/settings.ts';
+import { coordinationPlace } from '../../src/features/coordination/model/coordination-place.ts';
+import {
+  type CoordinationFile,
+  readCoordinationFile,
+} from '../../src/features/coordination/model.ts';
+import { CoordinationKeeper } from '../../src/features/coordination/port.ts';
 import type { NodeDirectories } from '../../src/model/node-directories.ts';
-import { coordinationSettings } from '../../src/model/settings/coordination.ts';
 import { complete, type Written } from '../../src/model/settings/setting.ts';
 import { alpha, beta, configOf, gamma, StoreWorld } from '../core/store/store-world.ts';
 import { eventually } from '../eventually.ts';

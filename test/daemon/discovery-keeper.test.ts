@@ -11,15 +11,15 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { DiscoveryKeeper } from '../../src/daemon/discovery-keeper.ts';
-import type { ClusterConfig } from '../../src/model/config.ts';
+import { discoverySettings } from '../../src/features/services/config/discovery-settings.ts';
 import {
   type DiscoveryFile,
   discoveryPlace,
   readDiscoveryFile,
-} from '../../src/model/discovery.ts';
+} from '../../src/features/services/model/discovery.ts';
+import { DiscoveryKeeper } from '../../src/features/services/port.ts';
+import type { ClusterConfig } from '../../src/model/config.ts';
 import type { NodeDirectories } from '../../src/model/node-directories.ts';
-import { discoverySettings } from '../../src/model/settings/discovery.ts';
 import { complete, type Written } from '../../src/model/settings/setting.ts';
 import { alpha, configOf } from '../core/store/store-world.ts';
 

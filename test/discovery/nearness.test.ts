@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { distancesFrom, nearestFirst } from '../../src/discovery/nearness.ts';
-import { timesOf } from '../../src/discovery/round-trips.ts';
+import { distancesFrom, nearestFirst } from '../../src/features/services/process/nearness.ts';
+import { timesOf } from '../../src/features/services/process/round-trips.ts';
 import { linkId, nodeId } from '../../src/model/ids.ts';
 import { catalogOf, instance, node } from './support/catalog.ts';
 

@@ -1,17 +1,17 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { coordinationSettings } from '../../src/features/coordination/config/settings.ts';
+import { farmSettings } from '../../src/features/farms/config/settings.ts';
+import { discoverySettings } from '../../src/features/services/config/discovery-settings.ts';
+import { serviceSettings } from '../../src/features/services/config/settings.ts';
+import { taskSettings } from '../../src/features/tasks/config/settings.ts';
 import { clusterSettings } from '../../src/model/settings/cluster.ts';
-import { coordinationSettings } from '../../src/model/settings/coordination.ts';
 import { cloneSettings } from '../../src/model/settings/copies.ts';
-import { discoverySettings } from '../../src/model/settings/discovery.ts';
-import { farmSettings } from '../../src/model/settings/farms.ts';
 import { nodeSettings } from '../../src/model/settings/nodes.ts';
 import { monitorSettings } from '../../src/model/settings/operations.ts';
 import { resourceSettings } from '../../src/model/settings/resources.ts';
-import { serviceSettings } from '../../src/model/settings/services.ts';
 import { byKey, type Setting, type Settings } from '../../src/model/settings/setting.ts';
-import { taskSettings } from '../../src/model/settings/tasks.ts';
 
 const page = join(import.meta.dirname, '../../docs/configuration.md');
 /** A table of the page: the settings of which it is made. */

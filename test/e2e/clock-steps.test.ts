@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { StatusReport } from '../../src/api/requests.ts';
-import type { TaskStatus } from '../../src/model/tasks.ts';
+import type { TaskStatus } from '../../src/features/tasks/model.ts';
 import type { Host } from '../lab/host.ts';
 import { setWallClock, wallClockEnvironment, withWallClock } from '../lab/wall-clock.ts';
 import { agentUnit, holdfast, TestCluster, webConfig } from './cluster.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { servingNodes } from '../../src/api/coordination-problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
+import { servingNodes } from '../../src/features/coordination/problems.ts';
 import type { Host } from '../lab/host.ts';
 import { agentUnit, holdfast, TestCluster } from './cluster.ts';
 import { startCoordination } from './coordination-unit.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { servingNodes } from '../../src/api/coordination-problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
+import { servingNodes } from '../../src/features/coordination/problems.ts';
 import type { Host } from '../lab/host.ts';
 import { nodePath, projectRoot } from '../lab/project.ts';
 import { agentUnit, holdfast, TestCluster } from './cluster.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Catalog, ServiceInstance } from '../../src/model/catalog.ts';
+import type { Catalog, ServiceInstance } from '../../src/features/services/model/catalog.ts';
 import type { Host } from '../lab/host.ts';
 import { TestCluster, webConfig } from './cluster.ts';
 

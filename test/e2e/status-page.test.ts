@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { pageHeaders, pageText } from '../../src/discovery/page/render-page.ts';
+import { pageHeaders, pageText } from '../../src/features/services/process/page/render-page.ts';
 import { Browser } from '../discovery/page/browser.ts';
 import { type SamplePage, samplePages } from '../discovery/page/sample-pages.ts';
 import { projectRoot } from '../lab/project.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { TaskStatus } from '../../src/model/tasks.ts';
+import type { TaskStatus } from '../../src/features/tasks/model.ts';
 import type { Host } from '../lab/host.ts';
 import { projectRoot } from '../lab/project.ts';
 import { TestCluster } from './cluster.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { servingNodes } from '../../src/api/coordination-problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
+import { servingNodes } from '../../src/features/coordination/problems.ts';
 import type { Host } from '../lab/host.ts';
 import { nodePath } from '../lab/project.ts';
 import { agentUnit, floatingIp, holdfast, TestCluster, webConfig } from './cluster.ts';

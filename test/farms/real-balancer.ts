@@ -3,20 +3,24 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readView, viewCommands } from '../../src/core/farms/balancer-view.ts';
+import { Driver } from '../../src/driver/driver.ts';
+import { performEffect } from '../../src/features/farms/balancer/balancer-effects.ts';
+import { writeBalancerFile } from '../../src/features/farms/balancer/balancer-file.ts';
+import { askBalancer } from '../../src/features/farms/balancer/balancer-socket.ts';
+import { filesDigest } from '../../src/features/farms/balancer/file-copies.ts';
+import { readView, viewCommands } from '../../src/features/farms/core/balancer-view.ts';
 import {
   FarmController,
   type FarmEffect,
   type FarmInput,
-} from '../../src/core/farms/farm-controller.ts';
-import { fileText, readSettings, settingsText } from '../../src/core/farms/haproxy-file.ts';
-import type { FarmServer } from '../../src/core/farms/wanted-servers.ts';
-import { Driver } from '../../src/driver/driver.ts';
-import { performEffect } from '../../src/farms/balancer-effects.ts';
-import { writeBalancerFile } from '../../src/farms/balancer-file.ts';
-import { askBalancer } from '../../src/farms/balancer-socket.ts';
-import { filesDigest } from '../../src/farms/file-copies.ts';
-import { type FarmConfig, type FarmPlace, farmPlace } from '../../src/model/farm.ts';
+} from '../../src/features/farms/core/farm-controller.ts';
+import {
+  fileText,
+  readSettings,
+  settingsText,
+} from '../../src/features/farms/core/haproxy-file.ts';
+import type { FarmServer } from '../../src/features/farms/core/wanted-servers.ts';
+import { type FarmConfig, type FarmPlace, farmPlace } from '../../src/features/farms/model.ts';
 import { AlarmClock } from '../../src/runtime/time/alarm-clock.ts';
 
 /** The controller with the HAProxy of this machine. Its file has nothing that needs root. */

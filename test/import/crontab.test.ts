@@ -1,5 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { type CrontabOptions, importCrontab } from '../../src/import/crontab/import-crontab.ts';
+import {
+  type CrontabOptions,
+  importCrontab,
+} from '../../src/features/tasks/import/import-crontab.ts';
 import { readConfig } from '../../src/model/config-file/read-config.ts';
 
 const berlin = { hasUsers: undefined, timeZone: 'Europe/Berlin' };

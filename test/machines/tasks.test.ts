@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { TaskStatus } from '../../src/model/tasks.ts';
+import type { TaskStatus } from '../../src/features/tasks/model.ts';
 import { cutOff } from './cut-off.ts';
 import { config, holdfast, MachineCluster, TestPackages, until } from './machine-cluster.ts';
 import { type ServiceSigns, ServiceWatch } from './service-watch.ts';

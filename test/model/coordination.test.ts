@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
-import { coordinationFileText, readCoordinationFile } from '../../src/model/coordination.ts';
+import {
+  coordinationFileText,
+  readCoordinationFile,
+} from '../../src/features/coordination/model.ts';
 import { nodeId } from '../../src/model/ids.ts';
 
 const file = {

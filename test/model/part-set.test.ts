@@ -8,7 +8,7 @@ import {
   partSet,
   unitedParts,
   withoutParts,
-} from '../../src/model/part-set.ts';
+} from '../../src/features/tasks/model/part-set.ts';
 import { fc } from '../properties.ts';
 
 const numbers = fc.uniqueArray(fc.integer({ min: 1, max: 30 }));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nextOfInterval, parseSchedule } from '../../src/model/task-schedule.ts';
+import { nextOfInterval, parseSchedule } from '../../src/features/tasks/model/task-schedule.ts';
 
 test.each([
   ['30 2 * * *', '30 2 * * *'],

@@ -1,14 +1,14 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { CoordinationReport } from '../../src/api/coordination-problems.ts';
 import { problemsOf } from '../../src/api/problems.ts';
 import { instant } from '../../src/base/instant.ts';
+import { coordinationSettings } from '../../src/features/coordination/config/settings.ts';
+import { NO_DATA, ZXID_JUMP } from '../../src/features/coordination/model/coordination-status.ts';
+import type { CoordinationReport } from '../../src/features/coordination/problems.ts';
+import { coordination } from '../../src/features/coordination/state.ts';
 import type { ClusterConfig } from '../../src/model/config.ts';
-import { NO_DATA, ZXID_JUMP } from '../../src/model/coordination-status.ts';
 import { nodeId } from '../../src/model/ids.ts';
-import { coordinationSettings } from '../../src/model/settings/coordination.ts';
 import { complete } from '../../src/model/settings/setting.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
-import { coordination } from '../../src/sections/coordination/coordination.ts';
 import type { LeaderAround } from '../../src/sections/section.ts';
 import { calm, configOf, member, wallMs } from '../cli/support/status-fixture.ts';
 

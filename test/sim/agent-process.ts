@@ -10,10 +10,10 @@ import type {
   PeerAddress,
 } from '../../src/core/node/node-io.ts';
 import type { PeerMessage } from '../../src/core/node/peer-message.ts';
-import type { AlertNotification } from '../../src/model/alerts.ts';
+import type { AlertNotification } from '../../src/features/alerts/model.ts';
+import type { DueQuestion, TaskWish } from '../../src/features/tasks/model.ts';
 import type { FenceRun } from '../../src/model/fencing.ts';
 import type { NodeId } from '../../src/model/ids.ts';
-import type { DueQuestion, TaskWish } from '../../src/model/tasks.ts';
 import type { HostClock } from './host-clock.ts';
 import type { AgentMachine } from './machines.ts';
 import type { ResourceRunner } from './resource-runner.ts';

@@ -1,4 +1,4 @@
-import type { AlertNotification } from '../../src/model/alerts.ts';
+import type { AlertNotification } from '../../src/features/alerts/model.ts';
 import type { NodeId } from '../../src/model/ids.ts';
 
 /** The recipients of alerts. They remember everything that they received. */

@@ -32,7 +32,7 @@ import type { Packet } from '../../src/core/membership/packet.ts';
 import type { VoterNote } from '../../src/core/membership/voter.ts';
 import type { DiskWrite, PeerAddress } from '../../src/core/node/node-io.ts';
 import type { PeerMessage } from '../../src/core/node/peer-message.ts';
-import type { AlertNotification } from '../../src/model/alerts.ts';
+import type { AlertNotification } from '../../src/features/alerts/model.ts';
 import type { FenceRun } from '../../src/model/fencing.ts';
 import { type InstanceId, type LinkId, linkId, type NodeId } from '../../src/model/ids.ts';
 import type { MemberAddress } from '../../src/model/status.ts';

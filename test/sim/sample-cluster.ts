@@ -1,4 +1,6 @@
 import type { Prng } from '../../src/base/prng.ts';
+import { taskSettings } from '../../src/features/tasks/config/settings.ts';
+import type { TaskConfig } from '../../src/features/tasks/model.ts';
 import type { AgentSpec } from '../../src/model/agent-spec.ts';
 import type { Command } from '../../src/model/command.ts';
 import {
@@ -15,9 +17,7 @@ import {
 import { noFencing } from '../../src/model/fencing.ts';
 import { type LinkId, linkId, type NodeId, nodeId, resourceId } from '../../src/model/ids.ts';
 import { complete } from '../../src/model/settings/setting.ts';
-import { taskSettings } from '../../src/model/settings/tasks.ts';
 import { VOTERS_MAX } from '../../src/model/survival.ts';
-import type { TaskConfig } from '../../src/model/tasks.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import { createdImage, type DiskImage } from './disk-image.ts';
 import { simulatedDevices } from './fence-devices.ts';

@@ -1,7 +1,7 @@
 import type { ApiRequest } from '../../src/api/requests.ts';
-import type { Catalog, ServiceInstance } from '../../src/model/catalog.ts';
+import type { Catalog, ServiceInstance } from '../../src/features/services/model/catalog.ts';
+import type { ServiceConfig } from '../../src/features/services/model.ts';
 import { instanceId, type NodeId, type ResourceId, resourceId } from '../../src/model/ids.ts';
-import type { ServiceConfig } from '../../src/model/service.ts';
 import { Observer } from './observer.ts';
 import type { Simulation } from './simulation.ts';
 import type { Activation } from './world.ts';

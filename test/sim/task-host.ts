@@ -1,10 +1,10 @@
 import type { Prng } from '../../src/base/prng.ts';
-import { answerDue } from '../../src/calendar/due-times.ts';
 import type { NodeInput } from '../../src/core/node/node-io.ts';
+import { answerDue } from '../../src/features/tasks/calendar/due-times.ts';
+import type { DueQuestion, PartId, TaskRunEnd, TaskWish } from '../../src/features/tasks/model.ts';
 import { EndedRuns } from '../../src/model/ended-runs.ts';
 import { gateNumber } from '../../src/model/gate-number.ts';
 import { type InstanceId, instanceId, type ResourceId } from '../../src/model/ids.ts';
-import type { DueQuestion, PartId, TaskRunEnd, TaskWish } from '../../src/model/tasks.ts';
 import { Violation } from './observer.ts';
 import { between, exponential } from './random-streams.ts';
 import type { World } from './world.ts';

@@ -22,32 +22,47 @@ export const floors: readonly Floor[] = [
   { folder: 'model', imports: ['base'], packages: ['yaml', 'zod'], isPure: true },
   { folder: 'sections', imports: ground, isPure: true },
   ...[
-    ...['membership', 'fencing', 'raft', 'scheduler', 'transition', 'executor', 'tree'],
-    'discovery',
-    'farms',
-  ].map((machine) => ({
-    folder: `core/${machine}`,
+    ...['core/membership', 'core/fencing', 'core/raft', 'core/scheduler', 'core/transition'],
+    ...[
+      'core/executor',
+      'features/coordination/tree',
+      'features/services/core',
+      'features/farms/core',
+    ],
+  ].map((folder) => ({
+    folder,
     imports: ground,
     isPure: true,
   })),
   {
-    folder: 'core/coordination',
-    imports: [...ground, 'core/raft', 'core/tree'],
+    folder: 'features/coordination/core',
+    imports: [...ground, 'core/raft', 'features/coordination/tree'],
     isPure: true,
   },
   { folder: 'core/store', imports: [...ground, 'sections'], isPure: true },
   { folder: 'api', imports: [...ground, 'sections'], isPure: true },
   { folder: 'screen', imports: [...ground, 'api'], isPure: true },
-  { folder: 'core/node', imports: [...ground, 'sections', 'core', 'api'], isPure: true },
+  {
+    folder: 'core/node',
+    imports: [
+      ...ground,
+      'sections',
+      'core',
+      'api',
+      'features/services/core',
+      'features/farms/core',
+    ],
+    isPure: true,
+  },
   { folder: 'driver', imports: [...ground, 'core/node', 'api'], isPure: true },
   {
     folder: 'runtime',
     imports: [...ground, 'driver'],
-    types: ['core'],
+    types: ['core', 'features/coordination/core', 'features/coordination/tree'],
     packages: ['@peculiar/x509', 'dbus-native', 'fast-xml-parser', 'reflect-metadata'],
     isPure: false,
   },
-  { folder: 'calendar', imports: ground, packages: [], isPure: false },
+  { folder: 'features/tasks/calendar', imports: ground, packages: [], isPure: false },
   { folder: 'programs', imports: ground, packages: ['execa'], isPure: false },
   {
     folder: 'heart',
@@ -56,23 +71,44 @@ export const floors: readonly Floor[] = [
     isPure: false,
   },
   {
-    folder: 'coordination',
+    folder: 'features/coordination/process',
     imports: [
       ...ground,
-      ...['core/coordination', 'core/raft', 'core/tree', 'driver', 'runtime'],
+      ...[
+        'features/coordination/core',
+        'core/raft',
+        'features/coordination/tree',
+        'driver',
+        'runtime',
+      ],
       'daemon/refusals.ts',
     ],
     isPure: false,
   },
-  { folder: 'farms', imports: [...ground, 'core/farms', 'driver', 'runtime'], isPure: false },
+  {
+    folder: 'features/farms/balancer',
+    imports: [...ground, 'features/farms/core', 'driver', 'runtime'],
+    isPure: false,
+  },
   { folder: 'host', imports: [...ground, 'api', 'runtime'], isPure: false },
   { folder: 'client', imports: [...ground, 'api'], isPure: false },
-  { folder: 'tree-client', imports: [...ground, 'core/tree'], isPure: false },
   {
-    folder: 'discovery',
+    folder: 'features/coordination/client',
+    imports: [...ground, 'features/coordination/tree'],
+    isPure: false,
+  },
+  {
+    folder: 'features/services/process',
     imports: [
       ...ground,
-      ...['api', 'screen', 'core/discovery', 'core/tree', 'client', 'tree-client'],
+      ...[
+        'api',
+        'screen',
+        'features/services/core',
+        'features/coordination/tree',
+        'client',
+        'features/coordination/client',
+      ],
       ...['driver', 'runtime'],
     ],
     isPure: false,
@@ -90,7 +126,7 @@ export const floors: readonly Floor[] = [
       'heart/channel-messages.ts',
     ],
     types: ['core'],
-    loads: ['calendar', 'farms', 'host', 'stand-in'],
+    loads: ['features/tasks/calendar', 'features/farms/balancer', 'host', 'stand-in'],
     isPure: false,
   },
   {
@@ -112,7 +148,7 @@ export const floors: readonly Floor[] = [
     isPure: false,
   },
   {
-    folder: 'witness',
+    folder: 'features/witness/process',
     imports: [
       ...ground,
       ...['core/membership', 'core/node', 'driver', 'runtime'],
@@ -137,13 +173,45 @@ export const floors: readonly Floor[] = [
       ...['sections', 'api', 'screen', 'client', 'programs', 'provision/local-types.ts'],
     ],
     loads: [
-      ...['provision', 'tui', 'heart', 'host', 'import', 'forecast', 'witness', 'tree-client'],
-      'calendar',
+      ...[
+        'provision',
+        'tui',
+        'heart',
+        'host',
+        'import',
+        'forecast',
+        'features/witness/process',
+        'features/coordination/client',
+      ],
+      'features/tasks/calendar',
     ],
     packages: ['@oclif/core'],
     isPure: false,
   },
 ];
+
+/**
+ * The layer of a feature's files, by their name: `features/NAME/state.ts` and all in `features/NAME/state/` follow the
+ * rules of `sections`.
+ */
+export const featureLayers: Readonly<Record<string, string>> = {
+  model: 'model',
+  config: 'model',
+  state: 'sections',
+  problems: 'api',
+  node: 'core/node',
+  host: 'runtime',
+  port: 'daemon',
+  import: 'import',
+  cli: 'cli',
+};
+
+/** Where a file would be if it were sorted by its layer. */
+export function layerPath(path: string): string {
+  const [, name = ''] = /^src\/features\/[\w-]+\/([\w-]+)(?:\.ts$|\/)/.exec(path) ?? [];
+  const layer = featureLayers[name];
+  return layer === undefined ? path : `src/${layer}/${path}`;
+}
 
 /** What no pure floor may name, and what it takes instead. */
 export const bannedNames: readonly { readonly pattern: RegExp; readonly instead: string }[] = [

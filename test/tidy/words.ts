@@ -63,7 +63,7 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
     text: /master_\w+|show master status|replication slave|role:slave/,
   },
   // ZooKeeper: names that monitoring tools read.
-  { file: /^(?:src|test)\/coordination\//, text: /'znode_count'|zk_znode_count/ },
+  { file: /^(?:src\/features|test)\/coordination\//, text: /'znode_count'|zk_znode_count/ },
   // nginx: the title of its first process.
   { file: /^test\/chaos\/process-watch\.ts$/, text: /nginx: master / },
   // What the first release offered.

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { code } from '../../src/core/tree/operations.ts';
-import { openAcl, type TreeClient } from '../../src/tree-client/tree-client.ts';
-import { type CopiedNode, writeNodes } from '../../src/tree-client/tree-copy.ts';
-import { TreeError } from '../../src/tree-client/tree-error.ts';
+import { openAcl, type TreeClient } from '../../src/features/coordination/client/tree-client.ts';
+import { type CopiedNode, writeNodes } from '../../src/features/coordination/client/tree-copy.ts';
+import { TreeError } from '../../src/features/coordination/client/tree-error.ts';
+import { code } from '../../src/features/coordination/tree/operations.ts';
 
 test('a refusal that comes while the next node is read is reported, and ends nothing else', async () => {
   const client = {

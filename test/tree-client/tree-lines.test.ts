@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { openAcl } from '../../src/tree-client/tree-client.ts';
-import { lineOf, nodeOf } from '../../src/tree-client/tree-lines.ts';
+import { openAcl } from '../../src/features/coordination/client/tree-client.ts';
+import { lineOf, nodeOf } from '../../src/features/coordination/client/tree-lines.ts';
 
 describe('a line of an export', () => {
   test('is the node again', () => {

@@ -1,7 +1,11 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { TreeClient } from '../../src/tree-client/tree-client.ts';
-import { TreeConnection } from '../../src/tree-client/tree-connection.ts';
-import { type SeenNodes, type TreeChange, watchTree } from '../../src/tree-client/tree-watch.ts';
+import { TreeClient } from '../../src/features/coordination/client/tree-client.ts';
+import { TreeConnection } from '../../src/features/coordination/client/tree-connection.ts';
+import {
+  type SeenNodes,
+  type TreeChange,
+  watchTree,
+} from '../../src/features/coordination/client/tree-watch.ts';
 import { RunningService, type ServerProcess } from '../coordination/support/running-service.ts';
 
 let service: RunningService;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ApiRequest, ApiResponse } from '../../src/api/requests.ts';
+import { PeerAnswers } from '../../src/features/witness/process/peer-answers.ts';
 import { nodeId } from '../../src/model/ids.ts';
-import { PeerAnswers } from '../../src/witness/peer-answers.ts';
 
 /** Sends a message to a shared witness, and returns its answer and the requests to its state machine. */
 async function answerTo(message: { readonly kind: string }): Promise<{

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { ClusterVoter } from '../../src/features/witness/process/cluster-voter.ts';
+import { withFreePorts } from '../../src/features/witness/process/free-ports.ts';
+import { Witness } from '../../src/features/witness/process/witness.ts';
+import type { ClusterReport } from '../../src/features/witness/process/witness-protocol.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { NodeDirectories } from '../../src/model/node-directories.ts';
-import { ClusterVoter } from '../../src/witness/cluster-voter.ts';
-import { withFreePorts } from '../../src/witness/free-ports.ts';
-import { Witness } from '../../src/witness/witness.ts';
-import type { ClusterReport } from '../../src/witness/witness-protocol.ts';
 import { createLoopbackCluster, type LoopbackCluster } from './loopback-cluster.ts';
 
 /** Long enough for a busy machine: the tests are about what happens, not about when. */

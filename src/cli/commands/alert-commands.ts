@@ -1,6 +1,6 @@
 import { string } from '@oclif/core/args';
 import type { AlertReport } from '../../api/requests.ts';
-import type { AlertResult } from '../../model/alerts.ts';
+import type { AlertResult } from '../../features/alerts/model.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { spanText } from '../../model/duration.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';

@@ -1,7 +1,7 @@
 import { string } from '@oclif/core/args';
 import { integer } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
-import type { FarmConfig } from '../../model/farm.ts';
+import type { FarmConfig } from '../../features/farms/model.ts';
 import { type ChangeOptions, type ChangeResult, changeConfig } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { ClusterCommand } from '../cluster-command.ts';
@@ -84,7 +84,7 @@ abstract class FarmChange extends ChangeCommand {
     edit: (farm: FarmConfig) => Lists,
     options: ChangeOptions,
   ): Promise<ChangeResult> {
-    const { changeFarm } = await import('../../model/config-file/edit-farm.ts');
+    const { changeFarm } = await import('../../features/farms/config/edit-farm.ts');
     const { checkedText } = await import('../checked-text.ts');
     return changeConfig(
       this.client,
@@ -139,7 +139,7 @@ class FarmAdd extends FarmChange {
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(FarmAdd);
     const { farm, address } = args;
-    const { withBackEnd } = await import('../../model/config-file/edit-farm.ts');
+    const { withBackEnd } = await import('../../features/farms/config/edit-farm.ts');
     const edit = (before: FarmConfig): Lists => withBackEnd(before, address, flags.weight);
     const result = await this.change(farm, address, edit, changeOptions(flags));
     return this.report(result, `${address} is a back end of ${farm}`);
@@ -162,7 +162,7 @@ class FarmRemove extends FarmChange {
     const { args, flags } = await this.parse(FarmRemove);
     const { farm } = args;
     const { isSameBackEnd, withDrained, withoutBackEnd } = await import(
-      '../../model/config-file/edit-farm.ts'
+      '../../features/farms/config/edit-farm.ts'
     );
     const address = await this.knownBackEnd(farm, args.address, true);
     const isOfService = await this.#isOfService(farm, address);
@@ -223,7 +223,7 @@ class FarmDrain extends FarmChange {
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(FarmDrain);
     const { farm } = args;
-    const { withDrained } = await import('../../model/config-file/edit-farm.ts');
+    const { withDrained } = await import('../../features/farms/config/edit-farm.ts');
     const address = await this.knownBackEnd(farm, args.address);
     const edit = (before: FarmConfig): Lists => withDrained(before, address, !flags.undo);
     const line = `${address}${flags.undo ? ' --undo' : ''}`;

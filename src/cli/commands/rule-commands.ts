@@ -253,7 +253,7 @@ class RuleDelete extends ChangeCommand {
     }
     const { deleteRule } = await import('../../model/config-file/edit-config.ts');
     let near: string | undefined;
-    const { farmNames } = await import('../../model/config-file/farm-resources.ts');
+    const { farmNames } = await import('../../features/farms/config/farm-resources.ts');
     const edit = (text: string, { rules, farms }: ClusterConfig): string => {
       if (rule !== undefined && farmNames(farms).has(rule)) {
         const message = `rule ${rule} belongs to a farm, which needs it`;

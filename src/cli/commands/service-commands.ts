@@ -1,17 +1,17 @@
 import { string } from '@oclif/core/args';
 import { string as text } from '@oclif/core/flags';
-import { troubleOf } from '../../api/service-problems.ts';
 import { sortedTexts } from '../../base/order.ts';
-import type { Catalog, ServiceInstance } from '../../model/catalog.ts';
-import { nodeId } from '../../model/ids.ts';
-import { addressText } from '../../model/service.ts';
-import { cut } from '../../screen/safe-text.ts';
-import type { Row } from '../../screen/table.ts';
+import type { Catalog, ServiceInstance } from '../../features/services/model/catalog.ts';
+import { addressText } from '../../features/services/model.ts';
+import { troubleOf } from '../../features/services/problems.ts';
 import {
   type Maintenance,
   type MaintenanceOf,
   maintenanceKey,
-} from '../../sections/services/services-state.ts';
+} from '../../features/services/state/services-state.ts';
+import { nodeId } from '../../model/ids.ts';
+import { cut } from '../../screen/safe-text.ts';
+import type { Row } from '../../screen/table.ts';
 import { type Done, makeChange } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { ClusterCommand } from '../cluster-command.ts';

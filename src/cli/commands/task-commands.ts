@@ -1,7 +1,7 @@
 import { string } from '@oclif/core/args';
 import { integer } from '@oclif/core/flags';
 import type { DoneAnswer } from '../../client/control-client.ts';
-import type { TaskEnd, TaskStatus } from '../../model/tasks.ts';
+import type { TaskEnd, TaskStatus } from '../../features/tasks/model.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
 import { waitFlag } from '../flags.ts';

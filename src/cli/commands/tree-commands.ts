@@ -1,7 +1,7 @@
 import { string } from '@oclif/core/args';
 import { integer } from '@oclif/core/flags';
+import type { TreeStat } from '../../features/coordination/client/tree-client.ts';
 import { safeText } from '../../screen/safe-text.ts';
-import type { TreeStat } from '../../tree-client/tree-client.ts';
 import type { CommandClass } from '../command-table.ts';
 import { readBytes } from '../config-input.ts';
 import { confirm } from '../confirm.ts';
@@ -28,7 +28,7 @@ class TreeLs extends TreeCommand {
     const { args, flags } = await this.parse(TreeLs);
     const children = await this.withTree(flags, async (tree) => {
       if (!flags.recursive) return await tree.children(args.path);
-      const { pathsBelow } = await import('../../tree-client/tree-copy.ts');
+      const { pathsBelow } = await import('../../features/coordination/client/tree-copy.ts');
       return await pathsBelow(tree, args.path);
     });
     for (const child of children) this.log(safeText(child));
@@ -45,7 +45,7 @@ class TreeGet extends TreeCommand {
     const { args, flags } = await this.parse(TreeGet);
     const { data, stat } = await this.withTree(flags, (tree) => tree.data(args.path));
     if (this.jsonEnabled()) {
-      const { dataFields } = await import('../../tree-client/tree-lines.ts');
+      const { dataFields } = await import('../../features/coordination/client/tree-lines.ts');
       return { path: args.path, ...dataFields(data), stat };
     }
     if (data !== undefined) process.stdout.write(data);
@@ -90,8 +90,8 @@ class TreeCreate extends TreeCommand {
     const { args, flags } = await this.parse(TreeCreate);
     const data = args.data === undefined ? undefined : dataOf(args.data);
     const path = await this.withTree(flags, async (tree) => {
-      const { createFlags } = await import('../../tree-client/tree-client.ts');
-      const { createParents } = await import('../../tree-client/tree-copy.ts');
+      const { createFlags } = await import('../../features/coordination/client/tree-client.ts');
+      const { createParents } = await import('../../features/coordination/client/tree-copy.ts');
       if (flags.parents) await createParents(tree, args.path);
       const kind = flags.sequential ? createFlags.sequential : createFlags.persistent;
       return await tree.create(args.path, data, kind);
@@ -118,7 +118,7 @@ class TreeDelete extends TreeCommand {
       await confirm(`${safeText(path)} and all nodes below it will be deleted`, path, flags.yes);
     }
     const deleted = await this.withTree(flags, async (tree) => {
-      const { deleteTree } = await import('../../tree-client/tree-copy.ts');
+      const { deleteTree } = await import('../../features/coordination/client/tree-copy.ts');
       if (flags.recursive) return await deleteTree(tree, path);
       await tree.delete(path, flags['if-version']);
       return 1;
@@ -136,7 +136,7 @@ class TreeStatus extends TreeCommand {
   async run(): Promise<object> {
     const { args, flags } = await this.parse(TreeStatus);
     const { path } = args;
-    const { aclText } = await import('../../tree-client/tree-lines.ts');
+    const { aclText } = await import('../../features/coordination/client/tree-lines.ts');
     const [stat, entries] = await this.withTree(flags, (tree) =>
       Promise.all([tree.stat(path), tree.acl(path)]),
     );

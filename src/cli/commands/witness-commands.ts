@@ -1,7 +1,7 @@
 import { string } from '@oclif/core/args';
+import type { ClusterReport } from '../../features/witness/process/witness-protocol.ts';
 import type { AddWitnessReport } from '../../provision/remote/add-witness.ts';
 import { safeText } from '../../screen/safe-text.ts';
-import type { ClusterReport } from '../../witness/witness-protocol.ts';
 import { clusterBy, readHost, viaFlag } from '../add-command.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
@@ -58,7 +58,7 @@ class WitnessRun extends ClusterCommand {
 
   async run(): Promise<void> {
     await this.parse(WitnessRun);
-    await import('../../witness/main.ts');
+    await import('../../features/witness/process/main.ts');
   }
 }
 

@@ -1,6 +1,6 @@
+import { farmOfOnRule } from '../../features/farms/model.ts';
 import { type ClusterConfig, INFINITY_SCORE, type Rule } from '../../model/config.ts';
 import { durationText, spanText } from '../../model/duration.ts';
-import { farmOfOnRule } from '../../model/farm.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { allPrimitives, resourceById } from '../../model/resources.ts';
 import type { Examination, Finding } from './finding.ts';

@@ -1,5 +1,5 @@
+import { farmNames } from '../../features/farms/config/farm-resources.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import { farmNames } from '../../model/config-file/farm-resources.ts';
 import { isRecord } from '../../model/config-file/fields.ts';
 import type { Plain } from '../../model/config-file/plain.ts';
 import { configSections } from '../../model/config-file/write-config.ts';

@@ -1,6 +1,6 @@
-import type { FarmReport } from '../../api/farm-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
-import type { BackEndState, BalancerStatus } from '../../model/farm-status.ts';
+import type { BackEndState, BalancerStatus } from '../../features/farms/model/farm-status.ts';
+import type { FarmReport } from '../../features/farms/problems.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { safeText } from '../../screen/safe-text.ts';
 import type { Cell, Row } from '../../screen/table.ts';

@@ -1,6 +1,6 @@
+import { partCount, partSet, withoutParts } from '../../features/tasks/model/part-set.ts';
+import type { ArrayRun, EndedParts, PartEnd } from '../../features/tasks/model.ts';
 import { spanText } from '../../model/duration.ts';
-import { partCount, partSet, withoutParts } from '../../model/part-set.ts';
-import type { ArrayRun, EndedParts, PartEnd } from '../../model/tasks.ts';
 import type { Paint } from '../../screen/paint.ts';
 import { cut } from '../../screen/safe-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';

@@ -1,5 +1,11 @@
+import type {
+  ArrayRun,
+  TaskConfig,
+  TaskEnd,
+  TaskRun,
+  TaskStatus,
+} from '../../features/tasks/model.ts';
 import { spanText } from '../../model/duration.ts';
-import type { ArrayRun, TaskConfig, TaskEnd, TaskRun, TaskStatus } from '../../model/tasks.ts';
 import { utcText } from '../../model/utc-time.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../screen/table.ts';

@@ -1,3 +1,4 @@
+import { LeaveFirst } from '../../features/services/state/leave-first.ts';
 import { cloneShapeOf, isBound } from '../../model/clone-shape.ts';
 import type { PrimitiveConfig } from '../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
@@ -8,7 +9,6 @@ import { settingsOf } from '../../model/resource-settings.ts';
 import { primitivesOf } from '../../model/resources.ts';
 import type { InstanceStatus, Order } from '../../model/status.ts';
 import { endsWithLease, mayOverlap } from '../../model/takeover-needs.ts';
-import { LeaveFirst } from '../../sections/services/leave-first.ts';
 import type {
   AbsentInstance,
   CloneView,

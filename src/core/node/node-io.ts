@@ -1,18 +1,24 @@
 import type { ApiRequest, ApiResponse, DecisionRequest } from '../../api/requests.ts';
 import type { Instant } from '../../base/instant.ts';
 import type { Prng } from '../../base/prng.ts';
-import type { AlertNotification, AlertResult } from '../../model/alerts.ts';
+import type { AlertNotification, AlertResult } from '../../features/alerts/model.ts';
+import type { FitConfig } from '../../features/fit/model.ts';
+import type {
+  DueAnswer,
+  DueQuestion,
+  PartId,
+  TaskRunEnd,
+  TaskWish,
+} from '../../features/tasks/model.ts';
 import type { ClusterSecrets, LocalReport } from '../../model/command.ts';
 import type { PrimitiveConfig } from '../../model/config.ts';
 import type { FenceRun, FenceRunResult } from '../../model/fencing.ts';
-import type { FitConfig } from '../../model/fitness.ts';
 import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
 import type { NodeLoad } from '../../model/load.ts';
 import type { ReachTarget } from '../../model/reach-targets.ts';
 import type { Lack, Listening } from '../../model/readiness/lacks.ts';
 import type { KeptDecision } from '../../model/saved-state.ts';
 import type { MemberAddress } from '../../model/status.ts';
-import type { DueAnswer, DueQuestion, PartId, TaskRunEnd, TaskWish } from '../../model/tasks.ts';
 import type { ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
 import type { FitSample } from '../executor/fit-finding.ts';
 import type { AgentToHeart, HeartToAgent, HeldPromise } from '../membership/heart-protocol.ts';

@@ -2,11 +2,15 @@ import type { ApiRequest, ApiResponse, SectionQuestion } from '../../api/request
 import { assert, unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
+import { alerts } from '../../features/alerts/state.ts';
+import { FitWork } from '../../features/fit/node.ts';
+import { CatalogKeeper, relevantIndex } from '../../features/services/node.ts';
+import { TaskWork } from '../../features/tasks/node.ts';
+import { tasks } from '../../features/tasks/state.ts';
+import { WitnessRole } from '../../features/witness/node.ts';
 import type { Command } from '../../model/command.ts';
 import { defaultOptions } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { alerts } from '../../sections/alerts/alerts.ts';
-import { tasks } from '../../sections/tasks/tasks.ts';
 import type { HeartToAgent, HeartView } from '../membership/heart-protocol.ts';
 import type { RaftEffect, RaftInput } from '../raft/contract.ts';
 import type { Entry } from '../raft/entry.ts';
@@ -14,7 +18,6 @@ import type { Raft } from '../raft/raft.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { AppliedLog } from './applied-log.ts';
 import { Attributes } from './attributes.ts';
-import { CatalogKeeper, relevantIndex } from './catalog-keeper.ts';
 import { ClusterClock } from './cluster-clock.ts';
 import { CommitWatch } from './commit-watch.ts';
 import { Connections } from './connections.ts';
@@ -23,7 +26,6 @@ import { CurrentReads } from './current-reads.ts';
 import { DiskQueue } from './disk-queue.ts';
 import { ExpectedStarts } from './expected-starts.ts';
 import { FenceController } from './fence-controller.ts';
-import { FitWork } from './fit-work.ts';
 import { GateWatch } from './gate-watch.ts';
 import { HeardPeers } from './heard-peers.ts';
 import { HeartLink } from './heart-link.ts';
@@ -57,8 +59,6 @@ import {
 } from './section-controller.ts';
 import { SharedWitnessWork } from './shared-witness-work.ts';
 import type { OwnKnowledge } from './status-report.ts';
-import { TaskWork } from './task-work.ts';
-import { WitnessRole } from './witness-role.ts';
 
 /** Number of ids for the requests that one agent process forwards. */
 const FORWARDS_PER_PROCESS = 2 ** 20;

@@ -1,6 +1,7 @@
 import { unreachable } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { addMs, type Instant, msBetween } from '../../base/instant.ts';
+import { hasRuns } from '../../features/tasks/node.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { isBeingFenced } from '../../model/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -11,7 +12,6 @@ import { mayStop } from './leave-check.ts';
 import type { NodeStart } from './node-io.ts';
 import type { OwnLinks } from './own-links.ts';
 import type { PendingProposals } from './pending-proposals.ts';
-import { hasRuns } from './task-work.ts';
 
 /** A node that boots has caught up with the log by then. */
 const LOG_CATCH_UP_MS = 3000;

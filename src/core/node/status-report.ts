@@ -6,25 +6,25 @@ import {
   type PeerReport,
   type StatusReport,
 } from '../../api/requests.ts';
-import { type ServiceReport, troubleOf } from '../../api/service-problems.ts';
 import { sortedTexts } from '../../base/order.ts';
-import { channelText } from '../../model/alerts.ts';
+import { channelText } from '../../features/alerts/model.ts';
+import { alerts } from '../../features/alerts/state.ts';
+import { coordinationPlan, plannedReport } from '../../features/coordination/node.ts';
+import { farmReports } from '../../features/farms/node.ts';
+import { type ServiceReport, troubleOf } from '../../features/services/problems.ts';
+import { catalogOf } from '../../features/services/state/catalog.ts';
+import { services } from '../../features/services/state.ts';
+import type { TaskEnd } from '../../features/tasks/model.ts';
+import { LATE_MS } from '../../features/tasks/state/task-leader.ts';
+import { tasks } from '../../features/tasks/state.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { canFence, mayLookAt, noFencing } from '../../model/fencing.ts';
 import { firstStarts } from '../../model/first-start.ts';
 import type { NodeId } from '../../model/ids.ts';
-import type { TaskEnd } from '../../model/tasks.ts';
 import { certainEndMs } from '../../model/watchdog.ts';
-import { alerts } from '../../sections/alerts/alerts.ts';
-import { catalogOf } from '../../sections/services/catalog.ts';
-import { services } from '../../sections/services/services.ts';
-import { LATE_MS } from '../../sections/tasks/task-leader.ts';
-import { tasks } from '../../sections/tasks/tasks.ts';
 import { heldByStorm } from '../fencing/fence-step.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
-import { coordinationPlan, plannedReport } from './coordination-plan.ts';
-import { farmReports } from './farm-reports.ts';
 import { mayStop } from './leave-check.ts';
 import { planNow } from './planning.ts';
 import { lastVoters } from './voters-reached.ts';

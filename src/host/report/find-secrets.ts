@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
+import type { AlertConfig } from '../../features/alerts/model.ts';
 import { agentName } from '../../model/agent-spec.ts';
-import type { AlertConfig } from '../../model/alerts.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import type { FenceDevice } from '../../model/fencing.ts';
 import { isSecretName } from '../../model/mask-secrets.ts';

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
+import { isMailAddress } from '../../features/alerts/config.ts';
 import type { ConfigProblem } from '../../model/config-file/config-problem.ts';
-import { isMailAddress } from '../../model/config-file/read-alerts.ts';
 import { readConfig } from '../../model/config-file/read-config.ts';
 import { importedText } from '../import-text.ts';
 import { type Note, Notes } from '../notes.ts';

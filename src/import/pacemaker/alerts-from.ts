@@ -1,7 +1,7 @@
 import { isTrue } from '../../core/scheduler/policy/texts.ts';
-import { type AlertConfig, type AlertKind, alertDefaults } from '../../model/alerts.ts';
-import { isSecretParameter } from '../../model/config-file/read-alerts.ts';
-import { alertSettings } from '../../model/settings/alerts.ts';
+import { alertSettings } from '../../features/alerts/config/settings.ts';
+import { isSecretParameter } from '../../features/alerts/config.ts';
+import { type AlertConfig, type AlertKind, alertDefaults } from '../../features/alerts/model.ts';
 import { Notes, type Place } from '../notes.ts';
 import { childNamed, childrenNamed, type Element } from './element.ts';
 import { type PairSets, readPairsNow, type Texts } from './pairs.ts';

@@ -1,7 +1,7 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
+import { farmNames } from '../../features/farms/config/farm-resources.ts';
 import type { ClusterConfig, Rule } from '../config.ts';
 import { allRules } from '../rule-names.ts';
-import { farmNames } from './farm-resources.ts';
 import { isRecord } from './fields.ts';
 import type { Plain } from './plain.ts';
 import { configSections } from './write-config.ts';

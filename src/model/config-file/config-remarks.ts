@@ -1,13 +1,13 @@
 import { LineCounter, parseDocument } from 'yaml';
+import { isDnsLabel } from '../../features/services/model.ts';
+import { oversizedTasks } from '../../features/tasks/config/oversized-tasks.ts';
 import type { ClusterConfig } from '../config.ts';
-import { isDnsLabel } from '../service.ts';
 import type { ConfigProblem } from './config-problem.ts';
 import { doubtfulCommands, unwatchedRoutes } from './doubtful-commands.ts';
 import { droppedMarks } from './dropped-marks.ts';
 import { earlyAddressStops } from './early-address-stop.ts';
 import { Findings } from './findings.ts';
 import { notRunYet } from './not-run-yet.ts';
-import { oversizedTasks } from './oversized-tasks.ts';
 import { pastedSigns } from './pasted-text.ts';
 import { unprovenFencing } from './unproven-fencing.ts';
 

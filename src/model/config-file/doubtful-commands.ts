@@ -1,7 +1,7 @@
+import type { TaskConfig } from '../../features/tasks/model.ts';
 import type { ClusterConfig } from '../config.ts';
 import { allPrimitives } from '../resources.ts';
 import { runsJobsOfHost, ShellLine, shellOf } from '../shell-line.ts';
-import type { TaskConfig } from '../tasks.ts';
 import type { LateProblem } from './problem-at.ts';
 
 /** Reports tasks with habits of crontabs that do something else in a task. */

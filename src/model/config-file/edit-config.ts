@@ -1,5 +1,5 @@
 import { type Document, isMap, isSeq, parseDocument, YAMLSeq } from 'yaml';
-import { addressName, balancerName, farmAddresses } from '../farm.ts';
+import { addressName, balancerName, farmAddresses } from '../../features/farms/model.ts';
 import { resourceId } from '../ids.ts';
 import { settingsOf } from '../resource-settings.ts';
 import { resourceById } from '../resources.ts';

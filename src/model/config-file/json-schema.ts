@@ -1,15 +1,15 @@
 import * as z from 'zod';
-import { alertSettings } from '../settings/alerts.ts';
+import { alertSettings } from '../../features/alerts/config/settings.ts';
+import { coordinationSettings } from '../../features/coordination/config/settings.ts';
+import { farmKeys, farmShape } from '../../features/farms/config.ts';
+import { discoverySettings } from '../../features/services/config/discovery-settings.ts';
+import { serviceSettings } from '../../features/services/config/settings.ts';
+import { taskSettings } from '../../features/tasks/config/settings.ts';
 import { clusterSettings } from '../settings/cluster.ts';
-import { coordinationSettings } from '../settings/coordination.ts';
-import { discoverySettings } from '../settings/discovery.ts';
 import { nodeSettings } from '../settings/nodes.ts';
-import { serviceSettings } from '../settings/services.ts';
-import { taskSettings } from '../settings/tasks.ts';
 import { shapeOf } from './declared-settings.ts';
 import { fenceDeviceShape, fencingShape } from './fencing-schema.ts';
 import { requiredKeys } from './known-keys.ts';
-import { farmKeys, farmShape } from './read-farms.ts';
 import {
   bundleShape,
   cloneShape,

@@ -1,6 +1,6 @@
 import { parseDocument } from 'yaml';
-import { hasLongStep } from '../task-schedule.ts';
-import { CRON_LEVEL, HOME_DIRECTORY, PARTS_LEVEL, unitOfTask } from '../tasks.ts';
+import { hasLongStep } from '../../features/tasks/model/task-schedule.ts';
+import { CRON_LEVEL, HOME_DIRECTORY, PARTS_LEVEL, unitOfTask } from '../../features/tasks/model.ts';
 import { FEATURE_LEVEL } from '../version.ts';
 import { isRecord } from './fields.ts';
 import type { Path } from './findings.ts';

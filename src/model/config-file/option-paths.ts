@@ -1,6 +1,6 @@
+import { coordinationSettings } from '../../features/coordination/config/settings.ts';
+import { discoverySettings } from '../../features/services/config/discovery-settings.ts';
 import { clusterSettings } from '../settings/cluster.ts';
-import { coordinationSettings } from '../settings/coordination.ts';
-import { discoverySettings } from '../settings/discovery.ts';
 import { fencingSettings } from '../settings/fencing.ts';
 import { byKey, type Setting } from '../settings/setting.ts';
 

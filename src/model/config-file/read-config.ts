@@ -8,6 +8,14 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { canonicalJson } from '../../base/canonical-json.ts';
+import { readAlerts } from '../../features/alerts/config.ts';
+import { readCoordination } from '../../features/coordination/config.ts';
+import { withFarms } from '../../features/farms/config/farm-resources.ts';
+import { readFarms } from '../../features/farms/config.ts';
+import { checkFit } from '../../features/fit/config.ts';
+import { readDiscovery } from '../../features/services/config/read-discovery.ts';
+import { readServices } from '../../features/services/config.ts';
+import { readTasks, splitRules } from '../../features/tasks/config.ts';
 import type {
   ClusterConfig,
   DefaultsConfig,
@@ -23,29 +31,21 @@ import { nodeSettings } from '../settings/nodes.ts';
 import { operationSettings } from '../settings/operations.ts';
 import { complete } from '../settings/setting.ts';
 import { writesSharedData } from '../shared-data.ts';
-import { checkFit } from './check-fit.ts';
 import { checkLeaseLost, sectionOf } from './check-lease-lost.ts';
 import type { ConfigProblem } from './config-problem.ts';
 import { readSettings, shapeOf } from './declared-settings.ts';
-import { withFarms } from './farm-resources.ts';
 import { describe, readFields, readMap, reportUnknownKey } from './fields.ts';
 import { Findings, inTextOrder, Place } from './findings.ts';
 import { type ForeignFormat, foreignFormat } from './foreign-format.ts';
 import { topKeys } from './known-keys.ts';
 import { checkFenceAgents } from './native-parameters.ts';
 import { pastedBreaks, withoutBreaks } from './pasted-text.ts';
-import { readAlerts } from './read-alerts.ts';
 import { defaultNames, readCondition } from './read-condition.ts';
-import { readCoordination } from './read-coordination.ts';
-import { readDiscovery } from './read-discovery.ts';
-import { readFarms } from './read-farms.ts';
 import { checkProtection, checkTwoNode, readFencing } from './read-fencing.ts';
 import { readMeta } from './read-meta.ts';
 import { type ConfigDefaults, readOptions } from './read-options.ts';
 import { type ResourceNames, readResources } from './read-resources.ts';
 import { readRules } from './read-rules.ts';
-import { readServices } from './read-services.ts';
-import { readTasks, splitRules } from './read-tasks.ts';
 import { defaultsKeys, metaShape, operationDefaultsShape, whenShape } from './resource-schema.ts';
 import { checkResource } from './rule-parts.ts';
 import { anything } from './shape-parts.ts';

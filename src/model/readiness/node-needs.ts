@@ -1,11 +1,11 @@
+import { balancerName, readListener } from '../../features/farms/model.ts';
+import { addressText } from '../../features/services/model.ts';
 import { conditionHolds } from '../condition-holds.ts';
 import { type ClusterConfig, INFINITY_SCORE, type PrimitiveConfig, type Rule } from '../config.ts';
-import { balancerName, readListener } from '../farm.ts';
 import { type NodeId, type ResourceId, resourceId } from '../ids.ts';
 import { relationsOf } from '../relations.ts';
 import { parametersOn } from '../resource-settings.ts';
 import { allPrimitives, primitivesOf } from '../resources.ts';
-import { addressText } from '../service.ts';
 import { unitName } from '../unit-name.ts';
 import type { Listening } from './lacks.ts';
 import { type Need, needsOf } from './needs.ts';

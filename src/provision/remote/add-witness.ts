@@ -1,5 +1,5 @@
 import type { StatusReport } from '../../api/requests.ts';
-import { witnessPlace } from '../../model/witness-place.ts';
+import { witnessPlace } from '../../features/witness/model.ts';
 import { LocalError, type LocalLink } from '../local-types.ts';
 import type { SshOptions } from '../ssh/ssh-connection.ts';
 import { type ClusterSide, errorWords } from './cluster-side.ts';

@@ -1,4 +1,4 @@
-import type { PeerMessage } from '../../core/coordination/contract.ts';
+import type { PeerMessage } from '../../features/coordination/core/contract.ts';
 import { decodeRaftMessage, encodeRaftMessage } from './raft-codec.ts';
 
 /** Beside the numbers of `raft-codec.ts`. */

@@ -1,5 +1,5 @@
-import type { PeerMessage } from '../../core/coordination/contract.ts';
-import type { CoordinationFile, CoordinationMember } from '../../model/coordination.ts';
+import type { PeerMessage } from '../../features/coordination/core/contract.ts';
+import type { CoordinationFile, CoordinationMember } from '../../features/coordination/model.ts';
 import { linkId, type NodeId } from '../../model/ids.ts';
 import type { NodeCredentials } from '../pki/node-credentials.ts';
 import { decodePeerMessage, encodePeerMessage } from './peer-codec.ts';

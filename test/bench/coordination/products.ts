@@ -4,7 +4,7 @@ import { createConnection, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { coordinationFileText } from '../../../src/model/coordination.ts';
+import { coordinationFileText } from '../../../src/features/coordination/model.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { createAuthority, createRequest, signRequest } from '../../../src/runtime/pki/authority.ts';
 import { storeCredentials } from '../../../src/runtime/pki/node-credentials.ts';

@@ -1,4 +1,4 @@
-import { startDns } from '../../../src/discovery/dns/dns-service.ts';
+import { startDns } from '../../../src/features/services/process/dns/dns-service.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { catalogOf, instance, node, TestView } from '../../discovery/support/catalog.ts';
 

@@ -9,7 +9,7 @@ import {
   type CoordinationFile,
   type CoordinationMember,
   coordinationFileText,
-} from '../../../src/model/coordination.ts';
+} from '../../../src/features/coordination/model.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';
 import {
   createAuthority,
@@ -21,7 +21,7 @@ import { storeCredentials } from '../../../src/runtime/pki/node-credentials.ts';
 import { freePorts } from '../../free-ports.ts';
 import { ask } from './bare-connection.ts';
 
-const program = join(import.meta.dirname, '../../../src/coordination/main.ts');
+const program = join(import.meta.dirname, '../../../src/features/coordination/process/main.ts');
 const compileCache = join(import.meta.dirname, '../../../.cache/compiled');
 const names: readonly NodeId[] = ['alpha', 'bravo', 'charlie'].map(nodeId);
 

@@ -1,12 +1,15 @@
 import { expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { type CoordinationServerList, isListed } from '../../../src/model/coordination-status.ts';
-import { type NodeId, nodeId } from '../../../src/model/ids.ts';
+import {
+  type CoordinationServerList,
+  isListed,
+} from '../../../src/features/coordination/model/coordination-status.ts';
 import {
   firstList,
   withMembers,
   withWanted,
-} from '../../../src/sections/coordination/server-list.ts';
+} from '../../../src/features/coordination/state/server-list.ts';
+import { type NodeId, nodeId } from '../../../src/model/ids.ts';
 import { SimGroup } from '../../sim/coordination/sim-group.ts';
 import { EventQueue } from '../../sim/event-queue.ts';
 import { testSettings } from './support/solo-server.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { ServiceMember } from '../../../src/core/coordination/contract.ts';
-import { nextMembers } from '../../../src/core/coordination/next-members.ts';
 import type { RaftConfiguration } from '../../../src/core/raft/entry.ts';
+import type { ServiceMember } from '../../../src/features/coordination/core/contract.ts';
+import { nextMembers } from '../../../src/features/coordination/core/next-members.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
 
 /** `a b +c` are two voters and a learner. */

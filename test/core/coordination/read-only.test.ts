@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import { code, op } from '../../../src/core/tree/operations.ts';
+import { code, op } from '../../../src/features/coordination/tree/operations.ts';
 import {
   createRecord,
   noRecord,

@@ -1,8 +1,8 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import { digestHash } from '../../../src/core/coordination/digest-md5.ts';
-import { md5 } from '../../../src/core/coordination/md5.ts';
-import { code, op } from '../../../src/core/tree/operations.ts';
+import { digestHash } from '../../../src/features/coordination/core/digest-md5.ts';
+import { md5 } from '../../../src/features/coordination/core/md5.ts';
+import { code, op } from '../../../src/features/coordination/tree/operations.ts';
 import { readRecord } from '../../sim/coordination/client-codec.ts';
 import { create } from '../tree/requests.ts';
 import { SoloServer, testSettings } from './support/solo-server.ts';

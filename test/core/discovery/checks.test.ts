@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
-import { Checks, type ChecksEffect } from '../../../src/core/discovery/checks.ts';
-import type { CheckOrder } from '../../../src/core/discovery/watched-check.ts';
-import type { ServiceStatus } from '../../../src/model/catalog.ts';
-import type { ProbeKind } from '../../../src/model/registration.ts';
+import { Checks, type ChecksEffect } from '../../../src/features/services/core/checks.ts';
+import type { CheckOrder } from '../../../src/features/services/core/watched-check.ts';
+import type { ServiceStatus } from '../../../src/features/services/model/catalog.ts';
+import type { ProbeKind } from '../../../src/features/services/model/registration.ts';
 
 const heartbeat = { kind: 'heartbeat', ttlMs: 1000 } as const;
 const tcp: ProbeKind = { kind: 'tcp', host: '192.0.2.1', port: 80, everyMs: 5000, timeoutMs: 100 };

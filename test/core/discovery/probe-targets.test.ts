@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { mayProbe } from '../../../src/core/discovery/probe-targets.ts';
+import { mayProbe } from '../../../src/features/services/core/probe-targets.ts';
 
 const own = [
   { address: '127.0.0.1', prefix: 8 },

@@ -4,9 +4,13 @@ import {
   FarmController,
   type FarmEffect,
   type FarmInput,
-} from '../../../src/core/farms/farm-controller.ts';
-import { fileText, readSettings, settingsText } from '../../../src/core/farms/haproxy-file.ts';
-import type { FarmServer } from '../../../src/core/farms/wanted-servers.ts';
+} from '../../../src/features/farms/core/farm-controller.ts';
+import {
+  fileText,
+  readSettings,
+  settingsText,
+} from '../../../src/features/farms/core/haproxy-file.ts';
+import type { FarmServer } from '../../../src/features/farms/core/wanted-servers.ts';
 import { fc, runs } from '../../properties.ts';
 import { sampleFarm } from './sample-farm.ts';
 import { SimulatedHaproxy } from './simulated-haproxy.ts';

@@ -4,8 +4,8 @@ import {
   readFileText,
   readSettings,
   settingsText,
-} from '../../../src/core/farms/haproxy-file.ts';
-import type { FarmConfig } from '../../../src/model/farm.ts';
+} from '../../../src/features/farms/core/haproxy-file.ts';
+import type { FarmConfig } from '../../../src/features/farms/model.ts';
 import { expectGolden } from '../../cli/support/golden.ts';
 import { sampleFarm } from './sample-farm.ts';
 

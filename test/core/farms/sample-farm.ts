@@ -1,5 +1,5 @@
+import type { FarmConfig } from '../../../src/features/farms/model.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
-import type { FarmConfig } from '../../../src/model/farm.ts';
 
 /** The farm `shop` with some more settings, as lines of the file. */
 export function sampleFarm(...more: readonly string[]): FarmConfig {

@@ -1,4 +1,4 @@
-import { readFileText, readSettings } from '../../../src/core/farms/haproxy-file.ts';
+import { readFileText, readSettings } from '../../../src/features/farms/core/haproxy-file.ts';
 
 interface Server {
   isOut: boolean;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { wantedServers } from '../../../src/core/farms/wanted-servers.ts';
-import type { ServiceInstance } from '../../../src/model/catalog.ts';
+import { wantedServers } from '../../../src/features/farms/core/wanted-servers.ts';
+import type { ServiceInstance } from '../../../src/features/services/model/catalog.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { sampleFarm } from './sample-farm.ts';
 

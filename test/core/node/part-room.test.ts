@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { PartRoom } from '../../../src/core/node/part-room.ts';
+import { taskSettings } from '../../../src/features/tasks/config/settings.ts';
+import type { TaskConfig } from '../../../src/features/tasks/model.ts';
+import { PartRoom } from '../../../src/features/tasks/node/part-room.ts';
 import type { Amounts } from '../../../src/model/capacity.ts';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
 import { complete } from '../../../src/model/settings/setting.ts';
-import { taskSettings } from '../../../src/model/settings/tasks.ts';
-import type { TaskConfig } from '../../../src/model/tasks.ts';
 import { Script } from '../scheduler/script.ts';
 
 const alpha = nodeId('alpha');

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { placeBeside } from '../../../src/core/node/place-beside.ts';
+import { asResource } from '../../../src/features/tasks/state/task-place.ts';
 import { INFINITY_SCORE, type Rule } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
-import { asResource } from '../../../src/sections/tasks/task-place.ts';
 import { Script } from '../scheduler/script.ts';
 
 const dump = resourceId('dump');

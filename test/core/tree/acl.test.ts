@@ -1,14 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { isAddressRange, isInRange } from '../../../src/core/tree/address-range.ts';
+import {
+  isAddressRange,
+  isInRange,
+} from '../../../src/features/coordination/tree/address-range.ts';
 import {
   addressIdentity,
   certificateIdentity,
   digestIdentities,
   digestOf,
-} from '../../../src/core/tree/identities.ts';
-import { code, op } from '../../../src/core/tree/operations.ts';
-import { sha1 } from '../../../src/core/tree/sha1.ts';
-import { textOf, WireReader } from '../../../src/core/tree/wire.ts';
+} from '../../../src/features/coordination/tree/identities.ts';
+import { code, op } from '../../../src/features/coordination/tree/operations.ts';
+import { sha1 } from '../../../src/features/coordination/tree/sha1.ts';
+import { textOf, WireReader } from '../../../src/features/coordination/tree/wire.ts';
 import { type AclItem, create, read, remove, setAcl, setData } from './requests.ts';
 import { type Answer, TestServer } from './test-server.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { code, op } from '../../../src/core/tree/operations.ts';
-import { TreeLoader } from '../../../src/core/tree/tree-loader.ts';
-import { WireReader } from '../../../src/core/tree/wire.ts';
-import { readStat } from '../../../src/tree-client/tree-client.ts';
+import { readStat } from '../../../src/features/coordination/client/tree-client.ts';
+import { code, op } from '../../../src/features/coordination/tree/operations.ts';
+import { TreeLoader } from '../../../src/features/coordination/tree/tree-loader.ts';
+import { WireReader } from '../../../src/features/coordination/tree/wire.ts';
 import { fc, runs } from '../../properties.ts';
 import { create, multi, type Request, read, remove, setData } from './requests.ts';
 import { SimpleTree } from './simple-tree.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { code, op } from '../../../src/core/tree/operations.ts';
-import { WireReader } from '../../../src/core/tree/wire.ts';
+import { code, op } from '../../../src/features/coordination/tree/operations.ts';
+import { WireReader } from '../../../src/features/coordination/tree/wire.ts';
 import {
   check,
   create,

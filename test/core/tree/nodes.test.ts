@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { code, op } from '../../../src/core/tree/operations.ts';
-import { textOf, WireReader } from '../../../src/core/tree/wire.ts';
-import { readStat, type TreeStat } from '../../../src/tree-client/tree-client.ts';
+import { readStat, type TreeStat } from '../../../src/features/coordination/client/tree-client.ts';
+import { code, op } from '../../../src/features/coordination/tree/operations.ts';
+import { textOf, WireReader } from '../../../src/features/coordination/tree/wire.ts';
 import {
   create,
   createContainer,

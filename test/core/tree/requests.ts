@@ -1,5 +1,5 @@
-import { op } from '../../../src/core/tree/operations.ts';
-import { byteStringOf, WireWriter } from '../../../src/core/tree/wire.ts';
+import { op } from '../../../src/features/coordination/tree/operations.ts';
+import { byteStringOf, WireWriter } from '../../../src/features/coordination/tree/wire.ts';
 
 /** A request without its header, as a client sends it. */
 export interface Request {

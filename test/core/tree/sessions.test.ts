@@ -1,10 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { entryOf } from '../../../src/core/tree/entry.ts';
-import { addressIdentity, digestIdentities } from '../../../src/core/tree/identities.ts';
-import { code, op } from '../../../src/core/tree/operations.ts';
-import { Tree } from '../../../src/core/tree/tree.ts';
-import { WireReader } from '../../../src/core/tree/wire.ts';
-import { readStat } from '../../../src/tree-client/tree-client.ts';
+import { readStat } from '../../../src/features/coordination/client/tree-client.ts';
+import { entryOf } from '../../../src/features/coordination/tree/entry.ts';
+import {
+  addressIdentity,
+  digestIdentities,
+} from '../../../src/features/coordination/tree/identities.ts';
+import { code, op } from '../../../src/features/coordination/tree/operations.ts';
+import { Tree } from '../../../src/features/coordination/tree/tree.ts';
+import { WireReader } from '../../../src/features/coordination/tree/wire.ts';
 import { create, flag, read, setData } from './requests.ts';
 import { TestServer } from './test-server.ts';
 

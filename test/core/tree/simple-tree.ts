@@ -1,4 +1,4 @@
-import { code } from '../../../src/core/tree/operations.ts';
+import { code } from '../../../src/features/coordination/tree/operations.ts';
 import { flag } from './requests.ts';
 
 export interface SimpleNode {

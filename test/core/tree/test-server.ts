@@ -1,10 +1,14 @@
-import type { Identity, Session, TreeClient } from '../../../src/core/tree/contract.ts';
-import { BatchWriter, entryOf } from '../../../src/core/tree/entry.ts';
-import { addressIdentity } from '../../../src/core/tree/identities.ts';
-import { wayOf } from '../../../src/core/tree/operations.ts';
-import { Tree } from '../../../src/core/tree/tree.ts';
-import { TreeLoader } from '../../../src/core/tree/tree-loader.ts';
-import { textOf, WireReader, WireWriter } from '../../../src/core/tree/wire.ts';
+import type {
+  Identity,
+  Session,
+  TreeClient,
+} from '../../../src/features/coordination/tree/contract.ts';
+import { BatchWriter, entryOf } from '../../../src/features/coordination/tree/entry.ts';
+import { addressIdentity } from '../../../src/features/coordination/tree/identities.ts';
+import { wayOf } from '../../../src/features/coordination/tree/operations.ts';
+import { Tree } from '../../../src/features/coordination/tree/tree.ts';
+import { TreeLoader } from '../../../src/features/coordination/tree/tree-loader.ts';
+import { textOf, WireReader, WireWriter } from '../../../src/features/coordination/tree/wire.ts';
 import type { Request } from './requests.ts';
 
 export interface Answer {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { code, op } from '../../../src/core/tree/operations.ts';
+import { code, op } from '../../../src/features/coordination/tree/operations.ts';
 import { aboutWatch, addWatch, create, read, remove, setData, setWatches } from './requests.ts';
 import { TestServer } from './test-server.ts';
 

@@ -1,7 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { BatchWriter, entryOf } from '../../../src/core/tree/entry.ts';
-import { op, wayOf } from '../../../src/core/tree/operations.ts';
-import { byteStringOf, textOf, WireReader, WireWriter } from '../../../src/core/tree/wire.ts';
+import { BatchWriter, entryOf } from '../../../src/features/coordination/tree/entry.ts';
+import { op, wayOf } from '../../../src/features/coordination/tree/operations.ts';
+import {
+  byteStringOf,
+  textOf,
+  WireReader,
+  WireWriter,
+} from '../../../src/features/coordination/tree/wire.ts';
 import { fc } from '../../properties.ts';
 
 function written(write: (out: WireWriter) => void): Buffer {

@@ -1,7 +1,10 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { type Instant, instant } from '../../../src/base/instant.ts';
-import { CatalogCopy, namesTopic } from '../../../src/discovery/agent/catalog-copy.ts';
-import type { Catalog, ServiceInstance } from '../../../src/model/catalog.ts';
+import type { Catalog, ServiceInstance } from '../../../src/features/services/model/catalog.ts';
+import {
+  CatalogCopy,
+  namesTopic,
+} from '../../../src/features/services/process/agent/catalog-copy.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 
 const alpha = {

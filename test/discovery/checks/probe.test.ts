@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { probe } from '../../../src/discovery/checks/probe.ts';
+import { probe } from '../../../src/features/services/process/checks/probe.ts';
 
 let server: Server;
 let port: number;

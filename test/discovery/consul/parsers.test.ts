@@ -1,8 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { fieldsOf } from '../../../src/discovery/consul/fields.ts';
-import { readFilter } from '../../../src/discovery/consul/filter.ts';
-import { durationOf, parseGoDuration } from '../../../src/discovery/consul/go-duration.ts';
-import { type GivenService, readService } from '../../../src/discovery/consul/read-service.ts';
+import { fieldsOf } from '../../../src/features/services/process/consul/fields.ts';
+import { readFilter } from '../../../src/features/services/process/consul/filter.ts';
+import {
+  durationOf,
+  parseGoDuration,
+} from '../../../src/features/services/process/consul/go-duration.ts';
+import {
+  type GivenService,
+  readService,
+} from '../../../src/features/services/process/consul/read-service.ts';
 
 test('durations are those of Go, and numbers in a body are nanoseconds', () => {
   const texts = ['10s', '1m30s', '120000ms', '1.5h', '0', '250us'];

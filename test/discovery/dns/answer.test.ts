@@ -1,12 +1,15 @@
 import { decode, encode, type Packet, type Question } from 'dns-packet';
 import { describe, expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { answerMessage, type Transport } from '../../../src/discovery/dns/answer-message.ts';
-import { MessageWriter } from '../../../src/discovery/dns/message-writer.ts';
-import { readQuery } from '../../../src/discovery/dns/read-query.ts';
-import { type Zone, zoneOf } from '../../../src/discovery/dns/zone.ts';
-import { distancesFrom } from '../../../src/discovery/nearness.ts';
-import type { Catalog } from '../../../src/model/catalog.ts';
+import type { Catalog } from '../../../src/features/services/model/catalog.ts';
+import {
+  answerMessage,
+  type Transport,
+} from '../../../src/features/services/process/dns/answer-message.ts';
+import { MessageWriter } from '../../../src/features/services/process/dns/message-writer.ts';
+import { readQuery } from '../../../src/features/services/process/dns/read-query.ts';
+import { type Zone, zoneOf } from '../../../src/features/services/process/dns/zone.ts';
+import { distancesFrom } from '../../../src/features/services/process/nearness.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { catalogOf, instance, node } from '../support/catalog.ts';
 

@@ -8,7 +8,7 @@ import {
   type DnsService,
   type DnsSettings,
   startDns,
-} from '../../../src/discovery/dns/dns-service.ts';
+} from '../../../src/features/services/process/dns/dns-service.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { catalogOf, instance, node, TestView } from '../support/catalog.ts';
 

@@ -1,8 +1,8 @@
 import { encode } from 'dns-packet';
 import { describe, expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { MessageWriter } from '../../../src/discovery/dns/message-writer.ts';
-import { readQuery } from '../../../src/discovery/dns/read-query.ts';
+import { MessageWriter } from '../../../src/features/services/process/dns/message-writer.ts';
+import { readQuery } from '../../../src/features/services/process/dns/read-query.ts';
 import { fc } from '../../properties.ts';
 
 const good = encode({

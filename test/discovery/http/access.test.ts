@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { connect } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import { roleOf } from '../../../src/discovery/http/access.ts';
-import { DiscoveryHttp } from '../../../src/discovery/http/server.ts';
+import { roleOf } from '../../../src/features/services/process/http/access.ts';
+import { DiscoveryHttp } from '../../../src/features/services/process/http/server.ts';
 import type { AccessRole } from '../../../src/model/access.ts';
 import { RareJournal } from '../../../src/runtime/service/rare-journal.ts';
 import { freePorts } from '../../free-ports.ts';

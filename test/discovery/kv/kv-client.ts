@@ -1,6 +1,10 @@
-import type { HttpAnswer, HttpCall, HttpPart } from '../../../src/discovery/http/call.ts';
-import { KeyService } from '../../../src/discovery/kv/key-service.ts';
-import { kvPart } from '../../../src/discovery/kv/kv-part.ts';
+import type {
+  HttpAnswer,
+  HttpCall,
+  HttpPart,
+} from '../../../src/features/services/process/http/call.ts';
+import { KeyService } from '../../../src/features/services/process/kv/key-service.ts';
+import { kvPart } from '../../../src/features/services/process/kv/kv-part.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { catalogOf, node, TestView } from '../support/catalog.ts';
 

@@ -1,9 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { compareText } from '../../../src/base/order.ts';
 import { Prng } from '../../../src/base/prng.ts';
-import { deleteSteps, readKeyState, writeSteps } from '../../../src/discovery/kv/key-state.ts';
-import { newHead } from '../../../src/discovery/kv/stored-value.ts';
-import { transact } from '../../../src/tree-client/transaction.ts';
+import { transact } from '../../../src/features/coordination/client/transaction.ts';
+import {
+  deleteSteps,
+  readKeyState,
+  writeSteps,
+} from '../../../src/features/services/process/kv/key-state.ts';
+import { newHead } from '../../../src/features/services/process/kv/stored-value.ts';
 import { RunningService, type ServerProcess } from '../../coordination/support/running-service.ts';
 import { catalogOf, instance, node } from '../support/catalog.ts';
 import { KvClient, type Reply } from './kv-client.ts';

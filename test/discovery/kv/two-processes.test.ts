@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { exchange } from '../../../src/client/exchange.ts';
-import { alivePath } from '../../../src/discovery/kv/key-state.ts';
-import { discoveryFileText, localSocket } from '../../../src/model/discovery.ts';
+import { TreeClient } from '../../../src/features/coordination/client/tree-client.ts';
+import { TreeConnection } from '../../../src/features/coordination/client/tree-connection.ts';
+import { discoverySettings } from '../../../src/features/services/config/discovery-settings.ts';
+import { discoveryFileText, localSocket } from '../../../src/features/services/model/discovery.ts';
+import { alivePath } from '../../../src/features/services/process/kv/key-state.ts';
 import { nodeId } from '../../../src/model/ids.ts';
-import { discoverySettings } from '../../../src/model/settings/discovery.ts';
-import { TreeClient } from '../../../src/tree-client/tree-client.ts';
-import { TreeConnection } from '../../../src/tree-client/tree-connection.ts';
 import { RunningService, type ServerProcess } from '../../coordination/support/running-service.ts';
 
-const program = join(import.meta.dirname, '../../../src/discovery/main.ts');
+const program = join(import.meta.dirname, '../../../src/features/services/process/main.ts');
 /** Bounds what hangs. */
 const soon = { timeout: 60_000 };
 

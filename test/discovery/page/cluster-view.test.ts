@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from 'vitest';
 import type { ControlClient } from '../../../src/client/control-client.ts';
-import { ClusterWatch } from '../../../src/discovery/page/cluster-view.ts';
-import { pagePart } from '../../../src/discovery/page/page-part.ts';
+import { ClusterWatch } from '../../../src/features/services/process/page/cluster-view.ts';
+import { pagePart } from '../../../src/features/services/process/page/page-part.ts';
 import { calm, linksOfAll } from '../../cli/support/status-fixture.ts';
 import { catalogView } from './sample-pages.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failoversOf } from '../../../src/discovery/page/failovers.ts';
+import { failoversOf } from '../../../src/features/services/process/page/failovers.ts';
 import { instanceId, nodeId } from '../../../src/model/ids.ts';
 import type { TimelineSpan } from '../../../src/model/timeline.ts';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { HtmlValidate } from 'html-validate';
 import { describe, expect, test } from 'vitest';
-import { pageHeaders, pageText } from '../../../src/discovery/page/render-page.ts';
+import { pageHeaders, pageText } from '../../../src/features/services/process/page/render-page.ts';
 import { expectGolden } from '../../cli/support/golden.ts';
 import { samplePages } from './sample-pages.ts';
 

@@ -1,7 +1,7 @@
 import type { NodeLinks, StatusReport } from '../../../src/api/requests.ts';
-import type { CatalogView } from '../../../src/discovery/catalog-view.ts';
-import type { ClusterView } from '../../../src/discovery/page/cluster-view.ts';
-import type { ServiceInstance } from '../../../src/model/catalog.ts';
+import type { ServiceInstance } from '../../../src/features/services/model/catalog.ts';
+import type { CatalogView } from '../../../src/features/services/process/catalog-view.ts';
+import type { ClusterView } from '../../../src/features/services/process/page/cluster-view.ts';
 import type { ClusterEvent, Happening } from '../../../src/model/event.ts';
 import { instanceId, nodeId } from '../../../src/model/ids.ts';
 import {

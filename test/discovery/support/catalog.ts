@@ -1,5 +1,9 @@
-import type { CatalogView } from '../../../src/discovery/catalog-view.ts';
-import type { Catalog, CatalogNode, ServiceInstance } from '../../../src/model/catalog.ts';
+import type {
+  Catalog,
+  CatalogNode,
+  ServiceInstance,
+} from '../../../src/features/services/model/catalog.ts';
+import type { CatalogView } from '../../../src/features/services/process/catalog-view.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 
 /** A node with the address `10.0.0.NUMBER`. */

@@ -1,6 +1,6 @@
-import { op } from '../../../src/core/tree/operations.ts';
-import { textOf, WireReader } from '../../../src/core/tree/wire.ts';
-import { readStat } from '../../../src/tree-client/tree-client.ts';
+import { readStat } from '../../../src/features/coordination/client/tree-client.ts';
+import { op } from '../../../src/features/coordination/tree/operations.ts';
+import { textOf, WireReader } from '../../../src/features/coordination/tree/wire.ts';
 import type { Request } from '../../core/tree/requests.ts';
 import type { Answer } from '../../core/tree/test-server.ts';
 

@@ -1,6 +1,6 @@
 import type { Prng } from '../../../src/base/prng.ts';
-import { digestOf } from '../../../src/core/tree/identities.ts';
-import { op } from '../../../src/core/tree/operations.ts';
+import { digestOf } from '../../../src/features/coordination/tree/identities.ts';
+import { op } from '../../../src/features/coordination/tree/operations.ts';
 import {
   type AclItem,
   aboutWatch,

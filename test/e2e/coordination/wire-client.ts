@@ -1,7 +1,11 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { op } from '../../../src/core/tree/operations.ts';
-import { byteStringOf, WireReader, WireWriter } from '../../../src/core/tree/wire.ts';
+import { op } from '../../../src/features/coordination/tree/operations.ts';
+import {
+  byteStringOf,
+  WireReader,
+  WireWriter,
+} from '../../../src/features/coordination/tree/wire.ts';
 import type { Request } from '../../core/tree/requests.ts';
 import type { Answer } from '../../core/tree/test-server.ts';
 

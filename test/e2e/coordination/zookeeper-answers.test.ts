@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { addressIdentity, digestIdentities } from '../../../src/core/tree/identities.ts';
-import { code, op } from '../../../src/core/tree/operations.ts';
-import { WireReader } from '../../../src/core/tree/wire.ts';
+import {
+  addressIdentity,
+  digestIdentities,
+} from '../../../src/features/coordination/tree/identities.ts';
+import { code, op } from '../../../src/features/coordination/tree/operations.ts';
+import { WireReader } from '../../../src/features/coordination/tree/wire.ts';
 import type { Request } from '../../core/tree/requests.ts';
 import { type Answer, type TestClient, TestServer } from '../../core/tree/test-server.ts';
 import { answerText } from './answer-text.ts';

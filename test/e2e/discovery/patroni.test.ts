@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { servingNodes } from '../../../src/api/coordination-problems.ts';
+import { servingNodes } from '../../../src/features/coordination/problems.ts';
 import type { Host } from '../../lab/host.ts';
 import { agentUnit, TestCluster } from '../cluster.ts';
 import { serviceUnit, startService } from '../service-unit.ts';

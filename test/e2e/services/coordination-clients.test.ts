@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { servingNodes } from '../../../src/api/coordination-problems.ts';
+import { servingNodes } from '../../../src/features/coordination/problems.ts';
 import { runOrThrow } from '../../lab/command.ts';
 import type { Host } from '../../lab/host.ts';
 import { projectRoot } from '../../lab/project.ts';

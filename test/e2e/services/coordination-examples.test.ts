@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { servingNodes } from '../../../src/api/coordination-problems.ts';
+import { servingNodes } from '../../../src/features/coordination/problems.ts';
 import type { Host } from '../../lab/host.ts';
 import type { Unit } from '../../lab/unit.ts';
 import { agentUnit, holdfast, TestCluster } from '../cluster.ts';

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { PostgresqlLag } from '../../../src/runtime/fitness/postgresql-lag.ts';
+import { PostgresqlLag } from '../../../src/features/fit/host/postgresql-lag.ts';
 import { Server } from './postgresql-server.ts';
 
 const MB = 2 ** 20;

@@ -1,12 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { configChanges } from '../../../src/model/config-file/config-changes.ts';
-import { deleteResource, setResourceSwitch } from '../../../src/model/config-file/edit-config.ts';
 import {
   changeFarm,
   withBackEnd,
   withDrained,
   withoutBackEnd,
-} from '../../../src/model/config-file/edit-farm.ts';
+} from '../../../src/features/farms/config/edit-farm.ts';
+import type { FarmConfig } from '../../../src/features/farms/model.ts';
+import { configChanges } from '../../../src/model/config-file/config-changes.ts';
+import { deleteResource, setResourceSwitch } from '../../../src/model/config-file/edit-config.ts';
 import {
   identityOf,
   plainFile,
@@ -17,7 +18,6 @@ import { readForCluster } from '../../../src/model/config-file/read-for-cluster.
 import { renameNode } from '../../../src/model/config-file/rename-node.ts';
 import { temporarySettings } from '../../../src/model/config-file/temporary-settings.ts';
 import { writeConfig } from '../../../src/model/config-file/write-config.ts';
-import type { FarmConfig } from '../../../src/model/farm.ts';
 import { configOf } from './config-of-section.ts';
 
 const shop = `farms:

@@ -20,7 +20,7 @@ let copy: string;
 
 beforeAll(() => {
   copy = mkdtempSync(join(tmpdir(), 'holdfast-settings-'));
-  for (const folder of ['base', 'model']) {
+  for (const folder of ['base', 'model', 'features']) {
     cpSync(join(root, 'src', folder), join(copy, 'src', folder), { recursive: true });
   }
   cpSync(join(root, 'package.json'), join(copy, 'package.json'));

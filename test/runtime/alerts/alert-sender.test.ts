@@ -4,15 +4,15 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { sendAlert } from '../../../src/features/alerts/host/alert-sender.ts';
+import { formatTime } from '../../../src/features/alerts/host/pacemaker-variables.ts';
 import {
   type AlertChannel,
   type AlertNotification,
   alertDefaults,
-} from '../../../src/model/alerts.ts';
+} from '../../../src/features/alerts/model.ts';
 import type { Happening } from '../../../src/model/event.ts';
 import { instanceId, nodeId } from '../../../src/model/ids.ts';
-import { sendAlert } from '../../../src/runtime/alerts/alert-sender.ts';
-import { formatTime } from '../../../src/runtime/alerts/pacemaker-variables.ts';
 
 const alpha = nodeId('alpha');
 const web = instanceId('web');

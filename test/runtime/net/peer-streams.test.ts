@@ -1,6 +1,6 @@
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { PeerMessage } from '../../../src/core/coordination/contract.ts';
-import type { CoordinationFile } from '../../../src/model/coordination.ts';
+import type { PeerMessage } from '../../../src/features/coordination/core/contract.ts';
+import type { CoordinationFile } from '../../../src/features/coordination/model.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';
 import { PeerStreams } from '../../../src/runtime/net/peer-streams.ts';
 import { type CertificateAndKey, createAuthority } from '../../../src/runtime/pki/authority.ts';

@@ -2,13 +2,13 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { taskSettings } from '../../../src/features/tasks/config/settings.ts';
+import { TaskRunner } from '../../../src/features/tasks/host/task-runner.ts';
+import type { TaskConfig, TaskRun, TaskRunEnd } from '../../../src/features/tasks/model.ts';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
 import { complete } from '../../../src/model/settings/setting.ts';
-import { taskSettings } from '../../../src/model/settings/tasks.ts';
-import type { TaskConfig, TaskRun, TaskRunEnd } from '../../../src/model/tasks.ts';
 import { MarkerGate } from '../../../src/runtime/gate/marker-gate.ts';
 import { Launcher } from '../../../src/runtime/resources/launcher.ts';
-import { TaskRunner } from '../../../src/runtime/tasks/task-runner.ts';
 
 const task = resourceId('backup');
 const incarnation = 7;

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
-import type { AlertNotification, AlertStatus } from '../../../src/model/alerts.ts';
+import type { AlertNotification, AlertStatus } from '../../../src/features/alerts/model.ts';
+import { AlertNotifier } from '../../../src/features/alerts/state/alert-notifier.ts';
 import type { ClusterEvent, Happening } from '../../../src/model/event.ts';
 import { instanceId, nodeId } from '../../../src/model/ids.ts';
 import { FEATURE_LEVEL } from '../../../src/model/version.ts';
-import { AlertNotifier } from '../../../src/sections/alerts/alert-notifier.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 
 const alpha = nodeId('alpha');

@@ -1,12 +1,12 @@
-import type { Catalog, ServiceInstance } from '../../../src/model/catalog.ts';
+import type { Catalog, ServiceInstance } from '../../../src/features/services/model/catalog.ts';
+import type { RegisteredCheck } from '../../../src/features/services/model/registration.ts';
+import { catalogOf } from '../../../src/features/services/state/catalog.ts';
+import { services } from '../../../src/features/services/state.ts';
 import { type InstanceId, linkId, type NodeId } from '../../../src/model/ids.ts';
 import type { Reason } from '../../../src/model/reason.ts';
-import type { RegisteredCheck } from '../../../src/model/registration.ts';
 import type { OrderAction } from '../../../src/model/status.ts';
 import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import type { LeaderAround } from '../../../src/sections/section.ts';
-import { catalogOf } from '../../../src/sections/services/catalog.ts';
-import { services } from '../../../src/sections/services/services.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { FakeContext } from '../../core/node/fake-context.ts';
 import { alpha, beta, gamma, StoreWorld } from '../../core/store/store-world.ts';

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from 'vitest';
+import { OverdueChecks } from '../../../src/features/services/state/overdue-checks.ts';
+import { services } from '../../../src/features/services/state.ts';
 import type { Happening } from '../../../src/model/event.ts';
 import { happeningText } from '../../../src/model/event-text.ts';
-import { OverdueChecks } from '../../../src/sections/services/overdue-checks.ts';
-import { services } from '../../../src/sections/services/services.ts';
 import { alpha, beta } from '../../core/store/store-world.ts';
 import { heartbeat, ServicesWorld } from './services-world.ts';
 

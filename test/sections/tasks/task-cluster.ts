@@ -1,19 +1,19 @@
 import { instant } from '../../../src/base/instant.ts';
-import { answerDue } from '../../../src/calendar/due-times.ts';
+import { answerDue } from '../../../src/features/tasks/calendar/due-times.ts';
+import { commonParts, unitedParts } from '../../../src/features/tasks/model/part-set.ts';
+import type { TaskRunEnd, TaskStatus } from '../../../src/features/tasks/model.ts';
+import { applyTask } from '../../../src/features/tasks/state/apply-task.ts';
+import { TaskBook } from '../../../src/features/tasks/state/task-book.ts';
+import type { PartsEnd, TaskCommand } from '../../../src/features/tasks/state/task-command.ts';
+import { TaskLeader } from '../../../src/features/tasks/state/task-leader.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import type { Happening } from '../../../src/model/event.ts';
 import { instanceId, type NodeId, nodeId, resourceId } from '../../../src/model/ids.ts';
 import type { Outcome } from '../../../src/model/outcome.ts';
-import { commonParts, unitedParts } from '../../../src/model/part-set.ts';
 import type { MemberStatus } from '../../../src/model/status.ts';
-import type { TaskRunEnd, TaskStatus } from '../../../src/model/tasks.ts';
 import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import type { LeaderAround, SectionEntry } from '../../../src/sections/section.ts';
-import { applyTask } from '../../../src/sections/tasks/apply-task.ts';
-import { TaskBook } from '../../../src/sections/tasks/task-book.ts';
-import type { PartsEnd, TaskCommand } from '../../../src/sections/tasks/task-command.ts';
-import { TaskLeader } from '../../../src/sections/tasks/task-leader.ts';
 import { member } from '../../cli/support/status-fixture.ts';
 
 /** The tasks of a cluster with a log of their own: every command is applied in the moment in which it is sent. */

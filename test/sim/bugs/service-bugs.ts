@@ -1,7 +1,7 @@
 import type { ApiResponse } from '../../../src/api/requests.ts';
-import { CatalogKeeper } from '../../../src/core/node/catalog-keeper.ts';
 import { CurrentReads } from '../../../src/core/node/current-reads.ts';
-import { LeaveFirst } from '../../../src/sections/services/leave-first.ts';
+import { CatalogKeeper } from '../../../src/features/services/node.ts';
+import { LeaveFirst } from '../../../src/features/services/state/leave-first.ts';
 import { type Bug, replaceMethod } from './bug.ts';
 
 const CACHED_MS = 3000;

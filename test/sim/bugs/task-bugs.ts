@@ -1,4 +1,4 @@
-import { TaskBook } from '../../../src/sections/tasks/task-book.ts';
+import { TaskBook } from '../../../src/features/tasks/state/task-book.ts';
 import { TaskHost } from '../task-host.ts';
 import { type Bug, replaceMethod } from './bug.ts';
 

@@ -1,11 +1,11 @@
-import { nextDue } from '../../../src/calendar/due-times.ts';
 import type { NodeInput } from '../../../src/core/node/node-io.ts';
 import type { Entry } from '../../../src/core/raft/entry.ts';
+import { nextDue } from '../../../src/features/tasks/calendar/due-times.ts';
+import type { TaskConfig, TaskStatus } from '../../../src/features/tasks/model.ts';
+import type { TaskCommand } from '../../../src/features/tasks/state/task-command.ts';
+import { LATE_MS } from '../../../src/features/tasks/state/task-leader.ts';
 import type { Command } from '../../../src/model/command.ts';
 import type { ResourceId } from '../../../src/model/ids.ts';
-import type { TaskConfig, TaskStatus } from '../../../src/model/tasks.ts';
-import type { TaskCommand } from '../../../src/sections/tasks/task-command.ts';
-import { LATE_MS } from '../../../src/sections/tasks/task-leader.ts';
 import { Observer, Violation } from '../observer.ts';
 import type { Simulation } from '../simulation.ts';
 

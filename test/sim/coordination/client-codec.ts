@@ -1,4 +1,4 @@
-import { WireReader, WireWriter } from '../../../src/core/tree/wire.ts';
+import { WireReader, WireWriter } from '../../../src/features/coordination/tree/wire.ts';
 
 /** An answer or event as a client reads it. */
 export interface Answer {

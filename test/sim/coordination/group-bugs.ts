@@ -3,12 +3,12 @@ import type {
   CoordinationEffect,
   CoordinationInput,
   PeerMessage,
-} from '../../../src/core/coordination/contract.ts';
-import type { CoordinationMachine } from '../../../src/core/coordination/machine.ts';
-import type { Session } from '../../../src/core/tree/contract.ts';
-import { BatchWriter } from '../../../src/core/tree/entry.ts';
-import { op } from '../../../src/core/tree/operations.ts';
-import { WireReader, WireWriter } from '../../../src/core/tree/wire.ts';
+} from '../../../src/features/coordination/core/contract.ts';
+import type { CoordinationMachine } from '../../../src/features/coordination/core/machine.ts';
+import type { Session } from '../../../src/features/coordination/tree/contract.ts';
+import { BatchWriter } from '../../../src/features/coordination/tree/entry.ts';
+import { op } from '../../../src/features/coordination/tree/operations.ts';
+import { WireReader, WireWriter } from '../../../src/features/coordination/tree/wire.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
 import { eventXid, framesOf } from './client-codec.ts';
 import type { ServerMachine, WrapMachine } from './sim-server.ts';

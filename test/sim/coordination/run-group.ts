@@ -1,5 +1,5 @@
 import { Prng } from '../../../src/base/prng.ts';
-import type { ServiceSettings } from '../../../src/core/coordination/contract.ts';
+import type { ServiceSettings } from '../../../src/features/coordination/core/contract.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
 import { EventQueue } from '../event-queue.ts';
 import { disturb } from './group-faults.ts';

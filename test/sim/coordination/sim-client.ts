@@ -1,6 +1,6 @@
 import type { Prng } from '../../../src/base/prng.ts';
-import { op } from '../../../src/core/tree/operations.ts';
-import { WireReader, type WireWriter } from '../../../src/core/tree/wire.ts';
+import { op } from '../../../src/features/coordination/tree/operations.ts';
+import { WireReader, type WireWriter } from '../../../src/features/coordination/tree/wire.ts';
 import type { EventQueue } from '../event-queue.ts';
 import {
   type Answer,

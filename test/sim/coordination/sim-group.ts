@@ -1,6 +1,9 @@
 import { assert, defined } from '../../../src/base/assert.ts';
 import { Prng } from '../../../src/base/prng.ts';
-import type { PeerMessage, ServiceSettings } from '../../../src/core/coordination/contract.ts';
+import type {
+  PeerMessage,
+  ServiceSettings,
+} from '../../../src/features/coordination/core/contract.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
 import type { EventQueue } from '../event-queue.ts';
 import { SimServer, type WrapMachine } from './sim-server.ts';

@@ -6,9 +6,9 @@ import type {
   CoordinationInput,
   PeerMessage,
   ServiceSettings,
-} from '../../../src/core/coordination/contract.ts';
-import { CoordinationMachine } from '../../../src/core/coordination/machine.ts';
-import { coordinationRaftSettings } from '../../../src/core/coordination/raft-settings.ts';
+} from '../../../src/features/coordination/core/contract.ts';
+import { CoordinationMachine } from '../../../src/features/coordination/core/machine.ts';
+import { coordinationRaftSettings } from '../../../src/features/coordination/core/raft-settings.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
 import type { EventQueue } from '../event-queue.ts';
 import { SimDisk } from './sim-disk.ts';

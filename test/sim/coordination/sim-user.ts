@@ -1,5 +1,5 @@
 import type { Prng } from '../../../src/base/prng.ts';
-import { op } from '../../../src/core/tree/operations.ts';
+import { op } from '../../../src/features/coordination/tree/operations.ts';
 import type { EventQueue } from '../event-queue.ts';
 import {
   type Answer,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { concerns } from '../../../src/model/alerts.ts';
+import { concerns } from '../../../src/features/alerts/model.ts';
 import type { ClusterEvent } from '../../../src/model/event.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { Cluster } from '../support/cluster.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { defined } from '../../../src/base/assert.ts';
+import type { TaskStatus } from '../../../src/features/tasks/model.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
-import type { TaskStatus } from '../../../src/model/tasks.ts';
 import { hostNames, primitive, sampleTasks } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
 import { isTaskRun, taskInstance } from '../task-host.ts';

@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../src/api/requests.ts';
+import type { TaskConfig } from '../../../src/features/tasks/model.ts';
 import type {
   ClusterConfig,
   ClusterOptions,
@@ -8,7 +9,6 @@ import type {
 } from '../../../src/model/config.ts';
 import type { FenceDevice } from '../../../src/model/fencing.ts';
 import { instanceId } from '../../../src/model/ids.ts';
-import type { TaskConfig } from '../../../src/model/tasks.ts';
 import { CalmChecker } from '../checkers/calm-checker.ts';
 import { LogChecker } from '../checkers/log-checker.ts';
 import { missing } from '../checkers/recovery-checker.ts';

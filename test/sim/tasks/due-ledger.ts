@@ -1,10 +1,10 @@
 import type { Entry } from '../../../src/core/raft/entry.ts';
 import { ClusterState } from '../../../src/core/store/cluster-state.ts';
+import type { TaskConfig, TaskStatus } from '../../../src/features/tasks/model.ts';
+import type { TaskCommand } from '../../../src/features/tasks/state/task-command.ts';
+import { tasks } from '../../../src/features/tasks/state.ts';
 import type { Command } from '../../../src/model/command.ts';
 import type { ResourceId } from '../../../src/model/ids.ts';
-import type { TaskConfig, TaskStatus } from '../../../src/model/tasks.ts';
-import type { TaskCommand } from '../../../src/sections/tasks/task-command.ts';
-import { tasks } from '../../../src/sections/tasks/tasks.ts';
 import { Observer, Violation } from '../observer.ts';
 import { taskInstance } from '../task-host.ts';
 import type { Activation } from '../world.ts';

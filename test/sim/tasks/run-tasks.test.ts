@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { TaskBook } from '../../../src/sections/tasks/task-book.ts';
-import { TaskLeader } from '../../../src/sections/tasks/task-leader.ts';
+import { TaskBook } from '../../../src/features/tasks/state/task-book.ts';
+import { TaskLeader } from '../../../src/features/tasks/state/task-leader.ts';
 import { replaceMethod } from '../bugs/bug.ts';
 import { TaskHost } from '../task-host.ts';
 import { runTasks } from './run-tasks.ts';

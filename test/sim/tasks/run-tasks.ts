@@ -1,7 +1,7 @@
+import { taskSettings } from '../../../src/features/tasks/config/settings.ts';
+import type { TaskConfig } from '../../../src/features/tasks/model.ts';
 import { resourceId } from '../../../src/model/ids.ts';
 import { complete } from '../../../src/model/settings/setting.ts';
-import { taskSettings } from '../../../src/model/settings/tasks.ts';
-import type { TaskConfig } from '../../../src/model/tasks.ts';
 import { CommittedLog } from '../checkers/committed-log.ts';
 import { Storm } from '../fault-plan.ts';
 import { type Failure, Violation } from '../observer.ts';

@@ -1,5 +1,5 @@
 /*
- * Due times, computed a second time and in another way than `src/calendar`: minute by minute, with the differences to UTC that
+ * Due times, computed a second time and in another way than `src/features/tasks/calendar`: minute by minute, with the differences to UTC that
  * the time zone tables give. Slow and simple, to compare with.
  */
 

@@ -1,7 +1,7 @@
 import { string } from '@oclif/core/args';
 import { boolean, string as textFlag } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
-import type { ImportedCrontab } from '../../../import/crontab/import-crontab.ts';
+import type { ImportedCrontab } from '../../../features/tasks/import/import-crontab.ts';
 import { counted } from '../../../model/reason-text.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { readInput } from '../../config-input.ts';
@@ -54,13 +54,13 @@ export default class ImportCrontab extends ClusterCommand {
   async run(): Promise<ImportedCrontab> {
     const { args, flags } = await this.parse(ImportCrontab);
     const { name, text } = readInput(args.file);
-    const { isTimeZone } = await import('../../../calendar/due-times.ts');
+    const { isTimeZone } = await import('../../../features/tasks/calendar/due-times.ts');
     const timeZone = flags['time-zone'] ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
     if (!isTimeZone(timeZone)) {
       const message = `--time-zone: there is no time zone '${timeZone}'`;
       throw new UserError('bad-request', message, '--time-zone=Europe/Berlin');
     }
-    const { importCrontab } = await import('../../../import/crontab/import-crontab.ts');
+    const { importCrontab } = await import('../../../features/tasks/import/import-crontab.ts');
     const owner = flags.owner ?? userCrontab.exec(name)?.[1];
     const hasUsers =
       flags.users ?? (owner === undefined ? systemCrontab.test(name) || undefined : false);

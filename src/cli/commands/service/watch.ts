@@ -2,7 +2,7 @@ import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import { type FoundInstance, LocalDiscovery } from '../../../client/local-discovery.ts';
-import { addressText } from '../../../model/service.ts';
+import { addressText } from '../../../features/services/model.ts';
 import { runProgram } from '../../../programs/run-program.ts';
 import { safeJson, safeText } from '../../../screen/safe-text.ts';
 import { ClusterCommand } from '../../cluster-command.ts';

@@ -21,8 +21,8 @@ export default class TreeExport extends TreeCommand {
   async run(): Promise<void> {
     const { args, flags } = await this.parse(TreeExport);
     await this.withTree(flags, async (tree) => {
-      const { nodesBelow } = await import('../../../tree-client/tree-copy.ts');
-      const { lineOf } = await import('../../../tree-client/tree-lines.ts');
+      const { nodesBelow } = await import('../../../features/coordination/client/tree-copy.ts');
+      const { lineOf } = await import('../../../features/coordination/client/tree-lines.ts');
       for await (const node of nodesBelow(tree, args.path)) {
         if (!process.stdout.write(`${lineOf(node)}\n`)) await once(process.stdout, 'drain');
       }

@@ -3,8 +3,8 @@ import { createInterface } from 'node:readline';
 import { string } from '@oclif/core/args';
 import { string as textFlag } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
+import type { CopiedNode, CopyCounts } from '../../../features/coordination/client/tree-copy.ts';
 import { counted } from '../../../model/reason-text.ts';
-import type { CopiedNode, CopyCounts } from '../../../tree-client/tree-copy.ts';
 import { checkedPath, parseServer, TreeCommand, withTreeAt } from '../../tree-command.ts';
 import { unreadable } from '../../unreadable.ts';
 import { UserError } from '../../user-error.ts';
@@ -42,7 +42,7 @@ export default class TreeImport extends TreeCommand {
     const { args, flags } = await this.parse(TreeImport);
     const { file, from, path } = args;
     const { createParents, nodesBelow, writeNodes } = await import(
-      '../../../tree-client/tree-copy.ts'
+      '../../../features/coordination/client/tree-copy.ts'
     );
     if (file === 'zookeeper' && from === undefined) {
       const hint = 'holdfast tree import zookeeper 192.0.2.9:2181 /app';
@@ -63,7 +63,7 @@ export default class TreeImport extends TreeCommand {
 }
 
 async function* nodesIn(file: string): AsyncGenerator<CopiedNode> {
-  const { nodeOf } = await import('../../../tree-client/tree-lines.ts');
+  const { nodeOf } = await import('../../../features/coordination/client/tree-lines.ts');
   const name = file === '-' ? 'standard input' : file;
   const input = file === '-' ? process.stdin : createReadStream(file);
   let number = 0;

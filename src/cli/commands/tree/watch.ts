@@ -1,7 +1,7 @@
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
+import type { SeenNodes, TreeChange } from '../../../features/coordination/client/tree-watch.ts';
 import { runProgram } from '../../../programs/run-program.ts';
 import { safeJson, safeText } from '../../../screen/safe-text.ts';
-import type { SeenNodes, TreeChange } from '../../../tree-client/tree-watch.ts';
 import { switchFlag } from '../../flags.ts';
 import { pathArgument, TreeCommand } from '../../tree-command.ts';
 import { UserError } from '../../user-error.ts';
@@ -29,7 +29,9 @@ export default class TreeWatch extends TreeCommand {
   async run(): Promise<void> {
     const { args, argv, flags } = await this.parse(TreeWatch);
     const command = argv.slice(1).map(String);
-    const { watchNode, watchTree } = await import('../../../tree-client/tree-watch.ts');
+    const { watchNode, watchTree } = await import(
+      '../../../features/coordination/client/tree-watch.ts'
+    );
     const watch = flags.recursive ? watchTree : watchNode;
     for (;;) {
       // A server that restarts is waited for; one that never answered is an error.

@@ -1,5 +1,5 @@
 import { Prng } from '../../../../src/base/prng.ts';
-import { WireReader, type WireWriter } from '../../../../src/core/tree/wire.ts';
+import { WireReader, type WireWriter } from '../../../../src/features/coordination/tree/wire.ts';
 import type { NodeId } from '../../../../src/model/ids.ts';
 import {
   type Answer,

@@ -5,11 +5,11 @@ import type {
   CoordinationInput,
   CoordinationNote,
   ServiceSettings,
-} from '../../../../src/core/coordination/contract.ts';
-import { CoordinationMachine } from '../../../../src/core/coordination/machine.ts';
-import { coordinationRaftSettings } from '../../../../src/core/coordination/raft-settings.ts';
-import type { Identity } from '../../../../src/core/tree/contract.ts';
-import { WireReader, type WireWriter } from '../../../../src/core/tree/wire.ts';
+} from '../../../../src/features/coordination/core/contract.ts';
+import { CoordinationMachine } from '../../../../src/features/coordination/core/machine.ts';
+import { coordinationRaftSettings } from '../../../../src/features/coordination/core/raft-settings.ts';
+import type { Identity } from '../../../../src/features/coordination/tree/contract.ts';
+import { WireReader, type WireWriter } from '../../../../src/features/coordination/tree/wire.ts';
 import type { NodeId } from '../../../../src/model/ids.ts';
 import {
   type Answer,

@@ -1,0 +1,325 @@
+import { existsSync, lstatSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { endText } from '../../../base/program-end.ts';
+import type { ClusterEvent, Happening } from '../../../model/event.ts';
+import { happeningText } from '../../../model/event-text.ts';
+import { utcText } from '../../../model/utc-time.ts';
+import { readSecurely } from '../../../runtime/pki/secure-files.ts';
+import { type ProgramOptions, programPath, runProgram } from '../../../runtime/run-program.ts';
+import {
+  type AlertChannel,
+  type AlertNotification,
+  type AlertResult,
+  alertKindOf,
+  webhookPlace,
+} from '../model.ts';
+import { pacemakerVariables } from './pacemaker-variables.ts';
+
+type Of<K extends AlertChannel['kind']> = AlertNotification & {
+  readonly alert: { readonly channel: Extract<AlertChannel, { readonly kind: K }> };
+};
+
+/** The standard path of all mail servers. */
+const usualSendmail = '/usr/sbin/sendmail';
+
+export interface AlertPlaces {
+  readonly sendmail?: string;
+  /** Put in front of the PATH of scripts: the commands of Pacemaker that its samples call. */
+  readonly commandDirectory?: string | undefined;
+}
+
+const VARIABLE_MAX = 30_000;
+
+/** Events for the subject, the worst first. */
+const urgent: readonly Happening['kind'][] = [
+  'node-lost',
+  'fence-failed',
+  'failed',
+  'forced',
+  'node-down',
+  'degraded',
+  'fitness',
+  'coordination-fails',
+  'alert-failed',
+];
+
+const SUBJECT_MAX = 120;
+
+/** Chats that are known to refuse a message with fields that they do not know. */
+const strictHosts: readonly string[] = ['chat.googleapis.com'];
+
+/** How receivers say that a field is unknown to them: Google's APIs, pydantic, JSON Schema, Go, Jackson. */
+const unknownField =
+  /unknown (?:name|field|key|propert)|unrecognized|extra (?:fields|inputs)|additional propert|unexpected (?:field|key|propert)|not allowed/i;
+
+const COMPLAINT_MAX_CHARS = 4096;
+/** Addresses that have refused the whole event and taken its text. */
+const strict = new Set<string>();
+
+interface Answer {
+  readonly status: number;
+  /** The beginning of its error output. */
+  readonly complaint: string;
+}
+
+/** A problem that an administrator must fix; its message is the reason. */
+class AlertError extends Error {
+  override readonly name = 'AlertError';
+}
+
+/** Sends events through the channel of an alert. Never rejects: a failure is a result with its reason. */
+export async function sendAlert(
+  notification: AlertNotification,
+  { sendmail = usualSendmail, commandDirectory }: AlertPlaces = {},
+): Promise<AlertResult> {
+  try {
+    const { channel, parameters, secrets } = notification.alert;
+    const settings = { ...parameters, ...readSecrets(secrets) };
+    let undelivered: Undelivered = none;
+    switch (channel.kind) {
+      case 'script':
+        undelivered = await runScript(notification as Of<'script'>, {
+          ...(commandDirectory === undefined ? {} : { PATH: `${commandDirectory}:${programPath}` }),
+          ...settings,
+        });
+        break;
+      case 'mail':
+        await sendMail(notification as Of<'mail'>, sendmail);
+        break;
+      case 'webhook':
+        await postEvent(notification, addressOf(channel.webhook), settings);
+        break;
+      case 'syslog':
+        undelivered = await writeSyslog(notification as Of<'syslog'>);
+        break;
+    }
+    return { succeeded: true, reason: shownReason(undelivered.why), left: undelivered.left };
+  } catch (error) {
+    return { succeeded: false, reason: shownReason(wordsOf(error)) };
+  }
+}
+
+const wordsOf = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);
+
+const shownReason = (words: string): string => words.replace(/\p{C}+/gu, ' ').slice(0, 300);
+
+interface Undelivered {
+  readonly left: readonly string[];
+  readonly why: string;
+}
+
+const none: Undelivered = { left: [], why: '' };
+
+/**
+ * Notifies all recipients, even if some fail: notifying all again would flood the others. Throws if
+ * no recipient was notified. `only`: the recipients that failed before.
+ */
+async function notifyEach(
+  recipients: readonly string[],
+  only: readonly string[] | undefined,
+  notify: (recipient: string) => Promise<void>,
+): Promise<Undelivered> {
+  const all = recipients.length === 0 ? [''] : recipients;
+  const due = only === undefined ? all : all.filter((recipient) => only.includes(recipient));
+  const failures: { readonly recipient: string; readonly words: string }[] = [];
+  for (const recipient of due) {
+    try {
+      await notify(recipient);
+    } catch (error) {
+      const words = all.length === 1 ? wordsOf(error) : `${recipient}: ${wordsOf(error)}`;
+      failures.push({ recipient, words });
+    }
+  }
+  const why = failures.map(({ words }) => words).join('; ');
+  if (failures.length > 0 && failures.length === due.length) throw new AlertError(why);
+  return { left: failures.map(({ recipient }) => recipient), why };
+}
+
+function readSecrets(secrets: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  const read = Object.entries(secrets).map(([name, file]) => [name, secretIn(file)]);
+  return Object.fromEntries(read);
+}
+
+const secretIn = (file: string): string => readSecurely(file, 'secret').trimEnd();
+
+function addressOf(webhook: string): string {
+  return webhook.startsWith('/') ? secretIn(webhook) : webhook;
+}
+
+async function runScript(
+  { alert, events, only }: Of<'script'>,
+  settings: Readonly<Record<string, string>>,
+): Promise<Undelivered> {
+  const { file, to, timeFormat } = alert.channel;
+  checkScript(file);
+  return await notifyEach(to, only, async (recipient) => {
+    for (const event of events) {
+      const all = { ...settings, ...pacemakerVariables(event, recipient, timeFormat) };
+      const env = Object.fromEntries(
+        Object.entries(all).map(([key, text]) => [key, bounded(text)]),
+      );
+      await run([file], { env, timeoutMs: alert.timeoutMs });
+    }
+  });
+}
+
+/** Bounded to the size that the kernel takes as a variable: an event that it refused would hold up all after it. */
+function bounded(text: string): string {
+  return text.replaceAll('\0', '').slice(0, VARIABLE_MAX);
+}
+
+/** Root runs it, so none else may be able to change it. */
+function checkScript(file: string): void {
+  const found = statSync(file, { throwIfNoEntry: false });
+  if (found === undefined) throw new AlertError(`${file} is missing on this node`);
+  if (!found.isFile() || (found.mode & 0o111) === 0) {
+    throw new AlertError(`${file} is not executable: chmod +x ${file}`);
+  }
+  for (const path of [file, dirname(file)]) {
+    const { mode, uid } = path === file ? found : lstatSync(path);
+    const isOthers = uid !== 0 && uid !== process.geteuid?.();
+    if (isOthers || (mode & 0o022) !== 0) {
+      throw new AlertError(`${path} can be changed by users other than root, so it is not run`);
+    }
+  }
+}
+
+async function sendMail(notification: Of<'mail'>, sendmail: string): Promise<void> {
+  if (!existsSync(sendmail)) {
+    throw new AlertError(`${sendmail} is missing: install a mail agent, such as msmtp-mta`);
+  }
+  const { channel, timeoutMs } = notification.alert;
+  const input = mailMessage(notification, channel.to);
+  await run([sendmail, '-i', '--', ...channel.to], { input, timeoutMs });
+}
+
+const errors: readonly Happening['kind'][] = ['node-lost', 'failed', 'fence-failed', 'forced'];
+
+async function writeSyslog({ alert, events, cluster, only }: Of<'syslog'>): Promise<Undelivered> {
+  const { facility, to } = alert.channel;
+  return await notifyEach(to, only, async (host) => {
+    const [name = '', port = '514'] = host.split(/:(?=\d+$)/);
+    const where = host === '' ? ['--socket-errors=on'] : ['-d', '-n', name, '-P', port];
+    for (const event of events) {
+      const priority = `${facility}.${errors.includes(event.what.kind) ? 'err' : 'notice'}`;
+      const text = `${cluster}: ${lineOf(event)}`;
+      const argv = ['logger', ...where, '-t', 'holdfast', '-p', priority, '--', text];
+      await run(argv, { timeoutMs: alert.timeoutMs });
+    }
+  });
+}
+
+function lineOf(event: ClusterEvent): string {
+  return happeningText(event.what).replace(/\p{C}+/gu, ' ');
+}
+
+async function run(argv: readonly string[], options: ProgramOptions): Promise<void> {
+  const end = await runProgram(argv, { ...options, endsWithParent: true });
+  if (end.exitCode !== 0) throw new AlertError(endText(end));
+}
+
+/** A letter with some events, as sendmail(8) reads it. */
+function mailMessage({ cluster, events }: AlertNotification, to: readonly string[]): string {
+  const texts = events.map(({ what }) => plain(happeningText(what)));
+  const ranks = events.map(({ what }) => urgent.indexOf(what.kind));
+  const worst = Math.min(...ranks.filter((rank) => rank >= 0));
+  const first = texts[Math.max(0, ranks.indexOf(worst))] ?? '';
+  const others = events.length > 1 ? ` (and ${events.length - 1} more)` : '';
+  const subject = `[${cluster}] ${first.slice(0, SUBJECT_MAX)}${others}`;
+  return [
+    `To: ${to.join(', ')}`,
+    `Subject: ${headerText(subject)}`,
+    'Auto-Submitted: auto-generated',
+    'MIME-Version: 1.0',
+    'Content-Type: text/plain; charset=utf-8',
+    'Content-Transfer-Encoding: 8bit',
+    '',
+    ...events.map(({ atMs }, i) => `${utcText(atMs)}  ${texts[i]}`),
+    '',
+    'Current state: holdfast status',
+    `All events: holdfast events --after ${(events[0]?.number ?? 1) - 1}`,
+    '',
+  ].join('\n');
+}
+
+/** The output of agents is untrusted: no character of it may begin a new line. */
+function plain(text: string): string {
+  return text.replace(/[\p{C}\p{Zl}\p{Zp}]+/gu, ' ');
+}
+
+function headerText(text: string): string {
+  if (/^[\x20-\x7e]*$/.test(text)) return text;
+  // RFC 2047: pieces of at most 75 characters, none of which cuts a character in two.
+  const pieces: string[] = [''];
+  for (const character of text) {
+    const last = pieces.at(-1) ?? '';
+    if (Buffer.byteLength(last + character) > 45) pieces.push(character);
+    else pieces[pieces.length - 1] = last + character;
+  }
+  return pieces.map((piece) => `=?utf-8?B?${Buffer.from(piece).toString('base64')}?=`).join('\n ');
+}
+
+/**
+ * Posts each event as JSON. `text` is what chats such as Slack, Mattermost and Google Chat show; the rest is for programs,
+ * and is left out for receivers that refuse it. Rejects with the reason, which never names the address: it may be a secret.
+ */
+async function postEvent(
+  { cluster, events, alert }: AlertNotification,
+  address: string,
+  headers: Readonly<Record<string, string>>,
+): Promise<void> {
+  if (!/^https?:\/\//.test(address)) throw new Error('the file has no URL with https://');
+  const place = webhookPlace(address);
+  const send = async (body: object): Promise<Answer> =>
+    await post(address, headers, JSON.stringify(body), alert.timeoutMs);
+  for (const event of events) {
+    const text = `${cluster}: ${happeningText(event.what)}`;
+    const kind = alertKindOf(event.what) ?? 'test';
+    const isStrict = strict.has(address) || strictHosts.includes(place);
+    let answer = await send(isStrict ? { text } : { text, version: 1, cluster, kind, event });
+    const isUnknown = [400, 422].includes(answer.status) && unknownField.test(answer.complaint);
+    if (isUnknown && !isStrict) {
+      answer = await send({ text });
+      if (isTaken(answer)) strict.add(address);
+    }
+    if (!isTaken(answer)) throw new Error(`${place} answered with status ${answer.status}`);
+  }
+}
+
+function isTaken({ status }: Pick<Answer, 'status'>): boolean {
+  return status >= 200 && status < 300;
+}
+
+function post(
+  address: string,
+  headers: Readonly<Record<string, string>>,
+  body: string,
+  timeoutMs: number,
+): Promise<Answer> {
+  // An `import` would load the fetch implementation with it: memory that the agent never uses.
+  const http = process.getBuiltinModule(address.startsWith('https:') ? 'node:https' : 'node:http');
+  const { promise, resolve, reject } = Promise.withResolvers<Answer>();
+  const own = { 'content-type': 'application/json', 'user-agent': 'holdfast' };
+  const length = { 'content-length': Buffer.byteLength(body) };
+  const options = { method: 'POST', headers: { ...own, ...headers, ...length }, agent: false };
+  const request = http.request(address, options, (response) => {
+    const { statusCode: status = 0 } = response;
+    let complaint = '';
+    // Whatever else it has to say about a message that it takes is not waited for.
+    if (isTaken({ status })) resolve({ status, complaint });
+    response.setEncoding('utf8').on('data', (piece: string) => {
+      if (complaint.length < COMPLAINT_MAX_CHARS) complaint += piece;
+    });
+    response.on('error', reject);
+    response.on('end', () => resolve({ status, complaint }));
+  });
+  const late = (): unknown =>
+    request.destroy(
+      new Error(`${webhookPlace(address)} did not answer within ${timeoutMs / 1000} s`),
+    );
+  const timer = setTimeout(late, timeoutMs);
+  request.on('error', reject);
+  request.end(body);
+  return promise.finally(() => clearTimeout(timer));
+}

@@ -1,0 +1,111 @@
+import type { StatusReport } from '../../api/requests.ts';
+import { problem, type StatusProblem } from '../../api/status-problem.ts';
+import type { NodeId } from '../../model/ids.ts';
+import { counted, listText } from '../../model/reason-text.ts';
+import {
+  type CoordinationServer,
+  NO_DATA,
+  NO_DATA_REMEDY,
+  serves,
+} from './model/coordination-status.ts';
+
+/** A server that is to run the coordination service. */
+export interface CoordinationServerReport extends Partial<CoordinationServer> {
+  readonly node: NodeId;
+  readonly votes: boolean;
+  /** It runs only until the others have taken it out of their group. */
+  readonly leaves?: boolean;
+}
+
+/** The coordination service, as its nodes have last reported. */
+export interface CoordinationReport {
+  readonly port: number;
+  /** When it was switched on, or last got other servers; wall clock. */
+  readonly sinceMs: number;
+  readonly servers: readonly CoordinationServerReport[];
+  /** Voters of the group that cannot run a server, because they are no longer nodes of the cluster. */
+  readonly absentVoters?: readonly NodeId[];
+}
+
+/** Servers of the coordination service that serve no clients, and whether the others are a majority. */
+export function coordinationProblems(status: StatusReport): readonly StatusProblem[] {
+  const { coordination } = status;
+  if (coordination === undefined) return [];
+  const { servers, absentVoters = [] } = coordination;
+  const away = servers.filter((server) => isAway(server, status));
+  const voters = servers.filter(({ votes }) => votes);
+  const count = voters.length + absentVoters.length;
+  const needed = Math.floor(count / 2) + 1;
+  const present = voters.filter((server) => !away.includes(server)).length;
+  const lost = count === 0 ? undefined : lostProblem(voters, absentVoters, needed);
+  if (lost !== undefined && servingNodes(status).length === 0) return [lost];
+  // Without a leader a new server has no data either: the cause is with the voters.
+  const first = away.find(({ votes }) => votes) ?? away[0];
+  if (first === undefined) return evenProblem(servers.filter(({ leaves }) => leaves !== true));
+  const look = `on ${first.node}: journalctl -u holdfast-coordination -e`;
+  if (present < needed) {
+    const missing = [...away.filter(({ votes }) => votes).map(({ node }) => node), ...absentVoters];
+    const text =
+      `the coordination service does not serve clients: it runs on ${present} of ${counted(count, 'voting node', 'voting nodes')} and ` +
+      `needs ${needed} (not on ${listText(missing)})`;
+    return [problem('critical', 'coordination-down', undefined, text, look)];
+  }
+  const rest =
+    present === needed ? 'it stops if one more node fails' : 'the other nodes continue without it';
+  const why = first.reason === undefined ? '' : ` (${first.reason})`;
+  const text = `the coordination service does not run on ${listText(away.map(({ node }) => node))}${why}: ${rest}`;
+  return [problem('warning', 'coordination-server', first.node, text, look)];
+}
+
+/** No start of a server brings the service back. */
+function lostProblem(
+  voters: readonly CoordinationServerReport[],
+  absent: readonly NodeId[],
+  needed: number,
+): StatusProblem | undefined {
+  const down = (why: string, next: string): StatusProblem => {
+    const text = `the coordination service does not serve clients: ${why}`;
+    return problem('critical', 'coordination-down', undefined, text, next);
+  };
+  const kept = voters.find(({ reason }) => reason !== NO_DATA);
+  if (kept === undefined) {
+    const why =
+      voters.length === 0
+        ? `its data was on ${listText(absent)}, which the cluster no longer has`
+        : 'no server has its data (deleted, or is the data disk not mounted?)';
+    return down(why, NO_DATA_REMEDY);
+  }
+  if (voters.length >= needed) return undefined;
+  return down(
+    `it has no majority without ${listText(absent)}, which the cluster no longer has`,
+    `on ${kept.node}: holdfast backup create FILE, then holdfast backup restore FILE --tree`,
+  );
+}
+
+function evenProblem({ length }: readonly CoordinationServerReport[]): readonly StatusProblem[] {
+  if (length > 2) return [];
+  const text = `the coordination service runs on ${counted(length, 'node', 'nodes')}: it stops if one of them fails`;
+  const next = 'holdfast help coordination';
+  return [problem('note', 'coordination-servers', undefined, text, next)];
+}
+
+/** The servers that serve clients, as far as this node knows. */
+export function servingNodes(status: StatusReport): readonly CoordinationServerReport[] {
+  return (status.coordination?.servers ?? []).filter(
+    (server) => server.state !== undefined && !isAway(server, status),
+  );
+}
+
+/** Each node reports its server within this time. */
+const FIRST_REPORT_MS = 60_000;
+
+/** The last report of a lost node no longer counts. */
+function isAway(
+  { node, state }: CoordinationServerReport,
+  { facts, wallMs, coordination }: StatusReport,
+): boolean {
+  const member = facts.members.find((item) => item.node === node);
+  if (member?.presence === 'lost' || member?.presence === 'down') return true;
+  if (state !== undefined) return !serves({ state });
+  return wallMs - Math.max(member?.sinceMs ?? 0, coordination?.sinceMs ?? wallMs) > FIRST_REPORT_MS;
+}

@@ -1,0 +1,100 @@
+import { rmSync } from 'node:fs';
+import { canonicalJson } from '../../../base/canonical-json.ts';
+import type { ClusterConfig } from '../../../model/config.ts';
+import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
+import type { Catalog } from '../../services/model/catalog.ts';
+import { NO_STATES } from '../core/balancer-view.ts';
+import type { BalancerStatus } from '../model/farm-status.ts';
+import { balancerName, type FarmConfig, farmPlace } from '../model.ts';
+import { saveStates } from './balancer-effects.ts';
+import { FarmRunner } from './farm-runner.ts';
+
+export interface FarmKeeperOptions {
+  readonly self: NodeId;
+  readonly clusterId: string;
+  readonly config: () => ClusterConfig | undefined;
+  /** Undefined while this node does not know it. */
+  readonly catalog: () => Promise<Catalog | undefined>;
+  /** The last report of this node that the cluster has. */
+  readonly reported: (farm: string) => BalancerStatus | undefined;
+  /** Puts a report of this node into the log. */
+  readonly report: (status: Omit<BalancerStatus, 'sinceMs'>) => Promise<unknown>;
+}
+
+/** Certificates and pages change without a change of the cluster. */
+const FILES_EVERY_LOOKS = 10;
+
+/** The balancers of this node. They run without it, with the last list of back ends. */
+export class FarmKeeper {
+  readonly #options: FarmKeeperOptions;
+  readonly #runners = new Map<string, FarmRunner>();
+  /** Farms whose report is on its way. */
+  readonly #reporting = new Set<string>();
+  #looks = 0;
+
+  constructor(options: FarmKeeperOptions) {
+    this.#options = options;
+    this.changed();
+  }
+
+  /** The configuration or the services may have changed. */
+  changed(): void {
+    const farms = this.#farms();
+    for (const [name, runner] of this.#runners) {
+      if (farms.some((farm) => farm.name === name)) continue;
+      runner.stop();
+      this.#runners.delete(name);
+      rmSync(farmPlace(name).directory, { recursive: true, force: true });
+    }
+    for (const farm of farms) void this.#follow(farm);
+  }
+
+  /** To be called every second. */
+  look(): void {
+    this.#looks += 1;
+    if (this.#looks % FILES_EVERY_LOOKS === 0) this.changed();
+    for (const [farm, runner] of this.#runners) this.#report(farm, runner);
+  }
+
+  /** Writes the files of a balancer before it starts. */
+  async prepare(instance: InstanceId): Promise<void> {
+    const resource = primitiveOf(instance);
+    const farm = this.#farms().find(({ name }) => balancerName(name) === resource);
+    if (farm === undefined) return;
+    saveStates(farmPlace(farm.name), NO_STATES);
+    await this.#follow(farm);
+  }
+
+  stop(): void {
+    for (const runner of this.#runners.values()) runner.stop();
+  }
+
+  #farms(): readonly FarmConfig[] {
+    const { config, self } = this.#options;
+    return (config()?.farms ?? []).filter(({ on }) => on.includes(self));
+  }
+
+  async #follow(farm: FarmConfig): Promise<void> {
+    const { config, clusterId } = this.#options;
+    const around = { cluster: config()?.name ?? clusterId, clusterId };
+    const runner = this.#runners.get(farm.name) ?? new FarmRunner(farm);
+    this.#runners.set(farm.name, runner);
+    const catalog = await this.#options.catalog();
+    // It may have been removed meanwhile.
+    if (this.#runners.get(farm.name) === runner) await runner.follow({ ...around, farm, catalog });
+  }
+
+  /** Only changes of a state enter the log, and no reasons that only read differently. */
+  #report(farm: string, runner: FarmRunner): void {
+    const { reported, report, self } = this.#options;
+    const status = runner.status();
+    if (status === undefined || this.#reporting.has(farm)) return;
+    if (stateText(status) === stateText(reported(farm) ?? {})) return;
+    this.#reporting.add(farm);
+    void report({ farm, node: self, ...status }).finally(() => this.#reporting.delete(farm));
+  }
+}
+
+function stateText({ backEnds, trouble }: Pick<BalancerStatus, 'backEnds' | 'trouble'>): string {
+  return canonicalJson([backEnds?.map(({ address, state }) => `${address} ${state}`), trouble]);
+}

@@ -1,0 +1,187 @@
+import * as z from 'zod';
+import { readAddressPort } from '../../model/address-port.ts';
+import { readSettings, shapeOf } from '../../model/config-file/declared-settings.ts';
+import { readFields } from '../../model/config-file/fields.ts';
+import type { Place } from '../../model/config-file/findings.ts';
+import type { Shape } from '../../model/config-file/shape-parts.ts';
+import { shown } from '../../model/config-file/shown.ts';
+import { checkName, readNamed } from '../../model/config-file/texts.ts';
+import { isName } from '../../model/ids.ts';
+import { isIpv4, isIpv6 } from '../../model/ip-address.ts';
+import { complete } from '../../model/settings/setting.ts';
+import { farmSettings } from './config/settings.ts';
+import {
+  addressName,
+  balancerName,
+  type FarmConfig,
+  type FarmListener,
+  farmAddresses,
+  readListener,
+} from './model.ts';
+
+/** A rule keeps each pair of addresses apart. */
+const ADDRESSES_MAX = 16;
+
+/** One back end or service needs no list. */
+export const farmShape: Shape = {
+  ...shapeOf(farmSettings),
+  to: z
+    .union([z.string(), z.array(z.string()).min(1).max(farmSettings.to.maxLength)], {
+      error: 'must be a service, or a list of services and addresses',
+    })
+    .meta({ description: farmSettings.to.means }),
+};
+
+export const farmKeys: readonly string[] = ['on', 'listen', 'to'];
+
+/** Reads `farms:`. Empty where nothing is written. */
+export function readFarms(value: unknown, root: Place): readonly FarmConfig[] {
+  const farms = readNamed(value, root.in('farms'), 'farm', readFarm).map(([, farm]) => farm);
+  checkListeners(farms, root);
+  return farms;
+}
+
+function readFarm(value: unknown, place: Place): FarmConfig | undefined {
+  const fields = readFields(value, place, farmShape, farmKeys);
+  if (fields?.on === undefined || fields.listen === undefined || fields.to === undefined) {
+    return undefined;
+  }
+  const to = typeof fields.to === 'string' ? [fields.to] : fields.to;
+  const written = readSettings(farmSettings, { ...fields, to }, place);
+  const farm: FarmConfig = { name: place.key, ...complete(farmSettings, written) };
+  checkNodes(farm, place);
+  checkAddresses(farm, place);
+  checkBackEnds(farm, place);
+  checkTls(farm, place);
+  checkMode(farm, place);
+  checkFiles(farm, place);
+  return farm;
+}
+
+function checkNodes({ on }: FarmConfig, place: Place): void {
+  for (const [i, node] of on.entries()) {
+    checkName(node, place.in('on', i), 'node');
+    if (on.indexOf(node) !== i) place.in('on', i).add(`${shown(node)} is listed twice`);
+  }
+}
+
+function checkAddresses(farm: FarmConfig, place: Place): void {
+  const { name, listen } = farm;
+  const hint = 'such as 192.0.2.101/24:80 or [2001:db8::101]/64:80';
+  const known: FarmListener[] = [];
+  for (const [i, text] of listen.entries()) {
+    const at = place.in('listen', i);
+    const found = readListener(text);
+    if (found === undefined) {
+      at.add(`'${shown(text)}' is no IP address with a port`, hint);
+      continue;
+    }
+    const same = known.filter(({ host }) => host === found.host);
+    if (same.some(({ port }) => port === found.port)) at.add('is listed twice');
+    else if (same.some(({ address }) => address !== found.address)) {
+      at.add(`${found.host} is listed with another prefix length`);
+    }
+    known.push(found);
+  }
+  const addresses = farmAddresses(farm);
+  if (addresses.length > ADDRESSES_MAX) {
+    place
+      .in('listen')
+      .add(`has ${addresses.length} addresses, and a farm at most ${ADDRESSES_MAX}`);
+  }
+  const names = [balancerName(name), ...addresses.map((address) => addressName(name, address))];
+  const long = isName(name) ? names.find((item) => !isName(item)) : undefined;
+  if (long !== undefined) {
+    place.addKey(`is too long for the name of its resource ${long}`, 'use a shorter name');
+  }
+}
+
+/** Two farms cannot have the same address: it could not follow both. */
+function checkListeners(farms: readonly FarmConfig[], root: Place): void {
+  const owners = new Map<string, string>();
+  for (const farm of farms) {
+    for (const { host } of farmAddresses(farm)) {
+      const owner = owners.get(host);
+      if (owner === undefined) owners.set(host, farm.name);
+      else root.in('farms', farm.name, 'listen').add(`${host} is an address of the farm ${owner}`);
+    }
+  }
+}
+
+function checkBackEnds({ to, drained, fallback, shares }: FarmConfig, place: Place): void {
+  for (const [i, text] of to.entries()) {
+    const at = place.in('to', i);
+    if (to.indexOf(text) !== i) at.add(`${shown(text)} is listed twice`);
+    else if (isIpv4(text) || isIpv6(text)) {
+      at.add(`${text} needs its port`, `such as ${text.includes(':') ? `[${text}]` : text}:8080`);
+    } else if (readAddressPort(text) === undefined && !isName(text)) reportBackEnd(text, at);
+  }
+  const lists = [
+    ['drained', drained],
+    ['fallback', fallback],
+  ] as const;
+  for (const [key, list] of lists) {
+    for (const [i, text] of list.entries()) {
+      if (readAddressPort(text) === undefined) reportBackEnd(text, place.in(key, i));
+    }
+  }
+  for (const [text, share] of Object.entries(shares)) {
+    const at = place.in('weights', text);
+    if (readAddressPort(text) === undefined) reportBackEnd(text, at);
+    if (share < 1 || share > 65_535) at.add('must be a whole number from 1 to 65535');
+  }
+}
+
+function reportBackEnd(text: string, place: Place): void {
+  const isHost = /^[\w.-]+:\d+$/.test(text);
+  const why = isHost ? 'has a host name, which balancers do not look up' : 'is no back end';
+  place.add(`'${shown(text)}' ${why}`, 'such as 192.0.2.11:8080 or [2001:db8::11]:8080');
+}
+
+function checkTls({ tls, listen, mode }: FarmConfig, place: Place): void {
+  if (tls === undefined) return;
+  const ports = listen.map((text) => readListener(text)?.port);
+  if (!ports.includes(tls.port)) {
+    const hint = `add it with the port ${tls.port} to \`listen\`, or set \`tls: { port: … }\``;
+    place.in('tls').add(`no address of \`listen\` has the port ${tls.port}`, hint);
+  }
+  if (!tls.redirect) return;
+  if (mode === 'tcp') place.in('tls', 'redirect').addKey('needs `mode: http`');
+  else if (ports.every((port) => port === tls.port)) {
+    place.in('tls', 'redirect').addKey('has no effect: all addresses have the port of TLS');
+  }
+}
+
+/** What only HTTP has. */
+function checkMode({ mode, sticky, page, clientAddress, check }: FarmConfig, place: Place): void {
+  const { http: path, host } = check;
+  if (path !== undefined && !/^\/[\x21-\x7e]{0,1000}$/.test(path)) {
+    place.in('check', 'http').add('must be a path such as /health');
+  }
+  if (host !== undefined && !/^[\w.-]{1,255}(?::\d{1,5})?$/.test(host)) {
+    place.in('check', 'host').add('must be a host name');
+  } else if (host !== undefined && path === undefined) {
+    place.in('check', 'host').addKey('has no effect without `http`');
+  }
+  if (mode === 'http') return;
+  if (sticky !== undefined) {
+    place.in('sticky').addKey('needs `mode: http`', '`algorithm: hash` works for `mode: tcp`');
+  }
+  if (page !== undefined) place.in('page').addKey('needs `mode: http`');
+  if (clientAddress === 'header') {
+    place.in('client-address').add('needs `mode: http`', '`proxy-protocol` works for `mode: tcp`');
+  }
+}
+
+function checkFiles({ tls, page }: FarmConfig, place: Place): void {
+  const files = [
+    [['tls', 'certificate'], tls?.certificate],
+    [['page'], page],
+  ] as const;
+  for (const [path, file] of files) {
+    // HAProxy reads quotes, `$`, `#` and `\` in its file as more than themselves.
+    if (file === undefined || /^\/[\w.,@%+=:~/-]{1,500}$/.test(file)) continue;
+    const hint = 'letters, digits and `.,@%+=:~/-`';
+    place.in(...path).add('must be the absolute path of a file', hint);
+  }
+}

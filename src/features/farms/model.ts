@@ -1,0 +1,108 @@
+import { isIpv4, isIpv6 } from '../../model/ip-address.ts';
+import type { Complete } from '../../model/settings/setting.ts';
+import type { farmSettings } from './config/settings.ts';
+
+/** A load balancer farm: one entry of `farms:`, with its defaults. */
+export interface FarmConfig extends Complete<typeof farmSettings> {
+  readonly name: string;
+}
+
+/** A floating address of a farm, and the port at which clients reach it. */
+export interface FarmListener {
+  /** With the prefix length of its network, if that was written: `192.0.2.101/24`. */
+  readonly address: string;
+  /** The address alone. */
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Reads `192.0.2.101/24:80`, `192.0.2.101:80` or `[2001:db8::101]/64:80`. Undefined: it is something else. */
+export function readListener(text: string): FarmListener | undefined {
+  const match =
+    /^\[([\da-fA-F:.]+)(?:\/(\d{1,3}))?\](?:\/(\d{1,3}))?:(\d{1,5})$/.exec(text) ??
+    /^([\d.]+)(?:\/(\d{1,2}))?():(\d{1,5})$/.exec(text);
+  if (match === null) return undefined;
+  const [, host = '', inner, outer, port = ''] = match;
+  const prefix = inner ?? (outer === '' ? undefined : outer);
+  const bits = isIpv4(host) ? 32 : isIpv6(host) ? 128 : 0;
+  if (bits === 0 || Number(prefix ?? 0) > bits || !isPort(Number(port))) return undefined;
+  const address = prefix === undefined ? host : `${host}/${prefix}`;
+  return { address, host: host.toLowerCase(), port: Number(port) };
+}
+
+function isPort(port: number): boolean {
+  return port >= 1 && port <= 65_535;
+}
+
+/** The floating addresses of a farm: one for all listeners that differ in the port only. */
+export function farmAddresses({ listen }: Pick<FarmConfig, 'listen'>): readonly FarmListener[] {
+  const listeners = listen.map(readListener).filter((item) => item !== undefined);
+  return listeners.filter(({ host }, i) => listeners.findIndex((it) => it.host === host) === i);
+}
+
+/** Names of the resources that a farm consists of. The clone of its balancers has the name of the farm. */
+export function balancerName(farm: string): string {
+  return `${farm}-balancer`;
+}
+
+export function addressName(farm: string, { host }: Pick<FarmListener, 'host'>): string {
+  return `${farm}-${host.replaceAll(':', '-')}`;
+}
+
+/** The id of a rule that a farm makes itself. */
+export function farmRuleId(farm: string, ...words: readonly (string | number)[]): string {
+  return ['farm', farm, ...words].join('-');
+}
+
+/** The farm whose `on:` this rule about the resource stands for: it cannot be deleted. Undefined: it is another rule. */
+export function farmOfOnRule(id: string, resource: string): string | undefined {
+  const farm = /^farm-(.+)-on$/.exec(id)?.[1];
+  return resource === farm || resource.startsWith(`${farm}-`) ? farm : undefined;
+}
+
+/** The farm to which a resource belongs, and what it is there; undefined: it is part of none. */
+export function farmOf(
+  farms: readonly FarmConfig[] | undefined,
+  resource: string,
+): { readonly farm: FarmConfig; readonly part: 'farm' | 'balancer' | 'address' } | undefined {
+  for (const farm of farms ?? []) {
+    const { name } = farm;
+    if (resource === name) return { farm, part: 'farm' };
+    if (resource === balancerName(name)) return { farm, part: 'balancer' };
+    if (farmAddresses(farm).some((item) => addressName(name, item) === resource)) {
+      return { farm, part: 'address' };
+    }
+  }
+  return undefined;
+}
+
+/** Where the balancer of a farm has its files. These paths are the same on every node, because the configuration has them. */
+export interface FarmPlace {
+  readonly directory: string;
+  /** The configuration of HAProxy. It can be used without holdfast. */
+  readonly file: string;
+  /** Has a directory with copies of the certificates and the page with which HAProxy has accepted its file. */
+  readonly copies: string;
+  /** Sockets, on each of which only root may connect: for commands, for the main process, and for the check of its life. */
+  readonly socketDirectory: string;
+  readonly admin: string;
+  readonly main: string;
+  readonly health: string;
+  /** The back ends that are down, for the process that a reload starts. */
+  readonly serverStates: string;
+}
+
+export function farmPlace(farm: string): FarmPlace {
+  const directory = `/var/lib/holdfast/farms/${farm}`;
+  const socketDirectory = `/run/holdfast/farms/${farm}`;
+  return {
+    directory,
+    file: `${directory}/haproxy.cfg`,
+    copies: `${directory}/copies`,
+    socketDirectory,
+    admin: `${socketDirectory}/admin.sock`,
+    main: `${socketDirectory}/main.sock`,
+    health: `${socketDirectory}/health.sock`,
+    serverStates: `${socketDirectory}/server-states`,
+  };
+}

@@ -1,0 +1,24 @@
+import type { ResourceConfig } from '../../model/config.ts';
+import { sectionOf } from '../../model/config-file/check-lease-lost.ts';
+import type { Place } from '../../model/config-file/findings.ts';
+import { partsOf } from '../../model/resource-settings.ts';
+import { primitivesOf } from '../../model/resources.ts';
+import { isPostgresql } from './model.ts';
+
+/** Checks that `fit` of each resource has a condition, and one that can be measured. */
+export function checkFit(resources: readonly ResourceConfig[], root: Place): void {
+  for (const resource of resources) {
+    const { fit } = resource.meta;
+    const place = root.in(sectionOf[resource.kind], resource.id, 'fit');
+    if (fit !== undefined) {
+      const { lag, diskFree, memoryFree, check } = fit;
+      if ([lag, diskFree, memoryFree, check].every((condition) => condition === undefined)) {
+        place.add('has no condition', 'lag, disk-free, memory-free or check');
+      }
+      if (lag !== undefined && !primitivesOf(resource).some(isPostgresql)) {
+        place.in('lag').addKey('works with PostgreSQL only', 'use `check` with a script');
+      }
+    }
+    checkFit(partsOf(resource), root);
+  }
+}

@@ -1,0 +1,90 @@
+import { statfs } from 'node:fs/promises';
+import { freemem, totalmem } from 'node:os';
+import { howEnded } from '../../../base/program-end.ts';
+import type { CheckEnd, FitSample, Space } from '../../../core/executor/fit-finding.ts';
+import type { FitCheck } from '../../../core/node/node-io.ts';
+import { dataDirectory } from '../../../model/data-directory.ts';
+import type { InstanceId, NodeId } from '../../../model/ids.ts';
+import { runProgram } from '../../../runtime/run-program.ts';
+import { PostgresqlLag } from './postgresql-lag.ts';
+
+/** A longer check counts as a bad one. */
+const CHECK_MS = 5000;
+const LINE_MAX = 300;
+
+/** Measures what the conditions of copies on this host are about. */
+export class FitChecker {
+  readonly #node: NodeId;
+  readonly #lags = new Map<InstanceId, PostgresqlLag>();
+  /** Questions about file systems: a dead file server may never answer, and each one occupies a thread. */
+  readonly #asked = new Map<string, Promise<Space | string>>();
+
+  constructor(node: NodeId) {
+    this.#node = node;
+  }
+
+  async check(copy: FitCheck): Promise<FitSample> {
+    const { lag, diskFree, memoryFree, check, path } = copy.fit;
+    const directory = path ?? dataDirectory(copy);
+    const [lagFound, disk, end] = await Promise.all([
+      lag === undefined ? undefined : this.#lagOf(copy, directory),
+      diskFree === undefined ? undefined : this.#diskOf(directory ?? '/'),
+      check === undefined ? undefined : this.#run(check, copy),
+    ]);
+    return {
+      ...(lagFound === undefined ? {} : { lag: lagFound }),
+      ...(disk === undefined ? {} : { disk }),
+      // The kernel's estimate of what programs can still get (MemAvailable).
+      ...(memoryFree === undefined
+        ? {}
+        : { memory: { freeBytes: freemem(), totalBytes: totalmem() } }),
+      ...(end === undefined ? {} : { check: end }),
+    };
+  }
+
+  async #lagOf(
+    { instance, hasPrimary }: FitCheck,
+    directory: string | undefined,
+  ): Promise<FitSample['lag']> {
+    if (directory === undefined) return 'its data directory is not known: set path';
+    const known = this.#lags.get(instance) ?? new PostgresqlLag();
+    this.#lags.set(instance, known);
+    return await known.measure(directory, hasPrimary);
+  }
+
+  async #diskOf(path: string): Promise<Space | string> {
+    const asked = this.#asked.get(path) ?? this.#ask(path);
+    const { promise: late, resolve } = Promise.withResolvers<string>();
+    const timer = setTimeout(() => resolve(`${path} does not answer`), CHECK_MS);
+    const answer = await Promise.race([asked, late]);
+    clearTimeout(timer);
+    return answer;
+  }
+
+  #ask(path: string): Promise<Space | string> {
+    const asked = spaceAt(path).finally(() => this.#asked.delete(path));
+    this.#asked.set(path, asked);
+    return asked;
+  }
+
+  async #run(line: string, { instance }: FitCheck): Promise<CheckEnd | string> {
+    const end = await runProgram(['/bin/sh', '-c', line], {
+      env: { HOLDFAST_INSTANCE: instance, HOLDFAST_NODE: this.#node },
+      timeoutMs: CHECK_MS,
+      endsWithParent: true,
+    });
+    if (end.exitCode === undefined) return `its check ${howEnded(end)}`;
+    const said = (end.stdout.trim() || end.stderr.trim()).split('\n')[0]?.trim() ?? '';
+    return { exitCode: end.exitCode, line: said.slice(0, LINE_MAX).toWellFormed() };
+  }
+}
+
+/** As df(1) counts: without what only root may use. */
+async function spaceAt(path: string): Promise<Space | string> {
+  try {
+    const { blocks, bfree, bavail, bsize } = await statfs(path);
+    return { freeBytes: bavail * bsize, totalBytes: (blocks - bfree + bavail) * bsize };
+  } catch (error) {
+    return `${path} cannot be read (${(error as NodeJS.ErrnoException).code})`;
+  }
+}

@@ -1,0 +1,75 @@
+import { readFile, readlink, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { endText } from '../../../base/program-end.ts';
+import type { ReplicaLag } from '../../../core/executor/fit-finding.ts';
+import { asUser } from '../../../runtime/resources/service-command.ts';
+import { runProgram } from '../../../runtime/run-program.ts';
+
+const TIMEOUT_MS = 5000;
+
+/**
+ * Is it a replica; end of the primary's log as the primary last reported it (an idle one does so only after a while); end of
+ * what has arrived, and of what is replayed; age of the last replayed transaction in ms. Functions and columns exist since
+ * PostgreSQL 10.
+ */
+const question = `select pg_is_in_recovery(),
+  coalesce(pg_wal_lsn_diff(case when status is not null then coalesce(latest_end_lsn, received_lsn) end, '0/0'), 0),
+  coalesce(pg_wal_lsn_diff(greatest(received_lsn, pg_last_wal_replay_lsn()), '0/0'), 0),
+  coalesce(pg_wal_lsn_diff(pg_last_wal_replay_lsn(), '0/0'), 0),
+  coalesce(extract(epoch from clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000, 0)::bigint
+  from (select pg_last_wal_receive_lsn() as received_lsn) as own
+  left join pg_stat_wal_receiver on status = 'streaming'`;
+
+/** What a running server has written into its data directory. */
+interface Server {
+  readonly psql: string;
+  readonly user: string;
+  readonly group: string;
+  readonly port: string;
+  readonly socketDirectory: string;
+}
+
+/** How far a database on this host is behind its primary. */
+export class PostgresqlLag {
+  /** Position in the log of the primary, as it was last known: what is missing counts also when the primary is gone. */
+  #primaryEnd = 0;
+
+  /** `hasPrimary`: there is a primary to which a replica should be connected. A text says why nothing is known. */
+  async measure(directory: string, hasPrimary: boolean): Promise<ReplicaLag | string> {
+    const server = await findServer(directory);
+    if (typeof server === 'string') return server;
+    const { psql, user, group, port, socketDirectory } = server;
+    const argv = [psql, '-XqAt', '-F', ' ', '-p', port, '-d', 'postgres', '-c', question];
+    const end = await runProgram(asUser({ user, group }, argv), {
+      env: { PGHOST: socketDirectory, PGCONNECT_TIMEOUT: '5', PGAPPNAME: 'holdfast' },
+      timeoutMs: TIMEOUT_MS,
+      endsWithParent: true,
+    });
+    if (end.exitCode !== 0) return endText(end);
+    const [isReplica, ...figures] = end.stdout.trim().split(' ');
+    const [primaryEnd = 0, arrived = 0, replayed = 0, ageMs = 0] = figures.map(Number);
+    if (isReplica !== 't') return { bytes: 0, ms: 0, missingBytes: 0 };
+    // A former primary may have been ahead of the present one, so the newest position counts and not the greatest.
+    if (primaryEnd > 0) this.#primaryEnd = primaryEnd;
+    else if (hasPrimary) return 'it has no connection to its primary';
+    const newest = Math.max(this.#primaryEnd, arrived);
+    const bytes = newest - replayed;
+    // On an idle primary the last transaction may be hours old.
+    const ms = bytes === 0 ? 0 : Math.max(0, ageMs);
+    return { bytes, ms, missingBytes: newest - arrived };
+  }
+}
+
+/** From `postmaster.pid`: process, directory, start time, port and directory of the socket, one in each line. */
+async function findServer(directory: string): Promise<Server | string> {
+  const path = join(directory, 'postmaster.pid');
+  try {
+    const [text, { uid, gid }] = await Promise.all([readFile(path, 'utf8'), stat(path)]);
+    const [pid = '', , , port = '', socketDirectory = ''] = text.split('\n');
+    const program = await readlink(`/proc/${pid}/exe`);
+    const psql = join(dirname(program), 'psql');
+    return { psql, user: String(uid), group: String(gid), port, socketDirectory };
+  } catch {
+    return `no PostgreSQL server runs in ${directory}`;
+  }
+}

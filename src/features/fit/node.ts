@@ -1,0 +1,89 @@
+import type { Instant } from '../../base/instant.ts';
+import { type FitSample, judgeSample } from '../../core/executor/fit-finding.ts';
+import { type FitCopy, FitWatch } from '../../core/executor/fit-watch.ts';
+import type { NodeContext } from '../../core/node/context.ts';
+import type { NodePart } from '../../core/node/node-part.ts';
+import type { Reports } from '../../core/node/reports.ts';
+import type { ClusterState } from '../../core/store/cluster-state.ts';
+import { FITNESS_LEVEL } from '../../core/store/fitness.ts';
+import { type InstanceId, primitiveOf } from '../../model/ids.ts';
+import { works } from '../../model/status.ts';
+import { fitResources } from './model.ts';
+
+/** Checks whether the copies on this node meet their conditions (`fit`), and reports changes of that. */
+export class FitWork implements NodePart {
+  readonly #reports: Reports;
+  readonly #watch = new FitWatch();
+  #seen: readonly unknown[] = [];
+
+  constructor(reports: Reports) {
+    this.#reports = reports;
+  }
+
+  deadline(): Instant | undefined {
+    return this.#watch.deadline();
+  }
+
+  advance(context: NodeContext): void {
+    const { state, incarnation, now } = context;
+    const seen = [state, state.changed, state.configVersion, incarnation];
+    if (!seen.every((item, at) => item === this.#seen[at])) {
+      this.#seen = seen;
+      this.#watch.follow(copiesOn(context), now);
+    }
+    for (const { instance, assignment, fit } of this.#watch.takeDue(now)) {
+      const primitive =
+        state.definition(instance, context.self) ?? state.present(instance, context.self);
+      if (primitive === undefined) continue;
+      const { agent, parameters } = primitive;
+      const hasPrimary = hasWorkingPrimary(state, instance);
+      const copy = { instance, assignment, fit, agent, parameters, hasPrimary };
+      context.emit({ kind: 'check-fit', copy });
+    }
+  }
+
+  checked(
+    copy: Pick<FitCopy, 'instance' | 'assignment'>,
+    sample: FitSample,
+    context: NodeContext,
+  ): void {
+    const fit = fitResources(context.state.config ?? nothing).get(primitiveOf(copy.instance))?.fit;
+    if (fit === undefined) return;
+    const news = this.#watch.checked(copy, judgeSample(sample, fit), context.now);
+    if (news !== undefined) this.#reports.fitness(news, context.incarnation, context);
+  }
+}
+
+const nothing = { resources: [] };
+
+/** Copies on this node that run, and that no order is changing. */
+function copiesOn({ state, self, incarnation }: NodeContext): readonly FitCopy[] {
+  const { config, level } = state;
+  if (config === undefined || incarnation === 0 || level < FITNESS_LEVEL) return [];
+  const resources = fitResources(config);
+  if (resources.size === 0) return [];
+  const busy = new Set<InstanceId>();
+  for (const order of state.orders()) if (order.node === self) busy.add(order.instance);
+  return state.facts().instances.flatMap((status): readonly FitCopy[] => {
+    const { instance, node, assignment, unfit } = status;
+    const fit = resources.get(primitiveOf(instance))?.fit;
+    const isOwn = node === self && works(status) && !busy.has(instance);
+    if (fit === undefined || !isOwn || assignment === undefined) return [];
+    return [{ instance, assignment, fit, unfit }];
+  });
+}
+
+/** Whether a replica should have a connection to a primary now. */
+function hasWorkingPrimary(state: ClusterState, copy: InstanceId): boolean {
+  const resource = primitiveOf(copy);
+  for (const { instance } of state.orders()) if (primitiveOf(instance) === resource) return false;
+  return state
+    .facts()
+    .instances.some(
+      (status) =>
+        primitiveOf(status.instance) === resource &&
+        status.role === 'promoted' &&
+        works(status) &&
+        state.member(status.node)?.presence === 'joined',
+    );
+}

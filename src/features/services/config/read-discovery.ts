@@ -1,0 +1,40 @@
+import { readSettings, shapeOf } from '../../../model/config-file/declared-settings.ts';
+import { readFields } from '../../../model/config-file/fields.ts';
+import type { Place } from '../../../model/config-file/findings.ts';
+import { shown } from '../../../model/config-file/shown.ts';
+import { complete } from '../../../model/settings/setting.ts';
+import type { DiscoveryConfig } from '../model/discovery.ts';
+import { discoverySettings } from './discovery-settings.ts';
+import { checkListen, checkPath, checkPorts } from './listening-service.ts';
+
+const shape = shapeOf(discoverySettings);
+
+/** A name in DNS (RFC 1035), in small letters because that is how clients write the domain. */
+const domainPattern =
+  /^(?=.{1,100}$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*$/;
+
+/** Reads `discovery:`. Undefined where nothing is written: the cluster has no such service. */
+export function readDiscovery(value: unknown, root: Place): DiscoveryConfig | undefined {
+  if (value === undefined) return undefined;
+  const place = root.in('discovery');
+  if (value === null) {
+    place.add('has no value', '`discovery: {}` runs the service with its defaults');
+    return undefined;
+  }
+  const fields = readFields(value, place, shape) ?? {};
+  const config = complete(discoverySettings, readSettings(discoverySettings, fields, place));
+  const { listen, httpPort, dnsPort, domain, tokens } = config;
+  checkListen(listen, place);
+  checkPorts(
+    [
+      [['http-port'], httpPort],
+      [['dns-port'], dnsPort],
+    ],
+    place,
+  );
+  checkPath(tokens, 'file', place.in('tokens'));
+  if (!domainPattern.test(domain)) {
+    place.in('domain').add(`'${shown(domain)}' is no domain`, 'such as consul or services.example');
+  }
+  return config;
+}

@@ -1,0 +1,82 @@
+import type { AccessRole } from '../../../model/access.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import type { NodeDirectories } from '../../../model/node-directories.ts';
+import type { Complete } from '../../../model/settings/setting.ts';
+import { readSettingsFile, settingsFileText } from '../../../model/settings-file.ts';
+import type { discoverySettings } from '../config/discovery-settings.ts';
+
+/** `discovery:` of the configuration, with its defaults. */
+export type DiscoveryConfig = Complete<typeof discoverySettings>;
+
+/** The user of the discovery service; packages create it. */
+export const DISCOVERY_USER = 'holdfast-discovery';
+
+/** Format of the file; another number is another version of the program. */
+const FORMAT = 1;
+
+/**
+ * What the process of the discovery service knows of the configuration. The agent writes it as a JSON file, replaces the
+ * file as a whole when something changes, and removes it when the cluster no longer has the service.
+ */
+export interface DiscoveryFile extends Omit<DiscoveryConfig, 'tokens'> {
+  readonly format: typeof FORMAT;
+  readonly clusterId: string;
+  /** This node. */
+  readonly node: NodeId;
+  readonly tokens: readonly TokenRole[];
+  /** The option `http-names`. */
+  readonly httpNames?: string | undefined;
+  /** Port of the coordination service on its nodes, which keeps keys and locks; undefined: the cluster does not have it. */
+  readonly coordinationPort?: number | undefined;
+  /** Directory of the control sockets of the agent. */
+  readonly runDirectory: string;
+  /** Directory for the copy of the catalog and for the socket of programs on this host; the process may write there. */
+  readonly ownDirectory: string;
+}
+
+/** A token of clients on other machines. */
+export interface TokenRole {
+  /** SHA-256 of the token, hexadecimal. */
+  readonly hash: string;
+  readonly role: AccessRole;
+}
+
+/** Where the discovery service of a node has its files. */
+export interface DiscoveryPlace {
+  /** The settings that the agent writes. The service runs while this file exists. */
+  readonly file: string;
+  /** Not in the directory of the agent, where the user of the service must not write. */
+  readonly ownDirectory: string;
+}
+
+export function discoveryPlace({ run }: Pick<NodeDirectories, 'run'>): DiscoveryPlace {
+  return { file: `${run}/discovery/service.json`, ownDirectory: `${run}-discovery` };
+}
+
+/** HTTP for programs on the same host, whatever ports the configuration has. */
+export function localSocket(ownDirectory: string): string {
+  return `${ownDirectory}/http.sock`;
+}
+
+/** The file as it is written. */
+export function discoveryFileText(file: Omit<DiscoveryFile, 'format'>): string {
+  return settingsFileText(FORMAT, file);
+}
+
+/** Reads the file; a text is the reason why this is impossible. */
+export function readDiscoveryFile(text: string): DiscoveryFile | string {
+  return readSettingsFile<DiscoveryFile>(text, FORMAT, parts);
+}
+
+const parts = [
+  'clusterId',
+  'node',
+  'listen',
+  'httpPort',
+  'dnsPort',
+  'domain',
+  'tokens',
+  'page',
+  'runDirectory',
+  'ownDirectory',
+] as const;

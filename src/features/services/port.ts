@@ -1,0 +1,118 @@
+import { createHash } from 'node:crypto';
+import { ServiceFile } from '../../daemon/service-file.ts';
+import { accessRoles } from '../../model/access.ts';
+import type { ClusterConfig } from '../../model/config.ts';
+import type { NodeId } from '../../model/ids.ts';
+import type { NodeDirectories } from '../../model/node-directories.ts';
+import { readSecurely } from '../../runtime/pki/secure-files.ts';
+import {
+  DISCOVERY_USER,
+  type DiscoveryFile,
+  type DiscoveryPlace,
+  discoveryFileText,
+  discoveryPlace,
+  type TokenRole,
+} from './model/discovery.ts';
+
+export interface DiscoveryKeeperOptions {
+  readonly directories: NodeDirectories;
+  readonly self: NodeId;
+  readonly clusterId: string;
+  readonly config: () => ClusterConfig | undefined;
+}
+
+/** The file of the tokens may change without a change of the configuration. */
+const TOKENS_EVERY = 5;
+/** A shorter one could be guessed by trying. */
+const TOKEN_LENGTH_MIN = 16;
+
+/** Writes the settings of the discovery service of this node into a file, which systemd and the process watch. */
+export class DiscoveryKeeper {
+  readonly #options: DiscoveryKeeperOptions;
+  readonly #place: DiscoveryPlace;
+  readonly #file: ServiceFile;
+  #tokens: readonly TokenRole[] = [];
+  /** The file that was read, and why it cannot be used. */
+  #tokensOf: string | undefined;
+  #tokenTrouble: string | undefined;
+  #looks = 0;
+
+  constructor(options: DiscoveryKeeperOptions) {
+    this.#options = options;
+    this.#place = discoveryPlace(options.directories);
+    this.#file = new ServiceFile({
+      path: this.#place.file,
+      service: 'the discovery service',
+      user: DISCOVERY_USER,
+    });
+  }
+
+  /** Problems of this node, for its status. */
+  get trouble(): readonly string[] {
+    const tokens = this.#file.exists ? this.#tokenTrouble : undefined;
+    return [this.#file.failure, tokens].filter((text) => text !== undefined);
+  }
+
+  /** To be called every second. */
+  look(): void {
+    const wanted = this.#wantedFile();
+    if (wanted === undefined && !this.#file.exists) return;
+    this.#file.follow(wanted && discoveryFileText(wanted));
+  }
+
+  /** Undefined: the cluster does not have the service. */
+  #wantedFile(): Omit<DiscoveryFile, 'format'> | undefined {
+    const { directories, self, clusterId, config } = this.#options;
+    const settings = config()?.discovery;
+    if (settings === undefined) return undefined;
+    const { tokens, ...others } = settings;
+    if (tokens !== this.#tokensOf || this.#looks % TOKENS_EVERY === 0) this.#readTokens(tokens);
+    this.#looks += 1;
+    return {
+      clusterId,
+      node: self,
+      ...others,
+      tokens: this.#tokens,
+      httpNames: config()?.options.httpNames,
+      coordinationPort: config()?.coordination?.port,
+      runDirectory: directories.run,
+      ownDirectory: this.#place.ownDirectory,
+    };
+  }
+
+  /** With a file that cannot be used no token is valid, because one of them may have been withdrawn. */
+  #readTokens(path: string | undefined): void {
+    this.#tokensOf = path;
+    this.#tokens = [];
+    this.#tokenTrouble = undefined;
+    if (path === undefined) return;
+    try {
+      this.#tokens = tokensIn(path);
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error);
+      this.#tokenTrouble = `discovery service without tokens on this node: ${reason}`;
+    }
+  }
+}
+
+function tokensIn(path: string): readonly TokenRole[] {
+  const found = new Map<string, TokenRole>();
+  for (const [at, line] of readSecurely(path, 'secret').split(/\r?\n/).entries()) {
+    if (line.trim() === '' || line.startsWith('#')) continue;
+    const place = `line ${at + 1} of ${path}`;
+    const [, token = '', word] = /^([!-~]+)[ \t]+(\w+)[ \t]*$/.exec(line) ?? [];
+    const role = accessRoles.find((item) => item === word);
+    if (role === undefined) {
+      throw new Error(
+        `${place} must be TOKEN ROLE, with one of the roles ${accessRoles.join(', ')}`,
+      );
+    }
+    if (token.length < TOKEN_LENGTH_MIN) {
+      throw new Error(`the token in ${place} has less than ${TOKEN_LENGTH_MIN} characters`);
+    }
+    const hash = createHash('sha256').update(token).digest('hex');
+    if (found.has(hash)) throw new Error(`${place} has the same token again`);
+    found.set(hash, { hash, role });
+  }
+  return [...found.values()];
+}

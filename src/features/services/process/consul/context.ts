@@ -1,0 +1,40 @@
+import { type AccessRole, includesRole } from '../../../../model/access.ts';
+import type { NodeId } from '../../../../model/ids.ts';
+import type { ServiceInstance } from '../../model/catalog.ts';
+import type { CatalogCopy } from '../agent/catalog-copy.ts';
+import type { OwnServices } from '../checks/own-services.ts';
+import type { HttpCall } from '../http/call.ts';
+import { Refusal } from '../http/refusal.ts';
+import type { BlockingReads } from './blocking-reads.ts';
+import type { Registrar } from './registrar.ts';
+import type { Rows } from './rows.ts';
+
+/** What the routes of Consul's API have in common. */
+export interface ConsulContext {
+  /** This node. */
+  readonly node: NodeId;
+  readonly copy: CatalogCopy;
+  readonly reads: BlockingReads;
+  readonly rows: Rows;
+  readonly own: OwnServices;
+  readonly registrar: Registrar;
+  /** In which order clients get instances. `near`: the node that the client names, `_agent` for this one. */
+  readonly order: (
+    instances: readonly ServiceInstance[],
+    near: string | null,
+  ) => readonly ServiceInstance[];
+}
+
+/** Refuses a client that may not do this. */
+export function needRole({ role, method, mayWriteByGet }: HttpCall, needed: AccessRole): void {
+  if (includesRole(role, needed)) {
+    // Any web page can make a browser send GET, with no sign of where it comes from.
+    if ((method !== 'GET' && method !== 'HEAD') || mayWriteByGet === true) return;
+    throw new Refusal(
+      405,
+      `${method} changes nothing here: send PUT, or use the Unix socket or a token`,
+    );
+  }
+  const message = `Permission denied: this needs the role ${needed}, and this client has ${role}. Programs on the node itself ask 127.0.0.1; others send a token of the file \`tokens\` as X-Consul-Token`;
+  throw new Refusal(403, message);
+}

@@ -1,0 +1,119 @@
+import { durationText } from '../../../../model/duration.ts';
+import type { ServiceStatus } from '../../model/catalog.ts';
+import type { CheckKind, RegisteredCheck, Registration } from '../../model/registration.ts';
+import { Refusal } from '../http/refusal.ts';
+import { Fields } from './fields.ts';
+import { durationOf } from './go-duration.ts';
+
+/** What the check of a client lacks: the status is the one that it had, and the node adds its incarnation. */
+export interface GivenCheck extends Omit<RegisteredCheck, 'status' | 'output' | 'incarnation'> {
+  readonly status: ServiceStatus | undefined;
+  readonly output?: string;
+}
+
+export interface GivenService extends Omit<Registration, 'node' | 'checks'> {
+  readonly checks: readonly GivenCheck[];
+}
+
+const statuses: readonly ServiceStatus[] = ['passing', 'warning', 'critical'];
+/** As Consul has them. */
+const TIMEOUT_MS = 10_000;
+const REMOVE_MIN_MS = 60_000;
+/** What runs a program, or code inside a container. */
+const commandKeys = ['Script', 'Args', 'ScriptArgs', 'DockerContainerID', 'Shell'];
+const otherKinds = ['GRPC', 'H2PING', 'UDP', 'AliasNode', 'AliasService', 'OSService'];
+/** Requests that change nothing: a check must not make this node do something elsewhere. */
+const methods = ['GET', 'HEAD', 'OPTIONS'];
+
+/** The body of `/v1/agent/service/register`. */
+export function readService(body: Fields): GivenService {
+  const service = body.text('Name');
+  if (service === undefined) throw new Refusal(400, 'Missing service name');
+  const id = body.text('ID') ?? service;
+  const address = body.text('Address');
+  const weights = body.fields('Weights');
+  const checks = [...(body.has('Check') ? [body.get('Check')] : []), ...body.list('Checks')].map(
+    (check, i) => new Fields(check, `check ${i + 1}`),
+  );
+  const usualId = (i: number): string => `service:${id}${checks.length > 1 ? `:${i + 1}` : ''}`;
+  return {
+    id,
+    service,
+    ...(address === undefined ? {} : { address }),
+    port: body.whole('Port') ?? 0,
+    tags: body.list('Tags').map(String),
+    meta: textsIn(body.map('Meta')),
+    weights: { passing: weights?.whole('Passing') ?? 1, warning: weights?.whole('Warning') ?? 1 },
+    checks: checks.map((check, i) => readCheck(check, usualId(i), `Service '${service}' check`)),
+  };
+}
+
+/** One check, alone or within a service. */
+export function readCheck(check: Fields, usualId: string, usualName: string): GivenCheck {
+  const status = check.text('Status');
+  const known = statuses.find((item) => item === status);
+  if (status !== undefined && known === undefined) {
+    throw new Refusal(400, `Status must be one of ${statuses.join(', ')}`);
+  }
+  const removeAfterMs = timeIn(check, 'DeregisterCriticalServiceAfter');
+  return {
+    id: check.text('CheckID') ?? check.text('ID') ?? usualId,
+    name: check.text('Name') ?? usualName,
+    kind: kindOf(check),
+    status: known,
+    ...(removeAfterMs === undefined
+      ? {}
+      : { removeAfterMs: Math.max(REMOVE_MIN_MS, removeAfterMs) }),
+  };
+}
+
+function kindOf(check: Fields): CheckKind {
+  if (commandKeys.some((key) => check.has(key))) {
+    const message = 'checks that run a program are not possible: use TTL, HTTP or TCP';
+    throw new Refusal(403, message);
+  }
+  const other = otherKinds.find((key) => check.has(key));
+  if (other !== undefined)
+    throw new Refusal(400, `${other} is not supported: use TTL, HTTP or TCP`);
+  const ttlMs = timeIn(check, 'TTL');
+  if (ttlMs !== undefined) return { kind: 'heartbeat', ttlMs };
+  const everyMs = timeIn(check, 'Interval');
+  const [url, tcp] = [check.text('HTTP'), check.text('TCP')];
+  if (url === undefined && tcp === undefined) {
+    throw new Refusal(400, 'a check needs TTL, or HTTP or TCP with Interval');
+  }
+  if (everyMs === undefined) throw new Refusal(400, 'the check has no Interval, such as 10s');
+  const pace = { everyMs, timeoutMs: timeIn(check, 'Timeout') ?? TIMEOUT_MS };
+  if (url === undefined) return { kind: 'tcp', ...placeOf(tcp ?? ''), ...pace };
+  const method = (check.text('Method') ?? 'GET').toUpperCase();
+  if (!methods.includes(method)) {
+    throw new Refusal(400, `Method must be one of ${methods.join(', ')}: checks change nothing`);
+  }
+  return { kind: 'http', url, method, headers: headersIn(check.map('Header')), ...pace };
+}
+
+function timeIn(check: Fields, key: string): number | undefined {
+  const value = check.get(key);
+  if (value === undefined || value === '' || value === 0) return undefined;
+  const ms = durationOf(value);
+  if (ms !== undefined && ms >= 1) return Math.round(ms);
+  throw new Refusal(400, `${key} must be a duration such as ${durationText(TIMEOUT_MS)}`);
+}
+
+/** `127.0.0.1:80`, `[::1]:80` or `localhost:80`. */
+function placeOf(text: string): { readonly host: string; readonly port: number } {
+  const [, six, plain, port] = /^(?:\[([^\]]+)\]|([^:\s]+)):(\d{1,5})$/.exec(text) ?? [];
+  const host = six ?? plain;
+  if (host === undefined) throw new Refusal(400, 'TCP must be HOST:PORT, such as 127.0.0.1:80');
+  return { host, port: Number(port) };
+}
+
+function textsIn(map: Readonly<Record<string, unknown>>): Readonly<Record<string, string>> {
+  return Object.fromEntries(Object.entries(map).map(([key, value]) => [key, String(value)]));
+}
+
+/** Consul has a list of values for each name. */
+function headersIn(map: Readonly<Record<string, unknown>>): Readonly<Record<string, string>> {
+  const texts = Object.entries(map).map(([name, value]) => [name, [value].flat().join(', ')]);
+  return Object.fromEntries(texts);
+}

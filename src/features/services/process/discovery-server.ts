@@ -1,0 +1,160 @@
+import { chmodSync, mkdirSync, rmSync } from 'node:fs';
+import type { Server } from 'node:http';
+import { journal } from '../../../runtime/journal.ts';
+import { Listeners } from '../../../runtime/service/listeners.ts';
+import { RareJournal } from '../../../runtime/service/rare-journal.ts';
+import { AlarmClock } from '../../../runtime/time/alarm-clock.ts';
+import { type DiscoveryFile, localSocket } from '../model/discovery.ts';
+import { AgentLink } from './agent/agent-link.ts';
+import { CatalogCopy } from './agent/catalog-copy.ts';
+import { saveCatalog, savedCatalog } from './agent/saved-catalog.ts';
+import { OwnServices } from './checks/own-services.ts';
+import { BlockingReads } from './consul/blocking-reads.ts';
+import { consulPart } from './consul/consul-part.ts';
+import { Registrar } from './consul/registrar.ts';
+import { Rows } from './consul/rows.ts';
+import { type DnsService, startDns } from './dns/dns-service.ts';
+import type { HttpPart } from './http/call.ts';
+import { DiscoveryHttp } from './http/server.ts';
+import { KeyService } from './kv/key-service.ts';
+import { kvPart } from './kv/kv-part.ts';
+import { coordinationServers } from './kv/tree-link.ts';
+import { nearestTo } from './nearness.ts';
+import { pagePart } from './page/page-part.ts';
+import { prometheusPart } from './prometheus-part.ts';
+import { RoundTrips } from './round-trips.ts';
+
+/** A changed catalog is saved after this time, which is only needed if this process and the agent end together. */
+const SAVE_AFTER_MS = 5000;
+
+/** The discovery service of a node: a copy of the catalog, the checks of its programs, and the ports for clients. */
+export class DiscoveryServer {
+  #file: DiscoveryFile;
+  readonly #copy: CatalogCopy;
+  readonly #link: AgentLink;
+  readonly #own: OwnServices;
+  readonly #reads: BlockingReads;
+  readonly #http: DiscoveryHttp;
+  readonly #local: Server;
+  readonly #keys: KeyService;
+  readonly #roundTrips: RoundTrips;
+  #dns: DnsService | undefined;
+  readonly #listeners = new Listeners();
+  #saving: NodeJS.Timeout | undefined;
+
+  constructor(file: DiscoveryFile) {
+    this.#file = file;
+    const { node, clusterId, runDirectory, ownDirectory } = file;
+    const clock = new AlarmClock();
+    const rare = new RareJournal();
+    const saved = savedCatalog(ownDirectory, clusterId);
+    this.#copy = new CatalogCopy(() => clock.now(), saved?.copy);
+    this.#link = new AgentLink(runDirectory);
+    const common = { node, copy: this.#copy, link: this.#link };
+    const registrations = saved?.registrations ?? [];
+    this.#own = new OwnServices({ ...common, clock, journal: rare, registrations });
+    this.#roundTrips = new RoundTrips(
+      () => this.#link.links(),
+      () => this.#dns?.refresh(),
+    );
+    this.#keys = new KeyService({
+      self: node,
+      view: this.#copy,
+      servers: () => coordinationServers(this.#file, this.#copy.catalog),
+    });
+    this.#reads = new BlockingReads(this.#copy);
+    this.#http = new DiscoveryHttp({
+      begin: (...asked) => this.#reads.begin(...asked),
+      parts: this.#parts(),
+      tokens: () => this.#file.tokens,
+      names: () => ({
+        nodes: [node, ...(this.#copy.catalog?.nodes ?? []).map((it) => it.node)],
+        configured: this.#file.httpNames,
+        domain: this.#file.domain,
+      }),
+      journal: rare,
+    });
+    this.#local = this.#http.server(true);
+    this.#copy.onChange(() => {
+      this.#saving ??= setTimeout(() => this.#save(), SAVE_AFTER_MS);
+    });
+  }
+
+  /** Resolves when programs on this host can ask. */
+  async start(): Promise<void> {
+    const { ownDirectory } = this.#file;
+    // Under systemd it exists.
+    mkdirSync(ownDirectory, { recursive: true, mode: 0o755 });
+    const socket = localSocket(ownDirectory);
+    rmSync(socket, { force: true });
+    await new Promise<void>((resolve, reject) => {
+      this.#local.once('error', reject);
+      this.#local.listen(socket, () => resolve());
+    });
+    // As the port on the loopback device, which every user of the host reaches.
+    chmodSync(socket, 0o666);
+    void this.#link.follow(this.#copy);
+    this.follow(this.#file);
+  }
+
+  /** Takes changed settings, and the addresses that this host has now. */
+  follow(file: DiscoveryFile): void {
+    this.#file = file;
+    const make = (): Server => this.#http.server();
+    this.#listeners.follow(file.listen, [{ name: 'HTTP', port: file.httpPort, make }]);
+    const { listen, dnsPort: port, domain, node: self } = file;
+    const settings = { listen, port, domain, self };
+    if (this.#dns === undefined)
+      this.#dns = startDns(this.#copy, settings, this.#roundTrips.between);
+    else this.#dns.follow(settings);
+  }
+
+  end(): void {
+    this.#link.end();
+    this.#own.end();
+    this.#listeners.close();
+    this.#local.close();
+    this.#dns?.close();
+    this.#roundTrips.stop();
+    void this.#keys.close();
+    this.#save();
+  }
+
+  /** Each part answers its own paths. */
+  #parts(): readonly HttpPart[] {
+    const { node } = this.#file;
+    const [copy, own, link] = [this.#copy, this.#own, this.#link];
+    const consul = consulPart({
+      node,
+      copy,
+      own,
+      reads: this.#reads,
+      rows: new Rows(copy),
+      registrar: new Registrar({ node, copy, link, own }),
+      order: (instances, near) => {
+        const { catalog } = copy;
+        if (near === null || catalog === undefined) return instances;
+        return nearestTo(near, node, instances, catalog, this.#roundTrips.between);
+      },
+    });
+    const page = pagePart(() => link.client(), copy);
+    return [
+      consul,
+      kvPart(this.#keys),
+      prometheusPart(copy),
+      (call) => (this.#file.page ? page(call) : undefined),
+    ];
+  }
+
+  #save(): void {
+    clearTimeout(this.#saving);
+    this.#saving = undefined;
+    const copy = this.#copy.save();
+    if (copy === undefined) return;
+    try {
+      saveCatalog(this.#file.ownDirectory, { copy, registrations: this.#own.registrations });
+    } catch (error) {
+      journal('warning', `the copy of the catalog cannot be saved: ${error}`);
+    }
+  }
+}

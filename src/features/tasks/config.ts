@@ -1,0 +1,109 @@
+import type { Rule } from '../../model/config.ts';
+import { readSettings, shapeOf } from '../../model/config-file/declared-settings.ts';
+import { readFields } from '../../model/config-file/fields.ts';
+import type { Place } from '../../model/config-file/findings.ts';
+import type { ResourceNames } from '../../model/config-file/read-resources.ts';
+import { anything } from '../../model/config-file/shape-parts.ts';
+import { readNamed } from '../../model/config-file/texts.ts';
+import { resourceId } from '../../model/ids.ts';
+import { ruleNames } from '../../model/rule-names.ts';
+import { complete, type Written } from '../../model/settings/setting.ts';
+import { taskSettings } from './config/settings.ts';
+import { parseSchedule } from './model/task-schedule.ts';
+import { HOME_DIRECTORY, type TaskConfig, unitOfTask } from './model.ts';
+
+type Fields = Written<typeof taskSettings>;
+
+const shape = { ...shapeOf(taskSettings), environment: anything };
+
+/** More would take too much of the time of the leader. */
+const TASKS_MAX = 10_000;
+
+/** Reads `tasks:`. Undefined where nothing is written. */
+export function readTasks(value: unknown, root: Place): readonly TaskConfig[] | undefined {
+  if (value === undefined || value === null) return undefined;
+  const place = root.in('tasks');
+  const read = readNamed(value, place, 'task', readTask).map(([, task]) => task);
+  if (read.length > TASKS_MAX) place.add(`has ${read.length} tasks, and ${TASKS_MAX} are possible`);
+  return read;
+}
+
+const otherUnits = /\.(?:socket|mount|timer|target|path|swap|scope|device|automount|slice)$/;
+
+/** A task that runs a systemd unit: the unit itself says how. */
+function checkUnit(run: string, written: Fields, place: Place): void {
+  const unit = unitOfTask({ run });
+  if (unit === undefined) place.in('run').add('cannot be a systemd unit', 'systemd:backup.service');
+  if (otherUnits.test(run)) place.in('run').add('must be a service', 'systemd:backup.service');
+  if (written.instances !== undefined) {
+    place.in('instances').addKey('is not possible for a systemd unit, which runs once on a node');
+  }
+  for (const key of ['user', 'directory', 'environment'] as const) {
+    if (written[key] !== undefined) {
+      place.in(key).addKey('has no effect on a systemd unit: write it into the unit');
+    }
+  }
+}
+
+function readTask(value: unknown, place: Place): TaskConfig {
+  const fields = readFields(value, place, shape, ['run']) ?? {};
+  const written: Fields = readSettings(taskSettings, fields, place);
+  const { schedule, timeZone, directory = '/', environment = {}, user, run = '' } = written;
+  if (run.includes('\0')) place.in('run').add('must not contain a NUL character');
+  const read = schedule === undefined ? undefined : parseSchedule(schedule);
+  if (typeof read === 'string') place.in('schedule').add(read, '"30 2 * * *", "@daily" or 15min');
+  if (timeZone !== undefined && typeof read === 'object' && read.kind === 'interval') {
+    place.in('time-zone').addKey('has no effect on an interval');
+  }
+  if (run.startsWith('systemd:')) checkUnit(run, written, place);
+  if (written.perNode !== undefined && written.instances === undefined) {
+    place.in('per-node').addKey('has no effect without instances');
+  }
+  if (directory !== HOME_DIRECTORY && !/^\/[^\r\n\0]*$/.test(directory)) {
+    place.in('directory').add('must be an absolute path', 'or "~", the home directory of the user');
+  }
+  if (user !== undefined && !/^[a-z_][\w.-]*\$?$/i.test(user)) {
+    place.in('user').add('cannot be the name of a user');
+  }
+  for (const name of Object.keys(environment)) {
+    if (/^[A-Za-z_]\w*$/.test(name)) continue;
+    place.in('environment', name).addKey('cannot name a variable');
+  }
+  return { id: resourceId(place.key), ...complete(taskSettings, { ...written, run }) };
+}
+
+export interface SplitRules {
+  readonly rules: readonly Rule[];
+  readonly taskRules: readonly Rule[];
+}
+
+/** Keeps the rules that place tasks apart from those of resources. Other rules cannot name a task. */
+export function splitRules(all: readonly Rule[], names: ResourceNames, root: Place): SplitRules {
+  const isTask = (name: string): boolean => names.get(name) === 'task';
+  const rules: Rule[] = [];
+  const taskRules: Rule[] = [];
+  for (const [i, rule] of all.entries()) {
+    const named = ruleNames(rule).filter(isTask);
+    const [first] = named;
+    if (first === undefined) rules.push(rule);
+    else if (placesTask(rule, isTask)) taskRules.push(rule);
+    else {
+      const message = `${first} is a task: a rule can place it, also together with or apart from a resource`;
+      root.in('rules', i).add(message, 'a task has no role, no order and no ticket');
+    }
+  }
+  return { rules, taskRules };
+}
+
+function placesTask(rule: Rule, isTask: (name: string) => boolean): boolean {
+  switch (rule.kind) {
+    case 'location':
+    case 'condition':
+    case 'only':
+      return rule.role === undefined;
+    case 'colocation':
+      return isTask(rule.dependent) && !isTask(rule.primary) && rule.dependentRole === undefined;
+    default:
+      return false;
+  }
+}
