@@ -66,7 +66,24 @@ const long: ReadonlySet<string> = new Set([
   ...(verbs.cluster ?? '').split(' ').map((verb) => `cluster ${verb}`),
 ]);
 
+const featureOf: Readonly<Record<string, string>> = {
+  alert: 'alerts',
+  farm: 'farms',
+  service: 'services',
+  task: 'tasks',
+  tree: 'coordination',
+  witness: 'witness',
+};
+
 function loadVerb(noun: string, verb: string): Load {
+  const feature = verb === 'crontab' ? 'tasks' : featureOf[noun];
+  if (feature !== undefined) {
+    if (long.has(`${noun} ${verb}`)) return () => import(`../features/${feature}/cli/${verb}.ts`);
+    return async () => {
+      const { commands } = (await import(`../features/${feature}/cli/commands.ts`)) as NounFile;
+      return { default: commands[verb] };
+    };
+  }
   if (long.has(`${noun} ${verb}`)) return () => import(`./commands/${noun}/${verb}.ts`);
   return async () => {
     const { commands } = (await import(`./commands/${noun}-commands.ts`)) as NounFile;

@@ -1,6 +1,7 @@
 import { awaitsPromotion, lacksPrimary } from '../api/primary-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import type { ControlClient } from '../client/control-client.ts';
+import { waitForCoordination } from '../features/coordination/cli/wait-for-coordination.ts';
 import { primitiveOf, resourceId } from '../model/ids.ts';
 import { withSafeAdvice } from '../model/pgsql-agent.ts';
 import { listText } from '../model/reason-text.ts';
@@ -10,7 +11,6 @@ import { ChangeEffects, type Shortfall } from './change-effects.ts';
 import { withCauses } from './missing-resources.ts';
 import type { RelationBranch } from './render/relation-lines.ts';
 import { UserError } from './user-error.ts';
-import { waitForCoordination } from './wait-for-coordination.ts';
 import { pendingError, poll } from './wait-until-settled.ts';
 
 /** A change that was written. */

@@ -1,5 +1,5 @@
-import { unfitCopies } from '../features/fit/model.ts';
 import type { ClusterConfig, ClusterOptions, DefaultsConfig, ResourceConfig } from './config.ts';
+import { unfitCopies } from './fitness.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
 import { nextStep } from './next-step.ts';
 import { nextTryText } from './next-try.ts';

@@ -1,7 +1,7 @@
 import { problemsOf } from '../api/problems.ts';
 import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
-import { fitResources } from '../features/fit/model.ts';
+import { fitResources } from '../model/fitness.ts';
 import { primitiveOf } from '../model/ids.ts';
 import { loadKinds } from '../model/load.ts';
 import { nodeViews } from './node-view.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { NewestRun } from '../../src/cli/newest-run.ts';
+import { NewestRun } from '../../src/features/services/cli/newest-run.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { progressText, unlistedPartsText } from '../../src/cli/render/part-lines.ts';
+import { progressText, unlistedPartsText } from '../../src/features/tasks/cli/part-lines.ts';
 import { paintFor } from '../../src/screen/paint.ts';
 
 const plain = paintFor(false, {});

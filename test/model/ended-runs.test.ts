@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { EndedRuns } from '../../src/model/ended-runs.ts';
+import { EndedRuns } from '../../src/features/tasks/model/ended-runs.ts';
 
 const open = (runs: readonly number[], upTo: number) => ({ kind: 'open', runs, upTo }) as const;
 

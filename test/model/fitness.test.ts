@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { leftOutCopies } from '../../src/features/fit/model.ts';
+import { leftOutCopies } from '../../src/model/fitness.ts';
 import { instanceId, nodeId } from '../../src/model/ids.ts';
 import type { InstanceStatus, MemberStatus, Unfit } from '../../src/model/status.ts';
 import { fc } from '../properties.ts';

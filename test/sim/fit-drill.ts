@@ -1,4 +1,4 @@
-import { copyKey, leftOutCopies } from '../../src/features/fit/model.ts';
+import { copyKey, leftOutCopies } from '../../src/model/fitness.ts';
 import { primitiveOf } from '../../src/model/ids.ts';
 import type { ClusterStatus } from '../../src/model/status.ts';
 import type { Simulation } from './simulation.ts';

@@ -1,8 +1,8 @@
 import type { Prng } from '../../src/base/prng.ts';
 import type { NodeInput } from '../../src/core/node/node-io.ts';
 import { answerDue } from '../../src/features/tasks/calendar/due-times.ts';
+import { EndedRuns } from '../../src/features/tasks/model/ended-runs.ts';
 import type { DueQuestion, PartId, TaskRunEnd, TaskWish } from '../../src/features/tasks/model.ts';
-import { EndedRuns } from '../../src/model/ended-runs.ts';
 import { gateNumber } from '../../src/model/gate-number.ts';
 import { type InstanceId, instanceId, type ResourceId } from '../../src/model/ids.ts';
 import { Violation } from './observer.ts';

@@ -203,6 +203,7 @@ export const featureLayers: Readonly<Record<string, string>> = {
   host: 'runtime',
   port: 'daemon',
   import: 'import',
+  provision: 'provision',
   cli: 'cli',
 };
 

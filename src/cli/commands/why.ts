@@ -2,6 +2,8 @@ import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { lacksThatMatter } from '../../api/readiness-problems.ts';
 import type { WhyAnswer } from '../../client/control-client.ts';
+import { taskSentence } from '../../features/tasks/cli/task-lines.ts';
+import { isTask, taskView } from '../../features/tasks/cli/task-views.ts';
 import { INFINITY_SCORE, type ResourceConfig } from '../../model/config.ts';
 import { explainNodes, type NodeVerdict } from '../../model/explain-nodes.ts';
 import { resourceId } from '../../model/ids.ts';
@@ -13,8 +15,6 @@ import { safeText, wrap } from '../../screen/safe-text.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { switchFlag } from '../flags.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
-import { taskSentence } from '../render/task-lines.ts';
-import { isTask, taskView } from '../task-views.ts';
 
 interface WhyResult extends Pick<WhyAnswer, 'resource' | 'explanation' | 'placements'> {
   /** By instance: each node, whether it could run it, and what keeps it from there. */

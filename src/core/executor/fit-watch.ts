@@ -1,5 +1,5 @@
 import { addMs, earliest, type Instant, msBetween } from '../../base/instant.ts';
-import { type FitConfig, isSameFitness } from '../../features/fit/model.ts';
+import { type FitConfig, isSameFitness } from '../../model/fitness.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Unfit } from '../../model/status.ts';
 import type { FitFinding } from './fit-finding.ts';

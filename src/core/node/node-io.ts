@@ -2,7 +2,6 @@ import type { ApiRequest, ApiResponse, DecisionRequest } from '../../api/request
 import type { Instant } from '../../base/instant.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { AlertNotification, AlertResult } from '../../features/alerts/model.ts';
-import type { FitConfig } from '../../features/fit/model.ts';
 import type {
   DueAnswer,
   DueQuestion,
@@ -13,6 +12,7 @@ import type {
 import type { ClusterSecrets, LocalReport } from '../../model/command.ts';
 import type { PrimitiveConfig } from '../../model/config.ts';
 import type { FenceRun, FenceRunResult } from '../../model/fencing.ts';
+import type { FitConfig } from '../../model/fitness.ts';
 import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
 import type { NodeLoad } from '../../model/load.ts';
 import type { ReachTarget } from '../../model/reach-targets.ts';

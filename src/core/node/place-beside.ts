@@ -1,5 +1,5 @@
-import { copyKey, leftOutCopies } from '../../features/fit/model.ts';
 import { INFINITY_SCORE, type PrimitiveConfig, type Rule } from '../../model/config.ts';
+import { copyKey, leftOutCopies } from '../../model/fitness.ts';
 import { instanceId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import type { Assignment, Snapshot } from '../../model/plan.ts';
 import { resourceContains } from '../../model/resources.ts';

@@ -1,7 +1,7 @@
 import { msBetween } from '../../base/instant.ts';
-import { isSameFitness } from '../../features/fit/model.ts';
 import { HISTORY_LEVEL } from '../../model/command.ts';
 import type { ClusterEvent } from '../../model/event.ts';
+import { isSameFitness } from '../../model/fitness.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import type { ExecutorEffect } from '../executor/executor-io.ts';
 import type { FitNews } from '../executor/fit-watch.ts';

@@ -1,5 +1,5 @@
-import { fitResources, isSameFitness } from '../../features/fit/model.ts';
 import type { Command } from '../../model/command.ts';
+import { fitResources, isSameFitness } from '../../model/fitness.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import type { InstanceStatus } from '../../model/status.ts';

@@ -1,10 +1,10 @@
 import { readSettings, shapeOf } from '../../model/config-file/declared-settings.ts';
 import { readFields } from '../../model/config-file/fields.ts';
 import type { Place } from '../../model/config-file/findings.ts';
+import { checkListen, checkPath, checkPorts } from '../../model/config-file/listening-service.ts';
 import { checkName } from '../../model/config-file/texts.ts';
 import { durationText } from '../../model/duration.ts';
 import { complete } from '../../model/settings/setting.ts';
-import { checkListen, checkPath, checkPorts } from '../services/config/listening-service.ts';
 import { coordinationSettings } from './config/settings.ts';
 import type { CoordinationConfig } from './model.ts';
 

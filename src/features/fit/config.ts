@@ -1,9 +1,9 @@
 import type { ResourceConfig } from '../../model/config.ts';
 import { sectionOf } from '../../model/config-file/check-lease-lost.ts';
 import type { Place } from '../../model/config-file/findings.ts';
+import { isPostgresql } from '../../model/fitness.ts';
 import { partsOf } from '../../model/resource-settings.ts';
 import { primitivesOf } from '../../model/resources.ts';
-import { isPostgresql } from './model.ts';
 
 /** Checks that `fit` of each resource has a condition, and one that can be measured. */
 export function checkFit(resources: readonly ResourceConfig[], root: Place): void {

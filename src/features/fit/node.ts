@@ -6,9 +6,9 @@ import type { NodePart } from '../../core/node/node-part.ts';
 import type { Reports } from '../../core/node/reports.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { FITNESS_LEVEL } from '../../core/store/fitness.ts';
+import { fitResources } from '../../model/fitness.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
 import { works } from '../../model/status.ts';
-import { fitResources } from './model.ts';
 
 /** Checks whether the copies on this node meet their conditions (`fit`), and reports changes of that. */
 export class FitWork implements NodePart {

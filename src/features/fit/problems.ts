@@ -1,7 +1,7 @@
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
+import { unfitCopies } from '../../model/fitness.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import type { ClusterStatus } from '../../model/status.ts';
-import { unfitCopies } from './model.ts';
 
 /** Copies that do not meet their conditions, and what that means for clients. */
 export function fitnessProblems(facts: ClusterStatus): readonly StatusProblem[] {

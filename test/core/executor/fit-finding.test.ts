@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type FitSample, judgeSample } from '../../../src/core/executor/fit-finding.ts';
-import type { FitConfig } from '../../../src/features/fit/model.ts';
+import type { FitConfig } from '../../../src/model/fitness.ts';
 
 const MB = 2 ** 20;
 const times = { everyMs: 1000, forMs: 10_000 };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { joinFrom } from '../../../src/provision/remote/add-witness.ts';
+import { joinFrom } from '../../../src/features/witness/provision.ts';
 import { calm, member } from '../../cli/support/status-fixture.ts';
 
 interface Answer {

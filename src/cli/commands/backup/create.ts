@@ -2,12 +2,12 @@ import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
+import { saveTree } from '../../../features/coordination/cli/tree-backup.ts';
 import type { TicketStatus } from '../../../model/status.ts';
 import { type BackupContent, writeBackup } from '../../backup-file.ts';
 import { savedSections } from '../../backup-sections.ts';
 import { generatedText } from '../../change.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
-import { saveTree } from '../../tree-backup.ts';
 import { UserError } from '../../user-error.ts';
 
 interface BackupReport extends Omit<BackupContent, 'config' | 'version'> {

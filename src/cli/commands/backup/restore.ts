@@ -1,6 +1,7 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
+import { restoreTree, treeBackupFile } from '../../../features/coordination/cli/tree-backup.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { nodeId } from '../../../model/ids.ts';
 import { type BackupContent, readBackup } from '../../backup-file.ts';
@@ -11,7 +12,6 @@ import { confirm } from '../../confirm.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
 import { risksOf } from '../../planned-survival.ts';
 import { quoted } from '../../render/command-lines.ts';
-import { restoreTree, treeBackupFile } from '../../tree-backup.ts';
 import { supposeText } from '../../try-out.ts';
 import { UserError } from '../../user-error.ts';
 

@@ -1,4 +1,4 @@
-import { fitResources, unfitText } from '../../../features/fit/model.ts';
+import { fitResources, unfitText } from '../../../model/fitness.ts';
 import { primitiveOf } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { promotedMaxOf } from '../../../model/resources.ts';

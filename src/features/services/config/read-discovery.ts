@@ -1,11 +1,15 @@
 import { readSettings, shapeOf } from '../../../model/config-file/declared-settings.ts';
 import { readFields } from '../../../model/config-file/fields.ts';
 import type { Place } from '../../../model/config-file/findings.ts';
+import {
+  checkListen,
+  checkPath,
+  checkPorts,
+} from '../../../model/config-file/listening-service.ts';
 import { shown } from '../../../model/config-file/shown.ts';
 import { complete } from '../../../model/settings/setting.ts';
 import type { DiscoveryConfig } from '../model/discovery.ts';
 import { discoverySettings } from './discovery-settings.ts';
-import { checkListen, checkPath, checkPorts } from './listening-service.ts';
 
 const shape = shapeOf(discoverySettings);
 

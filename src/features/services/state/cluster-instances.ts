@@ -1,3 +1,4 @@
+import { copyKey, leftOutCopies, unfitText } from '../../../model/fitness.ts';
 import {
   type InstanceId,
   instanceId,
@@ -13,7 +14,6 @@ import type {
   Order,
   Unfit,
 } from '../../../model/status.ts';
-import { copyKey, leftOutCopies, unfitText } from '../../fit/model.ts';
 import type { ServiceInstance, ServiceStatus } from '../model/catalog.ts';
 import type { ServedParts } from './served-parts.ts';
 import type { Finding } from './services-state.ts';

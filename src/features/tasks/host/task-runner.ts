@@ -1,7 +1,6 @@
 import { closeSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { unreachable } from '../../../base/assert.ts';
-import { EndedRuns } from '../../../model/ended-runs.ts';
 import { gateNumber } from '../../../model/gate-number.ts';
 import { type InstanceId, instanceId, type NodeId, type ResourceId } from '../../../model/ids.ts';
 import type { Cell, Gate } from '../../../runtime/gate/gate.ts';
@@ -12,6 +11,7 @@ import type { Launched, Launcher } from '../../../runtime/resources/launcher.ts'
 import { leaseEnded } from '../../../runtime/resources/result.ts';
 import { servicePath } from '../../../runtime/resources/service-command.ts';
 import { Clock } from '../../../runtime/time/clock.ts';
+import { EndedRuns } from '../model/ended-runs.ts';
 import {
   type PartEnd,
   type PartId,

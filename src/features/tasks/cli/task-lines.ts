@@ -1,0 +1,148 @@
+import { spanText } from '../../../model/duration.ts';
+import { utcText } from '../../../model/utc-time.ts';
+import type { Screen } from '../../../screen/status-screen.ts';
+import { type Row, tableLines } from '../../../screen/table.ts';
+import type { ArrayRun, TaskConfig, TaskEnd, TaskRun, TaskStatus } from '../model.ts';
+import { countParts, countsText } from './part-lines.ts';
+
+/** A configured task with what the cluster knows of it. */
+export interface TaskView {
+  readonly task: TaskConfig;
+  /** Undefined: the cluster has not seen it yet. */
+  readonly status: TaskStatus | undefined;
+  /** Its next due time that is not left out; undefined: there is none. */
+  readonly nextMs: number | undefined;
+}
+
+type Cell = Row[number];
+
+export function taskLines(
+  views: readonly TaskView[],
+  wallMs: number,
+  { width, paint }: Screen,
+): readonly string[] {
+  if (views.length === 0) return ['no tasks are configured: see `tasks:` in the configuration'];
+  const rows = views.map((view): Row => {
+    const { task, nextMs } = view;
+    const next = nextMs === undefined ? '-' : `in ${spanText(Math.max(0, nextMs - wallMs))}`;
+    return [task.id, stateCell(view, wallMs), next, lastCell(view, wallMs), task.schedule ?? '-'];
+  });
+  return tableLines(['TASK', 'STATE', 'NEXT', 'LAST RUN', 'SCHEDULE'], rows, width, paint);
+}
+
+function stateCell({ status }: TaskView, wallMs: number): Cell {
+  const { run, waiting } = status ?? {};
+  if (run !== undefined) {
+    const how = run.stop === undefined ? 'runs' : 'is ending';
+    const what = run.spread === undefined ? '' : `: ${countsText(countParts(run))}`;
+    const text = `${how} on ${placeText(run)}${what} (${spanText(wallMs - run.sinceMs)})`;
+    return { text, mood: 'good' };
+  }
+  if (waiting === undefined) return '-';
+  const { notBeforeMs = 0, attempt } = waiting;
+  if (notBeforeMs > wallMs) {
+    const what = attempt === 1 ? 'missed, begins' : `attempt ${attempt}`;
+    return { text: `${what} in ${spanText(notBeforeMs - wallMs)}`, mood: 'warn' };
+  }
+  return { text: 'waits for a node', mood: 'warn' };
+}
+
+/** The node of a run, or the number of nodes that have parts of it. */
+function placeText(run: TaskRun | ArrayRun): string {
+  if (run.spread === undefined) return run.node;
+  const { nodes } = countParts(run);
+  return nodes === 0 ? 'no node' : nodes === 1 ? '1 node' : `${nodes} nodes`;
+}
+
+function lastCell({ status }: TaskView, wallMs: number): Cell {
+  const last = status?.ends.findLast(({ outcome }) => outcome !== 'skipped');
+  if (last === undefined) return '-';
+  const text = `${outcomeWords[last.outcome]} ${spanText(wallMs - last.atMs)} ago`;
+  return { text, mood: last.outcome === 'done' ? 'good' : 'bad' };
+}
+
+const outcomeWords: Readonly<Record<TaskEnd['outcome'], string>> = {
+  done: 'done',
+  failed: 'failed',
+  'timed-out': 'timed out',
+  stopped: 'stopped',
+  interrupted: 'interrupted',
+  skipped: 'left out',
+};
+
+const outcomeMoods: Partial<Readonly<Record<TaskEnd['outcome'], 'good' | 'bad'>>> = {
+  done: 'good',
+  failed: 'bad',
+  'timed-out': 'bad',
+  interrupted: 'bad',
+};
+
+/** The last runs of a task, and the due times that were left out. */
+export function historyLines(
+  task: string,
+  status: Pick<TaskStatus, 'ends' | 'run'> | undefined,
+  wallMs: number,
+  { width, paint }: Screen,
+): readonly string[] {
+  const { ends = [], run } = status ?? {};
+  const rows = ends.map((end): Row => {
+    const again = end.isRepeated === true ? ', tried again' : '';
+    return [
+      utcText(end.dueMs),
+      end.run === undefined ? '-' : String(end.run),
+      end.node ?? '-',
+      end.durationMs === undefined ? '-' : spanText(end.durationMs),
+      { text: `${outcomeWords[end.outcome]}${again}`, mood: outcomeMoods[end.outcome] },
+      end.reason,
+    ];
+  });
+  const present: readonly Row[] =
+    run === undefined
+      ? []
+      : [
+          [
+            ...[utcText(run.dueMs), String(run.number), placeText(run)],
+            ...[spanText(wallMs - run.sinceMs), 'runs'],
+            run.spread === undefined ? '' : countsText(countParts(run)),
+          ],
+        ];
+  const all = [...rows, ...present];
+  if (all.length === 0) return [`${task} has never run`];
+  const head = ['DUE', 'RUN', 'NODE', 'TIME', 'RESULT', 'LAST LINE'];
+  return tableLines(head, all, width, paint);
+}
+
+/** What a task does now, and what comes next, in one or two sentences. */
+export function taskSentence({ task, status, nextMs }: TaskView, wallMs: number): string {
+  const { id } = task;
+  const { run, waiting, ends = [], skip } = status ?? {};
+  const ago = (ms: number): string => `${spanText(wallMs - ms)} ago`;
+  const next =
+    nextMs === undefined
+      ? task.schedule === undefined
+        ? 'it has no schedule and is started by hand'
+        : 'it has no further due time'
+      : `it is due at ${utcText(nextMs)}, in ${spanText(Math.max(0, nextMs - wallMs))}`;
+  const left =
+    skip !== undefined && skip.untilMs > wallMs ? `; ${skip.by} left out the one before` : '';
+  if (run !== undefined) {
+    const why = run.by === undefined ? `due at ${utcText(run.dueMs)}` : `started by ${run.by}`;
+    const what = run.spread === undefined ? '' : `: ${countsText(countParts(run))}`;
+    return `${id} has been running on ${placeText(run)} for ${spanText(wallMs - run.sinceMs)} (run ${run.number}, ${why})${what}`;
+  }
+  if (waiting !== undefined) {
+    const { notBeforeMs = 0, attempt, dueMs } = waiting;
+    if (notBeforeMs > wallMs && attempt === 1) {
+      return `${id} missed its due time ${utcText(dueMs)} and begins in ${spanText(notBeforeMs - wallMs)}, because missed tasks begin one after the other; to begin now: holdfast task run ${id}`;
+    }
+    if (notBeforeMs > wallMs) {
+      return `${id} failed, and is tried again in ${spanText(notBeforeMs - wallMs)} (attempt ${attempt})`;
+    }
+    return `${id} has been due for ${spanText(wallMs - dueMs)} and has not begun`;
+  }
+  const last = ends.findLast(({ outcome }) => outcome !== 'skipped');
+  if (last === undefined) return `${id} does not run, because ${next}${left}`;
+  const where = last.node === undefined ? '' : ` on ${last.node}`;
+  const how = `its last run${where} ended ${ago(last.atMs)}: ${outcomeWords[last.outcome]}`;
+  return `${id} does not run, because ${next}${left}; ${how}`;
+}

@@ -1,0 +1,32 @@
+import { isListenName } from '../listen-addresses.ts';
+import type { Place } from './findings.ts';
+import { shown } from './shown.ts';
+
+/** Checks of the settings of a service for clients: the place is its section of the file. */
+export function checkListen(listen: readonly string[], place: Place): void {
+  for (const [i, name] of listen.entries()) {
+    if (isListenName(name)) continue;
+    const hint = 'such as 192.0.2.1, 192.0.2.0/24 or eth1';
+    place.in('listen', i).add(`'${shown(name)}' is no IP address, network or device`, hint);
+  }
+}
+
+type PortSetting = readonly [path: readonly string[], port: number | undefined];
+
+/** One process listens on all of them, and possibly on the same address. */
+export function checkPorts(ports: readonly PortSetting[], place: Place): void {
+  for (const [i, [path, number]] of ports.entries()) {
+    const same = ports.slice(0, i).find(([, other]) => number !== undefined && other === number);
+    if (same === undefined) continue;
+    place.in(...path).add(`${number} is already the \`${same[0].join('.')}\` of this service`);
+  }
+}
+
+export function checkPath(
+  path: string | undefined,
+  what: 'directory' | 'file',
+  place: Place,
+): void {
+  if (path === undefined || /^\/[^\r\n\0]+$/.test(path)) return;
+  place.add(`must be the absolute path of a ${what}`);
+}
