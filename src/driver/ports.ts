@@ -9,3 +9,11 @@ export interface Clock {
 
 /** Carries out the effects of a machine in order; their results are fed back as inputs. */
 export type Perform<Effect> = (effect: Effect) => void;
+
+/** A turn of the event loop ends when all sockets that had data were read. */
+export interface Turns<Input> {
+  /** Calls back once, at the end of the present turn. */
+  atEnd(callback: () => void): void;
+  /** Returns the machine's own input that says that a turn has ended. */
+  ended(): Input;
+}

@@ -65,6 +65,35 @@ describe('the driver of a machine', () => {
     expect(done).toEqual(['one', 'one!', 'two', 'two!']);
   });
 
+  it('ends a turn once after all its inputs, and then moves the alarm only to an earlier time', () => {
+    const clock = new HandClock();
+    const done: string[] = [];
+    const ends: (() => void)[] = [];
+    const driver = new Driver<Input, string>(
+      new Echo(),
+      { kind: 'wake' },
+      (effect) => done.push(effect),
+      clock,
+      {
+        atEnd: (callback) => ends.push(callback),
+        ended: () => ({ kind: 'text', text: 'end' }),
+      },
+    );
+    driver.feed({ kind: 'text', text: 'one' });
+    driver.feed({ kind: 'text', text: 'two' });
+    expect([ends.length, clock.alarm]).toEqual([1, undefined]);
+    ends.pop()?.();
+    expect(done).toEqual(['one', 'one!', 'two', 'two!', 'end', 'end!']);
+    clock.at = instant(5);
+    driver.feed({ kind: 'text', text: 'three' });
+    ends.pop()?.();
+    expect([clock.alarm, clock.alarmsSet]).toEqual([10, 1]);
+    driver.feed({ kind: 'text', text: 'last' });
+    driver.stop();
+    ends.pop()?.();
+    expect(done.at(-1)).toBe('last!');
+  });
+
   it('wakes the machine at its deadline, once, and sets no alarm that stands already', () => {
     const clock = new HandClock();
     const done: string[] = [];

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { Prng } from '../../../base/prng.ts';
 import { noConfiguration } from '../../../core/raft/configuration.ts';
 import { Refusals } from '../../../daemon/refusals.ts';
+import { Driver } from '../../../driver/driver.ts';
 import { RecordLog } from '../../../runtime/disk/record-log.ts';
 import type { StoredRecords } from '../../../runtime/disk/record-log-contract.ts';
 import { journal } from '../../../runtime/journal.ts';
@@ -29,7 +30,6 @@ import type { ServerView } from './server-view.ts';
 import { serviceSettings } from './settings-file.ts';
 import { readSnapshot, sendSnapshot, writeSnapshot } from './snapshots.ts';
 import { StartWatch } from './start-watch.ts';
-import { TurnDriver } from './turn-driver.ts';
 
 /** EX_IOERR: systemd starts it again. */
 const EXIT_IO = 74;
@@ -46,7 +46,7 @@ export class CoordinationServer {
   readonly #log: RecordLog;
   readonly #run: number;
   readonly #machine: CoordinationMachine;
-  readonly #driver: TurnDriver;
+  readonly #driver: Driver<CoordinationInput, CoordinationEffect>;
   readonly #connections: Connections;
   readonly #peers: PeerStreams;
   readonly #listeners = new Listeners();
@@ -88,7 +88,13 @@ export class CoordinationServer {
     };
     this.#run = start.run;
     this.#machine = new CoordinationMachine(start, this.#clock.now());
-    this.#driver = new TurnDriver(this.#machine, (effect) => this.#perform(effect), this.#clock);
+    this.#driver = new Driver<CoordinationInput, CoordinationEffect>(
+      this.#machine,
+      { kind: 'wake' },
+      (effect) => this.#perform(effect),
+      this.#clock,
+      { atEnd: setImmediate, ended: () => ({ kind: 'turn-ended', wallClockMs: Date.now() }) },
+    );
     this.#connections = new Connections({
       limits: () => this.#file.limits,
       journal: this.#journal,
