@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { storedTexts } from '../src/model/stored-texts.ts';
 import { VERSION } from '../src/model/version.ts';
-import { bannedNames, type Floor, floors, layerPath } from './tidy/floors.ts';
+import { bannedNames, type Floor, floors, layerPath, pureImports } from './tidy/floors.ts';
 import { bannedIdentifiers, bannedLines, proseOf } from './tidy/plain-words.ts';
 import { fileSizes, functionSizes } from './tidy/sizes.ts';
 import { SourceCutter } from './tidy/source-text.ts';
@@ -82,8 +82,9 @@ describe('floors', () => {
     );
   }
 
-  function mayImport(floor: Floor, { target, isType, isDynamic }: Import): boolean {
-    if (target.startsWith('node:')) return !floor.isPure;
+  function mayImport(floor: Floor, { target, isType, isDynamic, names }: Import): boolean {
+    if (target.startsWith('node:'))
+      return !floor.isPure || pureImports.includes(`${names} from ${target}`);
     if (!target.startsWith('src/')) {
       return (
         floor.packages?.some((name) => target === name || target.startsWith(`${name}/`)) ?? false

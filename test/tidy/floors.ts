@@ -214,6 +214,9 @@ export function layerPath(path: string): string {
   return layer === undefined ? path : `src/${layer}/${path}`;
 }
 
+/** Pure functions of Node.js, which pure floors may import. */
+export const pureImports: readonly string[] = ['{ createHash } from node:crypto'];
+
 /** What no pure floor may name, and what it takes instead. */
 export const bannedNames: readonly { readonly pattern: RegExp; readonly instead: string }[] = [
   { pattern: /(?<![.\w])(?:set|clear)(?:Timeout|Interval|Immediate)\b/, instead: 'deadline()' },

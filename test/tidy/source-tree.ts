@@ -11,6 +11,8 @@ export interface Import {
   readonly target: string;
   readonly isType: boolean;
   readonly isDynamic: boolean;
+  /** What stands between `import` and `from`. */
+  readonly names?: string;
 }
 
 export interface SourceFile extends SourceText {
@@ -59,7 +61,7 @@ function* importsOf(path: string, { statements, code }: SourceText): Generator<I
     const [, type, names = '', target = ''] = match;
     if (!isCode(code, match.index, 'import') && !isCode(code, match.index, 'export')) continue;
     const isType = type !== undefined || (names !== '' && onlyTypes(names));
-    yield { target: resolveFrom(path, target), isType, isDynamic: false };
+    yield { target: resolveFrom(path, target), isType, isDynamic: false, names: names.trim() };
   }
   for (const match of statements.matchAll(dynamic)) {
     if (!isCode(code, match.index, 'import')) continue;

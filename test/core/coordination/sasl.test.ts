@@ -1,20 +1,12 @@
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { digestHash } from '../../../src/features/coordination/core/digest-md5.ts';
-import { md5 } from '../../../src/features/coordination/core/md5.ts';
 import { code, op } from '../../../src/features/coordination/tree/operations.ts';
 import { readRecord } from '../../sim/coordination/client-codec.ts';
 import { create } from '../tree/requests.ts';
 import { SoloServer, testSettings } from './support/solo-server.ts';
 
 const hash = (text: string): string => createHash('md5').update(text, 'latin1').digest('hex');
-
-test('MD5 has the value of other implementations for each length around its blocks', () => {
-  for (let length = 0; length < 130; length += 1) {
-    const text = randomBytes(length).toString('latin1');
-    expect(md5(text).toString('hex')).toBe(hash(text));
-  }
-});
 
 test('both hashes of the example in RFC 2831 are right', () => {
   const secret = hash('chris:elwood.innosoft.com:secret');

@@ -10,7 +10,6 @@ import {
   digestOf,
 } from '../../../src/features/coordination/tree/identities.ts';
 import { code, op } from '../../../src/features/coordination/tree/operations.ts';
-import { sha1 } from '../../../src/features/coordination/tree/sha1.ts';
 import { textOf, WireReader } from '../../../src/features/coordination/tree/wire.ts';
 import { type AclItem, create, read, remove, setAcl, setData } from './requests.ts';
 import { type Answer, TestServer } from './test-server.ts';
@@ -29,9 +28,6 @@ const only = (scheme: string, id: string, rights = 31): { readonly acl: readonly
 
 describe('ACLs', () => {
   test('digests are those of ZooKeeper', () => {
-    const hex = (text: string): string => Buffer.from(sha1(Buffer.from(text))).toString('hex');
-    expect(hex('')).toBe('da39a3ee5e6b4b0d3255bfef95601890afd80709');
-    expect(hex('a'.repeat(200))).toBe('e61cfffe0d9195a525fc6cf06ca2d77119c24a40');
     expect(digestOf('super:test')).toBe('super:D/InIHSb7yEEbrWz8b9l71RjZJU=');
   });
 

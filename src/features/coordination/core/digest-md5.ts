@@ -1,5 +1,5 @@
+import { createHash } from 'node:crypto';
 import { SASL_REALM } from '../model.ts';
-import { md5 } from './md5.ts';
 
 /** All servers of ZooKeeper have this name here, whatever their hosts are called. */
 const ownUri = `zookeeper/${SASL_REALM}`;
@@ -69,7 +69,7 @@ export function digestHash(
 }
 
 function hashOf(parts: readonly string[]): string {
-  return md5(parts.join(':')).toString('hex');
+  return createHash('md5').update(parts.join(':'), 'latin1').digest('hex');
 }
 
 /** `name=value` or `name="value"`, with commas between them. */

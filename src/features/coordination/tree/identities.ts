@@ -1,6 +1,6 @@
+import { createHash } from 'node:crypto';
 import { isAddressRange, isInRange } from './address-range.ts';
 import type { Identity } from './contract.ts';
-import { sha1 } from './sha1.ts';
 import { byteStringOf } from './wire.ts';
 
 /** The identity that each connection has. */
@@ -28,7 +28,7 @@ export function digestIdentities(
 
 /** `user:hash` of `user:password`, as ACLs and the setting of the super user have it. */
 export function digestOf(credential: string): string {
-  const hash = Buffer.from(sha1(Buffer.from(credential, 'latin1'))).toString('base64');
+  const hash = createHash('sha1').update(credential, 'latin1').digest('base64');
   return `${credential.split(':', 1)[0] ?? ''}:${hash}`;
 }
 
