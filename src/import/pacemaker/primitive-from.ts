@@ -1,4 +1,3 @@
-import { numberOf } from '../../core/scheduler/policy/texts.ts';
 import { speaksOfTime } from '../../model/condition.ts';
 import type {
   DefaultsConfig,
@@ -139,7 +138,7 @@ function guestFrom(
   if (name === undefined) return undefined;
   const line = lines.get('remote-node') ?? 0;
   const node = nodeNames.define(name, { line }, () => place.line(line));
-  const port = numberOf(meta['remote-port'], 0);
+  const port = Number.parseInt(meta['remote-port'] ?? '', 10) || 0;
   const address = meta['remote-addr'];
   const migrate = truth(meta['remote-allow-migrate']);
   const connectTimeoutMs = timeoutFrom(meta['remote-connect-timeout'], 'the connection', place);

@@ -26,8 +26,8 @@ export function readNodeStates(
       name,
       isMember: readMember(state.attributes.in_ccm),
       isOnline: readOnline(state.attributes.crmd),
-      join,
-      expected,
+      join: readJoin(join),
+      expected: readExpected(expected),
       wasFenced: isSet(state.attributes.node_fenced),
       isMaintenance: isTrue(state.attributes.node_in_maintenance),
       attributes: attributesOf(state),
@@ -37,6 +37,15 @@ export function readNodeStates(
       ),
     };
   });
+}
+
+function readJoin(text: string | undefined): NodeStateInput['join'] {
+  if (text === 'nack' || text === 'banned') return 'refused';
+  return text === 'member' || text === 'pending' || text === 'down' ? text : undefined;
+}
+
+function readExpected(text: string = 'down'): NodeStateInput['expected'] {
+  return text === 'member' || text === 'down' ? text : 'changing';
 }
 
 function isSet(text: string | undefined): boolean {

@@ -17,7 +17,7 @@ export type Setting = SettingType & {
   readonly required?: true;
   /** For the reference: the behaviour without the setting, if that is not a fixed value. */
   readonly otherwise?: string;
-  /** The name of the setting in Pacemaker, which the scheduler uses. */
+  /** The name of the setting in Pacemaker, for the import and for `meta.NAME` in conditions. */
   readonly pacemaker?: string;
   /**
    * The feature level from which every node can read it. A cluster below that level refuses it, because its older nodes

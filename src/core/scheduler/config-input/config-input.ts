@@ -74,7 +74,6 @@ function nodeInputs(nodes: Readonly<Record<string, NodeConfig>>): readonly NodeI
 }
 
 function nodeInput(name: string, node: NodeConfig): NodeInput {
-  const capacity = Object.entries(node.capacity ?? {});
   return {
     id: name,
     name,
@@ -85,7 +84,7 @@ function nodeInput(name: string, node: NodeConfig): NodeInput {
       ...(node.maintenance ? { maintenance: 'true' } : {}),
       ...(node.probes === false ? { 'resource-discovery-enabled': 'false' } : {}),
     },
-    utilization: Object.fromEntries(capacity.map(([key, amount]) => [key, String(amount)])),
+    utilization: node.capacity ?? {},
   };
 }
 
@@ -95,7 +94,6 @@ function optionsInput(options: ClusterOptions, fencing: FencingConfig | undefine
   return {
     isSymmetric: options.symmetric,
     isMaintenance: options.maintenance,
-    isManagedByDefault: true,
     stopsAll: options.stopAll,
     stopsRemoved: options.stopRemoved,
     fencing: isFencing ? 'on' : 'off',

@@ -1,4 +1,4 @@
-import type { Comparison, Condition } from '../../../model/condition.ts';
+import type { Condition } from '../../../model/condition.ts';
 import { dateHolds } from '../../../model/condition-holds.ts';
 import {
   type ClusterConfig,
@@ -18,19 +18,9 @@ import type {
   RuleInput,
   Test,
 } from '../policy/input.ts';
-import { roleName } from './meta-input.ts';
 
 /** Names of tags and templates with their resources. */
 type Groups = ReadonlyMap<string, readonly string[]>;
-
-const operations: Readonly<Record<Comparison['sign'], string>> = {
-  '=': 'eq',
-  '!=': 'ne',
-  '<': 'lt',
-  '<=': 'lte',
-  '>': 'gt',
-  '>=': 'gte',
-};
 
 /** The rules as input of the policy, without expired ones. */
 export function constraintInputs(config: ClusterConfig, nowMs: number): readonly ConstraintInput[] {
@@ -104,7 +94,7 @@ function constraintInput(rule: Rule, groups: Groups, nowMs: number): readonly Co
           ticket: rule.ticket,
           onLoss: rule.onLoss,
           resources: rule.resources.flatMap(({ resource, role }) =>
-            expand(resource, groups).map((id) => ({ resource: id, role: roleName(role) })),
+            expand(resource, groups).map((id) => ({ resource: id, role })),
           ),
         },
       ];
@@ -123,7 +113,7 @@ function locationBase(
     kind: 'location',
     id,
     resources: expand(resource, groups),
-    role: roleName(role),
+    role,
     discovery: probe ?? 'always',
   };
 }
@@ -139,14 +129,7 @@ function byRule(
 }
 
 function isNode(name: NodeId): Test {
-  return {
-    kind: 'attribute',
-    attribute: '#uname',
-    operation: 'eq',
-    type: undefined,
-    value: name,
-    source: 'literal',
-  };
+  return { kind: 'compare', name: '#uname', sign: '=', value: name, from: 'text' };
 }
 
 function colocationBase({
@@ -173,8 +156,8 @@ function colocationInput(rule: ColocationRule, groups: Groups): readonly Constra
   return [
     {
       ...colocationBase(rule),
-      dependent: { resource: dependent, role: roleName(dependentRole) },
-      primary: { resource: primary, role: roleName(primaryRole) },
+      dependent: { resource: dependent, role: dependentRole },
+      primary: { resource: primary, role: primaryRole },
       sets,
     },
   ];
@@ -218,7 +201,7 @@ function setInput(set: ResourceSetConfig, id: string, groups: Groups): ResourceS
     saysSequential: set.sequential === true,
     requiresAll: set.require !== 'any',
     action: set.action,
-    role: roleName(set.role),
+    role: set.role,
     score: set.score,
     kind: undefined,
     symmetrical: undefined,
@@ -235,33 +218,9 @@ function testInput(condition: Condition, nowMs: number): Test {
     case 'not':
       return { kind: 'not', test: testInput(condition.of, nowMs) };
     case 'defined':
-      return attributeTest(condition.name, 'defined');
     case 'compare':
-      return comparisonTest(condition);
+      return condition;
     default:
       return { kind: 'constant', value: dateHolds(condition, nowMs) };
   }
-}
-
-function comparisonTest({ name, sign, value, from, as }: Comparison): Test {
-  return {
-    ...attributeTest(name, operations[sign]),
-    type: as === 'text' ? 'string' : as,
-    value,
-    source: from === 'text' ? 'literal' : from === 'with' ? 'param' : 'meta',
-  };
-}
-
-function attributeTest(
-  attribute: string,
-  operation: string,
-): Extract<Test, { readonly kind: 'attribute' }> {
-  return {
-    kind: 'attribute',
-    attribute,
-    operation,
-    type: undefined,
-    value: undefined,
-    source: 'literal',
-  };
 }

@@ -16,8 +16,14 @@ import {
   partsOf,
   variantMetas,
 } from '../../../model/resource-settings.ts';
-import type { AgentInput, BundleInput, OperationInput, ResourceInput } from '../policy/input.ts';
-import { metaInput, roleName } from './meta-input.ts';
+import type {
+  AgentInput,
+  BundleInput,
+  MetaInput,
+  OperationInput,
+  ResourceInput,
+} from '../policy/input.ts';
+import { mergeMeta } from '../policy/merge-meta.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -46,27 +52,14 @@ function resourceInput(
     id: resource.id,
     kind: resource.kind,
     agent: agentInput(primitive?.agent),
-    meta: {
-      ...firstOf([...variantMetas(resource, nowMs), resource.meta].map(metaInput)),
-      ...shapeMeta(resource),
-    },
+    meta: mergeMeta([shapeMeta(resource), ...variantMetas(resource, nowMs), resource.meta]),
     defaults: defaultsInput(config, primitive, nowMs),
     parameters: primitive === undefined ? {} : parametersInput(primitive, nowMs),
     operations: primitive === undefined ? [] : operationInputs(config, primitive, nowMs),
-    utilization: amountTexts(primitive?.uses),
+    utilization: primitive?.uses ?? {},
     children: partsOf(resource).map((part) => resourceInput(config, part, nowMs)),
     bundle: resource.kind === 'bundle' ? bundleInput(resource) : undefined,
   };
-}
-
-/** The first that gives a name wins. */
-function firstOf(maps: readonly Texts[]): Texts {
-  return Object.assign({}, ...maps.toReversed()) as Texts;
-}
-
-function amountTexts(amounts: Readonly<Record<string, number>> | undefined): Texts {
-  const entries = Object.entries(amounts ?? {});
-  return Object.fromEntries(entries.map(([name, amount]) => [name, String(amount)]));
 }
 
 export function agentInput(agent: AgentSpec | undefined): AgentInput {
@@ -88,14 +81,11 @@ function defaultsInput(
   config: ClusterConfig,
   primitive: PrimitiveConfig | undefined,
   nowMs: number,
-): Texts {
+): MetaInput {
   const { stickiness } = config.options;
-  const builtin = metaInput({
-    restarts: defaultSettings.restarts,
-    failureWindowMs: defaultSettings.failureWindowMs,
-    ...(stickiness === 0 ? {} : { stickiness }),
-  });
-  return firstOf([...defaultMetas(config, primitive, nowMs).map(metaInput), builtin]);
+  const { restarts, failureWindowMs } = defaultSettings;
+  const builtin = { restarts, failureWindowMs, ...(stickiness === 0 ? {} : { stickiness }) };
+  return mergeMeta([...defaultMetas(config, primitive, nowMs), builtin]);
 }
 
 /** Parameters that apply on every node at that time. Those that differ by node are resolved on the node. */
@@ -104,47 +94,39 @@ function parametersInput(primitive: PrimitiveConfig, nowMs: number): Texts {
   const variants = (primitive.variants ?? [])
     .filter(({ when }) => conditionHolds(when, facts))
     .map(({ parameters }) => parameters);
-  return firstOf([...variants, primitive.parameters]);
+  return Object.assign({}, primitive.parameters, ...variants.toReversed());
 }
 
-function shapeMeta(resource: ResourceConfig): Texts {
+/** The settings that only one kind of resource has. */
+function shapeMeta(resource: ResourceConfig): MetaInput {
   switch (resource.kind) {
-    case 'primitive': {
-      const { guest, inside } = resource;
-      const migrate = guest?.migrate;
-      return {
-        ...(guest === undefined ? {} : { 'remote-node': guest.node }),
-        ...(migrate === undefined ? {} : { 'remote-allow-migrate': String(migrate) }),
-        ...(inside === undefined ? {} : { container: inside }),
-      };
-    }
+    case 'primitive':
+      return { guest: resource.guest, inside: resource.inside };
     case 'group':
-      return resource.inside === undefined ? {} : { container: resource.inside };
+      return { inside: resource.inside };
     case 'bundle':
-      return {
-        interleave: String(resource.interleave),
-        ...(resource.notify ? { notify: 'true' } : {}),
-      };
+      return { interleave: resource.interleave, ...(resource.notify ? { notify: true } : {}) };
     case 'clone':
       return cloneMeta(resource);
   }
 }
 
-function cloneMeta({ promotable, ...clone }: CloneConfig): Texts {
+function cloneMeta(clone: CloneConfig): MetaInput {
+  const { max, maxPerNode, min, interleave, unique, promotable } = clone;
   return {
-    ...(clone.max === undefined ? {} : { 'clone-max': String(clone.max) }),
-    'clone-node-max': String(clone.maxPerNode),
-    interleave: String(clone.interleave),
-    ...(clone.min === undefined ? {} : { 'clone-min': String(clone.min) }),
-    ...(clone.unique === undefined ? {} : { 'globally-unique': String(clone.unique) }),
-    ...(clone.ordered === true ? { ordered: 'true' } : {}),
-    ...(clone.notify === true ? { notify: 'true' } : {}),
+    max,
+    maxPerNode,
+    min,
+    interleave,
+    unique,
+    ...(clone.ordered === true ? { ordered: true } : {}),
+    ...(clone.notify === true ? { notify: true } : {}),
     ...(promotable === undefined
       ? {}
       : {
-          promotable: 'true',
-          'promoted-max': String(promotable.max),
-          'promoted-node-max': String(promotable.maxPerNode),
+          promotable: true,
+          promotedMax: promotable.max,
+          promotedMaxPerNode: promotable.maxPerNode,
         }),
   };
 }
@@ -173,7 +155,7 @@ function operationInputs(
       ({ when, onFail }) =>
         onFail !== undefined && defaultApplies(when, { primitive, operation, nowMs }),
     );
-    return onFailName(own ?? found?.onFail);
+    return own ?? found?.onFail;
   };
   const single = Object.entries(names).flatMap(([word, all]) =>
     all.map((name): OperationInput => {
@@ -185,14 +167,10 @@ function operationInputs(
     (monitor): OperationInput => ({
       name: 'monitor',
       intervalMs: monitor.intervalMs,
-      role: roleName(monitor.role),
+      role: monitor.role,
       isEnabled: monitor.off !== true,
       onFail: onFailOf('monitor', monitor.intervalMs, monitor.onFail),
     }),
   );
   return [...single.filter(({ onFail }) => onFail !== undefined), ...recurring];
-}
-
-function onFailName(onFail: OnFail | undefined): string | undefined {
-  return onFail === 'move' ? 'migrate' : onFail;
 }

@@ -204,8 +204,8 @@ function asTheyAre(
   const { spans, lasting } = situation;
   const ended = [...lasting.stopped.keys()].filter((id) => spans.get(id)?.unit.clone === undefined);
   const said = new Map<string, ResourceInput['meta']>([
-    ...ended.map((id) => [id, { 'target-role': 'Stopped' }] as const),
-    ...[...blocked].map((id) => [id, { 'is-managed': 'false' }] as const),
+    ...ended.map((id) => [id, { targetRole: 'stopped' }] as const),
+    ...[...blocked].map((id) => [id, { managed: false }] as const),
   ]);
   return said.size === 0 ? resources : resources.map((item) => withMeta(item, said));
 }

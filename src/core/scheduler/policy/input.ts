@@ -1,4 +1,8 @@
+import type { Comparison } from '../../../model/condition.ts';
+import type { MetaConfig, OnFail, RoleWord } from '../../../model/config.ts';
 import type { Reason } from '../../../model/reason.ts';
+import type { cloneSettings } from '../../../model/settings/copies.ts';
+import type { Given } from '../../../model/settings/setting.ts';
 
 /** The complete input of the policy: configuration and status, independent of the system that they come from. */
 export interface PolicyInput {
@@ -48,7 +52,6 @@ export interface BanInput {
 export interface PolicyOptions {
   readonly isSymmetric: boolean;
   readonly isMaintenance: boolean;
-  readonly isManagedByDefault: boolean;
   readonly stopsAll: boolean;
   readonly stopsRemoved: boolean;
   readonly fencing: 'off' | 'on';
@@ -80,7 +83,7 @@ export interface NodeInput {
   readonly name: string;
   readonly kind: 'member' | 'remote' | 'ping';
   readonly attributes: Readonly<Record<string, string>>;
-  readonly utilization: Readonly<Record<string, string>>;
+  readonly utilization: Readonly<Record<string, number>>;
   /** Why the node accepts no resources, if the caller knows more than its state says. */
   readonly refusal?: Reason | undefined;
 }
@@ -89,14 +92,22 @@ export interface ResourceInput {
   readonly id: string;
   readonly kind: 'primitive' | 'group' | 'clone' | 'bundle';
   readonly agent: AgentInput;
-  readonly meta: Readonly<Record<string, string>>;
+  readonly meta: MetaInput;
   /** For settings that neither the resource nor its parents have. */
-  readonly defaults: Readonly<Record<string, string>>;
+  readonly defaults: MetaInput;
   readonly parameters: Readonly<Record<string, string>>;
   readonly operations: readonly OperationInput[];
-  readonly utilization: Readonly<Record<string, string>>;
+  readonly utilization: Readonly<Record<string, number>>;
   readonly children: readonly ResourceInput[];
   readonly bundle: BundleInput | undefined;
+}
+
+/** The settings that are given for a resource, with the names and types of the configuration. Its parts inherit them. */
+export interface MetaInput extends MetaConfig, Given<typeof cloneSettings> {
+  /** The id of the container that the resource runs in. */
+  readonly inside?: string | undefined;
+  /** The node that this resource provides, and whether the connection to it can migrate. */
+  readonly guest?: { readonly node: string; readonly migrate?: boolean | undefined } | undefined;
 }
 
 export interface AgentInput {
@@ -111,9 +122,9 @@ export interface AgentInput {
 export interface OperationInput {
   readonly name: string;
   readonly intervalMs: number;
-  readonly role: string | undefined;
+  readonly role: RoleWord | undefined;
   readonly isEnabled: boolean;
-  readonly onFail: string | undefined;
+  readonly onFail: OnFail | undefined;
 }
 
 export interface BundleInput {
@@ -131,7 +142,7 @@ export interface LocationInput {
   readonly kind: 'location';
   readonly id: string;
   readonly resources: readonly string[];
-  readonly role: string | undefined;
+  readonly role: RoleWord | undefined;
   readonly discovery: 'always' | 'never' | 'exclusive';
   /** One node and its score, or rules. */
   readonly node: { readonly name: string; readonly score: number } | undefined;
@@ -140,7 +151,7 @@ export interface LocationInput {
 
 export interface RuleInput {
   readonly score: number | { readonly attribute: string };
-  readonly role: string | undefined;
+  readonly role: RoleWord | undefined;
   readonly test: Test;
 }
 
@@ -149,14 +160,8 @@ export type Test =
   | { readonly kind: 'all' | 'any'; readonly tests: readonly Test[] }
   | { readonly kind: 'not'; readonly test: Test }
   | { readonly kind: 'constant'; readonly value: boolean }
-  | {
-      readonly kind: 'attribute';
-      readonly attribute: string;
-      readonly operation: string;
-      readonly type: string | undefined;
-      readonly value: string | undefined;
-      readonly source: 'literal' | 'param' | 'meta';
-    };
+  | { readonly kind: 'defined'; readonly name: string }
+  | Comparison;
 
 export interface ResourceSet {
   readonly id: string;
@@ -166,7 +171,7 @@ export interface ResourceSet {
   readonly saysSequential: boolean;
   readonly requiresAll: boolean;
   readonly action: string | undefined;
-  readonly role: string | undefined;
+  readonly role: RoleWord | undefined;
   readonly score: number | undefined;
   readonly kind: OrderKind | undefined;
   readonly symmetrical: boolean | undefined;
@@ -180,8 +185,10 @@ export interface ColocationInput {
   readonly score: number;
   readonly attribute: string | undefined;
   readonly influence: boolean | undefined;
-  readonly dependent: { readonly resource: string; readonly role: string | undefined } | undefined;
-  readonly primary: { readonly resource: string; readonly role: string | undefined } | undefined;
+  readonly dependent:
+    | { readonly resource: string; readonly role: RoleWord | undefined }
+    | undefined;
+  readonly primary: { readonly resource: string; readonly role: RoleWord | undefined } | undefined;
   readonly sets: readonly ResourceSet[];
 }
 
@@ -203,7 +210,7 @@ export interface TicketRuleInput {
   readonly id: string;
   readonly ticket: string;
   readonly onLoss: 'stop' | 'demote' | 'fence' | 'freeze' | undefined;
-  readonly resources: readonly { readonly resource: string; readonly role: string | undefined }[];
+  readonly resources: readonly { readonly resource: string; readonly role: RoleWord | undefined }[];
 }
 
 export interface TicketInput {
@@ -218,8 +225,10 @@ export interface NodeStateInput {
   /** Undefined: unknown. */
   readonly isMember: boolean | undefined;
   readonly isOnline: boolean;
-  readonly join: string | undefined;
-  readonly expected: string | undefined;
+  /** How far the node has come with joining the cluster; undefined: unknown. */
+  readonly join: 'member' | 'pending' | 'down' | 'refused' | undefined;
+  /** What the cluster expects the node to be; `changing`: it is between the two. */
+  readonly expected: 'member' | 'down' | 'changing';
   readonly wasFenced: boolean;
   readonly isMaintenance: boolean;
   readonly attributes: Readonly<Record<string, string>>;

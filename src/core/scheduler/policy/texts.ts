@@ -15,12 +15,6 @@ export function compareNames(a: string, b: string): number {
   return left.length - right.length;
 }
 
-export function numberOf(text: string | undefined, otherwise: number): number {
-  if (text === undefined) return otherwise;
-  const value = Number.parseInt(text, 10);
-  return Number.isNaN(value) ? otherwise : value;
-}
-
 export function isTrue(text: string | undefined): boolean {
   return text !== undefined && /^(?:true|on|yes|y|1)$/i.test(text);
 }

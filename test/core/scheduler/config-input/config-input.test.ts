@@ -26,16 +26,16 @@ describe('the configured part of the policy’s input', () => {
     });
     expect(resources[0]?.meta).toEqual({});
     expect(resources[0]?.defaults).toEqual({
-      'resource-stickiness': '1',
-      'migration-threshold': '4',
-      'failure-timeout': '600s',
+      stickiness: 1,
+      restarts: 3,
+      failureWindowMs: 600_000,
     });
   });
 
   test('gives settings of a group to the group alone, for its members to have them from it', () => {
     const text = `${two}groups: { g: { members: [a, b], stopped: true, restarts: 0 } }\n`;
     const [group] = inputOf(text).input.resources;
-    expect(group?.meta).toEqual({ 'target-role': 'Stopped', 'migration-threshold': '1' });
+    expect(group?.meta).toEqual({ targetRole: 'stopped', restarts: 0 });
     expect(group?.children.map(({ id, meta }) => [id, meta])).toEqual([
       ['a', {}],
       ['b', {}],
@@ -46,7 +46,7 @@ describe('the configured part of the policy’s input', () => {
     const defaults =
       'defaults: { resources: [{ when: class = ocf, restarts: unlimited }, { restarts: 0 }] }\n';
     const { resources } = inputOf(two + defaults).input;
-    expect(resources.map((it) => it.defaults['migration-threshold'])).toEqual(['1', '1000000']);
+    expect(resources.map((it) => it.defaults.restarts)).toEqual([0, 1_000_000]);
   });
 
   test('takes default timeouts and responses for operations that say none', () => {
@@ -118,7 +118,7 @@ describe('the configured part of the policy’s input', () => {
       '      - { when: date in hours=14, stickiness: 9 }\n';
     const at = (nowMs: number) => inputOf(text, nowMs).input.resources[0];
     expect(at(now)).toMatchObject({
-      meta: { 'resource-stickiness': '9' },
+      meta: { stickiness: 9 },
     });
     expect(at(now + 3_600_000)).toMatchObject({ meta: {} });
   });

@@ -6,7 +6,7 @@ import { clone, past, prefer, primitive, smallCluster, together } from './small-
 describe('clones', () => {
   test('without a quorum the promotion that would follow a start is told as one that cannot be done', () => {
     const known = [past('db', 'stopped')];
-    const promoted = { ...prefer('main', 'dbs', 'a', 10), role: 'Promoted' };
+    const promoted = { ...prefer('main', 'dbs', 'a', 10), role: 'promoted' as const };
     const decision = decide(
       smallCluster({
         isQuorate: false,
@@ -14,7 +14,7 @@ describe('clones', () => {
           { name: 'a', history: known },
           { name: 'b', history: known },
         ],
-        resources: [clone('dbs', primitive('db'), { promotable: 'true' })],
+        resources: [clone('dbs', primitive('db'), { promotable: true })],
         constraints: [promoted],
       }),
     );
@@ -33,8 +33,8 @@ describe('clones', () => {
         { name: 'b', history: known },
       ],
       resources: [
-        clone('webs', primitive('web'), { interleave: 'true' }),
-        clone('jobs', primitive('job'), { interleave: 'true' }),
+        clone('webs', primitive('web'), { interleave: true }),
+        clone('jobs', primitive('job'), { interleave: true }),
       ],
       constraints: [together('apart', 'jobs', 'webs', -1_000_000)],
     });

@@ -12,15 +12,8 @@ import {
   smallCluster,
 } from './small-cluster.ts';
 
-function attributeIs(attribute: string, value: string): Test {
-  return {
-    kind: 'attribute',
-    attribute,
-    operation: 'eq',
-    type: undefined,
-    value,
-    source: 'literal',
-  };
+function attributeIs(name: string, value: string): Test {
+  return { kind: 'compare', name, sign: '=', value, from: 'text' };
 }
 
 function stepOf(decision: Decision, id: string): Step {
@@ -112,7 +105,7 @@ describe('seats', () => {
           { name: 'a', history: [past('db', 'promoted')] },
           { name: 'b', history: [past('db', 'stopped')] },
         ],
-        resources: [clone('dbs', primitive('db'), { promotable: 'true' })],
+        resources: [clone('dbs', primitive('db'), { promotable: true })],
       }),
     );
     const told = decision.placements.map(({ instance, resource, unit, places, node, role }) => {
@@ -159,7 +152,7 @@ describe('seats', () => {
 
 test('a copy whose failed stop is ignored counts as stopped', () => {
   const onFail = { name: 'stop', intervalMs: 0, role: undefined, isEnabled: true };
-  const placesWith = (response: string | undefined): readonly unknown[] => {
+  const placesWith = (response: 'ignore' | undefined): readonly unknown[] => {
     const web = { ...primitive('web'), operations: [{ ...onFail, onFail: response }] };
     const input = smallCluster({ nodes: [{ name: 'a' }], resources: [clone('c', web)] });
     const failed = { task: 'stop', intervalMs: 0 };

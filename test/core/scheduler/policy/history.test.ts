@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { decide } from '../../../../src/core/scheduler/policy/decide.ts';
 import type { Decision } from '../../../../src/core/scheduler/policy/decision.ts';
 import type {
+  MetaInput,
   OperationHistory,
   ResourceHistory,
 } from '../../../../src/core/scheduler/policy/input.ts';
@@ -27,7 +28,7 @@ function placesOf(decision: Decision, instance: string): readonly string[] {
   return (placement?.places ?? []).map(({ node, role }) => `${role} on ${node}`);
 }
 
-function decideOn(nodes: readonly SmallNode[], meta: Record<string, string> = {}): Decision {
+function decideOn(nodes: readonly SmallNode[], meta: MetaInput = {}): Decision {
   return decide(smallCluster({ nodes, resources: [primitive('web', meta)] }));
 }
 
@@ -64,7 +65,7 @@ describe('a probe', () => {
           { name: 'a', history: [pending] },
           { name: 'b', history: [past('w', 'started')] },
         ],
-        resources: [clone('c', primitive('w'), { 'clone-max': '1' })],
+        resources: [clone('c', primitive('w'), { max: 1 })],
       }),
     );
     expect(decision.placements.map(({ instance, node }) => `${instance} ${node}`)).toEqual([
@@ -101,7 +102,7 @@ describe('a start', () => {
       },
     ];
     expect(decideOn(nodes).placements[0]?.node).toBeUndefined();
-    expect(decideOn(nodes, { 'failure-timeout': '60s' }).placements[0]?.node).toBe('a');
+    expect(decideOn(nodes, { failureWindowMs: 60_000 }).placements[0]?.node).toBe('a');
   });
 });
 

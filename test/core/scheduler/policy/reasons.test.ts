@@ -85,7 +85,7 @@ describe('of a seat', () => {
           },
           { name: 'b', history: [past('web', 'stopped')] },
         ],
-        resources: [primitive('web', { 'migration-threshold': '3' })],
+        resources: [primitive('web', { restarts: 2 })],
       }),
     );
     expect(placementReason(decision, 'web')).toMatchObject({
@@ -139,13 +139,13 @@ describe('of a seat', () => {
 
   test('is the limit where a clone has copies enough', () => {
     const decision = decide(
-      smallCluster({ nodes: two, resources: [clone('c', primitive('w'), { 'clone-max': '1' })] }),
+      smallCluster({ nodes: two, resources: [clone('c', primitive('w'), { max: 1 })] }),
     );
     expect(decision.placements).toHaveLength(1);
     const more = decide(
       smallCluster({
         nodes: two.map(({ name }) => ({ name, history: [past('w', 'started')] })),
-        resources: [clone('c', primitive('w'), { 'clone-max': '1' })],
+        resources: [clone('c', primitive('w'), { max: 1 })],
       }),
     );
     const spare = more.placements.find((placement) => placement.node === undefined);
@@ -190,9 +190,9 @@ describe('scores', () => {
         ...two.slice(1),
       ],
       resources: [
-        primitive('ip', { 'resource-stickiness': '50' }),
+        primitive('ip', { stickiness: 50 }),
         primitive('web'),
-        clone('c', primitive('w'), { 'clone-max': '1' }),
+        clone('c', primitive('w'), { max: 1 }),
       ],
       constraints: [
         prefer('home', 'ip', 'b', 20),

@@ -1,6 +1,7 @@
 import type {
   ConstraintInput,
   LocationInput,
+  MetaInput,
   NodeStateInput,
   OperationHistory,
   PolicyInput,
@@ -20,7 +21,6 @@ const agent = {
 const options: PolicyOptions = {
   isSymmetric: true,
   isMaintenance: false,
-  isManagedByDefault: true,
   stopsAll: false,
   stopsRemoved: true,
   fencing: 'off',
@@ -37,7 +37,7 @@ const options: PolicyOptions = {
   lockLimitS: 0,
 };
 
-export function primitive(id: string, meta: Record<string, string> = {}): ResourceInput {
+export function primitive(id: string, meta: MetaInput = {}): ResourceInput {
   return {
     id,
     kind: 'primitive',
@@ -56,11 +56,7 @@ export function group(id: string, children: readonly ResourceInput[]): ResourceI
   return { ...primitive(id), kind: 'group', children };
 }
 
-export function clone(
-  id: string,
-  child: ResourceInput,
-  meta: Record<string, string> = {},
-): ResourceInput {
+export function clone(id: string, child: ResourceInput, meta: MetaInput = {}): ResourceInput {
   return { ...primitive(id, meta), kind: 'clone', children: [child] };
 }
 

@@ -29,6 +29,6 @@ test('intervals take units, bare seconds, and ISO durations', () => {
 });
 
 test('a constraint on started resources is one on any role', () => {
-  expect(constraintRole('Started')).toBe(roles.unknown);
-  expect(constraintRole('Promoted')).toBe(roles.promoted);
+  expect(constraintRole('started')).toBe(roles.unknown);
+  expect(constraintRole('promoted')).toBe(roles.promoted);
 });

@@ -39,8 +39,8 @@ export function createForPrimitive(bench: Workbench, resource: Resource): void {
     migrates = false;
   } else if ((needsFencing(resource) ? active.all : active.clean) > 1) {
     const how = resource.settings.multiplyActive;
-    if (how === 'restart' || how === 'unexpected') needsStop = true;
-    state.stopsUnexpected = how === 'unexpected';
+    if (how === 'restart' || how === 'stop-unexpected') needsStop = true;
+    state.stopsUnexpected = how === 'stop-unexpected';
   }
   if (state.isStartPending) actionFor(bench, resource, 'start', nextNode, true);
   const restart = isMoving ? { needsStop, needsPromote: false } : needsOf(bench, resource, current);

@@ -4,7 +4,6 @@ import type { Cluster, Node, Resource } from '../read/cluster.ts';
 import { isGuest } from '../read/tree.ts';
 import type { Role } from '../roles.ts';
 import { addScores, INFINITE } from '../scores.ts';
-import { numberOf } from '../texts.ts';
 import { ColocationIndex } from './colocation-index.ts';
 import { compareNodes } from './node-order.ts';
 import { NodeStates } from './node-states.ts';
@@ -197,7 +196,7 @@ export class Board implements View {
     if (capacity === undefined || capacity.size === 0) return;
     for (const [name, value] of Object.entries(resource.config.utilization)) {
       const left = capacity.get(name);
-      if (left !== undefined) capacity.set(name, left - sign * numberOf(value, 0));
+      if (left !== undefined) capacity.set(name, left - sign * value);
     }
   }
 

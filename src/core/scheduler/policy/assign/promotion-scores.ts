@@ -62,7 +62,7 @@ function attributeOf(
   name: string,
   resource: Resource,
 ): string | undefined {
-  const onHost = resource.meta.get('container-attribute-target') === 'host';
+  const onHost = resource.meta.more?.['container-attribute-target'] === 'host';
   const source = onHost ? (hostOf(board, node, resource) ?? node) : node;
   return source.attributes.get(`promotion-${name}`);
 }

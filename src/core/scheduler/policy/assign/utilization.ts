@@ -1,7 +1,6 @@
 import { nodeId, resourceId } from '../../../../model/ids.ts';
 import type { Node, Resource } from '../read/cluster.ts';
 import { INFINITE } from '../scores.ts';
-import { numberOf } from '../texts.ts';
 import { colocationAffects } from './apply-colocation.ts';
 import type { Board } from './board.ts';
 import { compareCapacities } from './node-order.ts';
@@ -41,7 +40,7 @@ export function banFullNodes(board: Board, resource: Resource): Node | undefined
 function utilizationOf(resource: Resource): ReadonlyMap<string, number> {
   const needed = new Map<string, number>();
   for (const [name, value] of Object.entries(resource.config.utilization)) {
-    needed.set(name, numberOf(value, 0));
+    needed.set(name, value);
   }
   return needed;
 }
@@ -75,7 +74,7 @@ function addUtilization(
   if (!board.of(resource).isUnassigned) return;
   if (resource.kind === 'primitive') {
     for (const [name, value] of Object.entries(resource.config.utilization)) {
-      needed.set(name, (needed.get(name) ?? 0) + numberOf(value, 0));
+      needed.set(name, (needed.get(name) ?? 0) + value);
     }
     return;
   }

@@ -50,7 +50,7 @@ function applyThreshold(draft: DraftConstraints, resource: Resource, node: Node)
 
 export function hasReachedThreshold(cluster: Cluster, resource: Resource, node: Node): boolean {
   const { migrationThreshold } = resource.settings;
-  if (migrationThreshold === 0 || resource.ignoresFailure) return false;
+  if (resource.ignoresFailure) return false;
   const count = cluster.failures.count(resource, node, true, true);
   return count > 0 && count >= migrationThreshold;
 }

@@ -1,8 +1,9 @@
+import type { RoleWord } from '../../../../model/config.ts';
 import { nodeId } from '../../../../model/ids.ts';
 import type { LocationInput, RuleInput } from '../input.ts';
 import type { Node, Resource } from '../read/cluster.ts';
 import { cloneIn, isBundled } from '../read/tree.ts';
-import { type Role, roleFromText, roles } from '../roles.ts';
+import { constraintRole, type Role, roles } from '../roles.ts';
 import { type DraftConstraints, findConstrained } from './draft-constraints.ts';
 import { holds, ruleScore } from './rules.ts';
 
@@ -59,9 +60,8 @@ function locationsFor(
 }
 
 /** A promoted instance was unpromoted before, so every role except "promoted" means running at all. */
-function locationRole(text: string | undefined): Role {
-  const role = roleFromText(text);
-  return role === roles.started || role === roles.unpromoted ? roles.unknown : role;
+function locationRole(word: RoleWord | undefined): Role {
+  return word === 'unpromoted' ? roles.unknown : constraintRole(word);
 }
 
 function scoresOf(

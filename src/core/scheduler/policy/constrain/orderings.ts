@@ -64,8 +64,7 @@ function effectsOf(kind: OrderKind, firstTask: string, symmetry: Symmetry): numb
 
 function leastInstances(first: Resource, input: OrderInput): number {
   if (first.kind !== 'clone') return 0;
-  if (first.meta.has('clone-min')) return first.settings.cloneMin;
-  return input.requiresAll === false ? 1 : 0;
+  return first.meta.min ?? (input.requiresAll === false ? 1 : 0);
 }
 
 /** The other waits for some instances only: for a point that is runnable as soon as these are. */

@@ -154,7 +154,7 @@ function applyHealth(draft: DraftConstraints): void {
     const { score, reason } = healthOf(cluster, node);
     if (score === 0) continue;
     for (const resource of cluster.resources) {
-      if (resource.meta.get('allow-unhealthy-nodes') === 'true') continue;
+      if (resource.meta.unhealthyNodes === true) continue;
       draft.wishes.push({ resource, node, score, reason });
     }
   }

@@ -1,7 +1,9 @@
+import type { ComparedAs, Comparison, ComparisonSign } from '../../../../model/condition.ts';
 import { compareVersions } from '../../../../model/condition-holds.ts';
 import type { Test } from '../input.ts';
 import type { Node, Resource } from '../read/cluster.ts';
 import { INFINITE, scoreOf } from '../scores.ts';
+import { metaText } from './meta-text.ts';
 
 export function holds(test: Test, node: Node, resource: Resource): boolean {
   switch (test.kind) {
@@ -13,60 +15,44 @@ export function holds(test: Test, node: Node, resource: Resource): boolean {
       return test.tests.every((item) => holds(item, node, resource));
     case 'any':
       return test.tests.some((item) => holds(item, node, resource));
-    case 'attribute':
-      return attributeHolds(test, node, resource);
-  }
-}
-
-function attributeHolds(
-  test: Extract<Test, { kind: 'attribute' }>,
-  node: Node,
-  resource: Resource,
-): boolean {
-  const actual = node.attributes.get(test.attribute);
-  let wanted = test.value;
-  if (wanted !== undefined && test.source === 'param') wanted = resource.config.parameters[wanted];
-  else if (wanted !== undefined && test.source === 'meta') wanted = resource.meta.get(wanted);
-  switch (test.operation) {
     case 'defined':
-      return actual !== undefined;
-    case 'not_defined':
-      return actual === undefined;
-    default:
-  }
-  const order = compareValues(
-    actual,
-    wanted,
-    test.type ?? guessType(test.operation, actual, wanted),
-  );
-  switch (test.operation) {
-    case 'eq':
-      return order === 0;
-    case 'ne':
-      return order !== 0;
-    default:
-  }
-  if (actual === undefined || wanted === undefined) return false;
-  switch (test.operation) {
-    case 'lt':
-      return order < 0;
-    case 'lte':
-      return order <= 0;
-    case 'gt':
-      return order > 0;
-    case 'gte':
-      return order >= 0;
-    default:
-      return false;
+      return node.attributes.has(test.name);
+    case 'compare':
+      return comparisonHolds(test, node, resource);
   }
 }
 
-function guessType(operation: string, a: string | undefined, b: string | undefined): string {
-  if (!['lt', 'lte', 'gt', 'gte'].includes(operation)) return 'string';
+function comparisonHolds(test: Comparison, node: Node, resource: Resource): boolean {
+  const { sign } = test;
+  const actual = node.attributes.get(test.name);
+  const wanted = wantedValue(test, resource);
+  const order = compareValues(actual, wanted, test.as ?? guessType(sign, actual, wanted));
+  if (sign === '=') return order === 0;
+  if (sign === '!=') return order !== 0;
+  if (actual === undefined || wanted === undefined) return false;
+  switch (sign) {
+    case '<':
+      return order < 0;
+    case '<=':
+      return order <= 0;
+    case '>':
+      return order > 0;
+    case '>=':
+      return order >= 0;
+  }
+}
+
+function wantedValue({ from, value }: Comparison, resource: Resource): string | undefined {
+  if (from === 'text') return value;
+  return from === 'with' ? resource.config.parameters[value] : metaText(resource.meta, value);
+}
+
+function guessType(sign: ComparisonSign, a: string | undefined, b: string | undefined): ComparedAs {
+  if (sign === '=' || sign === '!=') return 'text';
   return (a ?? '').includes('.') || (b ?? '').includes('.') ? 'number' : 'integer';
 }
 
-function compareValues(a: string | undefined, b: string | undefined, type: string): number {
+function compareValues(a: string | undefined, b: string | undefined, type: ComparedAs): number {
   if (a === undefined && b === undefined) return 0;
   if (a === undefined) return -1;
   if (b === undefined) return 1;
@@ -77,7 +63,7 @@ function compareValues(a: string | undefined, b: string | undefined, type: strin
       return compareNumbers(a, b, (text) => numberFrom(text));
     case 'version':
       return compareVersions(a, b);
-    default:
+    case 'text':
       return compareWords(a.toLowerCase(), b.toLowerCase());
   }
 }

@@ -54,7 +54,7 @@ function whyNowhere(assignment: Assignment, ledger: Ledger, resource: Resource):
   const { roleReason } = assignment.of(resource);
   if (roleReason?.rule === 'stop-all' || roleReason?.rule === 'clone-limit') return roleReason;
   if (resource.roleLimit === roles.stopped) {
-    const isMeant = resource.settings.targetRole?.toLowerCase() === 'stopped';
+    const isMeant = resource.meta.targetRole === 'stopped';
     return isMeant || resource.failure === undefined
       ? { rule: 'intended-stop', resource: id }
       : resource.failure;

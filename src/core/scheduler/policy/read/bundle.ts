@@ -1,4 +1,4 @@
-import type { BundleInput, ResourceInput } from '../input.ts';
+import type { BundleInput, MetaInput, ResourceInput } from '../input.ts';
 import { INFINITE } from '../scores.ts';
 import type { Draft, DraftNode, DraftReplica, DraftResource } from './draft.ts';
 import { newNode } from './nodes.ts';
@@ -58,16 +58,13 @@ function cloneInside(
   inner: ResourceInput,
   spec: BundleInput,
 ): ResourceInput {
-  const meta: Record<string, string> = {
-    ordered: 'true',
-    'clone-max': String(spec.replicas),
-    'clone-node-max': String(spec.replicasPerHost),
-    'globally-unique': String(spec.replicasPerHost > 1),
+  const meta: MetaInput = {
+    ordered: true,
+    max: spec.replicas,
+    maxPerNode: spec.replicasPerHost,
+    unique: spec.replicasPerHost > 1,
+    ...(spec.promotedMax > 0 ? { promotable: true, promotedMax: spec.promotedMax } : {}),
   };
-  if (spec.promotedMax > 0) {
-    meta.promotable = 'true';
-    meta['promoted-max'] = String(spec.promotedMax);
-  }
   const base = part(`${bundle.id}-clone`, bundle);
   return { ...base, kind: 'clone', meta, children: [inner] };
 }

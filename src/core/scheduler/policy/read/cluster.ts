@@ -1,5 +1,5 @@
 import type { Reason } from '../../../../model/reason.ts';
-import type { PolicyInput, PolicyOptions, ResourceInput } from '../input.ts';
+import type { MetaInput, PolicyInput, PolicyOptions, ResourceInput } from '../input.ts';
 import type { Role } from '../roles.ts';
 import type { Failures } from './fail-count.ts';
 import type { NodeSet } from './node-set.ts';
@@ -76,7 +76,8 @@ export interface Resource {
   readonly config: ResourceInput;
   readonly kind: ResourceInput['kind'];
   readonly settings: Settings;
-  readonly meta: ReadonlyMap<string, string>;
+  /** The settings that are given, including inherited ones. */
+  readonly meta: MetaInput;
   readonly isConnection: boolean;
   readonly isFenceDevice: boolean;
   readonly parent: Resource | undefined;
@@ -125,7 +126,7 @@ export interface Replica {
   readonly node: Node | undefined;
 }
 
-/** The settings of a resource, including inherited ones. */
+/** The settings of a resource as they apply, with the defaults for those that are not given. */
 export interface Settings {
   readonly stickiness: number;
   readonly isCritical: boolean;
@@ -135,15 +136,13 @@ export interface Settings {
   readonly interleaves: boolean;
   readonly cloneMax: number;
   readonly cloneNodeMax: number;
-  readonly cloneMin: number;
   readonly promotedMax: number;
   readonly promotedNodeMax: number;
   readonly migrationThreshold: number;
-  readonly multiplyActive: 'restart' | 'stop' | 'block' | 'unexpected';
+  readonly multiplyActive: NonNullable<MetaInput['multiplyActive']>;
   readonly needs: 'nothing' | 'quorum' | 'fencing' | 'unfencing';
   readonly reconnectMs: number;
   readonly isMaintenance: boolean;
-  readonly targetRole: string | undefined;
 }
 
 /** A score of a node for a resource and all its parts. */

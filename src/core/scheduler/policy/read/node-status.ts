@@ -78,11 +78,11 @@ function isOnlineWithFencing(state: NodeStateInput, node: DraftNode): boolean {
     markForFencing(node, lost);
     return false;
   }
-  if (join === 'nack' || join === 'banned') markForFencing(node, lost);
+  if (join === 'refused') markForFencing(node, lost);
   else if (asksForFencing) {
     if (!isMember && !isOnline && join === 'down') return false;
     markForFencing(node, { rule: 'fence-asked', node: nodeId(node.name) });
-  } else if (expected === undefined || expected === 'down') {
+  } else if (expected === 'down') {
     if (isMember || isOnline) markPending(node);
   } else if (!isMember || !isOnline) markForFencing(node, lost);
   else if (join === 'member') return true;

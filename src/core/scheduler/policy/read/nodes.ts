@@ -1,5 +1,5 @@
 import type { NodeInput } from '../input.ts';
-import { isTrue, numberOf } from '../texts.ts';
+import { isTrue } from '../texts.ts';
 import type { Draft, DraftNode } from './draft.ts';
 
 /** Every node of the configuration; none is known to be online yet. */
@@ -8,9 +8,7 @@ export function buildNodes(draft: Draft): void {
   for (const input of draft.input.nodes) {
     const node = newNode(draft, input);
     for (const [name, value] of Object.entries(input.attributes)) node.attributes.set(name, value);
-    for (const [name, value] of Object.entries(input.utilization)) {
-      node.capacity.set(name, numberOf(value, 0));
-    }
+    for (const [name, value] of Object.entries(input.utilization)) node.capacity.set(name, value);
     const site = node.attributes.get('site-name');
     if (site !== undefined) node.attributes.set('#site-name', site);
     node.attributes.set('#is_dc', String(input.id === draft.input.leader));

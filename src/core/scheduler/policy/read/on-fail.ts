@@ -1,3 +1,4 @@
+import type { OnFail } from '../../../../model/config.ts';
 import { type Role, roles } from '../roles.ts';
 import type { Draft, DraftResource } from './draft.ts';
 import { isRemote } from './tree.ts';
@@ -28,9 +29,9 @@ export function responseTo(
   task: string,
   intervalMs: number,
 ): Response {
-  const text = configuredResponse(resource, task, intervalMs);
+  const onFail = configuredResponse(resource, task, intervalMs);
   const isDropped = losesConnection(draft, resource, task, intervalMs);
-  const explicit = explicitResponse(draft, resource, text);
+  const explicit = explicitResponse(draft, resource, onFail);
   if (explicit !== undefined && !(isDropped && !resource.isManaged)) return explicit;
   if (resource.container !== undefined) return 'restart-container';
   if (isDropped) return resource.isManaged ? 'reset-remote' : 'stop';
@@ -41,30 +42,17 @@ export function responseTo(
 function explicitResponse(
   draft: Draft,
   resource: DraftResource,
-  text: string | undefined,
+  onFail: OnFail | undefined,
 ): Response | undefined {
-  switch (text?.toLowerCase()) {
-    case 'block':
-      return 'block';
+  switch (onFail) {
     case 'fence':
       return draft.options.fencing === 'on' ? 'fence' : 'stop';
-    case 'standby':
-      return 'standby';
-    case 'ignore':
-    case 'nothing':
-      return 'ignore';
-    case 'migrate':
+    case 'move':
       return 'ban';
-    case 'stop':
-      return 'stop';
-    case 'restart':
-      return 'restart';
     case 'restart-container':
-      return resource.container === undefined ? undefined : 'restart-container';
-    case 'demote':
-      return 'demote';
+      return resource.container === undefined ? undefined : onFail;
     default:
-      return undefined;
+      return onFail;
   }
 }
 
@@ -84,26 +72,26 @@ function configuredResponse(
   resource: DraftResource,
   task: string,
   intervalMs: number,
-): string | undefined {
+): OnFail | undefined {
   const own = findOperation(resource, task, intervalMs);
-  const text = own?.onFail;
-  if (task === 'stop' && (text === 'standby' || text === 'demote' || text === 'stop')) {
+  const onFail = own?.onFail;
+  if (task === 'stop' && (onFail === 'standby' || onFail === 'demote' || onFail === 'stop')) {
     return undefined;
   }
-  if (task === 'demote' && text === undefined) return promotedMonitorResponse(resource);
-  if (text === 'demote') {
+  if (task === 'demote' && onFail === undefined) return promotedMonitorResponse(resource);
+  if (onFail === 'demote') {
     const isAllowed =
       own?.name === 'promote' ||
-      (own?.name === 'monitor' && own.intervalMs > 0 && own.role?.toLowerCase() === 'promoted');
-    return isAllowed ? text : undefined;
+      (own?.name === 'monitor' && own.intervalMs > 0 && own.role === 'promoted');
+    return isAllowed ? onFail : undefined;
   }
-  return text;
+  return onFail;
 }
 
-function promotedMonitorResponse(resource: DraftResource): string | undefined {
-  let found: string | undefined;
+function promotedMonitorResponse(resource: DraftResource): OnFail | undefined {
+  let found: OnFail | undefined;
   for (const operation of resource.config.operations) {
-    if (operation.name !== 'monitor' || operation.role?.toLowerCase() !== 'promoted') continue;
+    if (operation.name !== 'monitor' || operation.role !== 'promoted') continue;
     if (operation.intervalMs === 0 || !operation.isEnabled) continue;
     if (operation.onFail === undefined || operation.onFail === 'demote') continue;
     found = operation.onFail;

@@ -1,13 +1,12 @@
 import { resourceId } from '../../../../model/ids.ts';
 import type { AgentInput, ResourceInput } from '../input.ts';
-import { type Role, roleFromText, roles } from '../roles.ts';
-import { INFINITE, scoreOf } from '../scores.ts';
-import { intervalMs, isTrue } from '../texts.ts';
+import { type Role, roles } from '../roles.ts';
+import { INFINITE } from '../scores.ts';
 import { addBundle } from './bundle.ts';
 import { type Draft, type DraftNode, type DraftResource, wish } from './draft.ts';
 import { NodeSet } from './node-set.ts';
 import { newNode } from './nodes.ts';
-import { inheritMeta, readSettings } from './settings.ts';
+import { failureTimeoutS, inheritMeta, readSettings } from './settings.ts';
 import { topOf } from './tree.ts';
 
 /** Every resource with its parts, those of higher priority first. */
@@ -25,7 +24,7 @@ export function buildResources(draft: Draft): void {
 
 function usesUnfencing(configs: readonly ResourceInput[]): boolean {
   return configs.some(
-    (config) => config.meta.provides === 'unfencing' || usesUnfencing(config.children),
+    (config) => config.meta.more?.provides === 'unfencing' || usesUnfencing(config.children),
   );
 }
 
@@ -45,11 +44,11 @@ export const connectionAgent: AgentInput = {
   isConnection: true,
 };
 
-/** The implicit connection of each guest, whose container has `remote-node` set. */
+/** The implicit connection of each guest, whose container has `guest` set. */
 function connectionsOf(config: ResourceInput): readonly ResourceInput[] {
-  const guest = config.meta['remote-node'];
+  const { guest } = config.meta;
   if (config.kind === 'primitive' && guest !== undefined) {
-    return [connectionOf(guest, config.id, config.meta['remote-allow-migrate'])];
+    return [connectionOf(guest.node, config.id, guest.migrate)];
   }
   return config.kind === 'group' ? config.children.flatMap((child) => connectionsOf(child)) : [];
 }
@@ -57,15 +56,13 @@ function connectionsOf(config: ResourceInput): readonly ResourceInput[] {
 export function connectionOf(
   name: string,
   container: string,
-  migratable?: string | undefined,
+  migrate?: boolean | undefined,
 ): ResourceInput {
-  const meta: Record<string, string> = { container, internal: 'true' };
-  if (migratable !== undefined) meta['allow-migrate'] = migratable;
   return {
     id: name,
     kind: 'primitive',
     agent: connectionAgent,
-    meta,
+    meta: { inside: container, migrate },
     defaults: {},
     parameters: {},
     operations: [],
@@ -88,7 +85,7 @@ function addRemoteNodes(draft: Draft, config: ResourceInput): void {
 
 function linkContainers(draft: Draft): void {
   for (const resource of [...draft.byId.values()]) {
-    const container = resource.config.meta.container ?? resource.meta.get('container');
+    const container = resource.meta.inside;
     const found = container === undefined ? undefined : draft.byId.get(container);
     if (found === undefined || found === resource || resource.container !== undefined) continue;
     resource.container = found;
@@ -127,7 +124,7 @@ export function createResource(
     addBundle(draft, resource);
   }
   // Whether a guest may be on a node is its container's affair.
-  const isGuestConnection = resource.isConnection && resource.meta.has('container');
+  const isGuestConnection = resource.isConnection && resource.meta.inside !== undefined;
   if (isGuestConnection && !draft.options.isSymmetric) openEverywhere(draft, resource);
   return resource;
 }
@@ -166,11 +163,6 @@ function newResource(
   const settings = readSettings(draft, config, parent, meta);
   const { isFenceDevice, isConnection } = config.agent;
   if (isFenceDevice) draft.hasFenceDevice = true;
-  const canMigrate =
-    isTrue(meta.get('allow-migrate')) ||
-    (meta.get('allow-migrate') === undefined &&
-      isConnection &&
-      meta.get('container') === undefined);
   const resource: DraftResource = {
     ...blank(),
     index: draft.all.length,
@@ -182,28 +174,20 @@ function newResource(
     isConnection,
     isFenceDevice,
     parent,
-    isManaged: isManaged(draft, meta, settings.isMaintenance),
-    canMigrate,
-    failureTimeoutS: Math.floor(intervalMs(meta.get('failure-timeout')) / 1000),
-    priority: scoreOf(meta.get('priority')),
+    isManaged: !settings.isMaintenance && meta.managed !== false,
+    canMigrate: meta.migrate ?? (isConnection && meta.inside === undefined),
+    failureTimeoutS: failureTimeoutS(meta),
+    priority: meta.priority ?? 0,
   };
   resource.roleLimit = targetRole(resource) ?? roles.unknown;
   draft.all.push(resource);
   return resource;
 }
 
-function isManaged(draft: Draft, meta: ReadonlyMap<string, string>, maintenance: boolean): boolean {
-  if (maintenance) return false;
-  const value = meta.get('is-managed');
-  if (value === undefined || value === 'default') return draft.options.isManagedByDefault;
-  return isTrue(value);
-}
-
 /** The configured target role, if it says more than "run". */
 export function targetRole(resource: DraftResource): Role | undefined {
-  const text = resource.settings.targetRole;
-  const role = roleFromText(text);
-  if (role === roles.unknown || role === roles.started) return undefined;
+  const role = roles[resource.meta.targetRole ?? 'started'];
+  if (role === roles.started) return undefined;
   if (role === roles.stopped) return role;
   const top = topOf(resource);
   if (!top.settings.isPromotable || role === roles.promoted) return undefined;

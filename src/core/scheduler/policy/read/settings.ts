@@ -1,36 +1,27 @@
-import type { ResourceInput } from '../input.ts';
-import { INFINITE, scoreOf } from '../scores.ts';
-import { intervalMs, isFalse, isTrue, numberOf } from '../texts.ts';
+import { FOREVER_MS } from '../../../../model/config.ts';
+import type { MetaInput, ResourceInput } from '../input.ts';
+import { mergeMeta } from '../merge-meta.ts';
+import { INFINITE } from '../scores.ts';
+import { intervalMs } from '../texts.ts';
 import type { Settings } from './cluster.ts';
 import type { Draft, DraftResource } from './draft.ts';
 
-type Meta = ReadonlyMap<string, string>;
-
 interface Inherited {
-  readonly parent: Meta | undefined;
-  readonly meta: Meta;
+  readonly parent: MetaInput | undefined;
+  readonly meta: MetaInput;
 }
 
-/** The settings of a resource object never change, so they are read once for all copies of a clone and all plans. */
+/** The settings of a resource object never change, so they are merged once for all copies of a clone and all plans. */
 const inherited = new WeakMap<ResourceInput, Inherited>();
 
-/** Its own settings, then those of its parents, then the defaults. */
-export function inheritMeta(config: ResourceInput, parent: DraftResource | undefined): Meta {
+/** Returns the settings of a resource: its own, then those of its parents, then the defaults. */
+export function inheritMeta(config: ResourceInput, parent: DraftResource | undefined): MetaInput {
   const known = inherited.get(config);
   if (known !== undefined && known.parent === parent?.meta) return known.meta;
-  const meta = readMeta(config, parent);
-  inherited.set(config, { parent: parent?.meta, meta });
-  return meta;
-}
-
-function readMeta(config: ResourceInput, parent: DraftResource | undefined): Meta {
-  const meta = new Map(Object.entries(config.defaults));
-  for (const [name, value] of parent?.meta ?? []) meta.set(name, value);
-  for (const [name, value] of Object.entries(config.meta)) meta.set(name, value);
   // Copies of a clone should not move without need.
-  if (config.kind === 'clone' && !meta.has('resource-stickiness')) {
-    meta.set('resource-stickiness', '1');
-  }
+  const ofKind = config.kind === 'clone' ? { stickiness: 1 } : {};
+  const meta = mergeMeta([config.meta, parent?.meta ?? {}, config.defaults, ofKind]);
+  inherited.set(config, { parent: parent?.meta, meta });
   return meta;
 }
 
@@ -38,79 +29,50 @@ export function readSettings(
   draft: Draft,
   config: ResourceInput,
   parent: DraftResource | undefined,
-  meta: Meta,
+  meta: MetaInput,
 ): Settings {
   const inClone = config.kind === 'clone' ? meta : cloneMeta(parent);
-  const unique = inClone === undefined || readUnique(inClone);
-  const nodeMax = Math.max(0, numberOf(meta.get('clone-node-max'), 1));
-  const cluster = draft.nodes.length;
+  const isUnique = inClone === undefined || (inClone.unique ?? (inClone.maxPerNode ?? 1) > 1);
+  const nodeMax = meta.maxPerNode ?? 1;
   return {
-    stickiness: scoreOf(meta.get('resource-stickiness')),
-    isCritical: !isFalse(meta.get('critical')),
-    isUnique: unique,
-    isPromotable: config.kind === 'clone' && isTrue(meta.get('promotable')),
-    isOrdered: config.kind === 'group' || isTrue(meta.get('ordered')),
-    interleaves: isTrue(meta.get('interleave')),
-    cloneMax: numberOf(meta.get('clone-max'), Math.max(1, cluster)),
-    cloneNodeMax: unique ? nodeMax : Math.min(nodeMax, 1),
-    cloneMin: numberOf(meta.get('clone-min'), 0),
-    promotedMax: numberOf(meta.get('promoted-max'), 1),
-    promotedNodeMax: numberOf(meta.get('promoted-node-max'), 1),
-    migrationThreshold: readThreshold(meta.get('migration-threshold')),
-    multiplyActive: readMultiplyActive(meta.get('multiple-active')),
-    needs: readNeeds(draft, config, meta.get('requires')),
+    stickiness: meta.stickiness ?? 0,
+    isCritical: meta.critical ?? true,
+    isUnique,
+    isPromotable: config.kind === 'clone' && meta.promotable === true,
+    isOrdered: config.kind === 'group' || meta.ordered === true,
+    interleaves: meta.interleave === true,
+    cloneMax: meta.max ?? Math.max(1, draft.nodes.length),
+    cloneNodeMax: isUnique ? nodeMax : Math.min(nodeMax, 1),
+    promotedMax: meta.promotedMax ?? 1,
+    promotedNodeMax: meta.promotedMaxPerNode ?? 1,
+    migrationThreshold: migrationThreshold(meta),
+    multiplyActive: meta.multiplyActive ?? 'restart',
+    needs: readNeeds(draft, config, meta),
     reconnectMs: intervalMs(config.parameters.reconnect_interval),
-    isMaintenance: draft.options.isMaintenance || isTrue(meta.get('maintenance')),
-    targetRole: meta.get('target-role'),
+    isMaintenance: draft.options.isMaintenance || meta.maintenance === true,
   };
 }
 
-function cloneMeta(parent: DraftResource | undefined): Meta | undefined {
+function cloneMeta(parent: DraftResource | undefined): MetaInput | undefined {
   for (let up = parent; up !== undefined; up = up.parent) if (up.kind === 'clone') return up.meta;
   return undefined;
 }
 
-function readUnique(meta: Meta): boolean {
-  const value = meta.get('globally-unique');
-  return value === undefined ? numberOf(meta.get('clone-node-max'), 1) > 1 : isTrue(value);
+/** Returns the number of failures that ban a node: the one after the last restart in place does. */
+export function migrationThreshold({ restarts = INFINITE }: MetaInput): number {
+  return Math.min(restarts + 1, INFINITE);
 }
 
-function readThreshold(text: string | undefined): number {
-  const value = scoreOf(text, INFINITE);
-  return value < 0 ? INFINITE : value;
+/** Returns the seconds after which a failure no longer counts; 0: it always counts. */
+export function failureTimeoutS({ failureWindowMs = FOREVER_MS }: MetaInput): number {
+  return failureWindowMs >= FOREVER_MS ? 0 : Math.ceil(failureWindowMs / 1000);
 }
 
-function readMultiplyActive(text: string | undefined): Settings['multiplyActive'] {
-  switch (text?.toLowerCase()) {
-    case 'stop_only':
-      return 'stop';
-    case 'block':
-      return 'block';
-    case 'stop_unexpected':
-      return 'unexpected';
-    default:
-      return 'restart';
-  }
-}
-
-function readNeeds(
-  draft: Draft,
-  config: ResourceInput,
-  text: string | undefined,
-): Settings['needs'] {
+function readNeeds(draft: Draft, config: ResourceInput, { needs }: MetaInput): Settings['needs'] {
   const hasFencing = draft.options.fencing === 'on';
   const { isFenceDevice, isConnection } = config.agent;
-  switch (text?.toLowerCase()) {
-    case 'nothing':
-      return 'nothing';
-    case 'quorum':
-      return 'quorum';
-    case 'fencing':
-      return 'fencing';
-    case 'unfencing':
-      return isFenceDevice || !hasFencing ? 'quorum' : 'unfencing';
-    default:
-  }
+  if (needs === 'unfencing' && (isFenceDevice || !hasFencing)) return 'quorum';
+  if (needs !== undefined) return needs;
   if (isFenceDevice || isConnection) return 'quorum';
   if (draft.usesUnfencing && hasFencing) return 'unfencing';
   if (hasFencing) return 'fencing';
