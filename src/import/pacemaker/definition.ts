@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
-import type { OperationHistory } from '../../core/scheduler/policy/input.ts';
 import type { Element } from './element.ts';
+import type { OperationHistory } from './history/operation.ts';
 
 /** Compares the definition with which an operation was done with the present one. */
 export interface DefinitionReader {

@@ -8,6 +8,7 @@ import { Notes } from '../notes.ts';
 import { attributeName } from './conditions.ts';
 import { newDefinitionReader, type ParametersOf } from './definition.ts';
 import { childNamed, childrenNamed, type Element, indexById } from './element.ts';
+import { withHistories } from './history/with-histories.ts';
 import { importConfig, timeOf } from './import-config.ts';
 import { nodeNamesById } from './nodes-from.ts';
 import { operationsOf } from './operations-from.ts';
@@ -45,22 +46,22 @@ export function policyInput(cib: Element, config: ClusterConfig, nowS: number): 
   const isFenced =
     withoutQuorum !== 'fence' || isQuorate || isTrue(cib.attributes['no-quorum-panic']);
   const nodes = withIds(input.nodes, cib);
-  return {
+  const withoutStates: Omit<PolicyInput, 'states'> = {
     ...input,
     nodes,
     options: { ...input.options, withoutQuorum: isFenced ? withoutQuorum : 'stop' },
     nowS: source.nowS,
     isQuorate,
     tickets: readTickets(status),
-    states: isStateless(cib)
-      ? nodes.map(onlineState)
-      : readNodeStates(
-          status,
-          (state) => transientAttributes(state, source),
-          newDefinitionReader(parametersReader(config, nodes, status, source)),
-        ),
     leader: cib.attributes['dc-uuid'],
   };
+  if (isStateless(cib)) return { ...withoutStates, states: nodes.map(onlineState) };
+  const recorded = readNodeStates(
+    status,
+    (state) => transientAttributes(state, source),
+    newDefinitionReader(parametersReader(config, nodes, status, source)),
+  );
+  return withHistories(withoutStates, recorded);
 }
 
 /**

@@ -1,14 +1,11 @@
 import { agentInput } from '../../core/scheduler/config-input/resource-inputs.ts';
-import type {
-  NodeStateInput,
-  OperationHistory,
-  ResourceHistory,
-  TicketInput,
-} from '../../core/scheduler/policy/input.ts';
+import type { NodeStateInput, TicketInput } from '../../core/scheduler/policy/input.ts';
 import { isTrue } from '../../core/scheduler/policy/texts.ts';
 import { agentOf } from './agent-from.ts';
 import type { DefinitionReader } from './definition.ts';
 import { childNamed, childrenNamed, type Element } from './element.ts';
+import type { OperationHistory, ResourceHistory } from './history/operation.ts';
+import type { RecordedState } from './history/with-histories.ts';
 import type { Texts } from './pairs.ts';
 
 /** The states of the nodes, with what was done on each. `attributesOf`: those that a node has until it restarts. */
@@ -16,7 +13,7 @@ export function readNodeStates(
   status: Element | undefined,
   attributesOf: (state: Element) => Texts,
   definitions: DefinitionReader,
-): readonly NodeStateInput[] {
+): readonly RecordedState[] {
   return childrenNamed(status, 'node_state').map((state) => {
     const { id = '', uname, join, expected } = state.attributes;
     const resources = childNamed(childNamed(state, 'lrm'), 'lrm_resources');

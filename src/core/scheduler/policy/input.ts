@@ -3,6 +3,7 @@ import type { MetaConfig, OnFail, RoleWord } from '../../../model/config.ts';
 import type { Reason } from '../../../model/reason.ts';
 import type { cloneSettings } from '../../../model/settings/copies.ts';
 import type { Given } from '../../../model/settings/setting.ts';
+import type { FailedOperations, PastInput } from './past.ts';
 
 /** The complete input of the policy: configuration and status, independent of the system that they come from. */
 export interface PolicyInput {
@@ -234,8 +235,10 @@ export interface NodeStateInput {
   readonly attributes: Readonly<Record<string, string>>;
   /** Instances that are not listed do not run there. */
   readonly instances: readonly InstanceInput[];
-  /** The same as Pacemaker records it, for its own configurations only. */
-  readonly history?: readonly ResourceHistory[];
+  /** Instances whose state must still be derived from their past. A live cluster has none: it knows their state. */
+  readonly pasts?: readonly PastInput[];
+  /** The operations that are behind the failure counts in the attributes. */
+  readonly failed?: readonly FailedOperations[];
 }
 
 /** What is known of an instance on a node. */
@@ -257,35 +260,6 @@ export interface InstanceInput {
 export interface FailedInput {
   readonly task: string;
   readonly intervalMs: number;
-  /** The message of the agent. */
-  readonly text?: string | undefined;
-}
-
-export interface ResourceHistory {
-  readonly resource: string;
-  readonly agent: AgentInput;
-  readonly container: string | undefined;
-  /** Seconds since 1970 at which a shutdown locked it to this node. */
-  readonly lockedAtS: number | undefined;
-  readonly operations: readonly OperationHistory[];
-}
-
-export interface OperationHistory {
-  readonly id: string;
-  readonly key: string;
-  readonly task: string;
-  readonly intervalMs: number;
-  /** Negative: pending. */
-  readonly callId: number;
-  readonly exitCode: number;
-  readonly expectedExitCode: number;
-  /** How the operation ended: done, error, pending, and so on, by number. */
-  readonly status: number;
-  readonly changedAtS: number | undefined;
-  readonly migrateSource: string | undefined;
-  readonly migrateTarget: string | undefined;
-  /** How the definition has changed since: not at all, so that a reload is enough, or more. */
-  readonly definition: 'same' | 'reload' | 'changed';
   /** The message of the agent. */
   readonly text?: string | undefined;
 }

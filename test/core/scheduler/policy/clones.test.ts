@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import { decide } from '../../../../src/core/scheduler/policy/decide.ts';
 import type { PolicyInput } from '../../../../src/core/scheduler/policy/input.ts';
-import { clone, past, prefer, primitive, smallCluster, together } from './small-cluster.ts';
+import { clone, instance, prefer, primitive, smallCluster, together } from './small-cluster.ts';
 
 describe('clones', () => {
   test('without a quorum the promotion that would follow a start is told as one that cannot be done', () => {
-    const known = [past('db', 'stopped')];
+    const known = [instance('db', 'stopped')];
     const promoted = { ...prefer('main', 'dbs', 'a', 10), role: 'promoted' as const };
     const decision = decide(
       smallCluster({
         isQuorate: false,
         nodes: [
-          { name: 'a', history: known },
-          { name: 'b', history: known },
+          { name: 'a', instances: known },
+          { name: 'b', instances: known },
         ],
         resources: [clone('dbs', primitive('db'), { promotable: true })],
         constraints: [promoted],
@@ -26,11 +26,11 @@ describe('clones', () => {
   });
 
   describe('of which one must be apart from the other', () => {
-    const known = ['web', 'job'].map((name) => past(name, 'stopped'));
+    const known = ['web', 'job'].map((name) => instance(name, 'stopped'));
     const input = smallCluster({
       nodes: [
-        { name: 'a', history: known },
-        { name: 'b', history: known },
+        { name: 'a', instances: known },
+        { name: 'b', instances: known },
       ],
       resources: [
         clone('webs', primitive('web'), { interleave: true }),

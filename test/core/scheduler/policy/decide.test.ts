@@ -2,10 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { decide } from '../../../../src/core/scheduler/policy/decide.ts';
 import type { Decision, Step } from '../../../../src/core/scheduler/policy/decision.ts';
 import type { LocationInput, Test } from '../../../../src/core/scheduler/policy/input.ts';
+import { resourceId } from '../../../../src/model/ids.ts';
 import {
   clone,
   group,
-  past,
+  instance,
   prefer,
   primitive,
   type SmallNode,
@@ -65,10 +66,10 @@ describe('steps', () => {
   });
 
   test('of a group wait for each other although only points of no substance lie between', () => {
-    const known = [past('one', 'stopped'), past('two', 'stopped')];
+    const known = [instance('one', 'stopped'), instance('two', 'stopped')];
     const decision = decide(
       smallCluster({
-        nodes: [{ name: 'a', history: known }],
+        nodes: [{ name: 'a', instances: known }],
         resources: [group('g', [primitive('one'), primitive('two')])],
       }),
     );
@@ -85,8 +86,12 @@ describe('steps', () => {
       smallCluster({
         options: { fencing: 'on' },
         nodes: [
-          { name: 'a', isUp: false, history: [past('web', 'started'), past('power', 'stopped')] },
-          { name: 'b', history: [past('web', 'stopped'), past('power', 'started')] },
+          {
+            name: 'a',
+            isUp: false,
+            instances: [instance('web', 'started'), instance('power', 'stopped')],
+          },
+          { name: 'b', instances: [instance('web', 'stopped'), instance('power', 'started')] },
         ],
         resources: [fence, primitive('web')],
       }),
@@ -102,8 +107,8 @@ describe('seats', () => {
     const decision = decide(
       smallCluster({
         nodes: [
-          { name: 'a', history: [past('db', 'promoted')] },
-          { name: 'b', history: [past('db', 'stopped')] },
+          { name: 'a', instances: [instance('db', 'promoted')] },
+          { name: 'b', instances: [instance('db', 'stopped')] },
         ],
         resources: [clone('dbs', primitive('db'), { promotable: true })],
       }),
@@ -162,4 +167,22 @@ test('a copy whose failed stop is ignored counts as stopped', () => {
   };
   expect(placesWith(undefined)).toHaveLength(1);
   expect(placesWith('ignore')).toEqual([]);
+});
+
+test('what is complete needs no probes', () => {
+  const input = smallCluster({ nodes: [{ name: 'a' }], resources: [primitive('web')] });
+  const ids = (decision: Decision): readonly string[] => decision.steps.map((step) => step.id);
+  expect(ids(decide(input))).toContain('probe web on a');
+  expect(ids(decide({ ...input, isAllKnown: true }))).toEqual(['start web on a']);
+});
+
+test('a wish from outside bars a node, or draws to it, with its own reason', () => {
+  const nodes = [{ name: 'a' }, { name: 'b' }];
+  const input = smallCluster({ nodes, resources: [primitive('web')] });
+  const reason = { rule: 'restart-asked', resource: resourceId('web') } as const;
+  const barred = decide({ ...input, bans: [{ resource: 'web', node: 'a', reason }] });
+  expect(barred.placements[0]?.node).toBe('b');
+  const drawn = decide({ ...input, bans: [{ resource: 'web', node: 'b', reason, score: 5 }] });
+  expect(drawn.placements[0]?.node).toBe('b');
+  expect(drawn.candidates('web')[0]?.terms).toEqual([{ score: 5, reason }]);
 });

@@ -7,7 +7,7 @@ import type { Reason } from '../../../../src/model/reason.ts';
 import {
   clone,
   group,
-  past,
+  instance,
   prefer,
   primitive,
   type SmallCluster,
@@ -81,9 +81,9 @@ describe('of a seat', () => {
           {
             name: 'a',
             attributes: { 'fail-count-web': '3' },
-            history: [past('web', 'started')],
+            instances: [instance('web', 'started')],
           },
-          { name: 'b', history: [past('web', 'stopped')] },
+          { name: 'b', instances: [instance('web', 'stopped')] },
         ],
         resources: [primitive('web', { restarts: 2 })],
       }),
@@ -144,7 +144,7 @@ describe('of a seat', () => {
     expect(decision.placements).toHaveLength(1);
     const more = decide(
       smallCluster({
-        nodes: two.map(({ name }) => ({ name, history: [past('w', 'started')] })),
+        nodes: two.map(({ name }) => ({ name, instances: [instance('w', 'started')] })),
         resources: [clone('c', primitive('w'), { max: 1 })],
       }),
     );
@@ -160,7 +160,7 @@ describe('of a step', () => {
         {
           name: 'a',
           attributes: { 'fail-count-db': '1' },
-          history: [past('db', 'failed'), past('web', 'started')],
+          instances: [instance('db', 'failed'), instance('web', 'started')],
         },
       ],
       resources: [primitive('db'), primitive('web')],
@@ -186,7 +186,7 @@ describe('scores', () => {
   const inputs: readonly PolicyInput[] = [
     smallCluster({
       nodes: [
-        { name: 'a', history: [past('ip', 'started'), past('web', 'started')] },
+        { name: 'a', instances: [instance('ip', 'started'), instance('web', 'started')] },
         ...two.slice(1),
       ],
       resources: [

@@ -1,12 +1,11 @@
 import type {
   ConstraintInput,
+  InstanceInput,
   LocationInput,
   MetaInput,
   NodeStateInput,
-  OperationHistory,
   PolicyInput,
   PolicyOptions,
-  ResourceHistory,
   ResourceInput,
 } from '../../../../src/core/scheduler/policy/input.ts';
 
@@ -60,51 +59,20 @@ export function clone(id: string, child: ResourceInput, meta: MetaInput = {}): R
   return { ...primitive(id, meta), kind: 'clone', children: [child] };
 }
 
-function operation(resource: string, task: string, exitCode: number): OperationHistory {
-  return {
-    id: `${resource}_${task}`,
-    key: `${resource}_${task}_0`,
-    task,
-    intervalMs: 0,
-    callId: 1,
-    exitCode,
-    expectedExitCode: exitCode,
-    status: 0,
-    changedAtS: undefined,
-    migrateSource: undefined,
-    migrateTarget: undefined,
-    definition: 'same',
-  };
-}
-
-/** A record: `started`, `promoted`, known not to run, or started and then failed. */
-export function past(
+/** An instance that is `started`, `promoted`, known not to run, or started and then failed. */
+export function instance(
   resource: string,
   state: 'started' | 'promoted' | 'stopped' | 'failed',
-): ResourceHistory {
-  const operations = {
-    started: [operation(resource, 'start', 0)],
-    promoted: [operation(resource, 'promote', 0)],
-    stopped: [operation(resource, 'monitor', 7)],
-    failed: [
-      operation(resource, 'start', 0),
-      {
-        ...operation(resource, 'monitor', 1),
-        intervalMs: 10_000,
-        callId: 2,
-        expectedExitCode: 0,
-        status: 4,
-      },
-    ],
-  }[state];
-  return { resource, agent, container: undefined, lockedAtS: undefined, operations };
+): InstanceInput {
+  if (state !== 'failed') return { resource, role: state };
+  return { resource, role: 'started', failed: { task: 'monitor', intervalMs: 10_000 } };
 }
 
 export interface SmallNode {
   readonly name: string;
   readonly isUp?: boolean;
   readonly attributes?: Readonly<Record<string, string>>;
-  readonly history?: readonly ResourceHistory[];
+  readonly instances?: readonly InstanceInput[];
 }
 
 export function prefer(id: string, resource: string, node: string, score: number): LocationInput {
@@ -179,7 +147,12 @@ export function smallCluster(given: SmallCluster): PolicyInput {
   };
 }
 
-function stateOf({ name, isUp = true, attributes = {}, history = [] }: SmallNode): NodeStateInput {
+function stateOf({
+  name,
+  isUp = true,
+  attributes = {},
+  instances = [],
+}: SmallNode): NodeStateInput {
   return {
     id: name,
     name,
@@ -190,7 +163,6 @@ function stateOf({ name, isUp = true, attributes = {}, history = [] }: SmallNode
     wasFenced: false,
     isMaintenance: false,
     attributes,
-    instances: [],
-    history,
+    instances,
   };
 }

@@ -59,9 +59,7 @@ function tooManyFailures(cluster: Cluster, resource: Resource, node: Node): Reas
   const { failures } = cluster;
   const timeoutS = resource.failureTimeoutS;
   const lastS = failures.lastS(resource, node);
-  const last = failures
-    .past(node.name, resource.historyName ?? resource.id)
-    .find((operation) => operation.id.endsWith('_last_failure_0'));
+  const last = failures.failed(resource.historyName ?? resource.id, node)?.last;
   return {
     rule: 'too-many-failures',
     resource: resourceId(resource.config.id),

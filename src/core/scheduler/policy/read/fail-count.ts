@@ -1,22 +1,23 @@
-import type { OperationHistory, ResourceHistory } from '../input.ts';
+import type { FailedOperations } from '../past.ts';
 import { addScores, scoreOf } from '../scores.ts';
 import type { Resource } from './cluster.ts';
 import type { Draft } from './draft.ts';
 
-/** Failures as the attributes of the nodes count them, and the records that go with them. */
+/** Failures as the attributes of the nodes count them, and the operations that have failed. */
 export class Failures {
   readonly #nowS: number;
   readonly #marks = new Map<string, readonly Mark[]>();
-  readonly #draft: Draft;
-  readonly #histories = new Map<string, ReadonlyMap<string, ResourceHistory>>();
+  readonly #failed = new Map<string, readonly FailedOperations[]>();
 
   /** Once the attributes of all nodes have been read. */
   constructor(draft: Draft) {
-    this.#draft = draft;
     this.#nowS = draft.input.nowS;
     for (const node of draft.nodes) {
       const marks = marksOf(node.attributes);
       if (marks.length > 0) this.#marks.set(node.name, marks);
+    }
+    for (const { name, failed } of draft.input.states) {
+      if (failed !== undefined && !this.#failed.has(name)) this.#failed.set(name, failed);
     }
   }
 
@@ -53,28 +54,14 @@ export class Failures {
     const { operations, id } = resource.config;
     const blocking = operations.filter((operation) => operation.onFail === 'block');
     if (blocking.length === 0) return false;
-    return this.past(node.name, id).some((past) =>
-      blocking.some((operation) => {
-        if (past.task !== operation.name || past.intervalMs !== operation.intervalMs) return false;
-        if (past.id === `${id}_last_failure_0`) return true;
-        const isOwn = past.id === `${id}_${operation.name}_${operation.intervalMs}`;
-        return isOwn && past.exitCode !== past.expectedExitCode;
-      }),
+    return (this.failed(id, node)?.operations ?? []).some(({ task, intervalMs }) =>
+      blocking.some((operation) => operation.name === task && operation.intervalMs === intervalMs),
     );
   }
 
-  past(node: string, resource: string): readonly OperationHistory[] {
-    let histories = this.#histories.get(node);
-    if (histories === undefined) {
-      const state = this.#draft.input.states.find((item) => item.name === node);
-      const index = new Map<string, ResourceHistory>();
-      for (const item of state?.history ?? []) {
-        if (!index.has(item.resource)) index.set(item.resource, item);
-      }
-      histories = index;
-      this.#histories.set(node, histories);
-    }
-    return histories.get(resource)?.operations ?? [];
+  /** The failed operations of a resource, by its name in the status. */
+  failed(name: string, node: Named): FailedOperations | undefined {
+    return this.#failed.get(node.name)?.find(({ resource }) => resource === name);
   }
 }
 

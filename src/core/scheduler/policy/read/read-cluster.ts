@@ -4,7 +4,7 @@ import { compareNames } from '../texts.ts';
 import type { Cluster } from './cluster.ts';
 import { type Draft, type DraftResource, newDraft } from './draft.ts';
 import { Failures } from './fail-count.ts';
-import { readHistory } from './history.ts';
+import { readInstances } from './instances.ts';
 import { NodeSet } from './node-set.ts';
 import { readNodeStates } from './node-status.ts';
 import { buildNodes } from './nodes.ts';
@@ -17,7 +17,7 @@ export function readCluster(input: PolicyInput): Cluster {
   buildResources(draft);
   readNodeStates(draft);
   const failures = new Failures(draft);
-  readHistory(draft, failures);
+  readInstances(draft);
   readBans(draft);
   if (input.isAllKnown === true) markAllKnown(draft);
   const nodes = draft.nodes.toSorted((a, b) => compareNames(a.name, b.name));

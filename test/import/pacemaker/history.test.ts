@@ -1,26 +1,50 @@
 import { describe, expect, test } from 'vitest';
-import { decide } from '../../../../src/core/scheduler/policy/decide.ts';
-import type { Decision } from '../../../../src/core/scheduler/policy/decision.ts';
+import { decide } from '../../../src/core/scheduler/policy/decide.ts';
+import type { Decision } from '../../../src/core/scheduler/policy/decision.ts';
+import type { MetaInput, ResourceInput } from '../../../src/core/scheduler/policy/input.ts';
 import type {
-  MetaInput,
   OperationHistory,
   ResourceHistory,
-} from '../../../../src/core/scheduler/policy/input.ts';
-import { resourceId } from '../../../../src/model/ids.ts';
-import { clone, past, primitive, type SmallNode, smallCluster } from './small-cluster.ts';
+} from '../../../src/import/pacemaker/history/operation.ts';
+import { withHistories } from '../../../src/import/pacemaker/history/with-histories.ts';
+import {
+  clone,
+  primitive,
+  type SmallNode,
+  smallCluster,
+} from '../../core/scheduler/policy/small-cluster.ts';
 
-/** A record of operations that differ from a successful probe in what is given. */
+type RecordedNode = SmallNode & { readonly history: readonly ResourceHistory[] };
+
+/** A record of operations that differ in what is given from a probe that found it stopped. */
 function record(resource: string, ...operations: Partial<OperationHistory>[]): ResourceHistory {
-  const [base] = past(resource, 'stopped').operations;
-  if (base === undefined) throw new Error('no operation to start from');
   return {
-    ...past(resource, 'stopped'),
+    resource,
+    agent: primitive(resource).agent,
+    container: undefined,
+    lockedAtS: undefined,
     operations: operations.map((operation, index) => ({
-      ...base,
+      id: `${resource}_last_0`,
+      key: `${resource}_monitor_0`,
+      task: 'monitor',
+      intervalMs: 0,
       callId: index + 1,
+      exitCode: 7,
+      expectedExitCode: 7,
+      status: 0,
+      changedAtS: undefined,
+      migrateSource: undefined,
+      migrateTarget: undefined,
+      definition: 'same',
       ...operation,
     })),
   };
+}
+
+function decideFor(nodes: readonly RecordedNode[], resource: ResourceInput): Decision {
+  const input = smallCluster({ nodes, resources: [resource] });
+  const states = input.states.map((state, i) => ({ ...state, history: nodes[i]?.history ?? [] }));
+  return decide(withHistories(input, states));
 }
 
 function placesOf(decision: Decision, instance: string): readonly string[] {
@@ -28,8 +52,8 @@ function placesOf(decision: Decision, instance: string): readonly string[] {
   return (placement?.places ?? []).map(({ node, role }) => `${role} on ${node}`);
 }
 
-function decideOn(nodes: readonly SmallNode[], meta: MetaInput = {}): Decision {
-  return decide(smallCluster({ nodes, resources: [primitive('web', meta)] }));
+function decideOn(nodes: readonly RecordedNode[], meta: MetaInput = {}): Decision {
+  return decideFor(nodes, primitive('web', meta));
 }
 
 describe('a probe', () => {
@@ -39,7 +63,7 @@ describe('a probe', () => {
   ])('that finds that %s says that it does not run, and bars the node', (_, exitCode) => {
     const decision = decideOn([
       { name: 'a', history: [record('web', { exitCode, expectedExitCode: 7 })] },
-      { name: 'b', history: [past('web', 'stopped')] },
+      { name: 'b', history: [record('web', {})] },
     ]);
     expect(placesOf(decision, 'web')).toEqual([]);
     expect(decision.placements[0]?.node).toBe('b');
@@ -52,21 +76,19 @@ describe('a probe', () => {
     const failed = record('web', { exitCode: 1, expectedExitCode: 7, status: 4 });
     const decision = decideOn([
       { name: 'a', history: [failed] },
-      { name: 'b', history: [past('web', 'stopped')] },
+      { name: 'b', history: [record('web', {})] },
     ]);
     expect(placesOf(decision, 'web')).toEqual(['started on a']);
   });
 
   test('under way on one node does not tie a copy of a clone to that node', () => {
     const pending = record('w', { callId: -1, exitCode: 193, status: -1 });
-    const decision = decide(
-      smallCluster({
-        nodes: [
-          { name: 'a', history: [pending] },
-          { name: 'b', history: [past('w', 'started')] },
-        ],
-        resources: [clone('c', primitive('w'), { max: 1 })],
-      }),
+    const decision = decideFor(
+      [
+        { name: 'a', history: [pending] },
+        { name: 'b', history: [record('w', { task: 'start', exitCode: 0, expectedExitCode: 0 })] },
+      ],
+      clone('c', primitive('w'), { max: 1 }),
     );
     expect(decision.placements.map(({ instance, node }) => `${instance} ${node}`)).toEqual([
       'w:0 b',
@@ -114,22 +136,4 @@ test('records of operations that say nothing about what runs are passed over', (
     },
   ]);
   expect(placesOf(decision, 'web')).toEqual([]);
-});
-
-test('what is complete needs no probes', () => {
-  const input = smallCluster({ nodes: [{ name: 'a' }], resources: [primitive('web')] });
-  const ids = (decision: Decision): readonly string[] => decision.steps.map((step) => step.id);
-  expect(ids(decide(input))).toContain('probe web on a');
-  expect(ids(decide({ ...input, isAllKnown: true }))).toEqual(['start web on a']);
-});
-
-test('a wish from outside bars a node, or draws to it, with its own reason', () => {
-  const nodes = [{ name: 'a' }, { name: 'b' }];
-  const input = smallCluster({ nodes, resources: [primitive('web')] });
-  const reason = { rule: 'restart-asked', resource: resourceId('web') } as const;
-  const barred = decide({ ...input, bans: [{ resource: 'web', node: 'a', reason }] });
-  expect(barred.placements[0]?.node).toBe('b');
-  const drawn = decide({ ...input, bans: [{ resource: 'web', node: 'b', reason, score: 5 }] });
-  expect(drawn.placements[0]?.node).toBe('b');
-  expect(drawn.candidates('web')[0]?.terms).toEqual([{ score: 5, reason }]);
 });
