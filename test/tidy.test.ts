@@ -3,7 +3,14 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { storedTexts } from '../src/model/stored-texts.ts';
 import { VERSION } from '../src/model/version.ts';
-import { bannedNames, type Floor, floors, layerPath, pureImports } from './tidy/floors.ts';
+import {
+  bannedNames,
+  type Floor,
+  featureImporters,
+  floors,
+  layerPath,
+  pureImports,
+} from './tidy/floors.ts';
 import { bannedIdentifiers, bannedLines, proseOf } from './tidy/plain-words.ts';
 import { fileSizes, functionSizes } from './tidy/sizes.ts';
 import { SourceCutter } from './tidy/source-text.ts';
@@ -110,6 +117,13 @@ describe('floors', () => {
         .map(({ target, isType }) => `${path} imports ${isType ? 'types of ' : ''}${target}`);
     });
     expect(found).toEqual([]);
+  });
+
+  test('outside the features only the registries import a feature', () => {
+    const found = product
+      .filter(({ path }) => !path.startsWith('src/features/'))
+      .filter(({ imports }) => imports.some(({ target }) => /^src\/features\/.*\//.test(target)));
+    expect(found.map(({ path }) => path)).toEqual(featureImporters);
   });
 
   test('programs are run to their end by one module, and only what lives longer is started elsewhere', () => {

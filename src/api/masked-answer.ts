@@ -1,5 +1,5 @@
-import { unitOfTask } from '../features/tasks/model.ts';
 import { type AccessRole, includesRole } from '../model/access.ts';
+import { featureModels } from '../model/feature-model.ts';
 import { maskSecrets, SECRET_MASK, withTexts } from '../model/mask-secrets.ts';
 import { withoutSecrets } from '../model/redactor.ts';
 import type { ApiResponse } from './requests.ts';
@@ -23,7 +23,7 @@ function shownText(text: string, keys: readonly string[]): string {
   const [above, key] = [keys.at(-2), keys.at(-1)];
   const isCommand =
     (above === 'parameters' && (key === 'command' || key === 'environment')) ||
-    (above === 'tasks' && key === 'run' && unitOfTask({ run: text }) === undefined) ||
+    featureModels.some((feature) => feature.isCommandLine?.(keys, text)) ||
     (above === 'fit' && key === 'check');
   if (isCommand || above === 'environment') return SECRET_MASK;
   // Most texts of a large status are names.

@@ -1,17 +1,14 @@
 import type { Reason } from '../model/reason.ts';
+import { featureStatuses } from './feature-status.ts';
 import type { StatusReport } from './requests.ts';
 import type { ProblemCode, Severity, StatusProblem } from './status-problem.ts';
 
 const severities: readonly Severity[] = ['critical', 'warning', 'note'];
 
 /** These usually end by themselves once the resources run. */
-const consequences: readonly ProblemCode[] = [
-  'service-down',
-  'farm-down',
-  'farm-back-end',
-  'task-failed',
-  'task-late',
-];
+const consequences: readonly ProblemCode[] = featureStatuses.flatMap(
+  (feature) => feature.consequences ?? [],
+);
 
 /** The worst first, and of equally bad ones the causes before their consequences: only the first few are shown. */
 export function inOrderOfUrgency(

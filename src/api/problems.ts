@@ -1,8 +1,4 @@
 import { sortedTexts } from '../base/order.ts';
-import { coordinationProblems } from '../features/coordination/problems.ts';
-import { farmProblems } from '../features/farms/problems.ts';
-import { serviceProblems } from '../features/services/problems.ts';
-import { taskProblems } from '../features/tasks/problems.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { spanText } from '../model/duration.ts';
 import { listText } from '../model/reason-text.ts';
@@ -13,6 +9,7 @@ import { unsteadyNodes } from '../model/unsteady.ts';
 import { clockProblems } from './clock-problems.ts';
 import { connectionProblems } from './connection-problems.ts';
 import { downProblem } from './down-problem.ts';
+import { featureStatuses } from './feature-status.ts';
 import { fencingProblems } from './fencing-problems.ts';
 import { linkProblems, singlePathProblems } from './link-problems.ts';
 import { interimProblem, ownProblems } from './own-problems.ts';
@@ -48,11 +45,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...connectionProblems(status),
     ...missingNodeProblems(status),
     ...fencingProblems(status),
-    ...coordinationProblems(status),
-    ...serviceProblems(status),
-    ...farmProblems(status),
-    ...alertProblems(status),
-    ...taskProblems(status),
+    ...featureStatuses.flatMap((feature) => feature.problems(status)),
     ...readinessProblems(status),
     ...resourceProblems(status),
     ...linkProblems(status),
@@ -125,16 +118,6 @@ function twoNodeProblem({ raft, self, twoNode }: StatusReport): StatusProblem | 
   const what = mayGoAlone ? 'will continue alone soon' : 'must not continue alone';
   const next = mayGoAlone ? 'holdfast fence status' : override;
   return problem('critical', 'no-quorum', undefined, `no quorum: ${self} ${what}: ${text}`, next);
-}
-
-/** An administrator who relies on alerts must see that they fail. */
-function alertProblems({ alerts = [], wallMs }: StatusReport): readonly StatusProblem[] {
-  return alerts.flatMap(({ id, status }) => {
-    if (status?.trouble === undefined) return [];
-    const { sinceMs, reason } = status.trouble;
-    const text = `alert ${id} has failed for ${spanText(wallMs - sinceMs)}: ${reason}`;
-    return [problem('warning', 'alert-failing', id, text, `holdfast alert test ${id}`)];
-  });
 }
 
 function memberProblems(status: StatusReport): readonly StatusProblem[] {

@@ -1,9 +1,3 @@
-import type { AlertConfig, AlertResult, AlertStatus } from '../features/alerts/model.ts';
-import type { CoordinationReport } from '../features/coordination/problems.ts';
-import type { FarmReport } from '../features/farms/problems.ts';
-import type { Catalog } from '../features/services/model/catalog.ts';
-import type { ServiceReport } from '../features/services/problems.ts';
-import type { TaskReport } from '../features/tasks/problems.ts';
 import type { AgentMetadata } from '../model/agent-metadata.ts';
 import type { AuditRecord } from '../model/audit.ts';
 import type { ClusterConfig, DefaultsConfig } from '../model/config.ts';
@@ -137,7 +131,14 @@ export interface LocalReport {
 /** Answered from what a node has kept, not from its state. */
 export type DecisionRequest = Extract<ApiRequest, { readonly kind: 'decisions' | 'decision' }>;
 
-export type ApiResponse =
+/** A feature with answers of its own adds a field with their type. */
+export interface ApiResponses {
+  readonly core: CoreResponse;
+}
+
+export type ApiResponse = ApiResponses[keyof ApiResponses];
+
+type CoreResponse =
   | HostResponse
   | BegunCommand
   | { readonly kind: 'local'; readonly local: LocalReport }
@@ -200,23 +201,11 @@ export type ApiResponse =
       /** Only the asked node knows these so far, because it has no quorum. They have no number yet. */
       readonly unreported?: readonly ClusterEvent[];
     }
-  /** By node. If a node does not answer, its result has the reason. */
-  | {
-      readonly kind: 'alert-test';
-      readonly results: readonly (AlertResult & { readonly node: NodeId })[];
-    }
   /** `silent`: nodes whose audit is missing. */
   | {
       readonly kind: 'audit';
       readonly records: readonly AuditRecord[];
       readonly silent: readonly NodeId[];
-    }
-  | {
-      readonly kind: 'catalog';
-      /** For how long this node has known no leader: then its state may be old. */
-      readonly ageMs: number;
-      /** Missing if the client has this version already. */
-      readonly catalog?: Catalog;
     }
   | { readonly kind: 'links'; readonly nodes: readonly NodeLinks[] }
   /** `version` grows with each change of the section; `value` is missing if the client has this version already. */
@@ -278,7 +267,10 @@ export interface InterimReport {
   readonly resources: readonly ResourceId[];
 }
 
-/** Everything that `status` and its kin show; computed by the asked node from its own applied state and view. */
+/**
+ * Everything that `status` and its kin show; computed by the asked node from its own applied state and view. Each feature
+ * adds its fields in its `problems.ts`.
+ */
 export interface StatusReport {
   readonly apiVersion: typeof API_VERSION;
   readonly version: string;
@@ -337,17 +329,7 @@ export interface StatusReport {
   readonly firstStarts?: readonly string[];
   /** Undefined: there is no fence device, and nothing was ever to be fenced. */
   readonly fencing?: FencingReport | undefined;
-  /** Undefined: there are none. `status` is undefined for an alert that was never sent. */
-  readonly alerts?: readonly AlertReport[];
-  /** Undefined: the cluster has no coordination service. */
-  readonly coordination?: CoordinationReport;
-  /** Undefined: there are none. */
-  readonly services?: readonly ServiceReport[];
-  /** Not there: the cluster has no load balancer farm. */
-  readonly farms?: readonly FarmReport[];
   readonly metrics?: readonly SectionMetric[];
-  /** Undefined: there are none. */
-  readonly tasks?: TaskReport;
   /** No order in flight and nothing left to order. */
   readonly settled: boolean;
   /** Whether this node's program may end without costing the others their quorum. */
@@ -356,13 +338,6 @@ export interface StatusReport {
   readonly trouble: readonly string[];
   /** The present time by the clock of the leader, as all times of the facts; ms since 1970. */
   readonly wallMs: number;
-}
-
-/** An alert as status shows it: without its secrets. */
-export interface AlertReport extends Pick<AlertConfig, 'id' | 'on' | 'nodes' | 'resources'> {
-  /** Its recipients. */
-  readonly where: string;
-  readonly status: AlertStatus | undefined;
 }
 
 export interface PeerReport {

@@ -1,8 +1,8 @@
-import { fitnessProblems } from '../features/fit/problems.ts';
 import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { explain, explainInstance } from '../model/explain.ts';
 import { isPending } from '../model/fencing.ts';
+import { unfitCopies } from '../model/fitness.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { nextStep } from '../model/next-step.ts';
 import { neededBy } from '../model/obstacles.ts';
@@ -264,4 +264,11 @@ function brief({ instance, resource, reason }: Assignment): {
 } {
   const statement = `${reasonText(reason)}, so ${instance} does not run`;
   return { statement, command: nextStep(reason, resource)?.command, causes: [reason] };
+}
+
+/** Copies that do not meet their conditions, and what that means for clients. */
+function fitnessProblems(facts: StatusReport['facts']): readonly StatusProblem[] {
+  return unfitCopies(facts).map(({ instance, text }) =>
+    problem('warning', 'resource-unfit', instance, text, `holdfast why ${primitiveOf(instance)}`),
+  );
 }

@@ -16,7 +16,14 @@ export interface StatusProblem {
   readonly remedies?: readonly Remedy[] | undefined;
 }
 
-export type ProblemCode =
+/** Each feature adds a field with its codes. */
+export interface ProblemCodes {
+  readonly core: CoreProblemCode;
+}
+
+export type ProblemCode = ProblemCodes[keyof ProblemCodes];
+
+export type CoreProblemCode =
   | 'no-quorum'
   | 'two-node'
   | 'no-leader'
@@ -67,18 +74,7 @@ export type ProblemCode =
   | 'fence-held'
   | 'fencing'
   | 'fence-device'
-  | 'unfenceable'
-  | 'alert-failing'
-  | 'coordination-down'
-  | 'coordination-server'
-  | 'coordination-servers'
-  | 'service-down'
-  | 'farm-down'
-  | 'farm-balancer'
-  | 'farm-back-end'
-  | 'farm-drained'
-  | 'task-failed'
-  | 'task-late';
+  | 'unfenceable';
 
 export function problem(
   severity: Severity,

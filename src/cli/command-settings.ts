@@ -1,4 +1,3 @@
-import { alertSettings } from '../features/alerts/config/settings.ts';
 import { optionsByPath } from '../model/config-file/option-paths.ts';
 import { cloneSettings } from '../model/settings/copies.ts';
 import { fenceDeviceSettings } from '../model/settings/fencing.ts';
@@ -6,6 +5,7 @@ import { nodeSettings } from '../model/settings/nodes.ts';
 import { monitorSettings, operationSettings } from '../model/settings/operations.ts';
 import { resourceSettings } from '../model/settings/resources.ts';
 import { byKey, meaningOf, type Setting } from '../model/settings/setting.ts';
+import { commandFeatures } from './feature-commands.ts';
 
 /** A key that a command takes as `KEY=VALUE`. */
 export interface CommandSetting {
@@ -33,8 +33,11 @@ const tables: Readonly<Record<string, Iterable<readonly [string, Setting]>>> = {
   'clone create': clone,
   'node set': byKey(nodeSettings),
   'fence set': byKey(fenceDeviceSettings),
-  'alert create': byKey(alertSettings),
-  'alert set': byKey(alertSettings),
+  ...Object.fromEntries(
+    commandFeatures
+      .flatMap(({ settings = {} }) => Object.entries(settings))
+      .map(([command, settings]) => [command, byKey(settings)]),
+  ),
 };
 
 /** The declared settings that a command changes; empty: none. */

@@ -3,6 +3,8 @@ import type { Config } from '@oclif/core/config';
 import { registry } from '../sections/registry.ts';
 import type { Section } from '../sections/section.ts';
 import type { ClusterCommand } from './cluster-command.ts';
+import { commandFeatures } from './feature-commands.ts';
+import { type LoadCommand, loadVerb } from './load-verbs.ts';
 
 export type CommandClass = Omit<Command.Class, 'prototype'> &
   (new (
@@ -13,12 +15,6 @@ export type CommandClass = Omit<Command.Class, 'prototype'> &
 /** The flags of a command: its own, then those that all of its kind have. */
 export function flagsOf({ flags, baseFlags }: CommandClass): Command.Class['flags'] {
   return { ...flags, ...baseFlags };
-}
-
-type Load = () => Promise<{ readonly default: unknown }>;
-
-interface NounFile {
-  readonly commands: Readonly<Record<string, CommandClass>>;
 }
 
 /** Commands of one word, each in the file of its name. */
@@ -37,21 +33,15 @@ const verbs: Readonly<Record<string, string>> = {
   tag: 'list add remove',
   attribute: 'list',
   rule: 'list prefer avoid never only together apart order add delete',
-  alert: 'list create set delete test',
   ticket: 'list grant revoke standby',
   config: 'show history rollback edit check diff schema',
   fence: 'status test history create set levels delete confirm',
-  task: 'list run resume skip stop history',
-  import: 'keepalived pacemaker crontab',
+  import: 'keepalived pacemaker',
   maintenance: 'on off',
   backup: 'create show restore',
   quorum: 'recover status override',
-  witness: 'add run join list leave',
   link: 'status set delete',
   cluster: 'destroy create init join status start stop upgrade token',
-  service: 'list register beat deregister watch maintenance',
-  farm: 'list status add remove drain',
-  tree: 'ls get set create delete stat watch export import reset',
 };
 
 /** Long commands with a file of their own, such as `commands/node/add.ts`. The others are in the file of their noun. */
@@ -59,48 +49,45 @@ const long: ReadonlySet<string> = new Set([
   ...['node add', 'node replace', 'attribute list', 'config edit', 'config check'],
   ...['resource list', 'resource create', 'resource set', 'resource delete', 'resource agents'],
   ...['resource describe', 'resource debug', 'import keepalived', 'import pacemaker'],
-  ...['import crontab', 'resource reinit'],
+  ...['resource reinit'],
   ...['backup create', 'backup show', 'backup restore'],
-  ...['service register', 'service beat', 'service deregister', 'service watch'],
-  ...['tree watch', 'tree export', 'tree import', 'tree reset'],
   ...(verbs.cluster ?? '').split(' ').map((verb) => `cluster ${verb}`),
 ]);
 
-const featureOf: Readonly<Record<string, string>> = {
-  alert: 'alerts',
-  farm: 'farms',
-  service: 'services',
-  task: 'tasks',
-  tree: 'coordination',
-  witness: 'witness',
-};
-
-function loadVerb(noun: string, verb: string): Load {
-  const feature = verb === 'crontab' ? 'tasks' : featureOf[noun];
-  if (feature !== undefined) {
-    if (long.has(`${noun} ${verb}`)) return () => import(`../features/${feature}/cli/${verb}.ts`);
-    return async () => {
-      const { commands } = (await import(`../features/${feature}/cli/commands.ts`)) as NounFile;
-      return { default: commands[verb] };
-    };
-  }
+function loadOf(noun: string, verb: string): LoadCommand {
   if (long.has(`${noun} ${verb}`)) return () => import(`./commands/${noun}/${verb}.ts`);
-  return async () => {
-    const { commands } = (await import(`./commands/${noun}-commands.ts`)) as NounFile;
-    return { default: commands[verb] };
-  };
+  return loadVerb(verb, () => import(`./commands/${noun}-commands.ts`));
 }
 
+type Entry = readonly [words: string, load: LoadCommand];
+
 /** Every command by its words. Each file is loaded only when its command is run. */
-export const commandTable: ReadonlyMap<string, Load> = new Map<string, Load>([
-  ...single.split(' ').map((word) => [word, () => import(`./commands/${word}.ts`)] as const),
-  ...Object.entries(verbs).flatMap(([noun, list]) =>
-    list.split(' ').map((verb) => [`${noun} ${verb}`, loadVerb(noun, verb)] as const),
-  ),
+export const commandTable: ReadonlyMap<string, LoadCommand> = new Map([
+  ...withFeatures([
+    ...single.split(' ').map((word): Entry => [word, () => import(`./commands/${word}.ts`)]),
+    ...Object.entries(verbs).flatMap(([noun, list]) =>
+      list.split(' ').map((verb): Entry => [`${noun} ${verb}`, loadOf(noun, verb)]),
+    ),
+  ]),
   ...registry.flatMap(commandsOf),
 ]);
 
-function commandsOf({ name, requests, commandLines = [] }: Section): readonly [string, Load][] {
+/** Adds the commands of the features, each after the others of its noun. */
+function withFeatures(general: readonly Entry[]): readonly Entry[] {
+  const all = [...general];
+  const endOf = (noun: string | undefined): number | undefined => {
+    const last = all.findLastIndex(([words]) => words.startsWith(`${noun} `));
+    return last < 0 ? undefined : last + 1;
+  };
+  for (const { commands, after } of commandFeatures) {
+    for (const entry of Object.entries(commands)) {
+      all.splice(endOf(entry[0].split(' ')[0]) ?? endOf(after?.list) ?? all.length, 0, entry);
+    }
+  }
+  return all;
+}
+
+function commandsOf({ name, requests, commandLines = [] }: Section): readonly Entry[] {
   return commandLines.map((line) => [
     line.words,
     async () => {

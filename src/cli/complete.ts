@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { featureStatuses } from '../api/feature-status.ts';
 import { ControlClient } from '../client/control-client.ts';
 import { socketPath } from '../client/socket-file.ts';
 import type { Candidates, CompletionTable } from './completion-table.ts';
@@ -44,14 +45,15 @@ async function candidates(kind: Candidates): Promise<readonly Candidate[]> {
       by: invoker(),
       timeoutMs: answerTimeoutMs,
     });
-    if (kind === 'tasks') {
-      const { tasks = [] } = (await client.config()).config;
-      return tasks.map(({ id }) => ({ word: id }));
+    const own = featureStatuses.find((it) => `${it.names?.argument}s` === kind)?.names;
+    if (own !== undefined) {
+      const words =
+        'inConfig' in own
+          ? own.inConfig((await client.config()).config)
+          : own.inStatus(await client.status());
+      return words.map((word) => ({ word }));
     }
     const status = await client.status();
-    if (kind === 'alerts') return (status.alerts ?? []).map(({ id }) => ({ word: id }));
-    if (kind === 'services')
-      return (status.services ?? []).map(({ service }) => ({ word: service }));
     if (kind !== 'resources')
       names.push(...nodeNames(status).map((word) => ({ word, meaning: 'node' })));
     if (kind !== 'nodes')

@@ -1,3 +1,4 @@
+import { featureStatuses } from '../api/feature-status.ts';
 import { type CommandSetting, commandSettings } from './command-settings.ts';
 import { type CommandClass, commandTable, flagsOf } from './command-table.ts';
 import { loadCommand } from './dispatch.ts';
@@ -8,11 +9,10 @@ export type Candidates =
   | 'nodes'
   | 'resources'
   | 'nodes and resources'
-  | 'alerts'
-  | 'services'
-  | 'tasks'
   | 'agents'
-  | 'files';
+  | 'files'
+  /** The names of a feature, by the plural of their argument: `tasks`. */
+  | `${string}s`;
 
 export interface CompletedFlag {
   /** With its dashes. */
@@ -45,15 +45,15 @@ export interface CompletionTable {
 const candidatesOf: Readonly<Record<string, Candidates>> = {
   node: 'nodes',
   resource: 'resources',
-  alert: 'alerts',
-  service: 'services',
-  task: 'tasks',
   agent: 'agents',
   file: 'files',
   group: 'resources',
   out: 'files',
   pacemaker: 'files',
   'pacemaker-batch': 'files',
+  ...Object.fromEntries(
+    featureStatuses.flatMap(({ names }) => (names ? [[names.argument, `${names.argument}s`]] : [])),
+  ),
 };
 
 export async function completionTable(): Promise<CompletionTable> {

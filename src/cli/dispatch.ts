@@ -2,6 +2,7 @@ import { Config } from '@oclif/core/config';
 import { nearestWord } from '../base/nearest-word.ts';
 import { VERSION } from '../model/version.ts';
 import { aliases, type CommandClass, commandTable } from './command-table.ts';
+import { commandFeatures } from './feature-commands.ts';
 import { WAIT_DEFAULT } from './flags.ts';
 import { UserError } from './user-error.ts';
 
@@ -13,9 +14,6 @@ export type CommandLine =
 
 /** The flag of `holdfast help --all`, and the topic that it shows. */
 export const ALL_COMMANDS = '--all';
-
-/** Nouns without the verb `create`. */
-const writtenInFile: readonly string[] = ['service', 'farm', 'task'];
 
 const helpFlags: readonly string[] = ['--help', '-h'];
 
@@ -69,7 +67,7 @@ function unknownCommand(argv: readonly string[]): UserError {
     const message = `the command must come before its flags, not after ${noun}`;
     return new UserError('bad-request', message, `holdfast ${line.join(' ')}`);
   }
-  if (verb === 'create' && writtenInFile.includes(noun)) {
+  if (verb === 'create' && commandFeatures.some((it) => it.noun === noun && it.isWrittenInFile)) {
     const message = `a ${noun} is created in the configuration, under \`${noun}s:\``;
     return new UserError('bad-request', message, 'holdfast config edit');
   }

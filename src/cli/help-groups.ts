@@ -1,4 +1,5 @@
 import { registry } from '../sections/registry.ts';
+import { commandFeatures } from './feature-commands.ts';
 
 /** The commands of a normal week, in the order in which an administrator looks, understands and acts. */
 export const usualCommands: readonly string[] = [
@@ -16,47 +17,27 @@ export const usualCommands: readonly string[] = [
   'apply',
 ];
 
-/** The first words of all commands, by subject. */
-export const commandGroups: readonly (readonly [subject: string, words: readonly string[]])[] = [
-  [
-    'resources',
-    [
-      ...['resource', 'group', 'clone', 'template', 'tag', 'rule', 'defaults', 'ticket'],
-      ...['task', 'farm'],
-    ],
-  ],
-  [
-    'nodes',
-    [
-      ...['node', 'run', 'attribute', 'link', 'quorum', 'fence', 'leave', 'drill', 'agent'],
-      'witness',
-    ],
-  ],
-  [
-    'cluster',
-    [
-      ...['cluster', 'config', 'apply', 'set', 'maintenance', 'simulate', 'backup', 'import'],
-      ...['service', 'tree'],
-      ...sectionNouns(),
-    ],
-  ],
-  ['state', ['status', 'why', 'top', 'events', 'logs', 'timeline', 'relations', 'graph', 'audit']],
-  [
-    'tools',
-    [
-      'doctor',
-      'report',
-      'alert',
-      'check',
-      'metrics',
-      'query',
-      'wait',
-      'decision',
-      'replay',
-      'completion',
-    ],
-  ],
+export type HelpSubject = 'resources' | 'nodes' | 'cluster' | 'state' | 'tools';
+
+type CommandGroup = readonly [subject: HelpSubject, words: readonly string[]];
+
+const general: readonly (readonly [subject: HelpSubject, words: string])[] = [
+  ['resources', 'resource group clone template tag rule defaults ticket'],
+  ['nodes', 'node run attribute link quorum fence leave drill agent'],
+  ['cluster', 'cluster config apply set maintenance simulate backup import'],
+  ['state', 'status why top events logs timeline relations graph audit'],
+  ['tools', 'doctor report check metrics query wait decision replay completion'],
 ];
+
+/** The first words of all commands, by subject. */
+export const commandGroups: readonly CommandGroup[] = general.map(([subject, list]) => {
+  const words = list.split(' ');
+  for (const { noun, after } of commandFeatures.filter((it) => it.subject === subject)) {
+    const before = words.indexOf(after?.overview ?? '');
+    words.splice(before < 0 ? words.length : before + 1, 0, noun);
+  }
+  return [subject, subject === 'cluster' ? [...words, ...sectionNouns()] : words];
+});
 
 function sectionNouns(): readonly string[] {
   const words = registry.flatMap(({ commandLines = [] }) => commandLines.map((line) => line.words));

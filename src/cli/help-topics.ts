@@ -1,3 +1,5 @@
+import { sortedBy } from '../base/order.ts';
+import { commandFeatures } from './feature-commands.ts';
 import { wordsTopic } from './help-words.ts';
 
 /** Topics of `holdfast help`: terms in the output of `status`, and what to do in an emergency. */
@@ -33,26 +35,10 @@ export const helpTopics: ReadonlyMap<string, readonly string[]> = new Map([
       'holdfast audit shows who changed what, and which requests were denied.',
     ],
   ],
-  [
-    'coordination',
-    [
-      'A tree of data for applications: locks, leader election, shared configuration. Clients of ZooKeeper use it without changes. To turn it on, add to the configuration: coordination: {} for programs on the nodes, which connect to 127.0.0.1:2181, or coordination: { listen: [192.0.2.0/24] } for other machines, too.',
-      '',
-      'It runs on the voters of the cluster, or on the nodes in coordination.nodes, as the unit holdfast-coordination. A majority of them must run: with three nodes one may fail, with one or two none. To let it survive a failure, add a third node to the cluster, or name three nodes there.',
-      '',
-      'holdfast tree ls, get, set and others show and change the data. holdfast backup create saves it, holdfast backup restore FILE --tree restores it, and holdfast tree reset begins with an empty tree.',
-    ],
-  ],
-  [
-    'services',
-    [
-      'Names by which clients find what runs in the cluster. In the configuration: services: { web: { of: webs, port: 8080 } }. Instances that fail, move or stop leave the list immediately; before a planned stop they leave it first.',
-      '',
-      'With discovery: {} in the configuration, each node answers clients of Consul at 127.0.0.1:8500, and programs register themselves there or by holdfast service register. holdfast service watch NAME -- COMMAND runs a command after each change.',
-      '',
-      'holdfast service list shows every instance with its state. holdfast service maintenance takes some off the list while they continue to run.',
-    ],
-  ],
+  ...sortedBy(
+    commandFeatures.flatMap(({ topics = {} }) => Object.entries(topics)),
+    ([topic]) => topic,
+  ),
   [
     'files',
     [

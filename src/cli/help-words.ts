@@ -1,4 +1,5 @@
-import type { ProblemCode } from '../api/status-problem.ts';
+import { featureStatuses } from '../api/feature-status.ts';
+import type { CoreProblemCode } from '../api/status-problem.ts';
 import type { NodeState, NodeView } from '../screen/node-view.ts';
 import type { ResourceState } from '../screen/resource-view.ts';
 import type { TicketView } from './render/ticket-lines.ts';
@@ -69,7 +70,7 @@ const others: Readonly<Record<string, string>> = {
 };
 
 /** The problem codes in the JSON output of status and check. */
-const problems: Readonly<Record<ProblemCode, string>> = {
+const problems: Readonly<Record<CoreProblemCode, string>> = {
   'no-quorum': 'too few voters are reachable, or able to write: nothing can be started or changed.',
   'two-node': 'of two voters, the loss of the other one would stop this one too.',
   'no-leader': 'the voters are electing a leader, which takes about a second.',
@@ -123,18 +124,6 @@ const problems: Readonly<Record<ProblemCode, string>> = {
   'node-leaving': 'a node is shutting down: its resources move away first.',
   'quorum-at-risk': 'nodes are missing, and the loss of one more voter would stop the cluster.',
   'cluster-stopped': 'the whole cluster was stopped: holdfast cluster start.',
-  'alert-failing': 'an alert could not be delivered.',
-  'coordination-down': 'too few nodes run the coordination service, so it serves no clients.',
-  'coordination-server': 'a node does not run the coordination service as it should.',
-  'coordination-servers':
-    'the coordination service runs on one or two nodes, and stops if one fails.',
-  'service-down': 'clients find no working instance of a service.',
-  'farm-down': 'no back end of a load balancer farm works.',
-  'farm-balancer': 'a balancer does not follow the configuration of its farm.',
-  'farm-back-end': 'a back end of a farm does not work.',
-  'farm-drained': 'a back end of a farm was drained on request.',
-  'task-failed': 'the last due time of a task was not carried out.',
-  'task-late': 'a task is due, and no node can run it.',
   'fence-failed': 'no device could switch a node off.',
   'fence-held': 'too many nodes were to be fenced at the same time; some of them wait.',
   fencing: 'a node is being fenced.',
@@ -145,6 +134,7 @@ const problems: Readonly<Record<ProblemCode, string>> = {
 /** Every word for a state that any output uses, and what it means. */
 export const helpWords: ReadonlyMap<string, string> = new Map([
   ...Object.entries(problems),
+  ...featureStatuses.flatMap(({ meanings }) => Object.entries<string>(meanings)),
   ...Object.entries({ ...others, ...tickets, ...resources, ...votes, ...nodes }),
 ]);
 

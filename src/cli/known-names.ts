@@ -1,7 +1,7 @@
 import type { StatusReport } from '../api/requests.ts';
 import { nearestWord } from '../base/nearest-word.ts';
-import { farmOf } from '../features/farms/model.ts';
 import type { ClusterConfig, ResourceConfig } from '../model/config.ts';
+import { featureModels } from '../model/feature-model.ts';
 import { primitiveOf } from '../model/ids.ts';
 import { UserError } from './user-error.ts';
 
@@ -24,13 +24,13 @@ export function nodeNames(status: StatusReport): readonly string[] {
   return status.facts.members.map(({ node }) => node);
 }
 
-/** Refuses to change a part of a farm: the farm decides how that is. */
-export function checkChangeable({ farms }: ClusterConfig, resource: string): void {
-  const found = farmOf(farms, resource);
-  if (found === undefined || found.part === 'farm') return;
-  const { name } = found.farm;
-  const hint = `change \`farms: ${name}:\` in the configuration, or act on ${name} as a whole`;
-  throw new UserError('unsafe', `${resource} belongs to the farm ${name}`, hint);
+/** Refuses to change a resource that a feature has made, such as a part of a farm. */
+export function checkChangeable(config: ClusterConfig, resource: string): void {
+  const [owner] = featureModels.flatMap((feature) => feature.ownerOf?.(config, resource) ?? []);
+  if (owner === undefined) return;
+  const { kind, key, name } = owner;
+  const hint = `change \`${key}: ${name}:\` in the configuration, or act on ${name} as a whole`;
+  throw new UserError('unsafe', `${resource} belongs to the ${kind} ${name}`, hint);
 }
 
 /** Refuses an unknown name, with the most similar known one. */

@@ -31,15 +31,12 @@ export async function refuseLateProblems(
 ): Promise<void> {
   // Without the right to see secrets all of them are masks.
   const seesSecrets = mayAsk('GET', '/v1/config/revisions/1');
-  const zones =
-    config.tasks === undefined
-      ? []
-      : (await import('../features/tasks/calendar/zone-problems.ts')).zoneProblems(config);
+  const { zoneProblems } = await import('../host/zone-problems.ts');
   const found = [
     ...masksForSecrets(config, seesSecrets ? present?.config : undefined),
     ...addressProblems(config, present?.members ?? [], present?.config),
     ...emptyParameters(config, present?.config),
-    ...zones,
+    ...zoneProblems(config),
   ];
   if (found.length === 0) return;
   throw invalidConfig(name, problemsAt(text, found, name));

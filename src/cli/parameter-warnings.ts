@@ -1,17 +1,15 @@
 import { canonicalJson } from '../base/canonical-json.ts';
 import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient } from '../client/control-client.ts';
-import { oversizedTasks } from '../features/tasks/config/oversized-tasks.ts';
-import { tasksById, unitOfTask } from '../features/tasks/model.ts';
 import { agentName } from '../model/agent-spec.ts';
 import { cloneMeta, cloneShapeOf } from '../model/clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../model/config.ts';
-import { doubtfulCommands } from '../model/config-file/doubtful-commands.ts';
 import { earlyAddressStops } from '../model/config-file/early-address-stop.ts';
 import { fencingDoubt } from '../model/config-file/unproven-fencing.ts';
 import { instanceId, type NodeId } from '../model/ids.ts';
 import { lackLines } from '../model/readiness/lacks.ts';
 import { allPrimitives, primitiveById } from '../model/resources.ts';
+import { commandFeatures } from './feature-commands.ts';
 import { lacksWith } from './lacks-with.ts';
 import { unstoppableWarnings } from './unstoppable-warnings.ts';
 
@@ -28,19 +26,15 @@ export async function parameterWarnings(
   after: ClusterConfig,
 ): Promise<readonly string[]> {
   const fresh = allPrimitives(after).filter((primitive) => isNew(primitive, before));
-  const tasks = (after.tasks ?? []).filter(({ id, run }) => tasksById(before).get(id)?.run !== run);
+  const ofFeatures = await Promise.all(
+    commandFeatures.flatMap((feature) => feature.doubts?.(before, after) ?? []),
+  );
   const lines = [
     ...unstoppableWarnings(after, new Set(fresh.map(({ id }) => id))),
     ...fencingWarnings(before, after),
-    ...[...oversizedTasks(after), ...doubtfulCommands({ tasks })].map(
-      ({ path, message, hint }) => `${path[1]}: ${message}; ${hint}`,
-    ),
+    ...ofFeatures.flatMap((found) => found.lines),
     ...earlyAddressStops(after).map(({ message, hint }) => `${message}; ${hint}`),
   ];
-  const units = tasks.flatMap((task) => {
-    const agent = unitOfTask(task);
-    return agent === undefined ? [] : [{ id: task.id, agent: `systemd:${agent}` }];
-  });
   let members: readonly NodeId[] | undefined;
   for (const { id, agent, parameters } of fresh.slice(0, ASKED_MAX)) {
     try {
@@ -57,7 +51,7 @@ export async function parameterWarnings(
       return lines; // No agent answers. The command itself will report that.
     }
   }
-  for (const { id, agent } of units.slice(0, ASKED_MAX)) {
+  for (const { id, agent } of ofFeatures.flatMap(({ agents }) => agents).slice(0, ASKED_MAX)) {
     const answer = client.ask('check-agent', { agent, parameters: {}, meta: undefined });
     const { doubts } = await answer.catch(withoutDoubts);
     lines.push(...doubts.map((doubt) => `${id}: ${doubt}`));

@@ -1,13 +1,13 @@
 import { awaitsPromotion, lacksPrimary } from '../api/primary-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import type { ControlClient } from '../client/control-client.ts';
-import { waitForCoordination } from '../features/coordination/cli/wait-for-coordination.ts';
 import { primitiveOf, resourceId } from '../model/ids.ts';
 import { withSafeAdvice } from '../model/pgsql-agent.ts';
 import { listText } from '../model/reason-text.ts';
 import type { Failure } from '../model/status.ts';
 import { partsOf } from '../screen/resource-view.ts';
 import { ChangeEffects, type Shortfall } from './change-effects.ts';
+import { commandFeatures } from './feature-commands.ts';
 import { withCauses } from './missing-resources.ts';
 import type { RelationBranch } from './render/relation-lines.ts';
 import { UserError } from './user-error.ts';
@@ -55,7 +55,9 @@ export async function waitForResult(
   const { shortfalls } = effectsIn(status);
   const [first] = shortfalls;
   if (first === undefined) {
-    await waitForCoordination(client, { before, status, isFile, endsAt, waitMs });
+    for (const feature of commandFeatures) {
+      await feature.waitAfterChange?.(client, { before, status, isFile, endsAt, waitMs });
+    }
     return status;
   }
   const { text, hint } = await explained(client, first);

@@ -14,7 +14,6 @@ import type {
   ReportPart,
 } from '../api/host-questions.ts';
 import type { ApiResponse, StatusReport } from '../api/requests.ts';
-import type { Catalog } from '../features/services/model/catalog.ts';
 import type { SavedState } from '../model/saved-state.ts';
 import { ClusterError } from './cluster-error.ts';
 import { type Exchange, exchange } from './exchange.ts';
@@ -129,14 +128,6 @@ export class ControlClient {
     const { answer, clock, node } = await asked;
     if (answer.kind !== kind) throw new ClusterError('internal', `unexpected answer from ${node}`);
     return { value: answer as Extract<HostAnswer, { readonly kind: K }>, clock };
-  }
-
-  /** Where clients find the services now. */
-  async catalog(): Promise<Catalog> {
-    const { catalog } = await this.ask('catalog', {});
-    // Only a client that names its version can have it already.
-    if (catalog !== undefined) return catalog;
-    throw new ClusterError('internal', 'the answer of the agent has no catalog');
   }
 
   removeNode(node: string): Promise<DoneAnswer> {

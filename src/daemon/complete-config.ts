@@ -17,8 +17,9 @@ export async function completeConfig(
   const { notRunYet } = await import('../model/config-file/not-run-yet.ts');
   const { masksForSecrets } = await import('../model/config-file/masks-for-secrets.ts');
   const { addressProblems } = await import('../model/config-file/check-addresses.ts');
+  const { zoneProblems } = await import('../host/zone-problems.ts');
   // The next leader may be this node.
-  const zones = written.tasks === undefined ? [] : await unknownZones(written);
+  const zones = zoneProblems(written);
   const before = state.config;
   const members = state.members().map(({ node }) => node);
   const asked = await withAskedNodes(written, before, members, agents);
@@ -35,11 +36,6 @@ export async function completeConfig(
       ...late,
     ],
   };
-}
-
-async function unknownZones(config: ClusterConfig): Promise<readonly LateProblem[]> {
-  const { zoneProblems } = await import('../features/tasks/calendar/zone-problems.ts');
-  return zoneProblems(config);
 }
 
 /**

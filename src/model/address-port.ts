@@ -13,3 +13,9 @@ export function readAddressPort(text: string, usualPort = 0): AddressPort | unde
   const isRight = (isIpv4(address) || isIpv6(address)) && port > 0 && port < 65_536;
   return isRight ? { address, port } : undefined;
 }
+
+/** `192.0.2.31:389`, `[2001:db8::1]:389`; without a port only the address. */
+export function addressText({ address, port }: AddressPort): string {
+  if (port === 0) return address;
+  return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
+}

@@ -1,9 +1,3 @@
-import type { AlertConfig } from '../features/alerts/model.ts';
-import type { CoordinationConfig } from '../features/coordination/model.ts';
-import type { FarmConfig } from '../features/farms/model.ts';
-import type { DiscoveryConfig } from '../features/services/model/discovery.ts';
-import type { ServiceConfig } from '../features/services/model.ts';
-import type { TaskConfig } from '../features/tasks/model.ts';
 import type { AgentSpec } from './agent-spec.ts';
 import type { Condition } from './condition.ts';
 import type { FencingConfig } from './fencing.ts';
@@ -17,7 +11,10 @@ import { type Complete, complete, type Given } from './settings/setting.ts';
 
 export { FOREVER_MS, UNLIMITED } from './settings/setting.ts';
 
-/** What people wrote: the whole configuration of a cluster, complete with its defaults. */
+/**
+ * What people wrote: the whole configuration of a cluster, complete with its defaults. Each feature adds its fields in its
+ * `model.ts`.
+ */
 export interface ClusterConfig {
   readonly name: string;
   readonly options: ClusterOptions;
@@ -33,18 +30,6 @@ export interface ClusterConfig {
   readonly defaults?: DefaultsConfig;
   /** Undefined: no fence device is configured. */
   readonly fencing?: FencingConfig | undefined;
-  /** Who is notified of events. */
-  readonly alerts?: readonly AlertConfig[];
-  /** Undefined: the cluster has no coordination service. */
-  readonly coordination?: CoordinationConfig;
-  /** What clients find by its name, in addition to what programs register. */
-  readonly services?: readonly ServiceConfig[];
-  /** Undefined: clients cannot ask for services. */
-  readonly discovery?: DiscoveryConfig;
-  /** Load balancer farms. Their resources and rules are among the others (`farmParts`). */
-  readonly farms?: readonly FarmConfig[];
-  /** Commands that the cluster runs at given times. */
-  readonly tasks?: readonly TaskConfig[];
   /** The rules that place tasks; `rules` has all others. */
   readonly taskRules?: readonly Rule[];
 }

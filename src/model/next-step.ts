@@ -1,6 +1,6 @@
-import { farmOfOnRule } from '../features/farms/model.ts';
 import { causeKindOf, causeKinds, inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
+import { settingOfRule } from './feature-model.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
 import { reinitCommand } from './pgsql-agent.ts';
 import type { Reason, ReasonOf } from './reason.ts';
@@ -29,7 +29,7 @@ const online = ({ node }: { readonly node: string }): Step => fix(`node online $
 const fenceStatus = (): Step => look('fence status');
 const showConfig = (): Step => look('config show');
 const deleteRule = ({ id }: { readonly id: string }, resource: ResourceId): Step =>
-  farmOfOnRule(id, resource) === undefined ? fix(`rule delete ${id}`) : showConfig();
+  settingOfRule(id, resource) === undefined ? fix(`rule delete ${id}`) : showConfig();
 
 /** The command that would end a cause, or show more about it; undefined where nothing is to be done. */
 export function nextStep(reason: Reason, resource: ResourceId): NextStep | undefined {

@@ -1,10 +1,10 @@
+import { featureStatuses } from '../api/feature-status.ts';
 import { isAtRisk, presentSurvival } from '../api/present-survival.ts';
 import { problemsOf } from '../api/problems.ts';
 import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { nodesInReach } from '../api/seen-status.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
-import { servingNodes } from '../features/coordination/problems.ts';
 import { spanText } from '../model/duration.ts';
 import { highestLoad, loadText } from '../model/load.ts';
 import { counted, listText } from '../model/reason-text.ts';
@@ -50,8 +50,7 @@ export function statusScreen(status: StatusReport, screen: Screen): string {
     '',
     ...notes.slice(0, notesMax).flatMap((note) => noteLines(note, screen)),
     ...more(notes.length - notesMax, 'more note', screen),
-    ...coordinationLines(status, screen),
-    ...taskLine(status, screen),
+    ...featureLines(status, screen),
     failoverLine(status, screen),
   ];
   return lines.join('\n');
@@ -125,34 +124,14 @@ function noteLines(
   return [...lines, ...more];
 }
 
-function coordinationLines(status: StatusReport, { width, paint }: Screen): readonly string[] {
-  const text = coordinationText(status);
-  return text === undefined ? [] : [paint('dim', cut(text, width))];
-}
-
-/** Undefined: the cluster has no coordination service. */
-export function coordinationText(status: StatusReport): string | undefined {
-  if (status.coordination === undefined) return undefined;
-  const { port, servers } = status.coordination;
-  // The servers report through the log of the cluster.
-  if (quorumState(status) === 'lost')
-    return `coordination service: unknown without a quorum, port ${port}`;
-  const serving = servingNodes(status);
-  const leader = serving.find(({ state }) => state === 'leads')?.node;
-  const led = leader === undefined ? 'no leader' : `leader ${leader}`;
-  return `coordination service: ${serving.length} of ${counted(servers.length, 'node', 'nodes')}, ${led}, port ${port}`;
+function featureLines(status: StatusReport, { width, paint }: Screen): readonly string[] {
+  return featureStatuses
+    .flatMap((feature) => feature.line?.(status) ?? [])
+    .map((text) => paint('dim', cut(text, width)));
 }
 
 export function failoverLine(status: StatusReport, { width, paint }: Screen): string {
   return paint('dim', cut(failoverText(status), width));
-}
-
-function taskLine({ tasks }: StatusReport, { width, paint }: Screen): readonly string[] {
-  if (tasks === undefined) return [];
-  const { count, running, failed } = tasks;
-  const trouble = failed.length === 0 ? '' : `, ${failed.length} failed`;
-  const text = `${counted(count, 'task', 'tasks')}, ${running} running${trouble}: holdfast task list`;
-  return [paint('dim', cut(text, width))];
 }
 
 /** The times that follow from the present settings. */

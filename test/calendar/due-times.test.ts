@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { answerDue, isTimeZone, nextDue } from '../../src/features/tasks/calendar/due-times.ts';
+import { answerDue, nextDue } from '../../src/features/tasks/calendar/due-times.ts';
+import { isTimeZone } from '../../src/host/zone-problems.ts';
 import { resourceId } from '../../src/model/ids.ts';
 import { clockChanges, zones } from '../sim/tasks/clock-changes.ts';
 import { daily, duesBetween, eachMinutes, type Pattern } from '../sim/tasks/second-calendar.ts';

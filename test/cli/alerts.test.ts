@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { answerFor } from '../../src/api/masked-answer.ts';
-import type { AlertReport } from '../../src/api/requests.ts';
+import type { AlertReport } from '../../src/features/alerts/problems.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { FakeAgent } from './support/fake-agent.ts';
 import { type CommandEnd, runCommand } from './support/run-command.ts';

@@ -32,7 +32,7 @@ describe('completion', () => {
     asked.length = 0;
     const find = async (kind: Candidates): Promise<readonly Candidate[]> => {
       asked.push(kind);
-      return names[kind].map((word) => ({ word }));
+      return (names[kind] ?? []).map((word) => ({ word }));
     };
     const found = await completions(table, line.split(' '), find);
     return found.map(({ word }) => word);

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { StatusReport } from '../../src/api/requests.ts';
 import { resourceDetail } from '../../src/cli/render/detail.ts';
+import { coordinationText } from '../../src/features/coordination/problems.ts';
 import { instanceId, nodeId } from '../../src/model/ids.ts';
 import { colourPaint, paintFor, plainPaint } from '../../src/screen/paint.ts';
-import { coordinationText, statusScreen } from '../../src/screen/status-screen.ts';
+import { statusScreen } from '../../src/screen/status-screen.ts';
 import { expectGolden } from './support/golden.ts';
 import {
   calm,

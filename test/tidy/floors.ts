@@ -118,6 +118,7 @@ export const floors: readonly Floor[] = [
     folder: 'daemon',
     imports: [
       ...ground,
+      'sections',
       'api',
       'screen',
       'core/node',
@@ -207,8 +208,21 @@ export const featureLayers: Readonly<Record<string, string>> = {
   cli: 'cli',
 };
 
+/** The layer of each registry, `features/NAME.ts`. A registry has one line for each feature. */
+export const registryLayers: Readonly<Record<string, string>> = {
+  models: 'model',
+  configs: 'model',
+  sections: 'sections',
+  problems: 'api',
+  'node-parts': 'core/node',
+  ports: 'daemon',
+  commands: 'cli',
+};
+
 /** Where a file would be if it were sorted by its layer. */
 export function layerPath(path: string): string {
+  const [, registry] = /^src\/features\/([\w-]+)\.ts$/.exec(path) ?? [];
+  if (registry !== undefined) return `src/${registryLayers[registry]}/${path}`;
   const [, name = ''] = /^src\/features\/[\w-]+\/([\w-]+)(?:\.ts$|\/)/.exec(path) ?? [];
   const layer = featureLayers[name];
   return layer === undefined ? path : `src/${layer}/${path}`;
@@ -233,4 +247,26 @@ export const bannedNames: readonly { readonly pattern: RegExp; readonly instead:
   { pattern: /(?<![.\w])WeakRef\b/, instead: 'a Map' },
   { pattern: /(?<![.\w])Intl\b/, instead: 'order by code unit (base/order.ts)' },
   { pattern: /\.localeCompare\b/, instead: 'order by code unit (base/order.ts)' },
+];
+
+/** The files outside `features/` that still import a feature. Remove entries; add none. */
+export const featureImporters: readonly string[] = [
+  'src/api/host-questions.ts',
+  'src/core/node/duties.ts',
+  'src/core/node/expected-starts.ts',
+  'src/core/node/heart-link.ts',
+  'src/core/node/local-history.ts',
+  'src/core/node/node-io.ts',
+  'src/core/node/node-machine.ts',
+  'src/core/node/own-membership.ts',
+  'src/core/node/reads.ts',
+  'src/daemon/agent.ts',
+  'src/daemon/peer-requests.ts',
+  'src/host/host-view.ts',
+  'src/import/pacemaker/alerts-from.ts',
+  'src/model/command.ts',
+  'src/runtime/net/peer-codec.ts',
+  'src/runtime/net/peer-streams.ts',
+  'src/sections/registry.ts',
+  'src/sections/section.ts',
 ];

@@ -2,7 +2,6 @@ import { string } from '@oclif/core/args';
 import type { StatusReport } from '../../api/requests.ts';
 import { defined } from '../../base/assert.ts';
 import type { ControlClient } from '../../client/control-client.ts';
-import { releaseServer, removalWarnings } from '../../features/coordination/cli/release-server.ts';
 import { nodeId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
 import { type NodeView, nodeViews } from '../../screen/node-view.ts';
@@ -14,6 +13,7 @@ import { checkHarm } from '../check-harm.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
 import { confirm } from '../confirm.ts';
+import { commandFeatures } from '../feature-commands.ts';
 import { durationFlag, safeFlag, switchFlag, yesFlag } from '../flags.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { PartCommand } from '../part-command.ts';
@@ -299,7 +299,10 @@ class NodeRemove extends NodeCommand {
     }
     if (flags.leave) checkLeave(status, node);
     const member = status.facts.members.find((item) => item.node === node);
-    if (member?.presence !== 'joined') this.doubt(removalWarnings(status, node));
+    if (member?.presence !== 'joined') {
+      const warnings = commandFeatures.flatMap((it) => it.removalWarnings?.(status, node) ?? []);
+      this.doubt((await Promise.all(warnings)).flat());
+    }
     const leaves = flags.leave && member?.presence === 'joined';
     if (options.dryRun) {
       const would = await tryOut(
@@ -313,7 +316,9 @@ class NodeRemove extends NodeCommand {
       if (leaves) {
         const report = (line: string): void => this.logToStderr(line);
         const waitMs = Math.max(flags.wait ?? 0, LEAVE_MS);
-        await releaseServer(this.client, status, node, report);
+        for (const feature of commandFeatures) {
+          await feature.releaseNode?.(this.client, status, node, report);
+        }
         await powerNode(this.client, { node, action: 'leave', waitMs, report });
       }
       const done = await this.client.removeNode(node);

@@ -253,11 +253,13 @@ class RuleDelete extends ChangeCommand {
     }
     const { deleteRule } = await import('../../model/config-file/edit-config.ts');
     let near: string | undefined;
-    const { farmNames } = await import('../../features/farms/config/farm-resources.ts');
-    const edit = (text: string, { rules, farms }: ClusterConfig): string => {
-      if (rule !== undefined && farmNames(farms).has(rule)) {
-        const message = `rule ${rule} belongs to a farm, which needs it`;
-        throw new UserError('unsafe', message, 'holdfast farm list');
+    const { madeNames } = await import('../../model/config-file/feature-config.ts');
+    const edit = (text: string, config: ClusterConfig): string => {
+      const { rules } = config;
+      const maker = rule === undefined ? undefined : madeNames(config).get(rule);
+      if (maker !== undefined) {
+        const message = `rule ${rule} belongs to a ${maker}, which needs it`;
+        throw new UserError('unsafe', message, `holdfast ${maker} list`);
       }
       if (rule === undefined) {
         return rules

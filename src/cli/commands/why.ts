@@ -1,9 +1,8 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { lacksThatMatter } from '../../api/readiness-problems.ts';
+import type { StatusReport } from '../../api/requests.ts';
 import type { WhyAnswer } from '../../client/control-client.ts';
-import { taskSentence } from '../../features/tasks/cli/task-lines.ts';
-import { isTask, taskView } from '../../features/tasks/cli/task-views.ts';
 import { INFINITY_SCORE, type ResourceConfig } from '../../model/config.ts';
 import { explainNodes, type NodeVerdict } from '../../model/explain-nodes.ts';
 import { resourceId } from '../../model/ids.ts';
@@ -13,6 +12,7 @@ import { reasonText } from '../../model/reason-text.ts';
 import { primitivesOf, resourceById } from '../../model/resources.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';
 import { ClusterCommand } from '../cluster-command.ts';
+import { commandFeatures } from '../feature-commands.ts';
 import { switchFlag } from '../flags.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
 
@@ -46,11 +46,10 @@ export default class Why extends ClusterCommand {
   async run(): Promise<WhyResult> {
     const { args, flags } = await this.parse(Why);
     const status = await this.client.status();
-    const { resources, wallMs, facts } = status;
+    const { resources } = status;
     const isResource = resourceNames(resources).includes(args.resource);
-    if (!isResource && (await isTask(this.client, args.resource))) {
-      return await this.#whyTask(args.resource, wallMs, facts.level ?? 1);
-    }
+    const other = isResource ? undefined : await this.#whyOther(args.resource, status);
+    if (other !== undefined) return other;
     checkKnown('resource', args.resource, resourceNames(resources));
     const answer = await this.client.ask('why', { resource: args.resource });
     const found = resourceById(status, resourceId(args.resource));
@@ -65,16 +64,16 @@ export default class Why extends ClusterCommand {
     return { resource, explanation, placements, nodes, ...(lacks.length > 0 && { lacks }) };
   }
 
-  async #whyTask(name: string, wallMs: number, level: number): Promise<WhyResult> {
-    const view = await taskView(this.client, name, wallMs, level);
-    const { resource, explanation, placements } = await this.client.ask('why', { resource: name });
-    this.log(wrap(safeText(taskSentence(view, wallMs)), this.width).join('\n'));
-    const { run } = view.status ?? {};
-    const isWaiting = run?.spread?.nodes.every(({ taken }) => taken.length === 0) ?? !run;
-    if (isWaiting && explanation !== undefined) {
-      this.log(wrap(safeText(explanation.statement), this.width).join('\n'));
+  /** Explains what a feature places, such as a task. Undefined: no feature knows the name. */
+  async #whyOther(name: string, status: StatusReport): Promise<WhyResult | undefined> {
+    for (const feature of commandFeatures) {
+      const found = await feature.why?.(this.client, status, name);
+      if (found === undefined) continue;
+      for (const text of found.sentences) this.log(wrap(safeText(text), this.width).join('\n'));
+      const { resource, explanation, placements } = found.answer;
+      return { resource, explanation, placements, nodes: {} };
     }
-    return { resource, explanation, placements, nodes: {} };
+    return undefined;
   }
 }
 

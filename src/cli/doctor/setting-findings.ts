@@ -1,6 +1,6 @@
-import { farmOfOnRule } from '../../features/farms/model.ts';
 import { type ClusterConfig, INFINITY_SCORE, type Rule } from '../../model/config.ts';
 import { durationText, spanText } from '../../model/duration.ts';
+import { settingOfRule } from '../../model/feature-model.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { allPrimitives, resourceById } from '../../model/resources.ts';
 import type { Examination, Finding } from './finding.ts';
@@ -45,8 +45,8 @@ function ruleFindings(rule: Rule, nodes: readonly NodeId[], wallMs: number): rea
     return [setting('note', text, forget)];
   }
   const named = rule.kind === 'location' ? [rule.node] : rule.kind === 'only' ? rule.nodes : [];
-  const farm = rule.kind === 'only' ? farmOfOnRule(rule.id, rule.resource) : undefined;
-  const fix = farm === undefined ? forget : `holdfast config edit, and correct farms.${farm}.on`;
+  const source = rule.kind === 'only' ? settingOfRule(rule.id, rule.resource) : undefined;
+  const fix = source === undefined ? forget : `holdfast config edit, and correct ${source}`;
   return named
     .filter((node) => !nodes.includes(node))
     .map((node) =>

@@ -1,9 +1,16 @@
-import { farmNames } from '../../features/farms/config/farm-resources.ts';
+import { sortedBy } from '../../base/order.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import {
+  madeNames,
+  namedKeys,
+  type ServiceKey,
+  serviceKeys,
+} from '../../model/config-file/feature-config.ts';
 import { isRecord } from '../../model/config-file/fields.ts';
 import type { Plain } from '../../model/config-file/plain.ts';
 import { configSections } from '../../model/config-file/write-config.ts';
 import { ruleText } from '../../model/config-file/write-rules.ts';
+import { commandTable } from '../command-table.ts';
 
 /**
  * The commands that create a configuration in an empty cluster with the same name and nodes. The configuration is valid
@@ -12,7 +19,7 @@ import { ruleText } from '../../model/config-file/write-rules.ts';
  */
 export function commandLines(config: ClusterConfig): readonly string[] {
   const sections = configSections(config);
-  const ofFarms = farmNames(config.farms);
+  const made = madeNames(config);
   const part = (name: string): Plain => mapOf(sections[name]);
   const { devices, levels, ...fencing } = part('fencing');
   return [
@@ -35,14 +42,11 @@ export function commandLines(config: ClusterConfig): readonly string[] {
     ]),
     ...Object.entries(part('tags')).map(([name, list]) => ['tag', 'add', name, ...listOf(list)]),
     ...config.rules
-      .filter(({ id }) => !ofFarms.has(id))
+      .filter(({ id }) => !made.has(id))
       .map((rule) => ['rule', 'add', ruleText(rule)]),
-    ...entries(part('alerts')).map(([name, body]) => [
-      'alert',
-      'create',
-      name,
-      ...alertWords(body),
-    ]),
+    ...withCommands.flatMap(({ key, each }) =>
+      entries(part(key)).map(([name, body]) => [each, 'create', name, ...listPairs(body)]),
+    ),
     ...entries(mapOf(devices)).flatMap(deviceLines),
     ...Object.entries(mapOf(levels)).map(([node, list]) => [
       ...['fence', 'levels', node],
@@ -54,29 +58,33 @@ export function commandLines(config: ClusterConfig): readonly string[] {
     ...optionLines({
       ...part('options'),
       ...prefixed('fencing', fencing),
-      ...prefixed('coordination', servicePart(config.coordination, 'port', part('coordination'))),
-      ...prefixed('discovery', servicePart(config.discovery, 'domain', part('discovery'))),
+      ...Object.assign({}, ...serviceKeys.map((key) => serviceOptions(key, config, part(key.key)))),
     }),
   ]
     .map((words) => ['holdfast', ...words].map(quoted).join(' '))
     .concat(
-      Object.entries(withoutCommands).flatMap(([section, kind]) =>
-        Object.keys(part(section)).map((name) => `# ${kind} ${name}: holdfast config show`),
+      withoutCommands.flatMap(({ key, each }) =>
+        Object.keys(part(key)).map((name) => `# ${each} ${name}: holdfast config show`),
       ),
     );
 }
 
+const withCommands = namedKeys.filter(({ each }) => commandTable.has(`${each} create`));
+
 /** Parts of the file that no command creates: a comment says where to find them. */
-const withoutCommands = { bundles: 'bundle', farms: 'farm', services: 'service', tasks: 'task' };
+const withoutCommands = sortedBy(
+  [{ key: 'bundles', each: 'bundle' }, ...namedKeys.filter((key) => !withCommands.includes(key))],
+  ({ key }) => key,
+);
 
 /** With its defaults alone the service is there as soon as one of them is set. */
-function servicePart<Key extends string>(
-  service: Readonly<Record<Key, unknown>> | undefined,
-  key: Key,
+function serviceOptions(
+  { key, mainSetting }: ServiceKey,
+  config: ClusterConfig,
   body: Plain,
 ): Plain {
-  const isPlain = service !== undefined && Object.keys(body).length === 0;
-  return isPlain ? { [key]: service[key] } : body;
+  const isPlain = config[key] !== undefined && Object.keys(body).length === 0;
+  return prefixed(key, isPlain ? { [mainSetting]: mapOf(config[key])[mainSetting] } : body);
 }
 
 type Words = readonly string[];
@@ -122,8 +130,8 @@ function deviceLines([name, body]: readonly [string, Plain]): readonly Words[] {
   ];
 }
 
-/** Its lists need no brackets, unless there is a comma in them. */
-function alertWords(body: Plain): readonly string[] {
+/** `KEY=VALUE` for the commands of features: lists need no brackets, unless there is a comma in them. */
+function listPairs(body: Plain): readonly string[] {
   return Object.entries(body).flatMap(([key, value]) => {
     const list = listOf(value);
     const isPlain = list.length > 0 && !/[,[]/.test(list.join(''));

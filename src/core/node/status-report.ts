@@ -1,22 +1,11 @@
+import { featureStatuses } from '../../api/feature-status.ts';
 import type { FencingReport } from '../../api/fencing-report.ts';
 import {
-  type AlertReport,
   API_VERSION,
   type LinkReport,
   type PeerReport,
   type StatusReport,
 } from '../../api/requests.ts';
-import { sortedTexts } from '../../base/order.ts';
-import { channelText } from '../../features/alerts/model.ts';
-import { alerts } from '../../features/alerts/state.ts';
-import { coordinationPlan, plannedReport } from '../../features/coordination/node.ts';
-import { farmReports } from '../../features/farms/node.ts';
-import { type ServiceReport, troubleOf } from '../../features/services/problems.ts';
-import { catalogOf } from '../../features/services/state/catalog.ts';
-import { services } from '../../features/services/state.ts';
-import type { TaskEnd } from '../../features/tasks/model.ts';
-import { LATE_MS } from '../../features/tasks/state/task-leader.ts';
-import { tasks } from '../../features/tasks/state.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { canFence, mayLookAt, noFencing } from '../../model/fencing.ts';
 import { firstStarts } from '../../model/first-start.ts';
@@ -76,11 +65,7 @@ export function statusReport(
     bans: planned?.plan.bans ?? [],
     ...firstStartReport(context),
     fencing: fencingReport(context),
-    ...(state.config?.alerts === undefined ? {} : { alerts: alertReports(context) }),
-    ...coordinationReport(context),
-    ...servicesReport(context),
-    ...(state.config?.farms === undefined ? {} : { farms: farmReports(state) }),
-    ...taskReport(context),
+    ...featureReports(context),
     ...(metrics.length === 0 ? {} : { metrics }),
     settled: planned?.settled ?? false,
     mayStop: mayStop(context),
@@ -98,75 +83,9 @@ function firstStartReport({ state, wallMs }: NodeContext): Pick<StatusReport, 'f
   return clones.length === 0 ? {} : { firstStarts: clones };
 }
 
-function alertReports({ state }: NodeContext): readonly AlertReport[] {
-  const { statuses } = state.sections.of(alerts);
-  return (state.config?.alerts ?? []).map(({ id, on, nodes, resources, channel }) => ({
-    id,
-    on,
-    ...(nodes === undefined ? {} : { nodes }),
-    ...(resources === undefined ? {} : { resources }),
-    where: channelText(channel),
-    status: statuses.find(({ alert }) => alert === id),
-  }));
-}
-
-function taskReport({ state, wallMs }: NodeContext): Pick<StatusReport, 'tasks'> {
-  const count = state.config?.tasks?.length ?? 0;
-  if (count === 0) return {};
-  const book = state.sections.of(tasks);
-  const failed = book.all().flatMap(({ task, failedSinceMs: sinceMs, ends }) => {
-    if (sinceMs === undefined) return [];
-    const { node, reason = '' } = ends.findLast(({ outcome }) => isFailure(outcome)) ?? {};
-    return [{ task, sinceMs, reason, ...(node === undefined ? {} : { node }) }];
-  });
-  const late = book.active().flatMap(({ task, waiting, run }) => {
-    const dueMs = Math.max(waiting?.dueMs ?? wallMs, waiting?.notBeforeMs ?? 0);
-    return run === undefined && wallMs - dueMs > LATE_MS ? [{ task, dueMs }] : [];
-  });
-  const running = book.active().filter(({ run }) => run !== undefined).length;
-  return { tasks: { count, running, failed, late } };
-}
-
-function isFailure(outcome: TaskEnd['outcome']): boolean {
-  return outcome !== 'done' && outcome !== 'skipped' && outcome !== 'stopped';
-}
-
-function coordinationReport({
-  state,
-  raft,
-  now,
-  wallMs,
-}: NodeContext): Pick<StatusReport, 'coordination'> {
-  const plan = coordinationPlan(state, raft.status(now).configuration.voters);
-  if (plan === undefined) return {};
-  return { coordination: plannedReport(plan, wallMs) };
-}
-
-/** The services of the configuration, and those that programs have registered. */
-function servicesReport({ state }: NodeContext): Pick<StatusReport, 'services'> {
-  const { config, clusterId } = state;
-  const held = state.sections.of(services);
-  if (config === undefined || (config.services === undefined && held.registrations.size === 0)) {
-    return {};
-  }
-  const { instances } = catalogOf({ clusterId, config, facts: state.facts(), services: held });
-  const configured = new Map((config.services ?? []).map((service) => [service.name, service]));
-  const byName = Map.groupBy(instances, ({ service }) => service);
-  const names = sortedTexts(new Set([...configured.keys(), ...byName.keys()]));
-  const reports = names.map((service): ServiceReport => {
-    const all = byName.get(service) ?? [];
-    const [reason] = all.flatMap((instance) => troubleOf(instance) ?? []);
-    const resource = configured.get(service)?.of?.resource;
-    return {
-      service,
-      instances: all.length,
-      serving: all.filter(({ status }) => status !== 'critical').length,
-      ...(reason === undefined ? {} : { reason }),
-      ...(resource === undefined ? {} : { resource }),
-      isConfigured: configured.has(service),
-    };
-  });
-  return { services: reports };
+function featureReports({ state, raft, now, wallMs }: NodeContext): Partial<StatusReport> {
+  const source = { state, voters: raft.status(now).configuration.voters, wallMs };
+  return Object.assign({}, ...featureStatuses.map((feature) => feature.report(source)));
 }
 
 function raftReport(context: NodeContext): StatusReport['raft'] {

@@ -1,12 +1,17 @@
-import { readSettings, shapeOf } from '../../model/config-file/declared-settings.ts';
+import { isSeq } from 'yaml';
+import { readSettings, settingsBody, shapeOf } from '../../model/config-file/declared-settings.ts';
+import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import { readFields } from '../../model/config-file/fields.ts';
 import type { Place } from '../../model/config-file/findings.ts';
+import { removeEntries, staysWithout } from '../../model/config-file/forget-name.ts';
+import { type Plain, some } from '../../model/config-file/plain.ts';
 import { secretPattern } from '../../model/config-file/read-fencing.ts';
 import { type ResourceNames, reportUnknownName } from '../../model/config-file/read-resources.ts';
 import { anything } from '../../model/config-file/shape-parts.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import { checkSecretFiles, readNamed } from '../../model/config-file/texts.ts';
-import { complete, type Written } from '../../model/settings/setting.ts';
+import { isMailAddress } from '../../model/mail-address.ts';
+import { complete, type Given, usualValues, type Written } from '../../model/settings/setting.ts';
 import { alertSettings } from './config/settings.ts';
 import { type AlertChannel, type AlertConfig, alertDefaults } from './model.ts';
 
@@ -16,16 +21,26 @@ const shape = { ...shapeOf(alertSettings), with: anything, secrets: anything };
 const channels = ['script', 'mail', 'webhook', 'syslog'] as const;
 const facilities =
   /^(?:auth|authpriv|cron|daemon|ftp|kern|lpr|mail|news|syslog|user|uucp|local[0-7])$/;
-/** No characters with a meaning for a shell, for a header, or as an option of sendmail. */
-const addressPattern = /^[A-Za-z0-9_][A-Za-z0-9._%+=-]*(?:@[A-Za-z0-9.-]+)?$/;
-
-export function isMailAddress(text: string): boolean {
-  return addressPattern.test(text);
-}
 const hostPattern = /^[A-Za-z0-9[][A-Za-z0-9.:\]-]*$/;
 
+export const featureConfig: FeatureConfig = {
+  rank: 1,
+  keys: [{ kind: 'named', key: 'alerts', each: 'alert', shape: shapeOf(alertSettings) }],
+  read(file, { names }, root) {
+    const alerts = readAlerts(file.alerts, names, root);
+    return alerts === undefined ? {} : { alerts };
+  },
+  write: ({ alerts }) => some('alerts', alertsBody(alerts)),
+  // An alert that was only for this resource goes with it.
+  forgetResource: (document, name) =>
+    removeEntries(document, 'alerts', 'alert', (alert) => {
+      const list = alert.get('resources', true);
+      return isSeq(list) && !staysWithout(list, name);
+    }),
+};
+
 /** Reads `alerts:`. Undefined where nothing is written. */
-export function readAlerts(
+function readAlerts(
   value: unknown,
   names: ResourceNames,
   root: Place,
@@ -131,4 +146,27 @@ function checkSettings(
     }
   }
   checkSecretFiles(secrets, place.in('secrets'));
+}
+
+/** `alerts:` without default values. */
+export function alertsBody(alerts: readonly AlertConfig[] | undefined): Plain {
+  const usual = usualValues(alertSettings);
+  const bodies = (alerts ?? []).map(({ id, channel, ...alert }) => [
+    id,
+    settingsBody(alertSettings, { ...settingsOfChannel(channel), ...alert }, usual),
+  ]);
+  return Object.fromEntries(bodies);
+}
+
+function settingsOfChannel(channel: AlertChannel): Given<typeof alertSettings> {
+  switch (channel.kind) {
+    case 'script':
+      return { script: channel.file, to: channel.to, timeFormat: channel.timeFormat };
+    case 'mail':
+      return { mail: channel.to };
+    case 'webhook':
+      return { webhook: channel.webhook };
+    case 'syslog':
+      return { syslog: channel.facility, to: channel.to };
+  }
 }

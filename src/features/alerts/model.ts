@@ -1,9 +1,17 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import type { ClusterEvent, Happening } from '../../model/event.ts';
+import type { FeatureModel } from '../../model/feature-model.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { chainTo } from '../../model/resource-settings.ts';
 import { type Complete, complete } from '../../model/settings/setting.ts';
 import { alertSettings } from './config/settings.ts';
+
+declare module '../../model/config.ts' {
+  interface ClusterConfig {
+    /** Who is notified of events. */
+    readonly alerts?: readonly AlertConfig[];
+  }
+}
 
 /** Settings that are part of the channel. */
 type OfChannel = AlertChannel['kind'] | 'to' | 'timeFormat';
@@ -161,3 +169,16 @@ export function channelText(channel: AlertChannel): string {
 export function webhookPlace(webhook: string): string {
   return /^https?:\/\/(?:[^/@]*@)?([^/?#]+)/.exec(webhook)?.[1] ?? webhook;
 }
+
+export const featureModel: FeatureModel = {
+  secrets: ({ alerts = [] }) =>
+    alerts.map(({ channel, parameters, secrets }) => {
+      // The URL of a chat webhook is enough to write there.
+      const address = channel.kind === 'webhook' ? [channel.webhook] : [];
+      return {
+        texts: address.filter((text) => !text.startsWith('/')),
+        files: [...address.filter((text) => text.startsWith('/')), ...Object.values(secrets)],
+        parameters,
+      };
+    }),
+};

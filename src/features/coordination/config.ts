@@ -1,7 +1,14 @@
+import type { ClusterConfig } from '../../model/config.ts';
 import { readSettings, shapeOf } from '../../model/config-file/declared-settings.ts';
+import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import { readFields } from '../../model/config-file/fields.ts';
-import type { Place } from '../../model/config-file/findings.ts';
-import { checkListen, checkPath, checkPorts } from '../../model/config-file/listening-service.ts';
+import type { Findings, Place } from '../../model/config-file/findings.ts';
+import {
+  checkListen,
+  checkPath,
+  checkPorts,
+  serviceBody,
+} from '../../model/config-file/listening-service.ts';
 import { checkName } from '../../model/config-file/texts.ts';
 import { durationText } from '../../model/duration.ts';
 import { complete } from '../../model/settings/setting.ts';
@@ -10,8 +17,28 @@ import type { CoordinationConfig } from './model.ts';
 
 const shape = shapeOf(coordinationSettings);
 
+export const featureConfig: FeatureConfig = {
+  rank: 2,
+  keys: [
+    {
+      kind: 'service',
+      key: 'coordination',
+      level: 6,
+      settings: coordinationSettings,
+      mainSetting: 'port',
+    },
+  ],
+  read(file, _, root) {
+    const coordination = readCoordination(file.coordination, root);
+    return coordination === undefined ? {} : { coordination };
+  },
+  write: ({ coordination }) => serviceBody('coordination', coordinationSettings, coordination),
+  remark: noteStrangeServers,
+  nodePlaces: [['coordination', 'nodes']],
+};
+
 /** Reads `coordination:`. Undefined where nothing is written: the cluster has no such service. */
-export function readCoordination(value: unknown, root: Place): CoordinationConfig | undefined {
+function readCoordination(value: unknown, root: Place): CoordinationConfig | undefined {
   if (value === undefined) return undefined;
   const place = root.in('coordination');
   if (value === null) {
@@ -62,4 +89,16 @@ function checkFiles(
   if ((tls?.certificate === undefined) === (tls?.key === undefined)) return;
   const missing = tls?.key === undefined ? 'key' : 'certificate';
   place.in('tls').add(`certificate and key belong together: add \`${missing}\``);
+}
+
+/** Nodes need not be written down; but where other servers are, one that is not is probably a mistake. */
+function noteStrangeServers({ nodes, coordination }: ClusterConfig, findings: Findings): void {
+  const names = Object.keys(nodes);
+  const servers = coordination?.nodes ?? [];
+  const unknown = servers.filter((node) => !names.includes(node));
+  if (unknown.length === servers.length) return;
+  for (const node of unknown) {
+    const path = ['coordination', 'nodes', servers.indexOf(node)];
+    findings.add(path, `${node} is not under \`nodes:\``, `nodes: ${names.join(', ')}`);
+  }
 }

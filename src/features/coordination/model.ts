@@ -4,6 +4,13 @@ import { readSettingsFile, settingsFileText } from '../../model/settings-file.ts
 import type { MemberAddress } from '../../model/status.ts';
 import type { coordinationSettings } from './config/settings.ts';
 
+declare module '../../model/config.ts' {
+  interface ClusterConfig {
+    /** Undefined: the cluster has no coordination service. */
+    readonly coordination?: CoordinationConfig;
+  }
+}
+
 /** `coordination:` of the configuration, with its defaults. */
 export type CoordinationConfig = Complete<typeof coordinationSettings>;
 

@@ -16,10 +16,11 @@ import {
   coordinationFileText,
   hostsOf,
 } from './model.ts';
-import { type CoordinationPlan, changesList, coordinationPlan } from './node.ts';
+import { changesList } from './node.ts';
 import { prepareDirectory } from './port/coordination-directory.ts';
 import { type CoordinationHealth, coordinationHealth } from './port/coordination-health.ts';
 import { type CoordinationSecrets, readCoordinationSecrets } from './port/coordination-secrets.ts';
+import { type CoordinationPlan, coordinationPlan } from './state/plan.ts';
 
 export interface CoordinationKeeperOptions {
   readonly directories: NodeDirectories;

@@ -1,3 +1,5 @@
+import type { FeatureStatus } from '../../api/feature-status.ts';
+import { quorumState } from '../../api/quorum.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -8,6 +10,20 @@ import {
   NO_DATA_REMEDY,
   serves,
 } from './model/coordination-status.ts';
+import { type CoordinationPlan, coordinationPlan } from './state/plan.ts';
+
+declare module '../../api/requests.ts' {
+  interface StatusReport {
+    /** Undefined: the cluster has no coordination service. */
+    readonly coordination?: CoordinationReport;
+  }
+}
+
+declare module '../../api/status-problem.ts' {
+  interface ProblemCodes {
+    readonly coordination: CoordinationProblemCode;
+  }
+}
 
 /** A server that is to run the coordination service. */
 export interface CoordinationServerReport extends Partial<CoordinationServer> {
@@ -26,6 +42,24 @@ export interface CoordinationReport {
   /** Voters of the group that cannot run a server, because they are no longer nodes of the cluster. */
   readonly absentVoters?: readonly NodeId[];
 }
+
+type CoordinationProblemCode = 'coordination-down' | 'coordination-server' | 'coordination-servers';
+
+export const featureStatus: FeatureStatus<CoordinationProblemCode> = {
+  rank: 1,
+  report({ state, voters, wallMs }) {
+    const plan = coordinationPlan(state, voters);
+    return plan === undefined ? {} : { coordination: plannedReport(plan, wallMs) };
+  },
+  problems: coordinationProblems,
+  meanings: {
+    'coordination-down': 'too few nodes run the coordination service, so it serves no clients.',
+    'coordination-server': 'a node does not run the coordination service as it should.',
+    'coordination-servers':
+      'the coordination service runs on one or two nodes, and stops if one fails.',
+  },
+  line: coordinationText,
+};
 
 /** Servers of the coordination service that serve no clients, and whether the others are a majority. */
 export function coordinationProblems(status: StatusReport): readonly StatusProblem[] {
@@ -108,4 +142,37 @@ function isAway(
   if (member?.presence === 'lost' || member?.presence === 'down') return true;
   if (state !== undefined) return !serves({ state });
   return wallMs - Math.max(member?.sinceMs ?? 0, coordination?.sinceMs ?? wallMs) > FIRST_REPORT_MS;
+}
+
+/** Undefined: the cluster has no coordination service. */
+export function coordinationText(status: StatusReport): string | undefined {
+  if (status.coordination === undefined) return undefined;
+  const { port, servers } = status.coordination;
+  // The servers report through the log of the cluster.
+  if (quorumState(status) === 'lost')
+    return `coordination service: unknown without a quorum, port ${port}`;
+  const serving = servingNodes(status);
+  const leader = serving.find(({ state }) => state === 'leads')?.node;
+  const led = leader === undefined ? 'no leader' : `leader ${leader}`;
+  return `coordination service: ${serving.length} of ${counted(servers.length, 'node', 'nodes')}, ${led}, port ${port}`;
+}
+
+/** A server counts as a voter while it is one in the group, whatever it is to become. */
+function plannedReport(
+  { config, group, list, servers }: CoordinationPlan,
+  wallMs: number,
+): CoordinationReport {
+  const voters = list?.voters;
+  const absent = (voters ?? []).filter((voter) => !servers.some(({ node }) => node === voter));
+  return {
+    port: config.port,
+    sinceMs: Math.max(group?.sinceMs ?? wallMs, list?.sinceMs ?? 0),
+    servers: servers.map(({ node, votes, leaves, server }) => ({
+      ...server,
+      node,
+      votes: voters?.includes(node) ?? votes,
+      ...(leaves === true ? { leaves } : {}),
+    })),
+    ...(absent.length === 0 ? {} : { absentVoters: absent }),
+  };
 }

@@ -1,14 +1,18 @@
+import { type Document, isSeq } from 'yaml';
 import * as z from 'zod';
 import { readAddressPort } from '../../model/address-port.ts';
-import { readSettings, shapeOf } from '../../model/config-file/declared-settings.ts';
+import { readSettings, settingsBody, shapeOf } from '../../model/config-file/declared-settings.ts';
+import type { FeatureConfig, TemporaryKeys } from '../../model/config-file/feature-config.ts';
 import { readFields } from '../../model/config-file/fields.ts';
 import type { Place } from '../../model/config-file/findings.ts';
+import { type Plain, some } from '../../model/config-file/plain.ts';
 import type { Shape } from '../../model/config-file/shape-parts.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import { checkName, readNamed } from '../../model/config-file/texts.ts';
 import { isName } from '../../model/ids.ts';
 import { isIpv4, isIpv6 } from '../../model/ip-address.ts';
-import { complete } from '../../model/settings/setting.ts';
+import { complete, usualValues } from '../../model/settings/setting.ts';
+import { farmNames, withFarms } from './config/farm-resources.ts';
 import { farmSettings } from './config/settings.ts';
 import {
   addressName,
@@ -23,7 +27,7 @@ import {
 const ADDRESSES_MAX = 16;
 
 /** One back end or service needs no list. */
-export const farmShape: Shape = {
+const farmShape: Shape = {
   ...shapeOf(farmSettings),
   to: z
     .union([z.string(), z.array(z.string()).min(1).max(farmSettings.to.maxLength)], {
@@ -32,10 +36,33 @@ export const farmShape: Shape = {
     .meta({ description: farmSettings.to.means }),
 };
 
-export const farmKeys: readonly string[] = ['on', 'listen', 'to'];
+const farmKeys: readonly string[] = ['on', 'listen', 'to'];
+
+export const featureConfig: FeatureConfig = {
+  rank: 4,
+  keys: [
+    {
+      kind: 'named',
+      key: 'farms',
+      level: 7,
+      each: 'farm',
+      shape: farmShape,
+      required: farmKeys,
+      // The clone of its balancers has the name of the farm.
+      consistsOf: { names: ({ farms }) => farmNames(farms), parts: partsOfFarm },
+      temporary: drainedIn,
+    },
+  ],
+  expand(file, root) {
+    const farms = readFarms(file.farms, root);
+    return { file: withFarms(file, farms, root), config: farms.length === 0 ? {} : { farms } };
+  },
+  write: ({ farms }) => some('farms', farmsBody(farms)),
+  nodePlaces: [['farms', '*', 'on']],
+};
 
 /** Reads `farms:`. Empty where nothing is written. */
-export function readFarms(value: unknown, root: Place): readonly FarmConfig[] {
+function readFarms(value: unknown, root: Place): readonly FarmConfig[] {
   const farms = readNamed(value, root.in('farms'), 'farm', readFarm).map(([, farm]) => farm);
   checkListeners(farms, root);
   return farms;
@@ -184,4 +211,30 @@ function checkFiles({ tls, page }: FarmConfig, place: Place): void {
     const hint = 'letters, digits and `.,@%+=:~/-`';
     place.in(...path).add('must be the absolute path of a file', hint);
   }
+}
+
+/** `farms:` without default values. */
+function farmsBody(farms: readonly FarmConfig[] = []): Plain {
+  const bodies = farms.map(({ name, ...farm }) => {
+    const { to, ...body } = settingsBody(farmSettings, farm, usualValues(farmSettings));
+    const [only, second] = farm.to;
+    return [name, { ...body, to: second === undefined ? only : to }];
+  });
+  return Object.fromEntries(bodies);
+}
+
+/** The resources of a farm that rules may name. */
+function partsOfFarm(document: Document, farm: string): readonly string[] {
+  const written = document.getIn(['farms', farm, 'listen'], true);
+  const listen: unknown = isSeq(written) ? written.toJSON() : [];
+  const addresses = farmAddresses({ listen: Array.isArray(listen) ? listen.map(String) : [] });
+  return [balancerName(farm), ...addresses.map((address) => addressName(farm, address))];
+}
+
+function drainedIn(farm: string, body: Plain): TemporaryKeys | undefined {
+  const drained = Array.isArray(body.drained) ? body.drained.map(String) : [];
+  const [first] = drained;
+  if (first === undefined) return undefined;
+  const text = `${drained.join(', ')} ${drained.length === 1 ? 'is' : 'are'} drained in the farm ${farm}`;
+  return { keys: ['drained'], text, end: `farm drain ${farm} ${first} --undo` };
 }

@@ -1,6 +1,16 @@
+import { addressText } from '../../model/address-port.ts';
+import type { FeatureModel } from '../../model/feature-model.ts';
+import { resourceId } from '../../model/ids.ts';
 import { isIpv4, isIpv6 } from '../../model/ip-address.ts';
 import type { Complete } from '../../model/settings/setting.ts';
 import type { farmSettings } from './config/settings.ts';
+
+declare module '../../model/config.ts' {
+  interface ClusterConfig {
+    /** Load balancer farms. Their resources and rules are among the others (`farmParts`). */
+    readonly farms?: readonly FarmConfig[];
+  }
+}
 
 /** A load balancer farm: one entry of `farms:`, with its defaults. */
 export interface FarmConfig extends Complete<typeof farmSettings> {
@@ -55,7 +65,7 @@ export function farmRuleId(farm: string, ...words: readonly (string | number)[])
 }
 
 /** The farm whose `on:` this rule about the resource stands for: it cannot be deleted. Undefined: it is another rule. */
-export function farmOfOnRule(id: string, resource: string): string | undefined {
+function farmOfOnRule(id: string, resource: string): string | undefined {
   const farm = /^farm-(.+)-on$/.exec(id)?.[1];
   return resource === farm || resource.startsWith(`${farm}-`) ? farm : undefined;
 }
@@ -106,3 +116,22 @@ export function farmPlace(farm: string): FarmPlace {
     serverStates: `${socketDirectory}/server-states`,
   };
 }
+
+export const featureModel: FeatureModel = {
+  ownerOf({ farms }, resource) {
+    const found = farmOf(farms, resource);
+    if (found === undefined || found.part === 'farm') return undefined;
+    return { kind: 'farm', key: 'farms', name: found.farm.name };
+  },
+  settingOfRule(id, resource) {
+    const farm = farmOfOnRule(id, resource);
+    return farm === undefined ? undefined : `farms.${farm}.on`;
+  },
+  ports: ({ farms = [] }) =>
+    farms.map(({ name, listen }) => [
+      resourceId(balancerName(name)),
+      listen
+        .flatMap((text) => readListener(text) ?? [])
+        .map(({ host: address, port }) => addressText({ address, port })),
+    ]),
+};

@@ -1,12 +1,22 @@
 import type { ResourceConfig } from '../../model/config.ts';
 import { sectionOf } from '../../model/config-file/check-lease-lost.ts';
+import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import type { Place } from '../../model/config-file/findings.ts';
 import { isPostgresql } from '../../model/fitness.ts';
 import { partsOf } from '../../model/resource-settings.ts';
 import { primitivesOf } from '../../model/resources.ts';
 
+/** `fit` is a setting of resources, so the feature has no key of its own. */
+export const featureConfig: FeatureConfig = {
+  keys: [],
+  read(_, { use, resources }, root) {
+    if (use === 'cluster') checkFit(resources, root);
+    return {};
+  },
+};
+
 /** Checks that `fit` of each resource has a condition, and one that can be measured. */
-export function checkFit(resources: readonly ResourceConfig[], root: Place): void {
+function checkFit(resources: readonly ResourceConfig[], root: Place): void {
   for (const resource of resources) {
     const { fit } = resource.meta;
     const place = root.in(sectionOf[resource.kind], resource.id, 'fit');

@@ -1,22 +1,29 @@
 import { cleanText } from '../../base/clean-text.ts';
-import { readAddressPort } from '../../model/address-port.ts';
-import type { ResourceConfig } from '../../model/config.ts';
-import { readSettings, shapeOf } from '../../model/config-file/declared-settings.ts';
+import { addressText, readAddressPort } from '../../model/address-port.ts';
+import type { ClusterConfig, ResourceConfig } from '../../model/config.ts';
+import { readSettings, settingsBody, shapeOf } from '../../model/config-file/declared-settings.ts';
+import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import { readFields } from '../../model/config-file/fields.ts';
-import type { Place } from '../../model/config-file/findings.ts';
+import type { Findings, Place } from '../../model/config-file/findings.ts';
+import { isNamed, removeEntries } from '../../model/config-file/forget-name.ts';
+import { serviceBody } from '../../model/config-file/listening-service.ts';
+import { type Plain, some } from '../../model/config-file/plain.ts';
 import type { ResourceNames } from '../../model/config-file/read-resources.ts';
 import { readRolePart } from '../../model/config-file/rule-parts.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import { readNamed } from '../../model/config-file/texts.ts';
 import { primitivesOf, resourceById } from '../../model/resources.ts';
-import { complete, type Written } from '../../model/settings/setting.ts';
+import { complete, usualValues, type Written } from '../../model/settings/setting.ts';
+import { discoverySettings } from './config/discovery-settings.ts';
+import { readDiscovery } from './config/read-discovery.ts';
 import { addressCheckSettings, serviceSettings } from './config/settings.ts';
 import {
   type AddressCheck,
-  addressText,
+  isDnsLabel,
   type ServedResource,
   type ServiceAddress,
   type ServiceConfig,
+  servedText,
 } from './model.ts';
 
 type Fields = Written<typeof serviceSettings>;
@@ -24,8 +31,34 @@ type Fields = Written<typeof serviceSettings>;
 const shape = shapeOf(serviceSettings);
 const TAG_MAX = 255;
 
+export const featureConfig: FeatureConfig = {
+  rank: 3,
+  keys: [
+    { kind: 'named', key: 'services', level: 7, each: 'service', shape },
+    {
+      kind: 'service',
+      key: 'discovery',
+      level: 7,
+      settings: discoverySettings,
+      mainSetting: 'domain',
+    },
+  ],
+  read(file, { names, resources }, root) {
+    const services = readServices(file.services, names, resources, root);
+    const discovery = readDiscovery(file.discovery, root);
+    return { ...(services && { services }), ...(discovery && { discovery }) };
+  },
+  write: ({ services, discovery }) => ({
+    ...serviceBody('discovery', discoverySettings, discovery),
+    ...some('services', servicesBody(services)),
+  }),
+  remark: noteServices,
+  forgetResource: (document, name) =>
+    removeEntries(document, 'services', 'service', (service) => isNamed(service.get('of'), name)),
+};
+
 /** Reads `services:`. Undefined where nothing is written. */
-export function readServices(
+function readServices(
   value: unknown,
   names: ResourceNames,
   resources: readonly ResourceConfig[],
@@ -125,4 +158,38 @@ function readCheck(written: AddressCheck | undefined, place: Place): AddressChec
     place.in('http').add('must be a path such as /health');
   }
   return check;
+}
+
+/** `services:` without default values. */
+function servicesBody(services: readonly ServiceConfig[] = []): Plain {
+  const usual = { ...usualValues(serviceSettings), check: complete(addressCheckSettings, {}) };
+  const bodies = services.map(({ name, of, at, ...service }) => {
+    const written = {
+      ...service,
+      ...(of === undefined ? {} : { of: servedText(of) }),
+      ...(at === undefined ? {} : { at: at.map(addressText) }),
+    };
+    return [name, settingsBody(serviceSettings, written, usual)];
+  });
+  return Object.fromEntries(bodies);
+}
+
+function noteServices({ services = [], discovery }: ClusterConfig, findings: Findings): void {
+  for (const [i, { name, check }] of services.entries()) {
+    const isChecked = check !== undefined && (check.tcp || check.http !== undefined);
+    if (isChecked && discovery === undefined) {
+      const message = 'no node checks these addresses, so clients do not get them';
+      findings.add(['services', name, 'at'], message, 'add `discovery: {}`');
+    }
+    const same = services
+      .slice(0, i)
+      .find((other) => other.name.toLowerCase() === name.toLowerCase());
+    const hint = 'letters, digits and `-`, at most 63';
+    if (!isDnsLabel(name)) {
+      findings.addKey(['services', name], 'clients cannot find this name by DNS', hint);
+    } else if (same !== undefined) {
+      const message = `DNS cannot distinguish it from ${same.name}`;
+      findings.addKey(['services', name], message, 'use another name');
+    }
+  }
 }

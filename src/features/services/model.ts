@@ -1,6 +1,16 @@
 import type { ResourceId } from '../../model/ids.ts';
 import type { Complete } from '../../model/settings/setting.ts';
 import type { addressCheckSettings, serviceSettings } from './config/settings.ts';
+import type { DiscoveryConfig } from './model/discovery.ts';
+
+declare module '../../model/config.ts' {
+  interface ClusterConfig {
+    /** What clients find by its name, in addition to what programs register. */
+    readonly services?: readonly ServiceConfig[];
+    /** Undefined: clients cannot ask for services. */
+    readonly discovery?: DiscoveryConfig;
+  }
+}
 
 /** A service that clients find by its name. Either the cluster runs it (`of`), or it is outside (`at`). */
 export interface ServiceConfig
@@ -36,10 +46,4 @@ export function isDnsLabel(name: string): boolean {
 /** As it is written: `promoted postgres`. */
 export function servedText({ resource, role }: ServedResource): string {
   return role === undefined ? resource : `${role} ${resource}`;
-}
-
-/** `192.0.2.31:389`, `[2001:db8::1]:389`; without a port only the address. */
-export function addressText({ address, port }: ServiceAddress): string {
-  if (port === 0) return address;
-  return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
 }

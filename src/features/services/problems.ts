@@ -1,9 +1,36 @@
+import type { FeatureStatus, StatusSource } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
+import { sortedTexts } from '../../base/order.ts';
 import { primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { primitivesOf, resourceById } from '../../model/resources.ts';
-import type { ServiceInstance } from './model/catalog.ts';
+import type { Catalog, ServiceInstance } from './model/catalog.ts';
+import { catalogOf } from './state/catalog.ts';
+import { services } from './state.ts';
+
+declare module '../../api/requests.ts' {
+  interface StatusReport {
+    /** Undefined: there are none. */
+    readonly services?: readonly ServiceReport[];
+  }
+
+  interface ApiResponses {
+    readonly services: {
+      readonly kind: 'catalog';
+      /** For how long this node has known no leader: then its state may be old. */
+      readonly ageMs: number;
+      /** Missing if the client has this version already. */
+      readonly catalog?: Catalog;
+    };
+  }
+}
+
+declare module '../../api/status-problem.ts' {
+  interface ProblemCodes {
+    readonly services: ServiceProblemCode;
+  }
+}
 
 /** How many instances of a service clients get. */
 export interface ServiceReport {
@@ -17,6 +44,22 @@ export interface ServiceReport {
   /** Whether it is in the configuration. */
   readonly isConfigured: boolean;
 }
+
+type ServiceProblemCode = 'service-down';
+
+export const featureStatus: FeatureStatus<ServiceProblemCode> = {
+  rank: 2,
+  report: servicesReport,
+  problems: serviceProblems,
+  meanings: {
+    'service-down': 'clients find no working instance of a service.',
+  },
+  consequences: ['service-down'],
+  names: {
+    argument: 'service',
+    inStatus: (status) => (status.services ?? []).map(({ service }) => service),
+  },
+};
 
 /** Why an instance gets no clients; undefined: it gets some. */
 export function troubleOf({ status, checks, node }: ServiceInstance): string | undefined {
@@ -52,4 +95,31 @@ function isMeant(
   return [...facts.orders, ...planned].some(
     ({ action, instance }) => action !== 'probe' && parts.includes(primitiveOf(instance)),
   );
+}
+
+/** The services of the configuration, and those that programs have registered. */
+function servicesReport({ state }: StatusSource): Pick<StatusReport, 'services'> {
+  const { config, clusterId } = state;
+  const held = state.sections.of(services);
+  if (config === undefined || (config.services === undefined && held.registrations.size === 0)) {
+    return {};
+  }
+  const { instances } = catalogOf({ clusterId, config, facts: state.facts(), services: held });
+  const configured = new Map((config.services ?? []).map((service) => [service.name, service]));
+  const byName = Map.groupBy(instances, ({ service }) => service);
+  const names = sortedTexts(new Set([...configured.keys(), ...byName.keys()]));
+  const reports = names.map((service): ServiceReport => {
+    const all = byName.get(service) ?? [];
+    const [reason] = all.flatMap((instance) => troubleOf(instance) ?? []);
+    const resource = configured.get(service)?.of?.resource;
+    return {
+      service,
+      instances: all.length,
+      serving: all.filter(({ status }) => status !== 'critical').length,
+      ...(reason === undefined ? {} : { reason }),
+      ...(resource === undefined ? {} : { resource }),
+      isConfigured: configured.has(service),
+    };
+  });
+  return { services: reports };
 }

@@ -1,7 +1,7 @@
+import { addressText } from '../../model/address-port.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { nameFault } from '../../model/name-fault.ts';
 import type { Section } from '../../sections/section.ts';
-import { addressText } from './model.ts';
 import { applyServices, type ServicesCommand } from './state/apply-services.ts';
 import { OverdueChecks } from './state/overdue-checks.ts';
 import { idFault, readRegistration, statusFault } from './state/read-registration.ts';

@@ -1,16 +1,20 @@
 import type { Rule } from '../../model/config.ts';
-import { readSettings, shapeOf } from '../../model/config-file/declared-settings.ts';
-import { readFields } from '../../model/config-file/fields.ts';
+import { readSettings, settingsBody, shapeOf } from '../../model/config-file/declared-settings.ts';
+import type { FeatureConfig, NewerValue } from '../../model/config-file/feature-config.ts';
+import { entriesOf, fieldOf, readFields } from '../../model/config-file/fields.ts';
 import type { Place } from '../../model/config-file/findings.ts';
+import { type Plain, some } from '../../model/config-file/plain.ts';
 import type { ResourceNames } from '../../model/config-file/read-resources.ts';
 import { anything } from '../../model/config-file/shape-parts.ts';
 import { readNamed } from '../../model/config-file/texts.ts';
 import { resourceId } from '../../model/ids.ts';
 import { ruleNames } from '../../model/rule-names.ts';
-import { complete, type Written } from '../../model/settings/setting.ts';
+import { complete, usualValues, type Written } from '../../model/settings/setting.ts';
+import { doubtfulCommands } from './config/doubtful-commands.ts';
+import { oversizedTasks } from './config/oversized-tasks.ts';
 import { taskSettings } from './config/settings.ts';
-import { parseSchedule } from './model/task-schedule.ts';
-import { HOME_DIRECTORY, type TaskConfig, unitOfTask } from './model.ts';
+import { hasLongStep, parseSchedule } from './model/task-schedule.ts';
+import { CRON_LEVEL, HOME_DIRECTORY, PARTS_LEVEL, type TaskConfig, unitOfTask } from './model.ts';
 
 type Fields = Written<typeof taskSettings>;
 
@@ -19,8 +23,35 @@ const shape = { ...shapeOf(taskSettings), environment: anything };
 /** More would take too much of the time of the leader. */
 const TASKS_MAX = 10_000;
 
+export const featureConfig: FeatureConfig = {
+  rank: 5,
+  keys: [
+    {
+      kind: 'named',
+      key: 'tasks',
+      level: 7,
+      each: 'task',
+      shape: shapeOf(taskSettings),
+      required: ['run'],
+    },
+  ],
+  read(file, around, root) {
+    const tasks = readTasks(file.tasks, root);
+    const { rules, taskRules } = splitRules(around.rules, around.names, root);
+    return { rules, ...(tasks && { tasks }), ...(taskRules.length > 0 && { taskRules }) };
+  },
+  write: ({ tasks }) => some('tasks', tasksBody(tasks)),
+  remark(config, findings) {
+    const remarks = [...oversizedTasks(config), ...doubtfulCommands(config)];
+    for (const { path, message, hint } of remarks) findings.add(path, message, hint);
+  },
+  newerValues,
+  timeZones: ({ tasks = [] }) =>
+    tasks.map(({ id, timeZone }) => ({ path: ['tasks', id, 'time-zone'], timeZone })),
+};
+
 /** Reads `tasks:`. Undefined where nothing is written. */
-export function readTasks(value: unknown, root: Place): readonly TaskConfig[] | undefined {
+function readTasks(value: unknown, root: Place): readonly TaskConfig[] | undefined {
   if (value === undefined || value === null) return undefined;
   const place = root.in('tasks');
   const read = readNamed(value, place, 'task', readTask).map(([, task]) => task);
@@ -72,13 +103,13 @@ function readTask(value: unknown, place: Place): TaskConfig {
   return { id: resourceId(place.key), ...complete(taskSettings, { ...written, run }) };
 }
 
-export interface SplitRules {
+interface SplitRules {
   readonly rules: readonly Rule[];
   readonly taskRules: readonly Rule[];
 }
 
 /** Keeps the rules that place tasks apart from those of resources. Other rules cannot name a task. */
-export function splitRules(all: readonly Rule[], names: ResourceNames, root: Place): SplitRules {
+function splitRules(all: readonly Rule[], names: ResourceNames, root: Place): SplitRules {
   const isTask = (name: string): boolean => names.get(name) === 'task';
   const rules: Rule[] = [];
   const taskRules: Rule[] = [];
@@ -106,4 +137,29 @@ function placesTask(rule: Rule, isTask: (name: string) => boolean): boolean {
     default:
       return false;
   }
+}
+
+/** `tasks:` without default values. */
+function tasksBody(tasks: readonly TaskConfig[] = []): Plain {
+  const usual = usualValues(taskSettings);
+  return Object.fromEntries(
+    tasks.map(({ id, ...task }) => [id, settingsBody(taskSettings, task, usual)]),
+  );
+}
+
+/** Values of tasks that came later than their keys. */
+function newerValues(file: unknown): readonly NewerValue[] {
+  return entriesOf(fieldOf(file, 'tasks')).flatMap(([id, task]) => {
+    const need = (
+      key: string,
+      level: number,
+      isNewer: (text: string) => boolean,
+    ): readonly NewerValue[] =>
+      isNewer(String(fieldOf(task, key))) ? [{ path: ['tasks', id, key], level }] : [];
+    return [
+      ...need('run', PARTS_LEVEL, (run) => unitOfTask({ run }) !== undefined),
+      ...need('schedule', CRON_LEVEL, hasLongStep),
+      ...need('directory', CRON_LEVEL, (directory) => directory === HOME_DIRECTORY),
+    ];
+  });
 }

@@ -1,7 +1,15 @@
+import type { FeatureModel } from '../../model/feature-model.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import type { Complete } from '../../model/settings/setting.ts';
 import type { taskSettings } from './config/settings.ts';
 import type { PartSet } from './model/part-set.ts';
+
+declare module '../../model/config.ts' {
+  interface ClusterConfig {
+    /** Commands that the cluster runs at given times. */
+    readonly tasks?: readonly TaskConfig[];
+  }
+}
 
 /**
  * The feature level from which tasks have `instances` or run systemd units: an older agent would run the command once, and
@@ -235,3 +243,8 @@ export type TaskWish =
     }
   /** Of all runs up to this number, the log has only these as open. The host may forget the others. */
   | { readonly kind: 'open'; readonly runs: readonly number[]; readonly upTo: number };
+
+export const featureModel: FeatureModel = {
+  isCommandLine: (keys, run) =>
+    keys.at(-2) === 'tasks' && keys.at(-1) === 'run' && unitOfTask({ run }) === undefined,
+};

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import type { AlertConfig } from '../../features/alerts/model.ts';
 import { agentName } from '../../model/agent-spec.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
+import { type FeatureSecrets, featureModels } from '../../model/feature-model.ts';
 import type { FenceDevice } from '../../model/fencing.ts';
 import { isSecretName } from '../../model/mask-secrets.ts';
 import { allPrimitives } from '../../model/resources.ts';
@@ -29,8 +29,8 @@ export async function findSecrets(
   const ofResources = await Promise.all(primitives.map((item) => secretsOf(item, view)));
   const devices = config.fencing?.devices ?? [];
   const ofDevices = await Promise.all(devices.map(secretsOfDevice));
-  const ofAlerts = (config.alerts ?? []).map(secretsOfAlert);
-  return [...new Set([...ofResources, ...ofDevices, ...ofAlerts].flat())];
+  const ofFeatures = featureModels.flatMap((feature) => feature.secrets?.(config) ?? []);
+  return [...new Set([...ofResources, ...ofDevices, ...ofFeatures.map(secretsOfFeature)].flat())];
 }
 
 async function secretsOf(
@@ -54,14 +54,8 @@ async function secretsOfDevice(device: FenceDevice): Promise<readonly string[]> 
   return [...secretValues(parameters, metadata?.parameters ?? []), ...files];
 }
 
-/** The URL of a chat webhook is enough to write there. */
-function secretsOfAlert({ channel, parameters, secrets }: AlertConfig): readonly string[] {
-  const address = channel.kind === 'webhook' ? [channel.webhook] : [];
-  return [
-    ...address.flatMap((text) => (text.startsWith('/') ? textOf(text) : [text])),
-    ...Object.values(secrets).flatMap(textOf),
-    ...secretValues(parameters, []),
-  ];
+function secretsOfFeature({ texts, files, parameters }: FeatureSecrets): readonly string[] {
+  return [...texts, ...files.flatMap(textOf), ...secretValues(parameters, [])];
 }
 
 function textOf(path: string): readonly string[] {

@@ -1,30 +1,14 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
-import { farmNames } from '../../features/farms/config/farm-resources.ts';
 import type { ClusterConfig, Rule } from '../config.ts';
 import { allRules } from '../rule-names.ts';
+import { madeNames, namedKeys, serviceKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
 import type { Plain } from './plain.ts';
 import { configSections } from './write-config.ts';
 
-export type PartKind =
-  | 'resource'
-  | 'group'
-  | 'clone'
-  | 'bundle'
-  | 'template'
-  | 'tag'
-  | 'rule'
-  | 'fence device'
-  | 'alert'
-  | 'service'
-  | 'farm'
-  | 'task'
-  | 'node settings'
-  | 'option'
-  | 'defaults';
-
 export interface ConfigPart {
-  readonly kind: PartKind;
+  /** The word for it, such as `resource`, `fence device`, `option` or `task`. */
+  readonly kind: string;
   readonly name: string;
 }
 
@@ -35,20 +19,15 @@ export interface ConfigChanges {
 }
 
 /** Sections of the file in which every name is a thing of its own. */
-const namedSections: readonly (readonly [section: string, kind: PartKind])[] = [
+const namedSections: readonly (readonly [section: string, kind: string])[] = [
   ['resources', 'resource'],
   ['groups', 'group'],
   ['clones', 'clone'],
   ['bundles', 'bundle'],
   ['templates', 'template'],
   ['tags', 'tag'],
-  ['alerts', 'alert'],
-  ['farms', 'farm'],
-  ['tasks', 'task'],
+  ...namedKeys.map(({ key, each }) => [key, each] as const),
 ];
-
-/** Sections that run a process on the nodes. */
-const processes = ['coordination', 'discovery'] as const;
 
 /** Compares the meaning of two configurations, without comments and the order of the text. */
 export function configChanges(before: ClusterConfig, after: ClusterConfig): ConfigChanges {
@@ -76,24 +55,27 @@ type Parts = ReadonlyMap<string, { readonly part: ConfigPart; readonly meaning: 
 
 function partsOf(config: ClusterConfig): Parts {
   const sections = configSections(config);
-  const ofFarms = farmNames(config.farms);
+  const made = madeNames(config);
   const { devices, ...fencing } = recordAt(sections, 'fencing');
+  const entries = namedSections.flatMap(([section, kind]) =>
+    named(kind, recordAt(sections, section)),
+  );
   const found: readonly (readonly [ConfigPart, unknown])[] = [
-    ...namedSections.flatMap(([section, kind]) => named(kind, recordAt(sections, section))),
+    ...entries.filter(([{ kind }]) => kind !== 'service'),
     ...allRules(config)
-      .filter(({ id }) => !ofFarms.has(id))
+      .filter(({ id }) => !made.has(id))
       .map((rule: Rule) => [{ kind: 'rule', name: rule.id }, rule] as const),
     ...named('fence device', isRecord(devices) ? devices : {}),
     ...named('node settings', recordAt(sections, 'nodes')),
     ...named('option', recordAt(sections, 'options')),
     ...named('option', fencing, 'fencing.'),
     ...named('defaults', recordAt(sections, 'defaults')),
-    ...processes.flatMap((key) =>
+    ...serviceKeys.flatMap(({ key }) =>
       config[key] === undefined ? [] : named('service', { [key]: config[key] }),
     ),
   ];
-  // A service may have the name of such a process.
-  const services = named('service', recordAt(sections, 'services'));
+  // A service for clients may have the name of a service of the whole cluster, such as `discovery`.
+  const services = entries.filter(([{ kind }]) => kind === 'service');
   return new Map([...keyed(found), ...keyed(services, 'services ')]);
 }
 
@@ -107,7 +89,7 @@ function keyed(found: readonly (readonly [ConfigPart, unknown])[], prefix = ''):
 }
 
 function named(
-  kind: PartKind,
+  kind: string,
   section: Readonly<Record<string, unknown>>,
   prefix = '',
 ): readonly (readonly [ConfigPart, unknown])[] {

@@ -1,11 +1,11 @@
 import { type Document, isMap, isSeq, parseDocument, YAMLSeq } from 'yaml';
-import { addressName, balancerName, farmAddresses } from '../../features/farms/model.ts';
 import { resourceId } from '../ids.ts';
 import { settingsOf } from '../resource-settings.ts';
 import { resourceById } from '../resources.ts';
 import { editText, removeAt, setAt, setSwitch } from './edit-text.ts';
+import { featureConfigs, namedKeys, resourceLikeKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
-import { leaveAlerts, leaveRules, leaveServices } from './forget-name.ts';
+import { leaveRules } from './forget-name.ts';
 import { readConfig } from './read-config.ts';
 
 /** What `resource create` writes. Times as in the file, such as `40s`. */
@@ -74,11 +74,13 @@ function addMember(document: Document, group: string, member: string): void {
   setAt(document, path, list);
 }
 
-/** A farm can be stopped and deleted like the clone of its balancers, which has its name. */
-const sections = ['resources', 'groups', 'clones', 'bundles', 'farms'] as const;
+/** The sections whose entries have the settings of a resource. */
+export const resourceSections: readonly string[] = ['resources', 'groups', 'clones', 'bundles'];
+
+const sections = [...resourceSections, ...resourceLikeKeys];
 
 /** The part of the file that defines a name. */
-export function sectionOf(document: Document, name: string): (typeof sections)[number] | undefined {
+export function sectionOf(document: Document, name: string): string | undefined {
   return sections.find((section) => document.hasIn([section, name]));
 }
 
@@ -106,7 +108,8 @@ function removeResource(document: Document, name: string, removed: Set<string>):
   if (section === undefined || removed.has(name)) return;
   removed.add(name);
   const parts = section === 'groups' ? membersOf(document, name) : cloned(document, section, name);
-  const ofFarm = section === 'farms' ? partsOfFarm(document, name) : [];
+  const made =
+    namedKeys.find(({ key }) => key === section)?.consistsOf?.parts(document, name) ?? [];
   removeAt(document, [section, name]);
   for (const part of parts) removeResource(document, part, removed);
   for (const holder of ['clones', 'bundles'] as const) {
@@ -115,24 +118,18 @@ function removeResource(document: Document, name: string, removed: Set<string>):
     }
   }
   leaveGroups(document, name, removed);
-  for (const part of ofFarm) leaveNames(document, part, removed);
+  for (const part of made) leaveNames(document, part, removed);
   leaveNames(document, name, removed);
 }
 
-/** Removes what is said of a resource: in tags, rules and alerts. */
+/** Removes what is said of a resource: in tags, rules and the keys of features. */
 function leaveNames(document: Document, name: string, removed: Set<string>): void {
   leaveTags(document, name, removed);
-  for (const leave of [leaveRules, leaveAlerts, leaveServices]) {
-    for (const gone of leave(document, name)) removed.add(gone);
-  }
-}
-
-/** The resources of a farm that rules may name. */
-function partsOfFarm(document: Document, farm: string): readonly string[] {
-  const written = document.getIn(['farms', farm, 'listen'], true);
-  const listen: unknown = isSeq(written) ? written.toJSON() : [];
-  const addresses = farmAddresses({ listen: Array.isArray(listen) ? listen.map(String) : [] });
-  return [balancerName(farm), ...addresses.map((address) => addressName(farm, address))];
+  const gone = [
+    ...leaveRules(document, name),
+    ...featureConfigs.flatMap((feature) => feature.forgetResource?.(document, name) ?? []),
+  ];
+  for (const part of gone) removed.add(part);
 }
 
 function mapKeys(document: Document, section: string): readonly string[] {

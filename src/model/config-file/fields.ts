@@ -120,3 +120,13 @@ export function describe(value: unknown): string {
   if (typeof value === 'object') return 'a map';
   return `'${shown(String(value))}'`;
 }
+
+/** The entries of a map; none for any other value. */
+export function entriesOf(value: unknown): readonly (readonly [string, unknown])[] {
+  return isRecord(value) ? Object.entries(value) : [];
+}
+
+/** The value of a key of a map; undefined for any other value. */
+export function fieldOf(value: unknown, key: string): unknown {
+  return isRecord(value) ? value[key] : undefined;
+}

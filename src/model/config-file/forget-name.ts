@@ -1,4 +1,4 @@
-import { type Document, isMap, isScalar, isSeq, stringify } from 'yaml';
+import { type Document, isMap, isScalar, isSeq, stringify, type YAMLMap } from 'yaml';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { removeAt, tightLists } from './edit-text.ts';
 
@@ -40,37 +40,26 @@ export function leaveRules(document: Document, name: string): readonly string[] 
   return gone;
 }
 
-/**
- * Removes a name from the alerts, and alerts that were only for this name. Returns descriptions of the removed parts.
- */
-export function leaveAlerts(document: Document, name: string): readonly string[] {
-  const alerts = document.get('alerts', true);
-  if (!isMap(alerts)) return [];
+/** Removes the entries of a top-level key that `goes` selects. Returns descriptions of them, such as `alert ops`. */
+export function removeEntries(
+  document: Document,
+  section: string,
+  kind: string,
+  goes: (entry: YAMLMap) => boolean,
+): readonly string[] {
+  const entries = document.get(section, true);
+  if (!isMap(entries)) return [];
   // A copy: some of them go meanwhile.
-  return [...alerts.items].flatMap(({ key, value }) => {
-    const list = isMap(value) ? value.get('resources', true) : undefined;
-    if (!isSeq(list) || staysWithout(list, name)) return [];
+  return [...entries.items].flatMap(({ key, value }) => {
+    if (!isMap(value) || !goes(value)) return [];
     const id = isScalar(key) ? String(key.value) : String(key);
-    removeAt(document, ['alerts', id]);
-    return [`alert ${id}`];
-  });
-}
-
-/** Removes the services that this resource provides. Returns descriptions of them. */
-export function leaveServices(document: Document, name: string): readonly string[] {
-  const services = document.get('services', true);
-  if (!isMap(services)) return [];
-  // A copy: some of them go meanwhile.
-  return [...services.items].flatMap(({ key, value }) => {
-    if (!isMap(value) || !isNamed(value.get('of'), name)) return [];
-    const id = isScalar(key) ? String(key.value) : String(key);
-    removeAt(document, ['services', id]);
-    return [`service ${id}`];
+    removeAt(document, [section, id]);
+    return [`${kind} ${id}`];
   });
 }
 
 /** Takes the name out of a part of the file. False: nothing is left that says anything. */
-function staysWithout(part: unknown, name: string): boolean {
+export function staysWithout(part: unknown, name: string): boolean {
   if (isScalar(part)) return !isNamed(part.value, name);
   if (isMap(part)) {
     return part.items.every(
@@ -92,7 +81,7 @@ function isSetOfOne(part: unknown): boolean {
   return isSeq(list) && list.items.length < 2;
 }
 
-/** Alone, or behind a role or action: `promoted db`. */
-function isNamed(value: unknown, name: string): boolean {
+/** Whether a value is the name, alone or behind a role or action: `promoted db`. */
+export function isNamed(value: unknown, name: string): boolean {
   return typeof value === 'string' && value.trim().split(/ +/).at(-1) === name;
 }

@@ -1,13 +1,8 @@
 import * as z from 'zod';
-import { alertSettings } from '../../features/alerts/config/settings.ts';
-import { coordinationSettings } from '../../features/coordination/config/settings.ts';
-import { farmKeys, farmShape } from '../../features/farms/config.ts';
-import { discoverySettings } from '../../features/services/config/discovery-settings.ts';
-import { serviceSettings } from '../../features/services/config/settings.ts';
-import { taskSettings } from '../../features/tasks/config/settings.ts';
 import { clusterSettings } from '../settings/cluster.ts';
 import { nodeSettings } from '../settings/nodes.ts';
 import { shapeOf } from './declared-settings.ts';
+import { type FeatureKey, featureKeys } from './feature-config.ts';
 import { fenceDeviceShape, fencingShape } from './fencing-schema.ts';
 import { requiredKeys } from './known-keys.ts';
 import {
@@ -67,6 +62,14 @@ function mapOf(shape: Shape, required: readonly string[]): z.ZodType {
   return z.record(z.string(), strict(shape, required)).optional();
 }
 
+function featureSchema(key: FeatureKey): z.ZodType {
+  const schema =
+    key.kind === 'named'
+      ? mapOf(key.shape, key.required ?? [])
+      : strict(shapeOf(key.settings)).optional();
+  return schema.meta(since(key.level));
+}
+
 /** JSON Schema (draft 2020-12) of the configuration file, for editors. */
 export function configJsonSchema(): unknown {
   const operations = { monitor: monitorSchema(), ...metaShape };
@@ -92,12 +95,7 @@ export function configJsonSchema(): unknown {
         ...fencingShape,
         devices: z.record(z.string(), strict(fenceDeviceShape, ['agent', 'nodes'])),
       }).optional(),
-      alerts: mapOf(shapeOf(alertSettings), []),
-      coordination: strict(shapeOf(coordinationSettings)).optional().meta(since(6)),
-      services: mapOf(shapeOf(serviceSettings), []).meta(since(7)),
-      discovery: strict(shapeOf(discoverySettings)).optional().meta(since(7)),
-      farms: mapOf(farmShape, farmKeys).meta(since(7)),
-      tasks: mapOf(shapeOf(taskSettings), ['run']).meta(since(7)),
+      ...Object.fromEntries(featureKeys.map((key) => [key.key, featureSchema(key)])),
     })
     .meta({ title: 'holdfast configuration' });
   return z.toJSONSchema(whole, { io: 'input', reused: 'inline' });

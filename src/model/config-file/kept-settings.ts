@@ -1,7 +1,8 @@
 import { parseDocument } from 'yaml';
 import { canonicalJson } from '../../base/canonical-json.ts';
-import { addRule, deleteRule } from './edit-config.ts';
+import { addRule, deleteRule, resourceSections } from './edit-config.ts';
 import { changeSettings, defaultsPlace, type Setting } from './edit-parts.ts';
+import { resourceLikeKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
 
 /** A setting that `apply` keeps if a command has made it and the file does not mention it (docs/dev/adr/0060). */
@@ -46,9 +47,6 @@ export interface Ban {
 /** A map of a configuration file, or the whole file, as plain data. */
 export type FilePart = Readonly<Record<string, unknown>>;
 
-/** The sections whose entries have the settings of a resource. */
-export const resourceSections: readonly string[] = ['resources', 'groups', 'clones', 'bundles'];
-
 export function plainFile(text: string): FilePart {
   const value: unknown = parseDocument(text, { logLevel: 'error' }).toJS();
   return isRecord(value) ? value : {};
@@ -81,8 +79,9 @@ export function hasPartOf(file: FilePart, { written }: KeptSetting): boolean {
   if (written.kind === 'default') return true;
   if (written.kind === 'keys') return written.needs.every((place) => hasPlace(file, place));
   const { resource } = written;
+  const makers = resourceLikeKeys.flatMap((key) => Object.keys(mapAt(file, key)));
   return (
-    Object.keys(mapAt(file, 'farms')).some((farm) => `${resource}-`.startsWith(`${farm}-`)) ||
+    makers.some((name) => `${resource}-`.startsWith(`${name}-`)) ||
     [...resourceSections, 'tags'].some((section) => hasPlace(file, [section, resource]))
   );
 }

@@ -8,24 +8,3 @@ export const requiredKeys: Readonly<
   only: ['resource'],
   ticket: ['name', 'resource'],
 };
-
-export const topKeys: readonly string[] = [
-  'cluster',
-  'options',
-  'nodes',
-  'resources',
-  'groups',
-  'clones',
-  'bundles',
-  'templates',
-  'tags',
-  'defaults',
-  'rules',
-  'fencing',
-  'alerts',
-  'coordination',
-  'services',
-  'discovery',
-  'farms',
-  'tasks',
-];

@@ -1,5 +1,8 @@
 import { isListenName } from '../listen-addresses.ts';
+import { type Given, type Settings, usualValues } from '../settings/setting.ts';
+import { settingsBody } from './declared-settings.ts';
 import type { Place } from './findings.ts';
+import type { Plain } from './plain.ts';
 import { shown } from './shown.ts';
 
 /** Checks of the settings of a service for clients: the place is its section of the file. */
@@ -29,4 +32,14 @@ export function checkPath(
 ): void {
   if (path === undefined || /^\/[^\r\n\0]+$/.test(path)) return;
   place.add(`must be the absolute path of a ${what}`);
+}
+
+/** A service of the cluster as a whole, without default values. Its key alone switches it on. */
+export function serviceBody<T extends Settings>(
+  key: string,
+  settings: T,
+  service: Given<T> | undefined,
+): Plain {
+  if (service === undefined) return {};
+  return { [key]: settingsBody(settings, service, usualValues(settings)) };
 }

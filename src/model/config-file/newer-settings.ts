@@ -1,8 +1,7 @@
 import { parseDocument } from 'yaml';
-import { hasLongStep } from '../../features/tasks/model/task-schedule.ts';
-import { CRON_LEVEL, HOME_DIRECTORY, PARTS_LEVEL, unitOfTask } from '../../features/tasks/model.ts';
 import { FEATURE_LEVEL } from '../version.ts';
-import { isRecord } from './fields.ts';
+import { featureConfigs, type NewerValue } from './feature-config.ts';
+import { entriesOf, fieldOf } from './fields.ts';
 import type { Path } from './findings.ts';
 import { configJsonSchema } from './json-schema.ts';
 import { parameterLevels } from './native-parameters.ts';
@@ -18,11 +17,6 @@ interface Schema {
   readonly anyOf?: readonly Schema[];
   readonly enum?: readonly unknown[];
   readonly const?: unknown;
-}
-
-interface Need {
-  readonly path: Path;
-  readonly level: number;
 }
 
 /**
@@ -52,16 +46,24 @@ export function newerSettings(
 }
 
 /** Of a key that is too new, the keys below it are not listed. */
-function needsAbove(level: number, text: string): readonly Need[] {
+function needsAbove(level: number, text: string): readonly NewerValue[] {
   const file: unknown = parseDocument(text, { logLevel: 'silent', uniqueKeys: false }).toJS();
   const keys = keysAbove(level, configJsonSchema() as Schema, file, []);
-  const isBelowKey = ({ path }: Need): boolean =>
+  const isBelowKey = ({ path }: NewerValue): boolean =>
     keys.some((key) => key.path.every((part, at) => path[at] === part));
-  const values = [...taskNeeds(file), ...parameterNeeds(file)];
+  const values = [
+    ...featureConfigs.flatMap((feature) => feature.newerValues?.(file) ?? []),
+    ...parameterNeeds(file),
+  ];
   return [...keys, ...values.filter((need) => need.level > level && !isBelowKey(need))];
 }
 
-function keysAbove(level: number, schema: Schema, value: unknown, path: Path): readonly Need[] {
+function keysAbove(
+  level: number,
+  schema: Schema,
+  value: unknown,
+  path: Path,
+): readonly NewerValue[] {
   const words = schema.enum ?? (schema.const === undefined ? undefined : [schema.const]);
   if (value === undefined || words?.includes(value) === false) return [];
   const needed = schema[LEVEL_KEYWORD] ?? 1;
@@ -78,25 +80,8 @@ function keysAbove(level: number, schema: Schema, value: unknown, path: Path): r
   });
 }
 
-/** Values of tasks that came later than their keys. */
-function taskNeeds(file: unknown): readonly Need[] {
-  return entriesOf(fieldOf(file, 'tasks')).flatMap(([id, task]) => {
-    const need = (
-      key: string,
-      level: number,
-      isNewer: (text: string) => boolean,
-    ): readonly Need[] =>
-      isNewer(String(fieldOf(task, key))) ? [{ path: ['tasks', id, key], level }] : [];
-    return [
-      ...need('run', PARTS_LEVEL, (run) => unitOfTask({ run }) !== undefined),
-      ...need('schedule', CRON_LEVEL, hasLongStep),
-      ...need('directory', CRON_LEVEL, (directory) => directory === HOME_DIRECTORY),
-    ];
-  });
-}
-
 /** Parameters of the agents that are part of holdfast: the reader refuses those that it does not know. */
-function parameterNeeds(file: unknown): readonly Need[] {
+function parameterNeeds(file: unknown): readonly NewerValue[] {
   return ['templates', 'resources'].flatMap((section) =>
     entriesOf(fieldOf(file, section)).flatMap(([id, resource]) => {
       const template = fieldOf(fieldOf(file, 'templates'), String(fieldOf(resource, 'template')));
@@ -106,12 +91,4 @@ function parameterNeeds(file: unknown): readonly Need[] {
         .map(([key, level]) => ({ path: [section, id, 'with', key], level }));
     }),
   );
-}
-
-function entriesOf(value: unknown): readonly (readonly [string, unknown])[] {
-  return isRecord(value) ? Object.entries(value) : [];
-}
-
-function fieldOf(value: unknown, key: string): unknown {
-  return isRecord(value) ? value[key] : undefined;
 }

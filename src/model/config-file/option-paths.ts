@@ -1,8 +1,7 @@
-import { coordinationSettings } from '../../features/coordination/config/settings.ts';
-import { discoverySettings } from '../../features/services/config/discovery-settings.ts';
 import { clusterSettings } from '../settings/cluster.ts';
 import { fencingSettings } from '../settings/fencing.ts';
 import { byKey, type Setting } from '../settings/setting.ts';
+import { serviceKeys } from './feature-config.ts';
 
 /**
  * All options by their paths: `detect.min`, `takeover`, … and those of fencing and of services of the cluster as a whole:
@@ -11,13 +10,14 @@ import { byKey, type Setting } from '../settings/setting.ts';
 export const optionsByPath: ReadonlyMap<string, Setting> = new Map([
   ...byKey(clusterSettings),
   ...byKey(fencingSettings, 'fencing.'),
-  ...byKey(coordinationSettings, 'coordination.'),
-  ...byKey(discoverySettings, 'discovery.'),
+  ...serviceKeys.flatMap(({ key, settings }) => [...byKey(settings, `${key}.`)]),
 ]);
 
 /** Where an option stands in the file. */
 export function optionPlace(path: string): readonly string[] {
-  return /^(?:fencing|coordination|discovery)\./.test(path)
-    ? path.split('.')
-    : ['options', ...path.split('.')];
+  const keys = path.split('.');
+  const isOwnKey = ['fencing', ...serviceKeys.map(({ key }) => key)].some((key) =>
+    path.startsWith(`${key}.`),
+  );
+  return isOwnKey ? keys : ['options', ...keys];
 }

@@ -8,14 +8,6 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { canonicalJson } from '../../base/canonical-json.ts';
-import { readAlerts } from '../../features/alerts/config.ts';
-import { readCoordination } from '../../features/coordination/config.ts';
-import { withFarms } from '../../features/farms/config/farm-resources.ts';
-import { readFarms } from '../../features/farms/config.ts';
-import { checkFit } from '../../features/fit/config.ts';
-import { readDiscovery } from '../../features/services/config/read-discovery.ts';
-import { readServices } from '../../features/services/config.ts';
-import { readTasks, splitRules } from '../../features/tasks/config.ts';
 import type {
   ClusterConfig,
   DefaultsConfig,
@@ -34,12 +26,13 @@ import { writesSharedData } from '../shared-data.ts';
 import { checkLeaseLost, sectionOf } from './check-lease-lost.ts';
 import type { ConfigProblem } from './config-problem.ts';
 import { readSettings, shapeOf } from './declared-settings.ts';
+import { featureConfigs, featureKeys } from './feature-config.ts';
 import { describe, readFields, readMap, reportUnknownKey } from './fields.ts';
 import { Findings, inTextOrder, Place } from './findings.ts';
 import { type ForeignFormat, foreignFormat } from './foreign-format.ts';
-import { topKeys } from './known-keys.ts';
 import { checkFenceAgents } from './native-parameters.ts';
 import { pastedBreaks, withoutBreaks } from './pasted-text.ts';
+import type { Plain } from './plain.ts';
 import { defaultNames, readCondition } from './read-condition.ts';
 import { checkProtection, checkTwoNode, readFencing } from './read-fencing.ts';
 import { readMeta } from './read-meta.ts';
@@ -165,6 +158,22 @@ function shownLine(message: string): string {
   return shown(message.split('\n')[0] ?? message, 200);
 }
 
+const topKeys: readonly string[] = [
+  'cluster',
+  'options',
+  'nodes',
+  'resources',
+  'groups',
+  'clones',
+  'bundles',
+  'templates',
+  'tags',
+  'defaults',
+  'rules',
+  'fencing',
+  ...featureKeys.map(({ key }) => key),
+];
+
 function readWhole(
   document: Document,
   { use, defaults: version }: { readonly use: ConfigUse; readonly defaults: ConfigDefaults },
@@ -184,31 +193,30 @@ function readWhole(
     return undefined;
   }
   for (const key of Object.keys(written)) {
-    if (!(topKeys as readonly string[]).includes(key)) reportUnknownKey(root.in(key), topKeys);
+    if (!topKeys.includes(key)) reportUnknownKey(root.in(key), topKeys);
   }
-  const farms = readFarms(written.farms, root);
-  const top = withFarms(written, farms, root);
+  const { top, expansions } = expanded(written, root);
   const name = readClusterName(top.cluster, root);
   const nodes = readNodes(top.nodes, root);
   const defaults = readDefaults(top.defaults, root);
   const { resources, names, templates } = readResources(top, defaults, root);
   const fencing = readFencing(top.fencing, root);
-  const fenced = { nodes, resources, ...(fencing && { fencing }), ...(defaults && { defaults }) };
-  const tasks = readTasks(top.tasks, root);
-  const options = readOptions(top.options, { ...fenced, ...(tasks && { tasks }) }, version, root);
   const tags = readTags(top.tags, names, root);
-  const read = readRules(top.rules, names, resources, root);
-  const { rules, taskRules } = splitRules(read, names, root);
-  const alerts = readAlerts(top.alerts, names, root);
-  const coordination = readCoordination(top.coordination, root);
-  const services = readServices(top.services, names, resources, root);
-  const discovery = readDiscovery(top.discovery, root);
+  const rules = readRules(top.rules, names, resources, root);
+  const ofFeatures: Partial<ClusterConfig> = Object.assign(
+    {},
+    ...featureConfigs.map((feature, i) => ({
+      ...expansions[i],
+      ...feature.read?.(top, { use, names, resources, rules }, root),
+    })),
+  );
+  const fenced = { nodes, resources, ...(fencing && { fencing }), ...(defaults && { defaults }) };
+  const options = readOptions(top.options, { ...fenced, ...ofFeatures }, version, root);
   if (use === 'cluster') {
     checkProtection(options, fencing, root);
     checkTwoNode(options, nodes, fencing, root);
     checkFenceAgents(resources, root);
     checkLeaseLost(resources, options, fencing, root);
-    checkFit(resources, root);
     checkOverlap(resources, defaults, root);
   }
   return {
@@ -221,14 +229,23 @@ function readWhole(
     ...(Object.keys(tags).length === 0 ? {} : { tags }),
     ...(defaults === undefined ? {} : { defaults }),
     ...(fencing === undefined ? {} : { fencing }),
-    ...(alerts === undefined ? {} : { alerts }),
-    ...(coordination === undefined ? {} : { coordination }),
-    ...(services === undefined ? {} : { services }),
-    ...(discovery === undefined ? {} : { discovery }),
-    ...(farms.length === 0 ? {} : { farms }),
-    ...(tasks === undefined ? {} : { tasks }),
-    ...(taskRules.length === 0 ? {} : { taskRules }),
+    ...ofFeatures,
   };
+}
+
+/** The file with the resources and rules that features make, and what each feature has read for that. */
+function expanded(
+  written: Plain,
+  root: Place,
+): { readonly top: Plain; readonly expansions: readonly Partial<ClusterConfig>[] } {
+  let top = written;
+  const expansions: Partial<ClusterConfig>[] = [];
+  for (const feature of featureConfigs) {
+    const { file = top, config = {} } = feature.expand?.(top, root) ?? {};
+    top = file;
+    expansions.push(config);
+  }
+  return { top, expansions };
 }
 
 function readClusterName(value: unknown, root: Place): string {

@@ -13,7 +13,7 @@ import { primitivesOf } from '../resources.ts';
 import { cloneSettings } from '../settings/copies.ts';
 import { complete } from '../settings/setting.ts';
 import { readSettings } from './declared-settings.ts';
-import { readFields, readMap } from './fields.ts';
+import { entriesOf, readFields, readMap } from './fields.ts';
 import type { Place } from './findings.ts';
 import { requiredKeys } from './known-keys.ts';
 import { readBundle } from './read-bundle.ts';
@@ -89,12 +89,6 @@ function collectNames(top: Readonly<Record<string, unknown>>, root: Place): Reso
     }
   }
   return names;
-}
-
-function entriesOf(value: unknown): readonly (readonly [string, unknown])[] {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? Object.entries(value)
-    : [];
 }
 
 function readPrimitives(

@@ -1,16 +1,21 @@
-import { type Document, isMap, isScalar, isSeq, type Node, visit } from 'yaml';
+import { isMap, isScalar, isSeq, type Node, visit } from 'yaml';
 import { editText } from './edit-text.ts';
+import { featureConfigs } from './feature-config.ts';
+
+/** The places that hold names of nodes, apart from rules and conditions. */
+const nodePlaces: readonly (readonly string[])[] = [
+  ['nodes'],
+  ['fencing', 'levels'],
+  ['fencing', 'devices', '*', 'nodes'],
+  ['fencing', 'devices', '*', 'run-on'],
+  ...featureConfigs.flatMap((feature) => feature.nodePlaces ?? []),
+];
 
 /** Says of another node all that was said of this one: settings, rules, conditions and fence devices. */
 export function renameNode(text: string, from: string, to: string): string {
   return editText(text, (document) => {
-    for (const path of [['nodes'], ['fencing', 'levels'], ['coordination', 'nodes']]) {
-      renameIn(document.getIn(path, true), from, to);
-    }
-    renameDevices(document, from, to);
-    const farms = document.get('farms', true);
-    for (const { value } of isMap(farms) ? farms.items : []) {
-      if (isMap(value)) renameIn(value.get('on', true), from, to);
+    for (const path of nodePlaces) {
+      for (const place of placesAt(document.contents, path)) renameIn(place, from, to);
     }
     visit(document, {
       Pair: (_, { key, value }) => {
@@ -31,13 +36,12 @@ export function renameNode(text: string, from: string, to: string): string {
   });
 }
 
-function renameDevices(document: Document, from: string, to: string): void {
-  const devices = document.getIn(['fencing', 'devices'], true);
-  if (!isMap(devices)) return;
-  for (const { value } of devices.items) {
-    if (!isMap(value)) continue;
-    for (const key of ['nodes', 'run-on']) renameIn(value.get(key, true), from, to);
-  }
+/** The parts of a document at a path, in which `*` stands for every key of a map. */
+function placesAt(part: unknown, [key, ...rest]: readonly string[]): readonly unknown[] {
+  if (key === undefined) return [part];
+  if (!isMap(part)) return [];
+  const inner = key === '*' ? part.items.map(({ value }) => value) : [part.get(key, true)];
+  return inner.flatMap((item) => placesAt(item, rest));
 }
 
 /** The name itself, one of a list, or a key of a map. */

@@ -1,3 +1,4 @@
+import { resourceSections } from './edit-config.ts';
 import { isRecord } from './fields.ts';
 import {
   type FilePart,
@@ -6,7 +7,6 @@ import {
   type Keys,
   mapAt,
   resourceDefaults,
-  resourceSections,
 } from './kept-settings.ts';
 import { optionPlace, optionsByPath } from './option-paths.ts';
 

@@ -1,21 +1,17 @@
 import { banId } from '../rule-names.ts';
 import { parseUtc } from '../utc-time.ts';
+import { resourceSections } from './edit-config.ts';
+import { type NamedKey, namedKeys, resourceLikeKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
-import {
-  type Ban,
-  type FilePart,
-  type KeptSetting,
-  mapAt,
-  resourceSections,
-} from './kept-settings.ts';
+import { type Ban, type FilePart, type KeptSetting, mapAt } from './kept-settings.ts';
 
 /** Maintenance, standby, stops and bans in a file. Bans that are over by `wallMs` are left out. */
 export function temporarySettings(file: FilePart, wallMs: number): readonly KeptSetting[] {
   return [
     ...ofOptions(mapAt(file, 'options')),
     ...Object.entries(mapAt(file, 'nodes')).flatMap(([node, body]) => ofNode(node, body)),
-    ...Object.entries(mapAt(file, 'farms')).flatMap(([name, body]) => ofFarm(name, body)),
-    ...[...resourceSections, 'farms'].flatMap((section) =>
+    ...namedKeys.flatMap((key) => ofFeature(key, mapAt(file, key.key))),
+    ...[...resourceSections, ...resourceLikeKeys].flatMap((section) =>
       Object.entries(mapAt(file, section)).flatMap(([name, body]) =>
         ofResource(section, name, body),
       ),
@@ -69,12 +65,14 @@ function ofResource(section: string, name: string, body: unknown): readonly Kept
     .map(([key, , text, end]) => setting(`${name} ${text}`, end, [section, name], body, [key]));
 }
 
-function ofFarm(name: string, body: unknown): readonly KeptSetting[] {
-  const drained = isRecord(body) && Array.isArray(body.drained) ? body.drained.map(String) : [];
-  const [first] = drained;
-  if (!isRecord(body) || first === undefined) return [];
-  const text = `${drained.join(', ')} ${drained.length === 1 ? 'is' : 'are'} drained in the farm ${name}`;
-  return [setting(text, `farm drain ${name} ${first} --undo`, ['farms', name], body, ['drained'])];
+function ofFeature({ key, temporary }: NamedKey, entries: FilePart): readonly KeptSetting[] {
+  return Object.entries(entries).flatMap(([name, body]) => {
+    if (!isRecord(body)) return [];
+    const found = temporary?.(name, body);
+    return found === undefined
+      ? []
+      : [setting(found.text, found.end, [key, name], body, found.keys)];
+  });
 }
 
 function bansOf(rules: unknown, wallMs: number): readonly KeptSetting[] {

@@ -1,16 +1,5 @@
 import { Document, isMap, isScalar, parseDocument, visit, type YAMLMap } from 'yaml';
 import { canonicalJson } from '../../base/canonical-json.ts';
-import { alertSettings } from '../../features/alerts/config/settings.ts';
-import type { AlertChannel, AlertConfig } from '../../features/alerts/model.ts';
-import { coordinationSettings } from '../../features/coordination/config/settings.ts';
-import { farmNames } from '../../features/farms/config/farm-resources.ts';
-import { farmSettings } from '../../features/farms/config/settings.ts';
-import type { FarmConfig } from '../../features/farms/model.ts';
-import { discoverySettings } from '../../features/services/config/discovery-settings.ts';
-import { addressCheckSettings, serviceSettings } from '../../features/services/config/settings.ts';
-import { addressText, type ServiceConfig, servedText } from '../../features/services/model.ts';
-import { taskSettings } from '../../features/tasks/config/settings.ts';
-import type { TaskConfig } from '../../features/tasks/model.ts';
 import { conditionText } from '../condition-text.ts';
 import { type ClusterConfig, type DefaultsConfig, defaultOptions } from '../config.ts';
 import { type FenceDevice, type FencingConfig, noFencing, usualTimeoutMs } from '../fencing.ts';
@@ -19,9 +8,10 @@ import { clusterSettings } from '../settings/cluster.ts';
 import { fenceDeviceSettings, fencingSettings } from '../settings/fencing.ts';
 import { nodeSettings } from '../settings/nodes.ts';
 import { operationSettings } from '../settings/operations.ts';
-import { complete, type Given, type Settings, usualValues } from '../settings/setting.ts';
+import { usualValues } from '../settings/setting.ts';
 import { settingsBody } from './declared-settings.ts';
 import { tightLists } from './edit-text.ts';
+import { featureConfigs, madeNames, type ServiceKey, serviceKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
 import { type Plain, some } from './plain.ts';
 import { twoNodeDefaults } from './two-node-defaults.ts';
@@ -77,8 +67,8 @@ const flowKeys = new Set([
 
 /** The sections of the file, without what is a default. */
 export function configSections(config: ClusterConfig): Plain {
-  const ofFarms = farmNames(config.farms);
-  const rules = allRules(config).filter(({ id }) => !ofFarms.has(id));
+  const made = madeNames(config);
+  const rules = allRules(config).filter(({ id }) => !made.has(id));
   const usualNode = usualValues(nodeSettings);
   const nodesBody = Object.fromEntries(
     Object.entries(config.nodes).map(([name, node]) => [
@@ -92,16 +82,11 @@ export function configSections(config: ClusterConfig): Plain {
     ...some('defaults', defaultsBody(config.defaults)),
     ...resourceSections({
       ...config,
-      resources: config.resources.filter(({ id }) => !ofFarms.has(id)),
+      resources: config.resources.filter(({ id }) => !made.has(id)),
     }),
     ...(rules.length === 0 ? {} : { rules: rules.map(ruleBody) }),
     ...some('fencing', fencingBody(config.fencing)),
-    ...some('alerts', alertsBody(config.alerts)),
-    ...serviceBody('coordination', coordinationSettings, config.coordination),
-    ...serviceBody('discovery', discoverySettings, config.discovery),
-    ...some('services', servicesBody(config.services)),
-    ...some('farms', farmsBody(config.farms)),
-    ...some('tasks', tasksBody(config.tasks)),
+    ...Object.assign({}, ...featureConfigs.map((feature) => feature.write?.(config))),
   };
 }
 
@@ -126,34 +111,26 @@ export interface OptionValue {
 
 /** Every option with the value that holds; those of fencing where there are devices. */
 export function optionValues(config: ClusterConfig): readonly OptionValue[] {
-  const { options, fencing, coordination, discovery } = config;
-  const usualServices = {
-    coordination: coordination && usualValues(coordinationSettings),
-    discovery: discovery && usualValues(discoverySettings),
-  };
+  const usualServices = (key: ServiceKey) => config[key.key] && usualValues(key.settings);
   const usual = new Map(textsOf(usualOptions(config), noFencing, usualServices));
-  return textsOf(options, fencing, { coordination, discovery }).map(([key, value]) => ({
+  return textsOf(config.options, config.fencing, ({ key }) => config[key]).map(([key, value]) => ({
     key,
     value,
     isDefault: usual.get(key) === value,
   }));
 }
 
-interface GivenServices {
-  readonly coordination: Given<typeof coordinationSettings> | undefined;
-  readonly discovery: Given<typeof discoverySettings> | undefined;
-}
-
 function textsOf(
   options: ClusterConfig['options'],
   fencing: ClusterConfig['fencing'],
-  { coordination, discovery }: GivenServices,
+  valuesOf: (service: ServiceKey) => unknown,
 ): readonly (readonly [key: string, value: string])[] {
   return [
     ...flat(settingsBody(clusterSettings, options), ''),
     ...flat(settingsBody(fencingSettings, fencing ?? {}), 'fencing.'),
-    ...flat(settingsBody(coordinationSettings, coordination ?? {}), 'coordination.'),
-    ...flat(settingsBody(discoverySettings, discovery ?? {}), 'discovery.'),
+    ...serviceKeys.flatMap((service) =>
+      flat(settingsBody(service.settings, Object(valuesOf(service))), `${service.key}.`),
+    ),
   ];
 }
 
@@ -208,71 +185,6 @@ function listBody(key: string, items: readonly Plain[]): Plain {
   if (first === undefined) return {};
   const isForAll = second === undefined && first.when === undefined;
   return { [key]: isForAll ? first : items };
-}
-
-/** `alerts:` without default values. */
-export function alertsBody(alerts: readonly AlertConfig[] | undefined): Plain {
-  const usual = usualValues(alertSettings);
-  const bodies = (alerts ?? []).map(({ id, channel, ...alert }) => [
-    id,
-    settingsBody(alertSettings, { ...settingsOfChannel(channel), ...alert }, usual),
-  ]);
-  return Object.fromEntries(bodies);
-}
-
-function settingsOfChannel(channel: AlertChannel): Given<typeof alertSettings> {
-  switch (channel.kind) {
-    case 'script':
-      return { script: channel.file, to: channel.to, timeFormat: channel.timeFormat };
-    case 'mail':
-      return { mail: channel.to };
-    case 'webhook':
-      return { webhook: channel.webhook };
-    case 'syslog':
-      return { syslog: channel.facility, to: channel.to };
-  }
-}
-
-/** A service of the cluster as a whole, without default values. Its key alone switches it on. */
-function serviceBody<T extends Settings>(
-  key: string,
-  settings: T,
-  service: Given<T> | undefined,
-): Plain {
-  if (service === undefined) return {};
-  return { [key]: settingsBody(settings, service, usualValues(settings)) };
-}
-
-/** `services:` without default values. */
-function servicesBody(services: readonly ServiceConfig[] = []): Plain {
-  const usual = { ...usualValues(serviceSettings), check: complete(addressCheckSettings, {}) };
-  const bodies = services.map(({ name, of, at, ...service }) => {
-    const written = {
-      ...service,
-      ...(of === undefined ? {} : { of: servedText(of) }),
-      ...(at === undefined ? {} : { at: at.map(addressText) }),
-    };
-    return [name, settingsBody(serviceSettings, written, usual)];
-  });
-  return Object.fromEntries(bodies);
-}
-
-/** `farms:` without default values. */
-function farmsBody(farms: readonly FarmConfig[] = []): Plain {
-  const bodies = farms.map(({ name, ...farm }) => {
-    const { to, ...body } = settingsBody(farmSettings, farm, usualValues(farmSettings));
-    const [only, second] = farm.to;
-    return [name, { ...body, to: second === undefined ? only : to }];
-  });
-  return Object.fromEntries(bodies);
-}
-
-/** `tasks:` without default values. */
-function tasksBody(tasks: readonly TaskConfig[] = []): Plain {
-  const usual = usualValues(taskSettings);
-  return Object.fromEntries(
-    tasks.map(({ id, ...task }) => [id, settingsBody(taskSettings, task, usual)]),
-  );
 }
 
 /** `fencing:` without default values. */

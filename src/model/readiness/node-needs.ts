@@ -1,8 +1,7 @@
-import { balancerName, readListener } from '../../features/farms/model.ts';
-import { addressText } from '../../features/services/model.ts';
 import { conditionHolds } from '../condition-holds.ts';
 import { type ClusterConfig, INFINITY_SCORE, type PrimitiveConfig, type Rule } from '../config.ts';
-import { type NodeId, type ResourceId, resourceId } from '../ids.ts';
+import { featureModels } from '../feature-model.ts';
+import type { NodeId, ResourceId } from '../ids.ts';
 import { relationsOf } from '../relations.ts';
 import { parametersOn } from '../resource-settings.ts';
 import { allPrimitives, primitivesOf } from '../resources.ts';
@@ -96,18 +95,13 @@ function holderNames({ id, agent }: PrimitiveConfig): readonly string[] {
 }
 
 function portsOf(
-  { farms = [] }: ClusterConfig,
+  config: ClusterConfig,
   listening: readonly Listening[],
 ): ReadonlyMap<ResourceId, readonly string[]> {
-  const ports = new Map(listening.map(({ resource, addresses }) => [resource, addresses]));
-  for (const { name, listen } of farms) {
-    const listeners = listen.flatMap((text) => readListener(text) ?? []);
-    ports.set(
-      resourceId(balancerName(name)),
-      listeners.map(({ host: address, port }) => addressText({ address, port })),
-    );
-  }
-  return ports;
+  return new Map([
+    ...listening.map(({ resource, addresses }) => [resource, addresses] as const),
+    ...featureModels.flatMap((feature) => feature.ports?.(config) ?? []),
+  ]);
 }
 
 function namesOf({ resources, tags = {} }: ClusterConfig): Names {

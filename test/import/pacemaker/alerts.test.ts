@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { alertsBody } from '../../../src/model/config-file/write-config.ts';
+import { alertsBody } from '../../../src/features/alerts/config.ts';
 import { imported, pairs } from './support.ts';
 
 const select = (kinds: string): string => `<select>${kinds}</select>`;

@@ -2,18 +2,16 @@ import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
-import { saveTree } from '../../../features/coordination/cli/tree-backup.ts';
 import type { TicketStatus } from '../../../model/status.ts';
 import { type BackupContent, writeBackup } from '../../backup-file.ts';
 import { savedSections } from '../../backup-sections.ts';
 import { generatedText } from '../../change.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
+import { featureData } from '../../feature-commands.ts';
 import { UserError } from '../../user-error.ts';
 
 interface BackupReport extends Omit<BackupContent, 'config' | 'version'> {
   readonly file: string;
-  /** File with the data of the coordination service; null: it was not saved. */
-  readonly tree?: string | null;
 }
 
 export default class BackupCreate extends ClusterCommand {
@@ -48,11 +46,20 @@ export default class BackupCreate extends ClusterCommand {
     writeBackup(args.file, content);
     this.log(`${args.file}: configuration ${version} of cluster ${status.cluster}`);
     const { config: _config, version: _version, ...rest } = content;
-    const tree = status.coordination && (await saveTree(args.file, status));
-    if (tree === undefined) return { ...rest, file: args.file };
-    if ('file' in tree) this.log(`${tree.file}: data of the coordination service`);
-    else this.log(`not saved: the data of the coordination service; for that, ${tree.hint}`);
-    return { ...rest, file: args.file, tree: 'file' in tree ? tree.file : null };
+    return { ...rest, file: args.file, ...(await this.#saveData(args.file, status)) };
+  }
+
+  /** Saves the data of features beside the backup. Returns their files by their words; null: one was not saved. */
+  async #saveData(backup: string, status: StatusReport): Promise<Record<string, string | null>> {
+    const files: Record<string, string | null> = {};
+    for (const { word, owner, save } of featureData.filter(({ exists }) => exists(status))) {
+      const file = `${backup}.${word}`;
+      const hint = await save(file, status);
+      if (hint === undefined) this.log(`${file}: data of ${owner}`);
+      else this.log(`not saved: the data of ${owner}; for that, ${hint}`);
+      files[word] = hint === undefined ? file : null;
+    }
+    return files;
   }
 
   /** With the role view the configuration has no text, and masks in place of secrets: half a backup. */

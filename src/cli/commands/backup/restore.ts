@@ -1,7 +1,6 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
-import { restoreTree, treeBackupFile } from '../../../features/coordination/cli/tree-backup.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { nodeId } from '../../../model/ids.ts';
 import { type BackupContent, readBackup } from '../../backup-file.ts';
@@ -9,6 +8,7 @@ import { changedSections, restoreSection } from '../../backup-sections.ts';
 import { type ChangeOptions, type Done, finish, makeChange } from '../../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
 import { confirm } from '../../confirm.ts';
+import { type FeatureData, featureData } from '../../feature-commands.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
 import { risksOf } from '../../planned-survival.ts';
 import { quoted } from '../../render/command-lines.ts';
@@ -33,10 +33,8 @@ export default class BackupRestore extends ChangeCommand {
   static override args: ArgInput<{ file: string }> = {
     file: string({ description: 'backup file', required: true }),
   };
-  static override flags: FlagInput<{ tree: boolean; yes: boolean }> = {
-    tree: switchFlag(
-      'restore only the data of the coordination service (FILE.tree): it ends all sessions',
-    ),
+  static override flags: FlagInput<{ yes: boolean } & Record<string, unknown>> = {
+    ...Object.fromEntries(featureData.map(({ word, flagHelp }) => [word, switchFlag(flagHelp)])),
     yes: yesFlag(),
   };
 
@@ -49,7 +47,9 @@ export default class BackupRestore extends ChangeCommand {
       const message = `${args.file} is a backup of cluster '${backup.cluster}', not '${status.cluster}'`;
       throw new UserError('conflict', message, `holdfast backup show ${args.file}`);
     }
-    if (flags.tree) return await this.#restoreTree(args.file, status, flags.yes, options);
+    const data = featureData.find(({ word }) => flags[word] === true);
+    if (data !== undefined)
+      return await this.#restoreData(data, args.file, status, flags.yes, options);
     const { version, source, config } = await this.client.config();
     await checkComplete(args.file, backup, config);
     const differences = differencesOf(backup, status);
@@ -85,20 +85,21 @@ export default class BackupRestore extends ChangeCommand {
     return this.report(result, `restored the cluster from ${args.file}`, before);
   }
 
-  async #restoreTree(
+  async #restoreData(
+    { word, owner, effect, restore }: FeatureData,
     file: string,
     status: StatusReport,
     yes: boolean,
     options: ChangeOptions,
   ): Promise<ChangeReport> {
-    const name = treeBackupFile(file);
-    const what = `the data of the coordination service is replaced by ${name}, and all sessions end`;
+    const name = `${file}.${word}`;
+    const what = `the data of ${owner} is replaced by ${name}, and ${effect}`;
     if (!options.dryRun) {
       await confirm(what, status.cluster, yes);
-      await restoreTree(file, status, this.client, options.waitMs);
+      await restore(name, status, this.client, options.waitMs);
     }
     const result = await finish(this.client, { changed: true }, options);
-    return this.report(result, `restored the data of the coordination service from ${name}`);
+    return this.report(result, `restored the data of ${owner} from ${name}`);
   }
 
   async #restore({ node, name, value }: Difference, dryRun: boolean): Promise<void> {

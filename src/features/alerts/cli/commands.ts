@@ -1,5 +1,4 @@
 import { string } from '@oclif/core/args';
-import type { AlertReport } from '../../../api/requests.ts';
 import type { ChangeReport } from '../../../cli/change-command.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
@@ -11,6 +10,7 @@ import { safeText, wrap } from '../../../screen/safe-text.ts';
 import type { Screen } from '../../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../../screen/table.ts';
 import type { AlertResult } from '../model.ts';
+import type { AlertReport } from '../problems.ts';
 import { addressDoubts, alertSettings, alertText } from './alert-settings.ts';
 
 type Result = AlertResult & { readonly node: string };

@@ -19,11 +19,6 @@ import { listText } from '../../../model/reason-text.ts';
 import { coordinationPlace, restoredSnapshot } from '../model/coordination-place.ts';
 import { servingNodes } from '../problems.ts';
 
-/** The data of the coordination service lies beside a backup: it can be large, and is no text. */
-export function treeBackupFile(file: string): string {
-  return `${file}.tree`;
-}
-
 /** Why the data of the service cannot be saved or restored here; undefined: it can. */
 function obstacle({ coordination, self }: StatusReport): string | undefined {
   const nodes = (coordination?.servers ?? []).map(({ node }) => node);
@@ -33,15 +28,11 @@ function obstacle({ coordination, self }: StatusReport): string | undefined {
 
 /**
  * Saves the data of the coordination service, all of one moment.
- * @returns the file, or a text that says how to save it
+ * @returns a text that says how to save it; undefined: it is saved
  */
-export async function saveTree(
-  backup: string,
-  status: StatusReport,
-): Promise<{ readonly file: string } | { readonly hint: string }> {
+export async function saveTree(file: string, status: StatusReport): Promise<string | undefined> {
   const hint = obstacle(status);
-  if (hint !== undefined) return { hint };
-  const file = treeBackupFile(backup);
+  if (hint !== undefined) return hint;
   const temporary = `${file}.new`;
   const response = await snapshot(coordinationPlace(nodeDirectories(process.env)).adminSocket);
   try {
@@ -51,7 +42,7 @@ export async function saveTree(
     rmSync(temporary, { force: true });
     throw new UserError('disk', notWritten(file, cause), undefined, cause);
   }
-  return { file };
+  return undefined;
 }
 
 function snapshot(socketPath: string): Promise<IncomingMessage> {
@@ -75,7 +66,7 @@ function snapshot(socketPath: string): Promise<IncomingMessage> {
  * servers that worked before serve the new data; undefined: not at all.
  */
 export async function restoreTree(
-  backup: string,
+  file: string,
   status: StatusReport,
   client: ControlClient,
   waitMs: number | undefined,
@@ -84,7 +75,6 @@ export async function restoreTree(
   if (hint !== undefined) {
     throw new UserError('denied', 'the data of the coordination service is not restored', hint);
   }
-  const file = treeBackupFile(backup);
   const { config } = await client.config();
   const directory =
     config.coordination?.directory ?? coordinationPlace(nodeDirectories(process.env)).dataDirectory;

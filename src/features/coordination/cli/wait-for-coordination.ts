@@ -1,6 +1,7 @@
 import { connect } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { StatusReport } from '../../../api/requests.ts';
+import type { SettledChange } from '../../../cli/feature-commands.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { POLL_MS, poll } from '../../../cli/wait-until-settled.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
@@ -10,24 +11,13 @@ import { servingNodes } from '../problems.ts';
 /** A service that was switched on this recently is starting, and not broken. */
 const STARTING_MS = 60_000;
 
-interface Wait {
-  /** The cluster before the change, and after it has settled. */
-  readonly before: StatusReport;
-  readonly status: StatusReport;
-  /** The change applies a whole file. */
-  readonly isFile: boolean;
-  /** Of `performance.now`. */
-  readonly endsAt: number;
-  readonly waitMs: number;
-}
-
 /**
  * Waits until programs on this node can use the coordination service, unless it was broken before the change. Rejects
  * with `timeout` and the servers that are missing.
  */
 export async function waitForCoordination(
   client: Pick<ControlClient, 'status'>,
-  { before, status, isFile, endsAt, waitMs }: Wait,
+  { before, status, isFile, endsAt, waitMs }: SettledChange,
 ): Promise<void> {
   const { coordination, facts, wallMs, self } = status;
   if (coordination === undefined || facts.halt !== undefined) return;

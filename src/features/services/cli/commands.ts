@@ -8,11 +8,13 @@ import type { CommandClass } from '../../../cli/command-table.ts';
 import { switchFlag } from '../../../cli/flags.ts';
 import { checkKnown } from '../../../cli/known-names.ts';
 import { UserError } from '../../../cli/user-error.ts';
+import { ClusterError } from '../../../client/cluster-error.ts';
+import type { ControlClient } from '../../../client/control-client.ts';
+import { addressText } from '../../../model/address-port.ts';
 import { nodeId } from '../../../model/ids.ts';
 import { cut } from '../../../screen/safe-text.ts';
 import type { Row } from '../../../screen/table.ts';
 import type { Catalog, ServiceInstance } from '../model/catalog.ts';
-import { addressText } from '../model.ts';
 import { troubleOf } from '../problems.ts';
 import { type Maintenance, type MaintenanceOf, maintenanceKey } from '../state/services-state.ts';
 
@@ -35,7 +37,7 @@ class ServiceList extends ClusterCommand {
 
   async run(): Promise<{ readonly services: readonly Listed[] }> {
     const { args } = await this.parse(ServiceList);
-    const catalog = await this.client.catalog();
+    const catalog = await presentCatalog(this.client);
     const known = servicesIn(catalog);
     if (args.service !== undefined) checkKnown('service', args.service, known);
     const services = known
@@ -155,7 +157,7 @@ class ServiceMaintenance extends ChangeCommand {
 
   /** A name that nothing has would have no effect. */
   async #check(service?: string, node?: string, id?: string): Promise<void> {
-    const catalog = await this.client.catalog();
+    const catalog = await presentCatalog(this.client);
     if (service !== undefined) checkKnown('service', service, servicesIn(catalog));
     const nodes = catalog.nodes.map((item) => item.node);
     if (node !== undefined) checkKnown('node', node, nodes);
@@ -164,6 +166,14 @@ class ServiceMaintenance extends ChangeCommand {
       .map((instance) => instance.id);
     if (id !== undefined) checkKnown('instance', id, ids);
   }
+}
+
+/** Where clients find the services now. */
+async function presentCatalog(client: ControlClient): Promise<Catalog> {
+  const { catalog } = await client.ask('catalog', {});
+  // Only a client that names its version can have it already.
+  if (catalog !== undefined) return catalog;
+  throw new ClusterError('internal', 'the answer of the agent has no catalog');
 }
 
 export const commands: Readonly<Record<string, CommandClass>> = {

@@ -3,9 +3,9 @@ import type { ArgInput } from '@oclif/core/interfaces';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
+import { addressText } from '../../../model/address-port.ts';
 import { runProgram } from '../../../programs/run-program.ts';
 import { safeJson, safeText } from '../../../screen/safe-text.ts';
-import { addressText } from '../model.ts';
 import { type FoundInstance, LocalDiscovery } from './local-discovery.ts';
 import { NewestRun } from './newest-run.ts';
 

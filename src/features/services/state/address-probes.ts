@@ -1,10 +1,10 @@
 import { sortedBy, sortedTexts } from '../../../base/order.ts';
 import { textHash } from '../../../base/text-hash.ts';
+import { addressText } from '../../../model/address-port.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import type { AddressProbe } from '../model/catalog.ts';
-import { addressText } from '../model.ts';
 import type { AddressState, Finding } from './services-state.ts';
 
 /** The addresses that are to be checked, each with the nodes that do it. */

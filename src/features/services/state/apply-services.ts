@@ -1,7 +1,7 @@
+import { addressText } from '../../../model/address-port.ts';
 import { applied, type Outcome, refused, unchanged } from '../../../model/outcome.ts';
 import type { SectionEntry } from '../../../sections/section.ts';
 import type { RegisteredCheck, Registration } from '../model/registration.ts';
-import { addressText } from '../model.ts';
 import { addressProbes, commonFinding } from './address-probes.ts';
 import {
   type AddressVerdict,

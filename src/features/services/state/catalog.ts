@@ -1,4 +1,5 @@
 import { sortedBy } from '../../../base/order.ts';
+import { addressText } from '../../../model/address-port.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { ClusterStatus, MemberStatus } from '../../../model/status.ts';
@@ -10,7 +11,6 @@ import type {
   ServiceInstance,
 } from '../model/catalog.ts';
 import type { RegisteredCheck } from '../model/registration.ts';
-import { addressText } from '../model.ts';
 import { addressProbes, commonFinding } from './address-probes.ts';
 import { clusterInstances, FactsByResource, worstOf } from './cluster-instances.ts';
 import { servedParts } from './served-parts.ts';

@@ -1,10 +1,10 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
+import { addressText } from '../../../model/address-port.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { nodeId } from '../../../model/ids.ts';
 import { nameFault } from '../../../model/name-fault.ts';
 import type { Body, SectionWrite } from '../../../sections/section.ts';
 import type { Registration } from '../model/registration.ts';
-import { addressText } from '../model.ts';
 import type { ServicesCommand } from './apply-services.ts';
 import { outputOf } from './read-registration.ts';
 import {

@@ -58,12 +58,3 @@ export function answerDue(question: DueQuestion): DueAnswer {
     }
   }
 }
-
-/** Whether this host knows the time zone. */
-export function isTimeZone(name: string): boolean {
-  try {
-    return new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions().timeZone !== '';
-  } catch {
-    return false;
-  }
-}

@@ -1,8 +1,8 @@
+import { addressText } from '../../../../model/address-port.ts';
 import type { NodeId } from '../../../../model/ids.ts';
 import type { CheckOrder } from '../../core/watched-check.ts';
 import type { AddressProbe, Catalog } from '../../model/catalog.ts';
 import type { ProbeKind, RegisteredCheck, Registration } from '../../model/registration.ts';
-import { addressText } from '../../model.ts';
 
 /** A check that this node performs, and what it is about. */
 export interface OwnCheck {

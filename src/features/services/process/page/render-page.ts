@@ -3,12 +3,8 @@ import { problemsOf } from '../../../../api/problems.ts';
 import { quorumState } from '../../../../api/quorum.ts';
 import { spanText } from '../../../../model/duration.ts';
 import type { Mood } from '../../../../screen/paint.ts';
-import {
-  coordinationText,
-  failoverText,
-  type Headline,
-  headlineOf,
-} from '../../../../screen/status-screen.ts';
+import { failoverText, type Headline, headlineOf } from '../../../../screen/status-screen.ts';
+import { coordinationText } from '../../../coordination/problems.ts';
 import type { CatalogView } from '../catalog-view.ts';
 import { nodeSection, pathSection, resourceSection } from './cluster-sections.ts';
 import type { ClusterAnswer, ClusterView } from './cluster-view.ts';

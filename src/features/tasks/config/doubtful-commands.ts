@@ -1,8 +1,7 @@
-import type { TaskConfig } from '../../features/tasks/model.ts';
-import type { ClusterConfig } from '../config.ts';
-import { allPrimitives } from '../resources.ts';
-import { runsJobsOfHost, ShellLine, shellOf } from '../shell-line.ts';
-import type { LateProblem } from './problem-at.ts';
+import type { ClusterConfig } from '../../../model/config.ts';
+import type { LateProblem } from '../../../model/config-file/problem-at.ts';
+import { runsJobsOfHost, ShellLine, shellOf } from '../../../model/shell-line.ts';
+import type { TaskConfig } from '../model.ts';
 
 /** Reports tasks with habits of crontabs that do something else in a task. */
 export function doubtfulCommands({
@@ -11,18 +10,6 @@ export function doubtfulCommands({
   return tasks.flatMap((task) =>
     doubtsOf(task).map(([message, hint]) => ({ path: ['tasks', task.id, 'run'], message, hint })),
   );
-}
-
-/** Reports the script that earlier versions of `import keepalived` wrote for routes: it adds them once, and then sleeps. */
-export function unwatchedRoutes(config: ClusterConfig): readonly LateProblem[] {
-  const once = /^ip (?:-6 )?route add .*\|\| exit\n(?:.*\n)*while :; do sleep 3600 /m;
-  return allPrimitives(config)
-    .filter(({ parameters }) => once.test(parameters.command ?? ''))
-    .map(({ id }) => ({
-      path: ['resources', id],
-      message: 'its routes are lost when their device goes down for a moment',
-      hint: 'import the keepalived.conf again, and take this resource from the new text',
-    }));
 }
 
 function doubtsOf({ run, environment }: TaskConfig): readonly (readonly [string, string])[] {

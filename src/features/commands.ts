@@ -1,0 +1,8 @@
+// The commands of features: one `FeatureCommands` each. A command is loaded only when it runs.
+
+export { featureCommands as alerts } from './alerts/cli.ts';
+export { featureCommands as coordination } from './coordination/cli.ts';
+export { featureCommands as farms } from './farms/cli.ts';
+export { featureCommands as services } from './services/cli.ts';
+export { featureCommands as tasks } from './tasks/cli.ts';
+export { featureCommands as witness } from './witness/cli.ts';

@@ -1,0 +1,5 @@
+// What the configuration of a feature means for the rest: one `FeatureModel` each. Most features need none.
+
+export { featureModel as alerts } from './alerts/model.ts';
+export { featureModel as farms } from './farms/model.ts';
+export { featureModel as tasks } from './tasks/model.ts';

@@ -1,0 +1,7 @@
+// The parts of features in the status report, with their problems: one `FeatureStatus` each.
+
+export { featureStatus as alerts } from './alerts/problems.ts';
+export { featureStatus as coordination } from './coordination/problems.ts';
+export { featureStatus as farms } from './farms/problems.ts';
+export { featureStatus as services } from './services/problems.ts';
+export { featureStatus as tasks } from './tasks/problems.ts';

@@ -1,0 +1,16 @@
+import type { FeatureCommands } from '../../cli/feature-commands.ts';
+import { loadVerbs } from '../../cli/load-verbs.ts';
+
+export const featureCommands: FeatureCommands = {
+  rank: 1,
+  noun: 'task',
+  commands: {
+    ...loadVerbs('task', 'list run resume skip stop history', () => import('./cli/commands.ts')),
+    'import crontab': () => import('./cli/crontab.ts'),
+  },
+  subject: 'resources',
+  after: { list: 'fence' },
+  isWrittenInFile: true,
+  why: async (...args) => (await import('./cli/why-task.ts')).whyTask(...args),
+  doubts: async (...args) => (await import('./cli/task-doubts.ts')).taskDoubts(...args),
+};

@@ -1,0 +1,123 @@
+import type { Document } from 'yaml';
+import { inRankOrder, type Ranked } from '../../base/ranked.ts';
+import * as registry from '../../features/configs.ts';
+import type { ClusterConfig, ResourceConfig, Rule } from '../config.ts';
+import type { Settings } from '../settings/setting.ts';
+import type { Findings, Path, Place } from './findings.ts';
+import type { Plain } from './plain.ts';
+import type { ConfigUse } from './read-config.ts';
+import type { ResourceNames } from './read-resources.ts';
+import type { Shape } from './shape-parts.ts';
+
+/**
+ * The part of a feature in the configuration file. The feature exports it from its `config.ts`, adds its fields to
+ * `ClusterConfig` with `declare module`, and imports only types from this file.
+ */
+export interface FeatureConfig extends Ranked {
+  readonly keys: readonly FeatureKey[];
+  /** Reads its keys and reports their errors. The result is a part of the configuration. */
+  read?(file: Plain, around: ReadAround, root: Place): Partial<ClusterConfig>;
+  /** Its keys as they are written, without default values. */
+  write?(config: ClusterConfig): Plain;
+  /** Like `read`, but before all else is read: for a feature that adds resources and rules to the file. */
+  expand?(file: Plain, root: Place): Expanded;
+  /** Reports what is valid, but probably not meant. */
+  remark?(config: ClusterConfig, findings: Findings): void;
+  /** The values in a file that came with a later feature level than their keys. */
+  newerValues?(file: unknown): readonly NewerValue[];
+  /** The time zones that it names; each node must know them. */
+  timeZones?(config: ClusterConfig): readonly NamedTimeZone[];
+  /** The places that hold names of nodes; `*` stands for every key of a map. */
+  readonly nodePlaces?: readonly (readonly string[])[];
+  /** Removes a deleted resource from its keys. Returns descriptions of the parts that go with it. */
+  forgetResource?(document: Document, name: string): readonly string[];
+}
+
+export type FeatureKey = NamedKey | ServiceKey;
+
+interface CommonKey {
+  /** A top-level key of the file, and the field of the configuration with its value. */
+  readonly key: keyof ClusterConfig;
+  /** The feature level from which every node can read it; absent: it is in the first release. */
+  readonly level?: number;
+}
+
+/** A key with a map of named things, such as `tasks:`. */
+export interface NamedKey extends CommonKey {
+  readonly kind: 'named';
+  /** The word for one of them: `task`. */
+  readonly each: string;
+  readonly shape: Shape;
+  readonly required?: readonly string[];
+  /** Present if each of them consists of resources. Commands stop and delete it like a resource of its name. */
+  readonly consistsOf?: {
+    /** The names of all these resources and of their rules; they are not written into the file. */
+    names(config: ClusterConfig): ReadonlySet<string>;
+    /** The other resources of one of them, which rules may name. */
+    parts(document: Document, name: string): readonly string[];
+  };
+  /** The temporary setting of one of them, which `apply` keeps; undefined: it has none. */
+  temporary?(name: string, body: Plain): TemporaryKeys | undefined;
+}
+
+/** A key that switches a service of the whole cluster on, such as `discovery:`. Its settings are options: `discovery.domain`. */
+export interface ServiceKey extends CommonKey {
+  readonly kind: 'service';
+  readonly settings: Settings;
+  /** The setting that `holdfast set` names to switch it on with its defaults. */
+  readonly mainSetting: string;
+}
+
+/** The parts of the file that are read before the features. */
+export interface ReadAround {
+  readonly use: ConfigUse;
+  readonly names: ResourceNames;
+  readonly resources: readonly ResourceConfig[];
+  readonly rules: readonly Rule[];
+}
+
+export interface Expanded {
+  readonly file: Plain;
+  readonly config: Partial<ClusterConfig>;
+}
+
+/** A key or a value of a file, and the feature level from which every node can read it. */
+export interface NewerValue {
+  readonly path: Path;
+  readonly level: number;
+}
+
+export interface NamedTimeZone {
+  readonly path: Path;
+  readonly timeZone: string;
+}
+
+export interface TemporaryKeys {
+  readonly keys: readonly string[];
+  /** The setting in words. */
+  readonly text: string;
+  /** The command that ends it, without `holdfast`. */
+  readonly end: string;
+}
+
+export const featureConfigs: readonly FeatureConfig[] = inRankOrder<FeatureConfig>(registry);
+
+export const featureKeys: readonly FeatureKey[] = featureConfigs.flatMap(({ keys }) => keys);
+export const namedKeys: readonly NamedKey[] = featureKeys.filter((key) => key.kind === 'named');
+export const serviceKeys: readonly ServiceKey[] = featureKeys.filter(
+  (key) => key.kind === 'service',
+);
+
+/** The keys whose entries commands treat like resources. */
+export const resourceLikeKeys: readonly string[] = namedKeys
+  .filter(({ consistsOf }) => consistsOf !== undefined)
+  .map(({ key }) => key);
+
+/** The names of the resources and rules that features make, each with the word for its maker: `farm`. */
+export function madeNames(config: ClusterConfig): ReadonlyMap<string, string> {
+  return new Map(
+    namedKeys.flatMap(({ each, consistsOf }) =>
+      [...(consistsOf?.names(config) ?? [])].map((name) => [name, each] as const),
+    ),
+  );
+}

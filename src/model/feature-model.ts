@@ -1,0 +1,44 @@
+import { inRankOrder, type Ranked } from '../base/ranked.ts';
+import * as registry from '../features/models.ts';
+import type { ClusterConfig } from './config.ts';
+import type { ResourceId } from './ids.ts';
+
+/**
+ * What the configuration of a feature means for the rest. It is apart from `FeatureConfig`, because the agent and
+ * `holdfast status` need it and do not load the reader. The feature exports it from its `model.ts`.
+ */
+export interface FeatureModel extends Ranked {
+  /** The entry of the feature to which a resource belongs, so that commands cannot change the resource alone. */
+  ownerOf?(config: ClusterConfig, resource: string): ResourceOwner | undefined;
+  /** The setting for which a rule about this resource stands, such as `farms.web.on`. Such a rule cannot be deleted. */
+  settingOfRule?(id: string, resource: string): string | undefined;
+  /** The addresses with ports on which its resources listen. */
+  ports?(config: ClusterConfig): readonly (readonly [ResourceId, readonly string[]])[];
+  /** The secrets that a support bundle must not contain. */
+  secrets?(config: ClusterConfig): readonly FeatureSecrets[];
+  /** Whether a text below these keys of an answer is a command line. Read-only roles do not get it. */
+  isCommandLine?(keys: readonly string[], text: string): boolean;
+}
+
+export interface ResourceOwner {
+  /** The word for it: `farm`. */
+  readonly kind: string;
+  /** Its key in the file: `farms`. */
+  readonly key: string;
+  readonly name: string;
+}
+
+export interface FeatureSecrets {
+  readonly texts: readonly string[];
+  /** Paths of files that hold one secret each. */
+  readonly files: readonly string[];
+  /** Their values are secrets if their names say so. */
+  readonly parameters: Readonly<Record<string, string>>;
+}
+
+export const featureModels: readonly FeatureModel[] = inRankOrder<FeatureModel>(registry);
+
+/** The setting of a feature for which a rule stands; undefined: people wrote the rule. */
+export function settingOfRule(id: string, resource: string): string | undefined {
+  return featureModels.flatMap((feature) => feature.settingOfRule?.(id, resource) ?? [])[0];
+}
