@@ -91,10 +91,14 @@ const unitBounds: Readonly<Record<DateUnit, readonly [number, number]>> = {
   seconds: [0, 59],
 };
 
+/** Brackets and `not` inside each other. */
+const DEPTH_MAX = 100;
+
 class Reader {
   readonly #tokens: readonly Token[];
   readonly #end: Token;
   #position = 0;
+  #depth = 0;
 
   constructor(tokens: readonly Token[], length: number) {
     this.#tokens = tokens;
@@ -143,11 +147,11 @@ class Reader {
   #one(): Condition {
     if (this.#is('not') && !this.#isSign(1)) {
       this.#take();
-      return { kind: 'not', of: this.#one() };
+      return { kind: 'not', of: this.#nested(() => this.#one()) };
     }
     if (this.#is('(')) {
       this.#take();
-      const inner = this.any();
+      const inner = this.#nested(() => this.any());
       this.#expect(')');
       return inner;
     }
@@ -162,6 +166,16 @@ class Reader {
     }
     if (this.#is('date') && isWord) return this.#date();
     return this.#comparison();
+  }
+
+  #nested(read: () => Condition): Condition {
+    this.#depth += 1;
+    if (this.#depth > DEPTH_MAX) {
+      throw new Fault(`it is nested more than ${DEPTH_MAX} times`, this.peek().at);
+    }
+    const inner = read();
+    this.#depth -= 1;
+    return inner;
   }
 
   #expect(word: string): void {

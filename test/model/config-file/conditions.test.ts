@@ -145,3 +145,11 @@ describe('conditions', () => {
     expect(fault('')).toBe('0: here should stand the name of an attribute');
   });
 });
+
+test('a condition that is nested without end gets one clear error', () => {
+  for (const start of ['(', 'not ']) {
+    const result = parseCondition(`${start.repeat(20_000)}a = b`);
+    expect(result).toMatchObject({ kind: 'fault', message: 'it is nested more than 100 times' });
+  }
+  expect(parsed(`${'('.repeat(100)}a = b${')'.repeat(100)}`).kind).toBe('compare');
+});
