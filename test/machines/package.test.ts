@@ -73,6 +73,19 @@ describe('the package, on a host that was just installed', () => {
     expect(await says('id', '-Gn', 'holdfast-discovery')).toContain('holdfast-register');
   });
 
+  test('units without privileges are exposed by at most 2.0', async () => {
+    for (const name of ['coordination', 'discovery', 'witness']) {
+      const unit = `/lib/systemd/system/holdfast-${name}.service`;
+      await host.execOrThrow([
+        'systemd-analyze',
+        'security',
+        '--offline=true',
+        '--threshold=20',
+        unit,
+      ]);
+    }
+  });
+
   test('the shared witness is off until it is enabled, and runs as an ordinary user', async () => {
     expect(await says('systemctl', 'is-enabled', 'holdfast-witness')).toBe('disabled');
     expect(await says('systemd-analyze', 'verify', '--man=no', 'holdfast-witness.service')).toBe(
