@@ -252,6 +252,7 @@ export class Agent {
       socket: options.socket,
       group: groupOf('admin'),
       sockets: lesserSockets(options.socket),
+      self: node.node,
       handle: (request, respond) => this.#request(request, respond),
       present: () => {
         const { state } = this.#machine;

@@ -28,6 +28,8 @@ export interface ControlServerOptions {
   readonly group: string;
   /** Sockets for people who may do less. */
   readonly sockets?: readonly RoleSocketOptions[];
+  /** This node, which is the only one that the role `register` may speak for. */
+  readonly self?: string;
   /** Carries out a request and calls `respond` once, immediately or later. Must not throw. */
   readonly handle: (request: ApiRequest, respond: (response: ApiResponse) => void) => void;
   /**
@@ -169,9 +171,12 @@ export class ControlServer {
       case 'error':
         send(visit, route.error);
         return;
-      case 'request':
-        this.#ask(route.request, (answer) => this.#answer(visit, route.change, answer));
+      case 'request': {
+        const respond = (answer: ApiResponse): void => this.#answer(visit, route.change, answer);
+        if (this.#isForOtherNode(route.request, visit)) respond(needsRole('operate', 'register'));
+        else this.#ask(route.request, respond);
         return;
+      }
       case 'screen':
         this.#ask({ kind: 'status' }, (answer) => sendScreen(visit, route, answer));
         return;
@@ -182,6 +187,15 @@ export class ControlServer {
         void this.#configure(route, visit);
         return;
     }
+  }
+
+  /** Programs on this node must not make another node send their checks, or read the checks of other nodes. */
+  #isForOtherNode(request: ApiRequest, { socket, http }: Visit): boolean {
+    if (socket.role !== 'register' || roleNeeded(http.method, http.url) !== 'register')
+      return false;
+    if (request.kind !== 'change-section' && request.kind !== 'read-section') return false;
+    const { node } = request.body;
+    return node !== undefined && node !== this.#options.self;
   }
 
   /** Answers, and has it written down where it is a change or a refusal. */

@@ -45,6 +45,7 @@ beforeEach(async () => {
   server = new ControlServer({
     socket: pathOf('admin'),
     group: 'none',
+    self: 'alpha',
     sockets: lesser.map((role) => ({ role, socket: pathOf(role), group: 'none' })),
     present: () => ({ version: 7, config: configOf(text) }),
     audit: (attempt) => attempts.push(attempt),
@@ -71,6 +72,15 @@ const configure = (role: AccessRole, changed: string, dryRun = false): Promise<s
   codeOf(clientOf(role).configure({ text: changed, ifVersion: 7, what: 'x', dryRun }));
 
 describe('the roles of the control sockets', () => {
+  test('programs register only on their own node, whose loopback their checks reach', async () => {
+    const register = (role: AccessRole, node: string): Promise<string> =>
+      codeOf(clientOf(role).changeSection('services', 'register', { node, id: 'x', service: 'x' }));
+    expect(await register('register', 'beta')).toBe('denied');
+    expect(asked).toEqual([]);
+    expect(await register('register', 'alpha')).toBe('done');
+    expect(await register('operate', 'beta')).toBe('done');
+  });
+
   test('every route is refused to each role below its own, before anything is asked', async () => {
     const http = process.getBuiltinModule('node:http');
     const statusOf = (socketPath: string, method: string, path: string): Promise<number> =>

@@ -83,6 +83,10 @@ function readService(
     place.addKey(message, '`of: RESOURCE` for what the cluster runs, or `at: [ADDRESS:PORT]`');
   }
   for (const [i, tag] of service.tags.entries()) checkTag(tag, place.in('tags', i));
+  if (of !== undefined && service.open === true) {
+    const hint = 'programs can register under another name';
+    place.in('open').addKey('is not possible for what the cluster runs', hint);
+  }
   if (at === undefined && check !== undefined) {
     const hint = 'the cluster already monitors its resources: see `monitor`';
     place.in('check').addKey('is only for addresses in `at`', hint);

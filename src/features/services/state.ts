@@ -3,6 +3,7 @@ import type { NodeId } from '../../model/ids.ts';
 import { nameFault } from '../../model/name-fault.ts';
 import type { Section } from '../../sections/section.ts';
 import { applyServices, type ServicesCommand } from './state/apply-services.ts';
+import { forgetJoined } from './state/joined-services.ts';
 import { OverdueChecks } from './state/overdue-checks.ts';
 import { idFault, readRegistration, statusFault } from './state/read-registration.ts';
 import {
@@ -115,7 +116,9 @@ export const services: Section<ServicesState, ServicesCommand, ServicesItem, Ove
   load(state, items): void {
     for (const item of items) addItem(state, item);
   },
-  configured(state, { config }): void {
+  configured(state, entry): void {
+    const { config } = entry;
+    forgetJoined(state, entry);
     const present = new Set(
       (config?.services ?? []).flatMap(({ name: service, at = [] }) =>
         at.map((address) => addressKey({ service, address: addressText(address) })),

@@ -67,3 +67,13 @@ describe('a probe', () => {
     expect((await probe(tcp, () => true)).output).toContain('ECONNREFUSED');
   });
 });
+
+test('a stored check that would change something is not sent', async () => {
+  const url = `http://127.0.0.1:${port}/200`;
+  const result = await probe(
+    { kind: 'http', url, method: 'DELETE', headers: {}, ...pace },
+    () => true,
+  );
+  expect(result.status).toBe('critical');
+  expect(visits).toEqual([]);
+});

@@ -8,6 +8,14 @@ import { heartbeat, ServicesWorld } from './services-world.ts';
 
 const cart = { node: 'beta', id: 'cart-1', service: 'cart', port: 7000 };
 
+const askHealth = {
+  kind: 'http',
+  url: 'http://127.0.0.1:9990/',
+  headers: {},
+  everyMs: 1000,
+  timeoutMs: 1000,
+} as const;
+
 let world: ServicesWorld;
 beforeEach(() => {
   world = new ServicesWorld();
@@ -45,6 +53,10 @@ describe('a registration', () => {
     [
       { meta: { a: 'x'.repeat(16_300) } },
       /^the registration has \d+ characters, and may have 16384$/,
+    ],
+    [
+      { checks: [heartbeat({ kind: { ...askHealth, method: 'DELETE' } })] },
+      'checks.0.kind.method must be one of GET, HEAD, OPTIONS: checks change nothing',
     ],
     [{ node: 'omega' }, 'there is no node omega'],
     [

@@ -12,6 +12,12 @@ export const serviceSettings = {
     means:
       'instead of `of`: addresses outside the cluster, such as `192.0.2.31:389`, which nodes check',
   },
+  open: {
+    type: 'flag',
+    since: 11,
+    otherwise: 'only if programs had joined it before',
+    means: 'whether programs on the nodes may register instances beside those in `at`',
+  },
   port: {
     integer: [1, 65_535],
     means: 'port at which the service answers. Only a name with a port can be looked up with it',

@@ -49,3 +49,6 @@ export type ProbeKind = (
   readonly everyMs: number;
   readonly timeoutMs: number;
 };
+
+/** Requests that change nothing: a check must not make a node do something elsewhere. */
+export const checkMethods: readonly string[] = ['GET', 'HEAD', 'OPTIONS'];

@@ -3,6 +3,7 @@ import { applied, type Outcome, refused, unchanged } from '../../../model/outcom
 import type { SectionEntry } from '../../../sections/section.ts';
 import type { RegisteredCheck, Registration } from '../model/registration.ts';
 import { addressProbes, commonFinding } from './address-probes.ts';
+import { closedText, noteJoined } from './joined-services.ts';
 import {
   type AddressVerdict,
   addItem,
@@ -53,7 +54,7 @@ export function applyServices(
     case 'register':
       return register(state, command.registration, entry);
     case 'deregister':
-      return remove(state, command) ? applied : unchanged;
+      return remove(state, command, entry) ? applied : unchanged;
     case 'status':
       return changeStatus(state, command);
     case 'remove-overdue':
@@ -65,13 +66,13 @@ export function applyServices(
   }
 }
 
-function register(
-  state: ServicesState,
-  registration: Registration,
-  { index, isMember }: SectionEntry,
-): Outcome {
+function register(state: ServicesState, registration: Registration, entry: SectionEntry): Outcome {
+  const { index, isMember } = entry;
   const { node, service } = registration;
   if (!isMember(node)) return refused('not-found', `there is no node ${node}`);
+  const closed = closedText(state, service, entry);
+  if (closed !== undefined) return refused('conflict', closed);
+  noteJoined(state, service, entry);
   const before = state.registrations.get(registrationKey(registration));
   const createdAt = before?.registration.service === service ? before.createdAt : index;
   const size = JSON.stringify(registration).length;
@@ -79,7 +80,9 @@ function register(
   return applied;
 }
 
-function remove(state: ServicesState, place: Place): boolean {
+function remove(state: ServicesState, place: Place, entry: SectionEntry): boolean {
+  const held = state.registrations.get(registrationKey(place));
+  if (held !== undefined) noteJoined(state, held.registration.service, entry);
   state.changes += 1;
   return state.registrations.delete(registrationKey(place));
 }
@@ -105,12 +108,12 @@ function changeStatus(
 function removeOverdue(
   state: ServicesState,
   { instances }: Of<'remove-overdue'>,
-  { record }: SectionEntry,
+  entry: SectionEntry,
 ): Outcome {
   const gone = instances.filter(({ node, id, check, criticalMs }) => {
     const { service } = state.registrations.get(registrationKey({ node, id }))?.registration ?? {};
-    if (service === undefined || !remove(state, { node, id })) return false;
-    record({ kind: 'service-removed', service, node, id, check, criticalMs });
+    if (service === undefined || !remove(state, { node, id }, entry)) return false;
+    entry.record({ kind: 'service-removed', service, node, id, check, criticalMs });
     return true;
   });
   return gone.length === 0 ? unchanged : applied;

@@ -13,6 +13,7 @@ import type {
 import type { RegisteredCheck } from '../model/registration.ts';
 import { addressProbes, commonFinding } from './address-probes.ts';
 import { clusterInstances, FactsByResource, worstOf } from './cluster-instances.ts';
+import { isShut } from './joined-services.ts';
 import { servedParts } from './served-parts.ts';
 import {
   type AddressState,
@@ -43,9 +44,7 @@ export function catalogOf(input: CatalogInput): Omit<Catalog, 'version'> {
     name,
     isOfCluster: of !== undefined,
   }));
-  const taken = new Set(
-    configured.filter(({ isOfCluster }) => isOfCluster).map(({ name }) => name),
-  );
+  const taken = new Set((config.services ?? []).filter(isShut).map(({ name }) => name));
   const served = servedParts(config);
   const byResource = served.length === 0 ? undefined : new FactsByResource(facts);
   const probes = addressProbes(config, facts.members);

@@ -4,7 +4,12 @@ import { isIpv4, isIpv6 } from '../../../model/ip-address.ts';
 import { nameFault } from '../../../model/name-fault.ts';
 import type { Body } from '../../../sections/section.ts';
 import type { ServiceStatus, ServiceWeights } from '../model/catalog.ts';
-import type { CheckKind, RegisteredCheck, Registration } from '../model/registration.ts';
+import {
+  type CheckKind,
+  checkMethods,
+  type RegisteredCheck,
+  type Registration,
+} from '../model/registration.ts';
 
 /** Largest registration, as JSON in characters: the log and every node hold a copy of it. */
 const SIZE_MAX = 16_384;
@@ -115,8 +120,10 @@ function kindOf(kind: Body, at: string): CheckKind {
   if (typeof url !== 'string' || !/^https?:\/\/[!-~]{1,2000}$/.test(url)) {
     throw new Fault(`${at}.url must be an address with http:// or https://`);
   }
-  if (typeof method !== 'string' || !/^[A-Z]{1,16}$/.test(method)) {
-    throw new Fault(`${at}.method must be a method of HTTP, such as GET`);
+  if (typeof method !== 'string' || !checkMethods.includes(method)) {
+    throw new Fault(
+      `${at}.method must be one of ${checkMethods.join(', ')}: checks change nothing`,
+    );
   }
   return { kind: 'http', url, method, headers: textsOf(headers, `${at}.headers`), ...pace };
 }

@@ -55,6 +55,10 @@ export function registered(
     const message = `the cluster itself runs the service ${service}, so programs cannot register instances of it`;
     return { kind: 'refuse', code: 'conflict', message, hint: 'use another name' };
   }
+  if (config.services?.some(({ name, open }) => name === service && open === false)) {
+    const message = `the service ${service} has \`open: false\`, so programs cannot register instances of it`;
+    return { kind: 'refuse', code: 'conflict', message, hint: 'use another name' };
+  }
   const size = JSON.stringify(registration).length;
   const key = registrationKey(registration);
   const before = registrations.get(key);

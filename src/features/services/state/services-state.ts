@@ -10,6 +10,8 @@ export interface ServicesState {
   readonly maintenance: Map<string, Maintenance>;
   /** By service and address. */
   readonly addresses: Map<string, AddressState>;
+  /** By service. */
+  readonly joined: Map<string, JoinedService>;
   /** Grows with each change in this process, so that the leader need not search for changes. */
   changes: number;
 }
@@ -58,10 +60,22 @@ export interface AddressVerdict extends Finding {
   readonly node: NodeId;
 }
 
-export type ServicesItem = HeldRegistration | Maintenance | AddressState;
+/** A service of the configuration that stays open, because programs had joined it without `open: true`. */
+export interface JoinedService {
+  readonly kind: 'joined';
+  readonly service: string;
+}
+
+export type ServicesItem = HeldRegistration | Maintenance | AddressState | JoinedService;
 
 export function emptyServices(): ServicesState {
-  return { registrations: new Map(), maintenance: new Map(), addresses: new Map(), changes: 0 };
+  return {
+    registrations: new Map(),
+    maintenance: new Map(),
+    addresses: new Map(),
+    joined: new Map(),
+    changes: 0,
+  };
 }
 
 /** No name has a blank. */
@@ -81,8 +95,13 @@ export function addressKey({
 }
 
 export function itemsOf(state: ServicesState): readonly ServicesItem[] {
-  const { registrations, maintenance, addresses } = state;
-  return [...registrations.values(), ...maintenance.values(), ...addresses.values()];
+  const { registrations, maintenance, addresses, joined } = state;
+  return [
+    ...registrations.values(),
+    ...maintenance.values(),
+    ...addresses.values(),
+    ...joined.values(),
+  ];
 }
 
 export function addItem(state: ServicesState, item: ServicesItem): void {
@@ -90,5 +109,6 @@ export function addItem(state: ServicesState, item: ServicesItem): void {
   if (item.kind === 'registration') {
     state.registrations.set(registrationKey(item.registration), item);
   } else if (item.kind === 'maintenance') state.maintenance.set(maintenanceKey(item), item);
+  else if (item.kind === 'joined') state.joined.set(item.service, item);
   else state.addresses.set(addressKey(item), item);
 }

@@ -3,7 +3,7 @@ import { request as requestPlain } from 'node:http';
 import { request as requestTls } from 'node:https';
 import { connect, isIP } from 'node:net';
 import type { CheckResult } from '../../core/watched-check.ts';
-import type { ProbeKind } from '../../model/registration.ts';
+import { checkMethods, type ProbeKind } from '../../model/registration.ts';
 
 type HttpProbe = Extract<ProbeKind, { readonly kind: 'http' }>;
 type TcpProbe = Extract<ProbeKind, { readonly kind: 'tcp' }>;
@@ -18,6 +18,10 @@ export async function probe(
 ): Promise<CheckResult> {
   const name =
     kind.kind === 'tcp' ? `TCP ${kind.host}:${kind.port}` : `HTTP ${kind.method} ${kind.url}`;
+  // An earlier release has accepted such registrations.
+  if (kind.kind === 'http' && !checkMethods.includes(kind.method)) {
+    return { status: 'critical', output: `${name}: not sent, because checks change nothing` };
+  }
   try {
     const signal = AbortSignal.timeout(kind.timeoutMs);
     const host =

@@ -1,6 +1,11 @@
 import { durationText } from '../../../../model/duration.ts';
 import type { ServiceStatus } from '../../model/catalog.ts';
-import type { CheckKind, RegisteredCheck, Registration } from '../../model/registration.ts';
+import {
+  type CheckKind,
+  checkMethods,
+  type RegisteredCheck,
+  type Registration,
+} from '../../model/registration.ts';
 import { Refusal } from '../http/refusal.ts';
 import { Fields } from './fields.ts';
 import { durationOf } from './go-duration.ts';
@@ -22,8 +27,6 @@ const REMOVE_MIN_MS = 60_000;
 /** What runs a program, or code inside a container. */
 const commandKeys = ['Script', 'Args', 'ScriptArgs', 'DockerContainerID', 'Shell'];
 const otherKinds = ['GRPC', 'H2PING', 'UDP', 'AliasNode', 'AliasService', 'OSService'];
-/** Requests that change nothing: a check must not make this node do something elsewhere. */
-const methods = ['GET', 'HEAD', 'OPTIONS'];
 
 /** The body of `/v1/agent/service/register`. */
 export function readService(body: Fields): GivenService {
@@ -86,8 +89,11 @@ function kindOf(check: Fields): CheckKind {
   const pace = { everyMs, timeoutMs: timeIn(check, 'Timeout') ?? TIMEOUT_MS };
   if (url === undefined) return { kind: 'tcp', ...placeOf(tcp ?? ''), ...pace };
   const method = (check.text('Method') ?? 'GET').toUpperCase();
-  if (!methods.includes(method)) {
-    throw new Refusal(400, `Method must be one of ${methods.join(', ')}: checks change nothing`);
+  if (!checkMethods.includes(method)) {
+    throw new Refusal(
+      400,
+      `Method must be one of ${checkMethods.join(', ')}: checks change nothing`,
+    );
   }
   return { kind: 'http', url, method, headers: headersIn(check.map('Header')), ...pace };
 }
