@@ -39,6 +39,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   agents: async () => (await import('./agents.ts')).agents,
   coordination: async () => (await import('./coordination.ts')).coordination,
   services: async () => (await import('./services.ts')).servicesAndFarms,
+  flood: async () => (await import('./flood.ts')).flood,
   tasks: async () => (await import('./tasks.ts')).tasks,
   simulator: async () => (await import('./simulator.ts')).simulator,
 };

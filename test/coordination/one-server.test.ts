@@ -134,6 +134,33 @@ describe('bad input harms only its own client', () => {
     sender.close();
   });
 
+  test('a first request that is larger than one for a session is not kept', async () => {
+    const sender = new BareConnection(server.port);
+    sender.sendFrame(
+      Buffer.concat([connectFrame(0, 5000, 0, '\0'.repeat(16)), Buffer.alloc(500_000)]),
+    );
+    expect(await sender.untilClosed()).toHaveLength(0);
+  });
+
+  test('a client that tries one password after the other is sent away', async () => {
+    const sender = new BareConnection(server.port);
+    sender.sendFrame(connectFrame(0, 5000, 0, '\0'.repeat(16)));
+    await expect.poll(() => sender.received.length, soon).toBe(41);
+    for (let i = 0; i <= 32; i += 1) {
+      const attempt = requestFrame(-4, op.auth, (out) => {
+        out.int(0);
+        out.data('digest');
+        out.data(`super:guess-${i}`);
+      });
+      sender.sendFrame(attempt);
+    }
+    const errors = framesOf(await sender.untilClosed())
+      .slice(1)
+      .map((it) => readAnswer(it).error);
+    expect(errors.at(-1)).toBe(code.authenticationFailed);
+    expect(errors.length).toBeLessThanOrEqual(33);
+  });
+
   test('requests and answers above half of the limit are reported once', async () => {
     const sender = await client();
     await sender.create('/half', 'x'.repeat(600_000));

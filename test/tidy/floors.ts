@@ -172,6 +172,7 @@ export const floors: readonly Floor[] = [
     imports: [
       ...ground,
       ...['sections', 'api', 'screen', 'client', 'programs', 'provision/local-types.ts'],
+      ...['runtime/service/monitoring-port.ts', 'runtime/service/rare-journal.ts'],
     ],
     loads: [
       ...[

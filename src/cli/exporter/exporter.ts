@@ -3,6 +3,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { StatusReport } from '../../api/requests.ts';
 import { httpRefusal } from '../../model/http-guard.ts';
 import { isName } from '../../model/ids.ts';
+import { limitMonitoringPort } from '../../runtime/service/monitoring-port.ts';
+import { RareJournal } from '../../runtime/service/rare-journal.ts';
 import { metricsText } from '../../screen/metrics-text.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
 import { hasCurrentView } from '../has-current-view.ts';
@@ -37,13 +39,15 @@ export function startExporter(
   askNames: () => Promise<string | undefined>,
 ): Promise<Server> {
   const refusalOf = guard(askNames);
+  const present = sharedAnswer(() => ask().catch(() => undefined));
   const server = createServer(async (request, response) => {
-    const status = await ask().catch(() => undefined);
+    const status = await present();
     const refusal = await refusalOf(request, status);
     if (refusal === undefined) answer(request, response, status);
     else response.writeHead(403, { 'content-type': 'text/plain' }).end(`${refusal}\n`);
   });
   server.requestTimeout = 10_000;
+  limitMonitoringPort(server, 'metrics', new RareJournal());
   return new Promise((resolve, reject) => {
     server.once('error', (cause: NodeJS.ErrnoException) => {
       const message = `cannot listen on ${host}:${port}: ${cause.code ?? cause.message}`;
@@ -51,6 +55,20 @@ export function startExporter(
     });
     server.listen(port, host, () => resolve(server));
   });
+}
+
+/** Asks one question at a time. Callers that come meanwhile share the next one, so that each gets an answer from after its call. */
+function sharedAnswer<T>(ask: () => Promise<T>): () => Promise<T> {
+  let last: Promise<unknown> = Promise.resolve();
+  let next: Promise<T> | undefined;
+  return () => {
+    next ??= last.then(() => {
+      next = undefined;
+      return ask();
+    });
+    last = next;
+    return next;
+  };
 }
 
 /** Says why a request is refused. It remembers the names, because metrics matter most while the agent does not answer. */

@@ -123,6 +123,8 @@ export interface CoordinationClients {
 export interface CoordinationLimits {
   /** Connections of clients to this server. */
   readonly connections: number;
+  /** Those of one other machine; undefined: the default. */
+  readonly connectionsPerAddress?: number | undefined;
   /** Sessions of the whole service. */
   readonly sessions: number;
   /** Memory for the data. Above it, requests that add data get the error −125 (quota exceeded). */

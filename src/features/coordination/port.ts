@@ -128,6 +128,7 @@ export class CoordinationKeeper {
       },
       limits: {
         connections: config.connections,
+        connectionsPerAddress: config.connectionsPerAddress,
         sessions: config.sessions,
         memoryBytes: config.memoryMb * 2 ** 20,
         requestBytes: config.requestKb * 1024,

@@ -6,11 +6,11 @@ import type { Plain } from './plain.ts';
 import { shown } from './shown.ts';
 
 /** Checks of the settings of a service for clients: the place is its section of the file. */
-export function checkListen(listen: readonly string[], place: Place): void {
+export function checkListen(listen: readonly string[], place: Place, key = 'listen'): void {
   for (const [i, name] of listen.entries()) {
     if (isListenName(name)) continue;
     const hint = 'such as 192.0.2.1, 192.0.2.0/24 or eth1';
-    place.in('listen', i).add(`'${shown(name)}' is no IP address, network or device`, hint);
+    place.in(key, i).add(`'${shown(name)}' is no IP address, network or device`, hint);
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { listenAddresses } from '../../model/listen-addresses.ts';
+import { type HostAddress, listenAddresses } from '../../model/listen-addresses.ts';
 import { journal } from '../journal.ts';
 
 /** A server for one address, not listening yet. */
@@ -19,15 +19,20 @@ interface Listener {
   problem: string | undefined;
 }
 
+/** The addresses that this host has now. */
+export function hostAddresses(): readonly HostAddress[] {
+  return Object.entries(networkInterfaces()).flatMap(([device, addresses = []]) =>
+    addresses.map(({ address }) => ({ device, address })),
+  );
+}
+
 /** Keeps servers on the addresses that this host has now: floating ones come and go. */
 export class Listeners {
   readonly #listeners = new Map<string, Listener>();
 
   /** To be called again from time to time, and when the settings change. */
   follow(listen: readonly string[], services: readonly Service[]): void {
-    const present = Object.entries(networkInterfaces()).flatMap(([device, addresses = []]) =>
-      addresses.map(({ address }) => ({ device, address })),
-    );
+    const present = hostAddresses();
     const wanted = new Map<string, { readonly host: string; readonly service: Service }>(
       listenAddresses(listen, present).flatMap((host) =>
         services.map((service) => [`${host} port ${service.port}`, { host, service }] as const),

@@ -93,22 +93,18 @@ describe('the server', () => {
 
   test('names the limit that a client has reached, and serves it again after that', async () => {
     const [port = 0] = await freePorts(1);
-    const limits = { remote: 1, local: 2 };
+    const places = { all: 0, address: 1 };
     const part = (): Promise<{ readonly status: number }> => Promise.resolve({ status: 200 });
     const http = new DiscoveryHttp({
       parts: [part],
       tokens: () => [],
       names: () => ({ nodes: ['x'], configured: undefined }),
       journal: new RareJournal(),
-      limits,
+      places,
     });
     const server = http.server();
     await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
     ends.push(() => server.close());
-    const open = [connect(port, '127.0.0.1'), connect(port, '127.0.0.1')];
-    await Promise.all(
-      open.map((socket) => new Promise((resolve) => socket.once('connect', resolve))),
-    );
     const answer = (): Promise<string> =>
       new Promise((resolve) => {
         let text = '';
@@ -123,9 +119,9 @@ describe('the server', () => {
     const refused = await answer();
     expect(refused).toMatch(/^HTTP\/1.1 429 /);
     expect(refused).toContain(
-      'this host already has 2 connections to this service, which is the limit',
+      'there is no place for this host: this service has 0 connections, and the limit is 0',
     );
-    for (const socket of open) socket.destroy();
+    places.all = 2;
     await expect.poll(answer).toMatch(/^HTTP\/1.1 200 /);
   });
 

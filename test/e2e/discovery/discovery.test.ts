@@ -130,6 +130,29 @@ describe('service discovery in a cluster', { timeout: 120_000 }, () => {
     expect(await holdfast(other, ['service', 'list', 'mail'])).toMatch(/ ID\nmail .* mail\n$/);
   });
 
+  it('opens only the parts that `listen-for` names, and keeps programs out of declared services', async () => {
+    const parts = 'listen-for: { services: [net0] }';
+    const ldap = 'services:\n  ldap: { at: [10.77.0.31:389] }\n';
+    await cluster.configure(config.replace('listen: [net0]', parts).replace('services:\n', ldap));
+    const other = cluster.lab.hosts[1] as Host;
+    const get = async (path: string, ...more: readonly string[]): Promise<string> =>
+      (await other.exec(['curl', '-s', ...more, `http://${first.address(0)}:8500${path}`])).stdout;
+    await expect.poll(() => get('/v1/kv/?recurse')).toContain('is not open for keys');
+    expect(await get('/v1/%6Bv/?recurse')).toContain('is not open for keys');
+    expect(await get('/')).toContain('is not open for page');
+    expect(await get('/', '-H', `X-Consul-Token: ${token}`)).toContain('<h1>lab</h1>');
+    expect(await get('/v1/catalog/services')).toContain('"web"');
+    const listening = await first.execOrThrow(['ss', '-Hlntu', 'sport', '=', ':8600']);
+    expect(listening).toContain('127.0.0.1:8600');
+    expect(listening).not.toContain(first.address(0));
+
+    const body = '{"Name":"ldap","ID":"x1","Address":"10.77.0.66","Port":389}';
+    const url = 'http://127.0.0.1:8500/v1/agent/service/register';
+    const refusal = await first.execOrThrow(['curl', '-s', '-X', 'PUT', '-d', body, url]);
+    expect(refusal).toContain('give it `open: true`');
+    await cluster.configure(config);
+  });
+
   it('never shows an empty list while agents restart and leaders fail', async () => {
     const host = cluster.running.find((item) => item !== first) as Host;
     const lists = '/run/lists';

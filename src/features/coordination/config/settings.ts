@@ -73,7 +73,15 @@ export const coordinationSettings = {
   connections: {
     integer: [1, 1_000_000],
     default: 20_000,
-    means: 'connections of clients to one node; further ones are refused',
+    means:
+      'connections of clients to one node; further ones are refused. A tenth of them is kept for the node itself and the other servers',
+  },
+  connectionsPerAddress: {
+    key: 'connections-per-address',
+    integer: [1, 1_000_000],
+    otherwise: 'half of `connections`, at most 2000',
+    since: 11,
+    means: 'connections from one other machine to one node, `maxClientCnxns` in ZooKeeper',
   },
   sessions: {
     integer: [1, 10_000_000],

@@ -1,6 +1,6 @@
 import { assert } from '../../../base/assert.ts';
 import type { Instant } from '../../../base/instant.ts';
-import type { ReplicatedTree } from '../tree/contract.ts';
+import type { Identity, ReplicatedTree } from '../tree/contract.ts';
 import { code, op, wayOf } from '../tree/operations.ts';
 import { WireReader, WireWriter } from '../tree/wire.ts';
 import { beginAnswer, bringsEvents, type Client, type ClientRequest, endAnswer } from './client.ts';
@@ -20,6 +20,9 @@ const queueMax = 1000;
 const queueLow = 500;
 /** Nor is one that sends while so much waits for the next batch, which grows until there is a leader. */
 const waitingBytesMax = 16 << 20;
+/** Identities of one connection, and the bytes of their names together. */
+const identitiesMax = 32;
+const identityBytesMax = 4096;
 
 export interface RequestParts {
   readonly batches: OwnBatches;
@@ -258,15 +261,15 @@ export class ClientRequests {
 
   #authenticate(client: Client, request: ClientRequest): boolean {
     const proof = this.#parts.authenticate(client, request);
-    if (proof === undefined) {
+    const known = client.identities;
+    const added = (proof?.identities ?? []).filter(
+      ({ scheme: its, id }) => !known.some((own) => own.scheme === its && own.id === id),
+    );
+    if (proof === undefined || isTooMuch([...known, ...added])) {
       this.#answer(client, request.xid, 0, code.authenticationFailed);
       this.end(client);
       return true;
     }
-    const known = client.identities;
-    const added = proof.identities.filter(
-      ({ scheme: its, id }) => !known.some((own) => own.scheme === its && own.id === id),
-    );
     client.identities = [...known, ...added];
     if (added.length === 0 || client.isReader) {
       this.#answer(client, request.xid, 0, 0, proof.record);
@@ -319,4 +322,10 @@ function needsLeader(operation: number): boolean {
 function isBarrier(operation: number): boolean {
   const way = wayOf(operation);
   return way !== 'write' && way !== 'read' && operation !== op.ping;
+}
+
+/** Every password gives an identity, also a wrong one, and all servers keep those of a session. */
+function isTooMuch(identities: readonly Identity[]): boolean {
+  const size = identities.reduce((sum, { id }) => sum + id.length, 0);
+  return identities.length > identitiesMax || size > identityBytesMax;
 }

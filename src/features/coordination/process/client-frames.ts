@@ -25,6 +25,11 @@ export class ClientFrames {
     this.#callbacks = callbacks;
   }
 
+  /** The size of the beginning of a frame that is kept. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   /** Takes what arrived and calls back for each whole frame; false if a length shows that these are no frames. */
   push(chunk: Buffer, bytesMax: number): boolean {
     const data = this.#joined(this.#withoutSkipped(chunk));

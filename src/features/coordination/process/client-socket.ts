@@ -8,11 +8,15 @@ const unreadHigh = 1 << 20;
 const unreadMax = 64 << 20;
 /** Within this time a connection must ask for something. */
 const firstRequestMs = 10_000;
+/** A request for a session has about 50 bytes. */
+const firstRequestBytes = 1024;
 
 export interface ClientCallbacks {
   /** The first request; until then nothing is known of the connection but its address. */
   readonly onBegin: () => void;
   readonly onFrame: (frame: Buffer) => void;
+  /** How many bytes of the next request are kept now. It is called from the first request on. */
+  readonly onUnfinished: (bytes: number) => void;
   /** A four-letter word in place of the first frame. The answer is all that is sent. */
   readonly onWord: (word: string) => void;
   /** A request that is larger than allowed: its beginning and its length. */
@@ -107,7 +111,9 @@ export class ClientSocket {
   #take(chunk: Buffer): void {
     const data = this.#beginning === undefined ? chunk : this.#afterWord(chunk);
     if (data === undefined || this.#socket.destroyed) return;
-    if (!this.#frames.push(data, this.#bytesMax())) this.#refuse();
+    const isTooLong = this.#isFirst && this.#frames.bytes + data.length > firstRequestBytes;
+    if (!this.#frames.push(data, this.#bytesMax()) || (isTooLong && this.#isFirst)) this.#refuse();
+    else if (!this.#isFirst) this.#callbacks.onUnfinished(this.#frames.bytes);
   }
 
   #refuse(): void {

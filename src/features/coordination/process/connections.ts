@@ -6,6 +6,7 @@ import {
   type Server as TlsServer,
 } from 'node:tls';
 import { isLoopback } from '../../../model/ip-address.ts';
+import { Admission, type Guest } from '../../../runtime/service/admission.ts';
 import type { RareJournal } from '../../../runtime/service/rare-journal.ts';
 import type { CoordinationInput } from '../core/contract.ts';
 import { requestPath } from '../core/request-path.ts';
@@ -15,24 +16,47 @@ import { addressIdentity, certificateIdentity } from '../tree/identities.ts';
 import { textOf } from '../tree/wire.ts';
 import { ClientSocket } from './client-socket.ts';
 import type { TlsMaterial } from './credentials.ts';
+import { HandshakePace } from './handshake-pace.ts';
 import { subjectName } from './subject-name.ts';
 
 export interface ConnectionsParts {
   readonly limits: () => CoordinationLimits;
   readonly journal: RareJournal;
+  readonly isMember: (address: string) => boolean;
   readonly feed: (input: CoordinationInput) => void;
   readonly answerWord: (word: string, isLocal: boolean) => string;
 }
+
+/** The connections of one other machine, unless the configuration says otherwise. */
+const ADDRESS_MAX = 2000;
+/** What a connection holds until its handshake of TLS is complete. */
+const HANDSHAKE_BYTES = 64 << 10;
+const HANDSHAKE_MS = 10_000;
+
+const inSection = 'in the section "coordination" of the configuration';
+const hints = {
+  all: `raise "connections" ${inSection}`,
+  address: `raise "connections-per-address" ${inSection}`,
+};
 
 /** The connections of all clients, by the numbers under which the machine knows them. */
 export class Connections {
   readonly #parts: ConnectionsParts;
   readonly #sockets = new Map<number, ClientSocket>();
   readonly #tlsServers = new Set<TlsServer>();
+  readonly #admission: Admission;
+  readonly #handshakes = new HandshakePace();
   #last = 0;
 
   constructor(parts: ConnectionsParts) {
     this.#parts = parts;
+    const { limits, journal, isMember } = parts;
+    const places = () => {
+      const { connections: all, connectionsPerAddress, requestBytes } = limits();
+      const address = connectionsPerAddress ?? Math.min(ADDRESS_MAX, Math.ceil(all / 2));
+      return { all, address, requestBytes };
+    };
+    this.#admission = new Admission({ name: 'coordination', places, journal, isMember, hints });
   }
 
   get(connection: number): ClientSocket | undefined {
@@ -41,7 +65,10 @@ export class Connections {
 
   /** A server for clients in clear text. */
   server(): Server {
-    return createServer((socket) => this.#accept(socket, []));
+    return createServer((socket) => {
+      const guest = this.#admit(socket);
+      if (guest !== undefined) this.#accept(socket, guest, []);
+    });
   }
 
   /** A server for clients with TLS. Those with a certificate of the authority have its subject as an identity. */
@@ -52,8 +79,30 @@ export class Connections {
       ca: authority,
       requestCert: true,
       rejectUnauthorized: false,
+      handshakeTimeout: HANDSHAKE_MS,
+      pauseOnConnect: true,
     });
-    server.on('secureConnection', (socket) => this.#accept(socket, identitiesOf(socket)));
+    // Node's own listener, which begins the handshake: only connections that have a place reach it.
+    const [shakeHands] = server.listeners('connection');
+    const guests = new Map<string, Guest>();
+    server.removeAllListeners('connection');
+    server.on('connection', (socket: Socket) => {
+      const guest = this.#admit(socket);
+      if (guest === undefined) return;
+      const ends = endsOf(socket);
+      guests.set(ends, guest);
+      socket.once('close', () => guests.get(ends) === guest && guests.delete(ends));
+      socket.on('error', () => socket.destroy());
+      this.#handshakes.add(guest, () => {
+        guest.hold(HANDSHAKE_BYTES);
+        if (!socket.destroyed) shakeHands?.call(server, socket);
+      });
+    });
+    server.on('secureConnection', (socket) => {
+      const guest = guests.get(endsOf(socket));
+      if (guest === undefined) socket.destroy();
+      else this.#accept(socket.resume(), guest, identitiesOf(socket));
+    });
     server.on('tlsClientError', (_, socket) => socket.destroy());
     server.on('close', () => this.#tlsServers.delete(server));
     this.#tlsServers.add(server);
@@ -71,11 +120,18 @@ export class Connections {
     for (const socket of this.#sockets.values()) socket.destroy();
   }
 
-  #accept(socket: Socket, identities: readonly Identity[]): void {
+  #admit(socket: Socket): Guest | undefined {
+    const guest = this.#admission.admit(socket);
+    if (typeof guest !== 'string') return guest;
+    socket.destroy();
+    return undefined;
+  }
+
+  #accept(socket: Socket, guest: Guest, identities: readonly Identity[]): void {
     const { limits, feed } = this.#parts;
     const { remoteAddress, remotePort } = socket;
-    if (remoteAddress === undefined || this.#sockets.size >= limits().connections) {
-      this.#refuse(socket);
+    if (remoteAddress === undefined) {
+      socket.destroy();
       return;
     }
     this.#last += 1;
@@ -96,6 +152,7 @@ export class Connections {
         });
       },
       onFrame: (frame) => feed({ kind: 'client-frame', connection, frame }),
+      onUnfinished: (bytes) => guest.hold(bytes),
       onWord: (word) => client.end(this.#parts.answerWord(word, isLoopback(host))),
       onOversized: (head, bytes) => {
         this.#parts.journal.warn('oversized', oversizedText(address, head, bytes));
@@ -118,17 +175,11 @@ export class Connections {
     });
     this.#sockets.set(connection, client);
   }
+}
 
-  #refuse(socket: Socket): void {
-    const { remoteAddress } = socket;
-    socket.destroy();
-    if (remoteAddress === undefined) return; // It is closed already.
-    const limit = this.#parts.limits().connections;
-    this.#parts.journal.warn(
-      'connections',
-      `refused a connection from ${remoteAddress}: there are ${limit} already; raise "connections" in the section "coordination" of the configuration`,
-    );
-  }
+/** A connection with TLS is another object than the one that was accepted, with the same ends. */
+function endsOf({ remoteAddress, remotePort, localAddress }: Socket): string {
+  return `${remoteAddress} ${remotePort} ${localAddress}`;
 }
 
 function identitiesOf(socket: TLSSocket): readonly Identity[] {

@@ -12,6 +12,7 @@ import { journal } from '../../../runtime/journal.ts';
 import { PeerStreams } from '../../../runtime/net/peer-streams.ts';
 import type { Around } from '../../../runtime/service/file-program.ts';
 import { Listeners, type Service } from '../../../runtime/service/listeners.ts';
+import { limitMonitoringPort } from '../../../runtime/service/monitoring-port.ts';
 import { RareJournal } from '../../../runtime/service/rare-journal.ts';
 import { AlarmClock } from '../../../runtime/time/alarm-clock.ts';
 import type { CoordinationEffect, CoordinationInput } from '../core/contract.ts';
@@ -98,6 +99,7 @@ export class CoordinationServer {
     this.#connections = new Connections({
       limits: () => this.#file.limits,
       journal: this.#journal,
+      isMember: (address) => this.#file.members.some(({ hosts }) => hosts.includes(address)),
       feed: (input) => this.feed(input),
       answerWord: (word, isLocal) => answerWord(word, this.#view(), isLocal),
     });
@@ -205,11 +207,16 @@ export class CoordinationServer {
       services.push({ name: 'clients with TLS', port: tls.port, make });
     }
     if (adminPort !== undefined) {
+      const names = () => ({
+        nodes: this.#file.members.map(({ node }) => node),
+        configured: this.#file.clients.httpNames,
+      });
       const make: Service['make'] = () =>
-        adminServer({ view: () => this.#view() }, () => ({
-          nodes: this.#file.members.map(({ node }) => node),
-          configured: this.#file.clients.httpNames,
-        }));
+        limitMonitoringPort(
+          adminServer({ view: () => this.#view() }, names),
+          'monitoring',
+          this.#journal,
+        );
       services.push({ name: 'monitoring', port: adminPort, make });
     }
     this.#listeners.follow(listen, services);

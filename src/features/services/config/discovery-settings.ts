@@ -4,7 +4,22 @@ export const discoverySettings = {
     type: 'list',
     default: [],
     means:
-      'where clients on other machines ask: IP addresses, networks such as `192.0.2.0/24`, or devices such as `eth1`. Each node uses those that it has. Programs on the node itself always ask `127.0.0.1`',
+      'where clients on other machines ask: IP addresses, networks such as `192.0.2.0/24`, or devices such as `eth1`. Each node uses those that it has. It opens everything that `listen-for` can open. Programs on the node itself always ask `127.0.0.1`',
+  },
+  listenFor: {
+    key: 'listen-for',
+    since: 11,
+    map: {
+      dns: { type: 'list', default: [], means: 'where other machines ask by DNS' },
+      services: {
+        type: 'list',
+        default: [],
+        means: 'where they read services and nodes by HTTP, also for Prometheus',
+      },
+      keys: { type: 'list', default: [], means: 'where they read all keys and sessions' },
+      page: { type: 'list', default: [], means: 'where they see the status page' },
+    },
+    means: 'like `listen`, but each list opens only one part for clients without a token',
   },
   httpPort: {
     key: 'http-port',

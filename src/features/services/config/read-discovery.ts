@@ -29,6 +29,9 @@ export function readDiscovery(value: unknown, root: Place): DiscoveryConfig | un
   const config = complete(discoverySettings, readSettings(discoverySettings, fields, place));
   const { listen, httpPort, dnsPort, domain, tokens } = config;
   checkListen(listen, place);
+  for (const [part, names] of Object.entries(config.listenFor ?? {})) {
+    checkListen(names, place.in('listen-for'), part);
+  }
   checkPorts(
     [
       [['http-port'], httpPort],

@@ -8,6 +8,17 @@ import type { discoverySettings } from '../config/discovery-settings.ts';
 /** `discovery:` of the configuration, with its defaults. */
 export type DiscoveryConfig = Complete<typeof discoverySettings>;
 
+/** What can be opened to other machines separately. */
+export type DiscoveryPart = keyof typeof discoverySettings.listenFor.map;
+
+/** The addresses, networks and devices at which other machines may use a part. */
+export function listenOf(
+  { listen, listenFor }: Pick<DiscoveryConfig, 'listen' | 'listenFor'>,
+  part: DiscoveryPart,
+): readonly string[] {
+  return [...listen, ...(listenFor?.[part] ?? [])];
+}
+
 /** The user of the discovery service; packages create it. */
 export const DISCOVERY_USER = 'holdfast-discovery';
 

@@ -1,10 +1,11 @@
 import { chmodSync, mkdirSync, rmSync } from 'node:fs';
 import type { Server } from 'node:http';
+import type { HostAddress } from '../../../model/listen-addresses.ts';
 import { journal } from '../../../runtime/journal.ts';
-import { Listeners } from '../../../runtime/service/listeners.ts';
+import { hostAddresses, Listeners } from '../../../runtime/service/listeners.ts';
 import { RareJournal } from '../../../runtime/service/rare-journal.ts';
 import { AlarmClock } from '../../../runtime/time/alarm-clock.ts';
-import { type DiscoveryFile, localSocket } from '../model/discovery.ts';
+import { type DiscoveryFile, listenOf, localSocket } from '../model/discovery.ts';
 import { AgentLink } from './agent/agent-link.ts';
 import { CatalogCopy } from './agent/catalog-copy.ts';
 import { saveCatalog, savedCatalog } from './agent/saved-catalog.ts';
@@ -15,6 +16,7 @@ import { Registrar } from './consul/registrar.ts';
 import { Rows } from './consul/rows.ts';
 import { type DnsService, startDns } from './dns/dns-service.ts';
 import type { HttpPart } from './http/call.ts';
+import { closedText, httpParts } from './http/open-parts.ts';
 import { DiscoveryHttp } from './http/server.ts';
 import { KeyService } from './kv/key-service.ts';
 import { kvPart } from './kv/kv-part.ts';
@@ -40,6 +42,7 @@ export class DiscoveryServer {
   readonly #roundTrips: RoundTrips;
   #dns: DnsService | undefined;
   readonly #listeners = new Listeners();
+  #addresses: readonly HostAddress[] = [];
   #saving: NodeJS.Timeout | undefined;
 
   constructor(file: DiscoveryFile) {
@@ -72,6 +75,9 @@ export class DiscoveryServer {
         configured: this.#file.httpNames,
         domain: this.#file.domain,
       }),
+      closedText: (path, address) => closedText(path, address, this.#file, this.#addresses),
+      isMember: (address) =>
+        this.#copy.catalog?.nodes.some((it) => it.address === address) === true,
       journal: rare,
     });
     this.#local = this.#http.server(true);
@@ -101,9 +107,11 @@ export class DiscoveryServer {
   follow(file: DiscoveryFile): void {
     this.#file = file;
     const make = (): Server => this.#http.server();
-    this.#listeners.follow(file.listen, [{ name: 'HTTP', port: file.httpPort, make }]);
-    const { listen, dnsPort: port, domain, node: self } = file;
-    const settings = { listen, port, domain, self };
+    this.#addresses = hostAddresses();
+    const forHttp = httpParts.flatMap((part) => listenOf(file, part));
+    this.#listeners.follow(forHttp, [{ name: 'HTTP', port: file.httpPort, make }]);
+    const { dnsPort: port, domain, node: self } = file;
+    const settings = { listen: listenOf(file, 'dns'), port, domain, self };
     if (this.#dns === undefined)
       this.#dns = startDns(this.#copy, settings, this.#roundTrips.between);
     else this.#dns.follow(settings);

@@ -1,8 +1,9 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { networkInterfaces } from 'node:os';
 import { isIpv4 } from '../../../../model/ip-address.ts';
-import { type HostAddress, listenAddresses } from '../../../../model/listen-addresses.ts';
+import { listenAddresses } from '../../../../model/listen-addresses.ts';
 import { journal } from '../../../../runtime/journal.ts';
+import { hostAddresses } from '../../../../runtime/service/listeners.ts';
 import type { Answerer } from './answerer.ts';
 
 /** Room for the questions that come while the process is busy. */
@@ -67,9 +68,7 @@ export class Datagrams {
 
 /** Each address by itself, also where the settings say `0.0.0.0` or `::`. */
 function ownAddresses(listen: readonly string[]): readonly string[] {
-  const present: readonly HostAddress[] = Object.entries(networkInterfaces()).flatMap(
-    ([device, addresses = []]) => addresses.map(({ address }) => ({ device, address })),
-  );
+  const present = hostAddresses();
   const all = (): readonly string[] => listenAddresses(Object.keys(networkInterfaces()), present);
   const found = listenAddresses(listen, present).flatMap((address) => {
     if (address === '::') return all();

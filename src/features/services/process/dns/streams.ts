@@ -1,9 +1,10 @@
 import { createServer, type Server, type Socket } from 'node:net';
+import { Admission, type Guest, WAITING_BYTES } from '../../../../runtime/service/admission.ts';
+import { RareJournal } from '../../../../runtime/service/rare-journal.ts';
 import type { Answerer } from './answerer.ts';
 import { headerBytes } from './read-query.ts';
 
-const connectionsMax = 1000;
-const connectionsOfHostMax = 100;
+const places = { all: 2000, address: 100 };
 /** RFC 7766 leaves it to the server. */
 const idleMs = 10_000;
 /** A client that does not read its answers gets no more of them. */
@@ -12,8 +13,11 @@ const unreadBytesMax = 1 << 20;
 /** Questions and answers by TCP, each with its length before it. */
 export class Streams {
   readonly #answerer: Answerer;
-  readonly #hosts = new Map<string, Set<Socket>>();
-  #count = 0;
+  readonly #admission = new Admission({
+    name: 'DNS',
+    places: () => places,
+    journal: new RareJournal(),
+  });
 
   constructor(answerer: Answerer) {
     this.#answerer = answerer;
@@ -25,30 +29,24 @@ export class Streams {
   }
 
   close(): void {
-    for (const sockets of this.#hosts.values()) for (const socket of sockets) socket.destroy();
+    this.#admission.closeAll();
   }
 
   #accept(socket: Socket): void {
-    const from = socket.remoteAddress ?? '';
-    const sockets = this.#hosts.get(from) ?? new Set();
-    if (this.#count >= connectionsMax || sockets.size >= connectionsOfHostMax) {
+    const guest = this.#admission.admit(socket);
+    if (typeof guest === 'string') {
       socket.destroy();
       return;
     }
-    this.#hosts.set(from, sockets.add(socket));
-    this.#count += 1;
-    socket.on('close', () => {
-      this.#count -= 1;
-      sockets.delete(socket);
-      if (sockets.size === 0) this.#hosts.delete(from);
-    });
     socket.on('error', () => {});
     socket.setTimeout(idleMs, () => socket.destroy());
     socket.setNoDelay(true);
-    this.#read(socket, from);
+    this.#read(guest);
   }
 
-  #read(socket: Socket, from: string): void {
+  #read(guest: Guest): void {
+    const { socket } = guest;
+    const from = socket.remoteAddress ?? '';
     let rest: Buffer = Buffer.alloc(0);
     socket.on('data', (chunk) => {
       const received = Buffer.concat([rest, chunk as Buffer]);
@@ -67,6 +65,9 @@ export class Streams {
         at += 2 + length;
       }
       rest = received.subarray(at);
+      // An idle connection costs memory too, and one that was just used is the last to be closed.
+      if (at > 0) guest.hold(0);
+      guest.hold(WAITING_BYTES + rest.length + socket.writableLength);
     });
   }
 }

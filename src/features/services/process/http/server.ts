@@ -3,11 +3,19 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Socket } from 'node:net';
 import type { AccessRole } from '../../../../model/access.ts';
 import { httpRefusal, type OwnNames } from '../../../../model/http-guard.ts';
+import {
+  Admission,
+  type Guest,
+  type Places,
+  WAITING_BYTES,
+} from '../../../../runtime/service/admission.ts';
 import type { RareJournal } from '../../../../runtime/service/rare-journal.ts';
 import type { TokenRole } from '../../model/discovery.ts';
 import { isPythonClient, roleByToken, roleOf } from './access.ts';
 import type { HttpAnswer, HttpCall, HttpPart } from './call.ts';
-import { ClientLoad, type LoadLimits, loadLimits, type Origin, originOf } from './client-load.ts';
+import { ClientLoad, httpPlaces } from './client-load.ts';
+import { BODY_MAX_BYTES, readBody } from './read-body.ts';
+import { Turns } from './turns.ts';
 import { type BeginWait, WaitingRoom } from './waiting-room.ts';
 
 export interface DiscoveryHttpOptions {
@@ -18,33 +26,50 @@ export interface DiscoveryHttpOptions {
   readonly journal: RareJournal;
   /** For requests that wait for news. */
   readonly begin?: BeginWait;
-  readonly limits?: LoadLimits;
+  /** Why other machines may not ask for a path at an address of this host without a token. */
+  readonly closedText?: (path: string, address: string) => string | undefined;
+  readonly isMember?: (address: string) => boolean;
+  readonly places?: Places;
 }
 
-const BODY_MAX_BYTES = 1 << 20;
-/** A larger body is not even read. */
-const READ_MAX_BYTES = 1 << 24;
+/** Where a request comes from. */
+interface Origin {
+  readonly guest: Guest;
+  /** It came by the Unix socket. */
+  readonly isSocket: boolean;
+}
+
 /** Clients keep connections for their next question. */
 const IDLE_MS = 60_000;
 /** A client that sends slowly holds its place for at most this time. */
 const SENDING_MS = 20_000;
 /** Time for a client to read why its connection is refused. */
 const REFUSED_MS = 1000;
+/** Further refused connections at the same time are closed without a reason. */
+const REFUSED_MAX = 100;
+/** A change waits for at most this time behind others of its client. */
+const TURN_MS = 10_000;
+/** Requests that change the catalog. Heartbeats do that only when their status changes. */
+const changePath = /^\/v1\/agent\/(?:service|check)\/(?:register|deregister|maintenance)\b/;
 
 /** Reads requests, hands them to the parts of the service, and writes their answers. */
 export class DiscoveryHttp {
   readonly #options: DiscoveryHttpOptions;
-  readonly #connections: ClientLoad;
-  readonly #requests: ClientLoad;
+  readonly #places: Places;
+  readonly #admission: Admission;
+  readonly #requests = new ClientLoad();
+  readonly #turns = new Turns(TURN_MS);
   readonly #room: WaitingRoom;
   readonly #origins = new WeakMap<Socket, Origin>();
+  #refused = 0;
 
   constructor(options: DiscoveryHttpOptions) {
     this.#options = options;
-    const { limits = loadLimits, begin = (): undefined => undefined } = options;
+    const { places = httpPlaces, begin = (): undefined => undefined } = options;
+    const { journal, isMember = (): boolean => false } = options;
+    this.#places = places;
     this.#room = new WaitingRoom(begin);
-    this.#connections = new ClientLoad(limits);
-    this.#requests = new ClientLoad(limits);
+    this.#admission = new Admission({ name: 'HTTP', places: () => places, journal, isMember });
   }
 
   /** A server that does not listen yet. `isSocket`: it will listen on a Unix socket. */
@@ -59,7 +84,10 @@ export class DiscoveryHttp {
     const toHttp = (socket: Socket): void => void readRequests?.call(server, socket);
     server.removeAllListeners('connection');
     server.on('connection', (socket) => {
-      if (this.#connected(socket, isSocket)) this.#room.receive(socket, toHttp);
+      const guest = this.#admission.admit(socket, isSocket);
+      if (typeof guest === 'string') return this.#refuseConnection(socket, `${guest}\n`);
+      this.#origins.set(socket, { guest, isSocket });
+      this.#room.receive(socket, toHttp, () => guest.hold(0));
     });
     server.on('request', (request, response) => this.#receive(request, response));
     server.on('clientError', (_, socket) => {
@@ -69,17 +97,15 @@ export class DiscoveryHttp {
     return server;
   }
 
-  /** False: the client has too many connections, and is refused. */
-  #connected(socket: Socket, isSocket: boolean): boolean {
-    const origin = originOf(socket, isSocket);
-    const limit = this.#connections.enter(origin);
-    if (limit === undefined) {
-      this.#origins.set(socket, origin);
-      socket.once('close', () => this.#connections.leave(origin));
-      return true;
+  #refuseConnection(socket: Socket, text: string): void {
+    if (this.#refused >= REFUSED_MAX) {
+      socket.destroy();
+      return;
     }
-    const text = `${origin.client} already has ${limit} connections to this service, which is the limit\n`;
-    this.#options.journal.warn('connections', text.trim());
+    this.#refused += 1;
+    socket.once('close', () => {
+      this.#refused -= 1;
+    });
     socket.on('error', () => socket.destroy());
     // What the client sends must be read, or it would not see the answer.
     socket.resume();
@@ -88,56 +114,86 @@ export class DiscoveryHttp {
     socket.end(
       `HTTP/1.1 429 Too Many Requests\r\nconnection: close\r\ncontent-type: text/plain\r\ncontent-length: ${text.length}\r\n\r\n${text}`,
     );
-    return false;
   }
 
   #receive(request: IncomingMessage, response: ServerResponse): void {
     const origin = this.#origins.get(request.socket);
-    if (origin === undefined) return;
-    const limit = this.#requests.enter(origin);
-    if (limit !== undefined) {
-      const text = `${origin.client} already waits for ${limit} answers, which is the limit`;
-      this.#options.journal.warn('requests', text);
-      refuse(response, 429, text);
-      return;
-    }
-    response.once('close', () => this.#requests.leave(origin));
-    const { headers, url = '/' } = request;
+    if (origin === undefined || !this.#enter(origin.guest, response)) return;
+    const { guest } = origin;
+    const { method = 'GET', headers, url = '/' } = request;
+    const path = decoded(url.split('?')[0] ?? '/');
     const query = new URLSearchParams(url.split('?').slice(1).join('?'));
     const tokens = this.#options.tokens();
     // A web page has neither.
     const isProgram = origin.isSocket || roleByToken({ headers, query }, tokens) !== undefined;
-    const refusal = isProgram
-      ? undefined
-      : httpRefusal(headers, { ...this.#options.names(), read });
+    const refusal = isProgram ? undefined : this.#refusalOf(request, path ?? '', guest);
     if (refusal !== undefined) {
-      this.#options.journal.warn('guard', `refused a request of ${origin.client}: ${refusal}`);
+      this.#options.journal.warn('guard', `refused a request of ${guest.client}: ${refusal}`);
       request.resume();
       refuse(response, 403, refusal);
       return;
     }
-    const role = roleOf({ isLocal: origin.isLocal, headers, query }, tokens);
+    const role = roleOf({ isLocal: guest.isLocal, headers, query }, tokens);
     const mayWriteByGet = isProgram || isPythonClient(headers);
-    readBody(request, response, role, (body) => {
-      void this.#answer(request, response, { query, headers, body, role, mayWriteByGet });
+    // No request of a client that may only read has a body.
+    readBody(request, guest, role !== 'view', (body) => {
+      if (typeof body === 'number') {
+        refuse(response, 413, `the body has ${body} bytes, and the limit is ${BODY_MAX_BYTES}`);
+      } else if (path === undefined) refuse(response, 400, 'the path has a broken escape (%)');
+      else {
+        const asked = { method, path, query, headers, body, role, mayWriteByGet };
+        void this.#answer(new Call(asked, response), response, guest);
+      }
     });
   }
 
-  async #answer(
-    { method = 'GET', url = '/' }: IncomingMessage,
-    response: ServerResponse,
-    asked: Omit<Read, 'method' | 'path'>,
-  ): Promise<void> {
-    const path = decoded(url.split('?')[0] ?? '/');
-    if (path === undefined) return refuse(response, 400, 'the path has a broken escape (%)');
-    const call = new Call({ method, path, ...asked }, response);
+  /** Counts a request until it is answered. False: its client has too many, and it is refused. */
+  #enter(guest: Guest, response: ServerResponse): boolean {
+    const { client, isLocal } = guest;
+    const limit = isLocal ? this.#places.all : this.#places.address;
+    if (!this.#requests.enter(client, limit)) {
+      const text = `${client} already waits for ${limit} answers, which is the limit`;
+      this.#options.journal.warn('requests', text);
+      refuse(response, 429, text);
+      return false;
+    }
+    response.once('close', () => {
+      this.#requests.leave(client);
+      // It may stay for the next request.
+      if (guest.socket.writable) guest.hold(WAITING_BYTES);
+    });
+    return true;
+  }
+
+  /** Why a request without a token is refused. */
+  #refusalOf({ headers, socket }: IncomingMessage, path: string, guest: Guest): string | undefined {
+    const { names, closedText } = this.#options;
+    const asked = socket.localAddress?.replace(/^::ffff:/, '') ?? '';
+    const closed = guest.isLocal ? undefined : closedText?.(path, asked);
+    return httpRefusal(headers, { ...names(), read }) ?? closed;
+  }
+
+  async #answer(call: HttpCall, response: ServerResponse, guest: Guest): Promise<void> {
+    const { method, path } = call;
+    const ask = (): Promise<HttpAnswer> => {
+      guest.hold(0);
+      return this.#ask(call);
+    };
     try {
-      send(response, await this.#ask(call), method === 'HEAD');
+      const answer = await (changePath.test(path) ? this.#inTurn(guest, ask) : ask());
+      send(response, answer, method === 'HEAD');
     } catch (error) {
       const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
       this.#options.journal.warn('bug', `${method} ${path}: ${text}`);
       refuse(response, 500, 'this is a bug of holdfast: see the journal of the node');
     }
+  }
+
+  /** The user of a local program is looked up only while other changes are in progress. */
+  async #inTurn(guest: Guest, ask: () => Promise<HttpAnswer>): Promise<HttpAnswer> {
+    const client = this.#turns.isIdle ? guest.client : await this.#admission.userOf(guest);
+    const body = `${client} has too many changes in progress: this one waited for ${TURN_MS / 1000} s, and was not made`;
+    return (await this.#turns.take(client, ask)) ?? { status: 429, body };
   }
 
   #ask(call: HttpCall): Promise<HttpAnswer> {
@@ -152,27 +208,6 @@ export class DiscoveryHttp {
 
 function read(path: string): string {
   return readFileSync(path, 'utf8');
-}
-
-/** The body of a client that may only read is not kept: no such request has one, and it would cost memory. */
-function readBody(
-  request: IncomingMessage,
-  response: ServerResponse,
-  role: AccessRole,
-  take: (body: Buffer) => void,
-): void {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  request.on('data', (chunk: Buffer) => {
-    size += chunk.length;
-    // Clients read the answer only after they have sent everything.
-    if (size > READ_MAX_BYTES) request.destroy();
-    else if (size <= BODY_MAX_BYTES && role !== 'view') chunks.push(chunk);
-  });
-  request.on('end', () => {
-    if (size <= BODY_MAX_BYTES) take(Buffer.concat(chunks));
-    else refuse(response, 413, `the body has ${size} bytes, and the limit is ${BODY_MAX_BYTES}`);
-  });
 }
 
 type Read = Required<Omit<HttpCall, 'signal'>>;

@@ -32,8 +32,8 @@ export class WaitingRoom {
     this.#begin = begin;
   }
 
-  /** Takes a new connection. `toHttp` passes it on. */
-  receive(socket: Socket, toHttp: ToHttp): void {
+  /** Takes a new connection. `toHttp` passes it on; `onWait` is called if its request is complete and waits here. */
+  receive(socket: Socket, toHttp: ToHttp, onWait: () => void): void {
     socket.setTimeout(SILENT_MS);
     socket.once('timeout', destroy);
     socket.once('error', destroy);
@@ -44,7 +44,8 @@ export class WaitingRoom {
       socket.off('end', destroy);
       socket.setTimeout(0);
       const text = chunk.toString('latin1');
-      if (!this.#wait(socket, text, toHttp)) pass(socket, text, toHttp);
+      if (this.#wait(socket, text, toHttp)) onWait();
+      else pass(socket, text, toHttp);
     });
   }
 

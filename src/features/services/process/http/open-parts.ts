@@ -1,0 +1,26 @@
+import { isIpv4 } from '../../../../model/ip-address.ts';
+import { type HostAddress, listenAddresses } from '../../../../model/listen-addresses.ts';
+import { type DiscoveryConfig, type DiscoveryPart, listenOf } from '../../model/discovery.ts';
+
+type Listening = Pick<DiscoveryConfig, 'listen' | 'listenFor'>;
+
+export const httpParts: readonly DiscoveryPart[] = ['services', 'keys', 'page'];
+
+/** Why a client on another machine may not ask for a path at this address of the node without a token; undefined: it may. */
+export function closedText(
+  path: string,
+  asked: string,
+  settings: Listening,
+  present: readonly HostAddress[],
+): string | undefined {
+  const part = partOf(path);
+  const open = listenAddresses(listenOf(settings, part), present);
+  const wildcards = isIpv4(asked) ? ['::', '0.0.0.0'] : ['::'];
+  if ([asked, ...wildcards].some((address) => open.includes(address))) return undefined;
+  return `Permission denied: ${asked} is not open for ${part}. Send a token, or add the address to \`listen-for.${part}\` in \`discovery:\``;
+}
+
+function partOf(path: string): DiscoveryPart {
+  if (path === '/') return 'page';
+  return /^\/v1\/(?:kv|session)(?:\/|$)/.test(path) ? 'keys' : 'services';
+}
