@@ -44,6 +44,7 @@ export type ApiRequest =
       readonly addresses: readonly MemberAddress[];
       /** SHA-256 of the certificate that it gets, hexadecimal. */
       readonly fingerprint: string;
+      readonly isSharedWitness?: true;
     }
   | SectionQuestion
   | SectionChange;

@@ -57,6 +57,10 @@ export async function withKeptSettings(
   const open = isExact ? [] : made.flatMap((setting) => passedDown(setting, old, file));
   const own = openIn(file, open);
   const settings = [...roles.filter((role) => !mentions(file, role)), ...own];
+  // A shared witness gets its role with its admission, which leaves the text as it is.
+  if (present.source === written) {
+    return { text: written, settings, mentioned, config: present.config };
+  }
   // The file equals the text without these settings, so nothing is written, whatever their order.
   const isSame = settings.length > 0 && withoutSettings(before, settings) === written;
   const read = readFor(target, isSame ? before : withSettings(written, settings));

@@ -75,6 +75,7 @@ export class Admission {
       node,
       addresses: request.links,
       fingerprint: fingerprint(certificatePem),
+      ...(request.isSharedWitness === true ? { isSharedWitness: true } : {}),
     });
     if (answer.kind === 'error') return refuse(answer.code, answer.message, answer.hint);
     const admittedAt = answer.kind === 'done' ? answer.index : 0;
@@ -144,7 +145,7 @@ function refuse(code: string, message: string, hint?: string): JoinReply {
 
 function checked(value: unknown): JoinRequest | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  const { secret, node, links, requestPem } = value as Partial<JoinRequest>;
+  const { secret, node, links, requestPem, isSharedWitness } = value as Partial<JoinRequest>;
   const isSound =
     typeof secret === 'string' &&
     typeof node === 'string' &&
@@ -161,5 +162,6 @@ function checked(value: unknown): JoinRequest | undefined {
         link.host.length < 64 &&
         Number.isInteger(link.port),
     );
-  return isSound ? { secret, node, links, requestPem } : undefined;
+  const kind = isSharedWitness === true ? { isSharedWitness } : {};
+  return isSound ? { secret, node, links, requestPem, ...kind } : undefined;
 }

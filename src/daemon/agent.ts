@@ -38,6 +38,7 @@ import { LoadMeter } from '../runtime/load-meter.ts';
 import { Streams } from '../runtime/net/streams.ts';
 import type { LoadedCredentials } from '../runtime/pki/node-credentials.ts';
 import { type ResourceEvent, Resources } from '../runtime/resources/resources.ts';
+import { RareJournal } from '../runtime/service/rare-journal.ts';
 import { AlarmClock } from '../runtime/time/alarm-clock.ts';
 import { WallWatch } from '../runtime/time/wall-watch.ts';
 import { Admission } from './admission.ts';
@@ -55,7 +56,8 @@ import { machineStart } from './machine-start.ts';
 import { nodeNoteText } from './node-note-text.ts';
 import { ownPathTrouble } from './own-addresses.ts';
 import { OwnFile } from './own-file.ts';
-import { type AgentMessage, PeerRequests } from './peer-requests.ts';
+import { PeerGate } from './peer-gate.ts';
+import { PeerRequests } from './peer-requests.ts';
 import { ReadinessWatch } from './readiness-watch.ts';
 import { Refusals } from './refusals.ts';
 import { lesserSockets } from './role-socket.ts';
@@ -85,6 +87,7 @@ export class Agent {
   readonly #file: OwnFile;
   readonly #log: LogStore;
   readonly #streams: Streams;
+  readonly #peerGate: PeerGate;
   readonly #peerRequests: PeerRequests;
   readonly #heart: HeartPort;
   readonly #resources: Resources;
@@ -179,6 +182,7 @@ export class Agent {
       feed: (input) => this.#driver.feed(input),
     });
     this.#streams = this.#makeStreams();
+    this.#peerGate = this.#makePeerGate();
     this.#commandDirectory = commandDirectory;
     this.#peerRequests = new PeerRequests({
       directories,
@@ -191,7 +195,8 @@ export class Agent {
       links: () => this.#file.links,
       state: () => this.#machine.state,
       voters: () => this.#voters(),
-      send: (to, message) => this.#streams.send(to, message),
+      peers: () => this.#membership.peers,
+      send: (to, message) => this.#peerGate.send(to, message),
       alertTested: (alert, reason) => this.#driver.feed({ kind: 'alert-tested', alert, reason }),
       ask: (request) => this.#ask(request),
     });
@@ -323,6 +328,7 @@ export class Agent {
     this.#wallTimer = setInterval(() => {
       const offsetMs = this.#wall.look();
       if (offsetMs !== undefined) this.#driver.feed({ kind: 'wall-clock', offsetMs });
+      this.#peerGate.look();
       this.#peerRequests.look();
       this.#coordination.look();
       this.#discovery.look();
@@ -357,6 +363,20 @@ export class Agent {
     this.#options.onEnd(0);
   }
 
+  #makePeerGate(): PeerGate {
+    const rare = new RareJournal();
+    return new PeerGate({
+      node: () => this.#machine,
+      peers: () => this.#membership.peers,
+      voters: () => this.#voters(),
+      cipher: () => this.#peerRequests.logKey.cipher,
+      transmit: (to, message) => this.#streams.send(to, message),
+      onRefused: (witness, kind) =>
+        rare.warn(witness, `agent: refused "${kind}" from the shared witness ${witness}`),
+      nowMs: () => this.#clock.now(),
+    });
+  }
+
   #makeStreams(): Streams {
     const { node, credentials, directories } = this.#options;
     const admission = new Admission({
@@ -373,8 +393,9 @@ export class Agent {
       clusterUuid: node.clusterId,
       links: node.links,
       credentials,
-      onMessage: (from, message) => {
-        if (this.#peerRequests.receive(from, message as PeerMessage | AgentMessage)) return;
+      onMessage: (from, value) => {
+        const message = this.#peerGate.receive(from, value);
+        if (message === undefined || this.#peerRequests.receive(from, message)) return;
         this.#driver.feed({ kind: 'message', from, message: message as PeerMessage });
       },
       onUp: (peer) => {
@@ -406,7 +427,7 @@ export class Agent {
   #perform(effect: NodeEffect): void {
     switch (effect.kind) {
       case 'send':
-        this.#streams.send(effect.to, effect.message);
+        this.#peerGate.send(effect.to, effect.message);
         return;
       case 'persist':
         return this.#log.write(effect.ticket, effect.write);
@@ -586,6 +607,7 @@ export class Agent {
       ...response.status.trouble,
       ...ofPaths,
       ...this.#refusals.trouble,
+      ...this.#peerRequests.trouble,
       ...this.#copied.trouble,
       ...this.#coordination.trouble,
       ...this.#discovery.trouble,

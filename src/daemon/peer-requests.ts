@@ -4,6 +4,7 @@ import { apiError } from '../api/api-error.ts';
 import type { HostAnswer, HostQuestion } from '../api/host-questions.ts';
 import type { ApiRequest, ApiResponse, NodeLinks } from '../api/requests.ts';
 import { endText } from '../base/program-end.ts';
+import type { PeerAddress } from '../core/node/node-io.ts';
 import type { PeerMessage } from '../core/node/peer-message.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import { type AlertPlaces, sendAlert } from '../features/alerts/host/alert-sender.ts';
@@ -12,6 +13,7 @@ import type { HostView } from '../host/host-view.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
+import { SHARED_WITNESS_LEVEL } from '../model/shared-witness.ts';
 import type { MemberAddress } from '../model/status.ts';
 import type { Gate } from '../runtime/gate/gate.ts';
 import { hasSystemd } from '../runtime/has-systemd.ts';
@@ -25,13 +27,14 @@ import { AgentQuestions } from './agent-questions.ts';
 import { Audit, mergedAudit } from './audit.ts';
 import { AuditBook } from './audit-book.ts';
 import { type AuthorityMessage, AuthorityShare } from './authority-share.ts';
+import { type LogKeyMessage, LogKeyShare } from './log-key-share.ts';
 import { PackageCarrier, type PackageMessage } from './package-carrier.ts';
 import { installCode, installLog, PackageStore } from './package-store.ts';
 import { type NodeQuestion, PeerQuestions, type QuestionMessage } from './peer-questions.ts';
 import { refusalWords } from './refusals.ts';
 
 /** Messages between agents, beside those of their state machines. */
-export type AgentMessage = AuthorityMessage | PackageMessage | QuestionMessage;
+export type AgentMessage = AuthorityMessage | LogKeyMessage | PackageMessage | QuestionMessage;
 
 export interface PeerRequestsOptions {
   readonly self: NodeId;
@@ -44,6 +47,8 @@ export interface PeerRequestsOptions {
   readonly links: () => readonly MemberAddress[];
   readonly state: () => ClusterState;
   readonly voters: () => readonly NodeId[];
+  /** The members, also before this node has applied the log. */
+  readonly peers: () => readonly PeerAddress[];
   readonly send: (to: NodeId, message: AgentMessage) => boolean;
   /** Of the commands of Pacemaker, for the scripts of alerts. */
   readonly commandDirectory: string | undefined;
@@ -84,6 +89,7 @@ const ALERT_TEST_MS = 20_000;
  */
 export class PeerRequests {
   readonly audit: Audit;
+  readonly logKey: LogKeyShare;
   readonly #options: PeerRequestsOptions;
   readonly #authority: AuthorityShare;
   readonly #packages: PackageCarrier;
@@ -100,7 +106,11 @@ export class PeerRequests {
         journal('warning', `agent: the audit log cannot be written: ${reason}`),
       ),
     );
-    this.#authority = new AuthorityShare({ self, directory: directories.etc, voters, send });
+    const directory = directories.etc;
+    const signers = (): readonly NodeId[] =>
+      voters().filter((voter) => state().member(voter)?.isSharedWitness !== true);
+    this.#authority = new AuthorityShare({ self, directory, voters: signers, send });
+    this.logKey = new LogKeyShare({ directory, holders: () => this.#logKeyHolders(), send });
     this.#packages = new PackageCarrier({
       self,
       store: new PackageStore({
@@ -141,6 +151,23 @@ export class PeerRequests {
   /** Now and then: who signs newcomers may have changed. */
   look(): void {
     this.#authority.look();
+    this.logKey.look();
+  }
+
+  /** Problems of this node, for its status. */
+  get trouble(): readonly string[] {
+    const witness = this.#options.peers().find(({ isSharedWitness }) => isSharedWitness);
+    if (witness === undefined || !this.logKey.isMissing) return [];
+    const effect = `it cannot exchange the log with ${witness.node}`;
+    return [`this node lacks the log key, so ${effect}: it gets the key from any other node`];
+  }
+
+  /** Older programs do not know the question. A new node sees from a shared witness that there are none. */
+  #logKeyHolders(): readonly NodeId[] {
+    const { self, state, peers } = this.#options;
+    const nodes = peers().filter(({ isSharedWitness }) => isSharedWitness !== true);
+    const isKnown = state().level >= SHARED_WITNESS_LEVEL || nodes.length < peers().length;
+    return isKnown ? nodes.map(({ node }) => node).filter((node) => node !== self) : [];
   }
 
   disconnected(peer: NodeId): void {
@@ -159,10 +186,10 @@ export class PeerRequests {
     else report();
   }
 
-  /** Whether the message was for here. One without a kind is ignored. */
+  /** Whether the message was for here. It must have passed the `PeerGate`. */
   receive(from: NodeId, message: PeerMessage | AgentMessage): boolean {
-    if (typeof message.kind !== 'string') return true;
     if (AuthorityShare.isOne(message)) this.#authority.receive(from, message);
+    else if (LogKeyShare.isOne(message)) this.logKey.receive(from, message);
     else if (PackageCarrier.isOne(message)) this.#packages.receive(from, message);
     else if (PeerQuestions.isOne(message)) this.#peers.receive(from, message);
     else return false;

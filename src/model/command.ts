@@ -45,6 +45,8 @@ export type Command = (
       /** SHA-256 of its certificate, hexadecimal: an older one under its name counts no more. */
       readonly fingerprint?: string;
       readonly tokenId: string | undefined;
+      /** As after `shared-witness`, before it gets any entry. Since feature level 11. */
+      readonly isSharedWitness?: true;
     }
   | {
       readonly kind: 'remove-node';

@@ -74,12 +74,15 @@ async function makeToken(options: TokenOptions): Promise<TokenReport> {
   return { token, tokenId, untilMs };
 }
 
-/** Where voters listen: this node first if it is one, then those that are members now. */
+/**
+ * Where voters listen: this node first if it is one, then those that are members now. Never a shared witness, which could
+ * join as a node with the secret that a newcomer sends.
+ */
 function signerAddresses({ facts, raft, self }: StatusReport): readonly JoinAddress[] {
   const rank = ({ node, presence }: MemberStatus): number =>
     node === self ? 0 : presence === 'joined' ? 1 : 2;
   return facts.members
-    .filter(({ node }) => raft.voters.includes(node))
+    .filter(({ node, isSharedWitness }) => raft.voters.includes(node) && isSharedWitness !== true)
     .toSorted((a, b) => rank(a) - rank(b))
     .slice(0, SIGNERS_MAX)
     .flatMap(({ addresses }) => addresses.map(({ host, port }) => ({ host, port })));
@@ -100,7 +103,8 @@ async function join(options: JoinOptions): Promise<JoinReport> {
   const node = nodeId(options.node);
   const links = memberAddresses(options.links);
   const { keyPem, requestPem } = await createRequest(node);
-  const request: JoinRequest = { secret: token.secret, node, links, requestPem };
+  const kind = options.isSharedWitness === true ? { isSharedWitness: true as const } : {};
+  const request: JoinRequest = { secret: token.secret, node, links, requestPem, ...kind };
   const admitted = await askMembers(token, request, options.timeoutMs);
   const { authorityPem, certificatePem, cluster, clusterId, number, seeds, secrets } = admitted;
   const { admittedAt = 0, wallMs } = admitted;

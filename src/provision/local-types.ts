@@ -45,6 +45,7 @@ export interface JoinOptions {
   readonly links: readonly LocalLink[];
   /** Maximum time to wait for an answer of a member. */
   readonly timeoutMs: number;
+  readonly isSharedWitness?: true;
   /** Creates another kind of log than that of a node. */
   readonly fillLog?: FillLog;
 }

@@ -44,6 +44,13 @@ async function listed(): Promise<readonly { cluster: string; isVoting: boolean }
   return (JSON.parse(text) as { clusters: { cluster: string; isVoting: boolean }[] }).clusters;
 }
 
+/** Whether the witness answers a question of this node. */
+async function answersLinks(name: string): Promise<boolean> {
+  const links = [nodePath, join(await builtPrograms(), 'cli.js'), 'link', 'status', '--json'];
+  const { stdout } = await lab.host(name).exec(links);
+  return stdout.includes('"witness"') && !stdout.includes('"silent"');
+}
+
 describe('a witness of two clusters', { timeout: 240_000 }, () => {
   it('has the role witness in both', async () => {
     for (const name of ['alpha', 'gamma']) {
@@ -56,6 +63,10 @@ describe('a witness of two clusters', { timeout: 240_000 }, () => {
     const before = await lastEvents();
     await lab.host('witness').stopUnit('holdfast-witness');
     await startWitness(lab.host('witness'));
+    // Heartbeats to a witness are slow, so for a moment the nodes report what they knew before.
+    for (const name of ['alpha', 'gamma']) {
+      await expect.poll(() => answersLinks(name), { timeout: 60_000, interval: 200 }).toBe(true);
+    }
     await hosts.until('both nodes hear it again', hearsWitness, { host: lab.host('alpha') });
     await hosts.until('both nodes hear it again', hearsWitness, { host: lab.host('gamma') });
     expect(await lastEvents()).toEqual(before);

@@ -304,6 +304,7 @@ export function runnersOf(
   };
   return members
     .filter(({ node, presence }) => presence === 'joined' && node !== target && isHeard(node))
+    .filter(({ isSharedWitness }) => isSharedWitness !== true)
     .filter(({ node }) => device.runners === undefined || device.runners.includes(node))
     .toSorted((a, b) => rank(a.node) - rank(b.node));
 }

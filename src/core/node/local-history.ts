@@ -34,6 +34,7 @@ export class LocalHistory implements NodePart {
   readonly #events: UnreportedEvents;
   readonly #proposals: PendingProposals;
   readonly #heard: Pick<HeardPeers, 'lastHeard'>;
+  readonly #isSharedWitness: boolean;
   #hasLease = false;
   /** The lease of a member has ended, and none has begun since. */
   #isCutOff = false;
@@ -45,7 +46,7 @@ export class LocalHistory implements NodePart {
   #proposeAt: Instant | undefined;
 
   constructor(
-    { disk, wallOffsetMs, now }: NodeStart,
+    { disk, wallOffsetMs, now, isSharedWitness = false }: NodeStart,
     proposals: PendingProposals,
     heard: Pick<HeardPeers, 'lastHeard'>,
   ) {
@@ -56,6 +57,7 @@ export class LocalHistory implements NodePart {
     }
     this.#proposals = proposals;
     this.#heard = heard;
+    this.#isSharedWitness = isSharedWitness;
   }
 
   add(what: LocalHappening, context: NodeContext, at: Instant = context.now): void {
@@ -184,7 +186,9 @@ export class LocalHistory implements NodePart {
     if (incarnation === 0 || this.#proposals.has(PROPOSAL)) return;
     const isIn = (known: ClusterState, report: number): boolean =>
       hasReport(known.eventsAfter(0, Number.MAX_SAFE_INTEGER), self, report);
-    this.#events.remove((report) => state.level < HISTORY_LEVEL || isIn(state, report));
+    // The nodes accept no events from a shared witness.
+    const isWanted = state.level >= HISTORY_LEVEL && !this.#isSharedWitness;
+    this.#events.remove((report) => !isWanted || isIn(state, report));
     const reports = this.#events.reports(now);
     const [first] = reports;
     if (first === undefined) return;

@@ -34,6 +34,8 @@ export type NodeInput =
   | { readonly kind: 'wake' }
   | { readonly kind: 'message'; readonly from: NodeId; readonly message: PeerMessage }
   | { readonly kind: 'stream'; readonly peer: NodeId; readonly up: boolean }
+  /** For a shared witness: a node has made this snapshot of an index that is applied here. */
+  | { readonly kind: 'sealed-snapshot'; readonly index: number; readonly data: string }
   /** This write and all before it are on disk. */
   | { readonly kind: 'persisted'; readonly ticket: number }
   /** The disk accepts no writes at present (full, read-only), or accepts them again (undefined). */
@@ -165,6 +167,7 @@ export interface PeerAddress {
   readonly addresses: readonly MemberAddress[];
   /** SHA-256 of the valid certificate, hexadecimal; undefined: any certificate that the authority signed. */
   readonly fingerprint?: string | undefined;
+  readonly isSharedWitness?: true;
 }
 
 /** One atomic change of the disk; done in the order of the tickets. */

@@ -57,7 +57,7 @@ import {
   sectionAnswer,
   sectionRefusal,
 } from './section-controller.ts';
-import { SharedWitnessWork } from './shared-witness-work.ts';
+import { mayWrite, SharedWitnessWork } from './shared-witness-work.ts';
 import type { OwnKnowledge } from './status-report.ts';
 
 /** Number of ids for the requests that one agent process forwards. */
@@ -251,6 +251,11 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     return this.#raft;
   }
 
+  /** This shared witness needs a snapshot from a node: `sealed-snapshot`. */
+  get wantsSnapshot(): boolean {
+    return this.#log.wantsSnapshot;
+  }
+
   get incarnation(): number {
     return this.#membership.incarnation;
   }
@@ -267,6 +272,10 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         this.#raftStep({ kind: 'stream-up', peer: input.peer });
         if (input.peer === this.#raft.leader) this.#proposals.repeat(this.#now);
         return;
+      case 'sealed-snapshot':
+        if (!this.#log.adopt(input.index, input.data)) return;
+        this.#isDirty = true;
+        return this.#raftStep({ kind: 'snapshot', index: input.index, data: input.data });
       case 'persisted':
         return this.#disk.persisted(input.ticket);
       case 'disk-trouble':
@@ -518,6 +527,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       ...this.#history.timed(command, this.#context),
       atMs: this.#clock.stampMs(this.#now),
     } as Command;
+    if (this.#start.isSharedWitness && !mayWrite(stamped, this.#log.state)) return undefined;
     this.#raftStep({ kind: 'propose', commands: [stamped] });
     return this.#proposed;
   }

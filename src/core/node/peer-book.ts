@@ -30,6 +30,7 @@ export class PeerBook {
       number: member.number,
       addresses: this.#moved.addressesOf(member),
       fingerprint: member.fingerprint,
+      ...(member.isSharedWitness === true ? { isSharedWitness: true as const } : {}),
     }));
     const text = canonicalJson([peers, secrets]);
     if (text === this.#reported) return;

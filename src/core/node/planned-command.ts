@@ -6,6 +6,7 @@ import { levelsFor, noFencing } from '../../model/fencing.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { linkAddressText, sameAddress } from '../../model/member-links.ts';
 import { resourceById } from '../../model/resources.ts';
+import { SHARED_WITNESS_LEVEL } from '../../model/shared-witness.ts';
 import type { MemberAddress, MemberStatus } from '../../model/status.ts';
 import { tokens, tokenTrouble } from '../../sections/tokens/tokens.ts';
 import { explainPlacement } from '../scheduler/explain-placement.ts';
@@ -98,12 +99,14 @@ export function plannedCommand(
         const text = `the former node ${request.node} is still being removed`;
         return refuse('unavailable', text, 'try again in a moment');
       }
+      const isWitness = request.isSharedWitness === true && state.level >= SHARED_WITNESS_LEVEL;
       return append({
         kind: 'add-node',
         node: request.node,
         addresses: request.addresses,
         fingerprint: request.fingerprint,
         tokenId: request.tokenId,
+        ...(isWitness ? { isSharedWitness: true as const } : {}),
       });
     }
     case 'remove-node':

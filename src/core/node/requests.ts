@@ -143,7 +143,7 @@ export class Requests implements NodePart {
   }
 
   roleChanged({ leader }: Pick<Role, 'leader'>, context: NodeContext): void {
-    if (leader === undefined) return;
+    if (!takesRequests(leader, context)) return;
     const parked = this.#parked;
     this.#parked = [];
     for (const { question } of parked) this.#take(question, context);
@@ -166,7 +166,7 @@ export class Requests implements NodePart {
     this.#parked = this.#parked.filter(({ tryAt }) => tryAt > context.now);
     for (const { question, until } of due) {
       if (until <= context.now) answer(question.asker, noLeader(context), context);
-      else if (context.raft.leader !== undefined) this.#take(question, context);
+      else if (takesRequests(context.raft.leader, context)) this.#take(question, context);
       else this.#parked.push({ question, tryAt: until, until });
     }
   }
@@ -175,7 +175,7 @@ export class Requests implements NodePart {
     const { leader, role } = context.raft;
     if (role === 'leader') {
       this.#lead(question, context);
-    } else if (leader === undefined) {
+    } else if (leader === undefined || !takesRequests(leader, context)) {
       this.#park(question, undefined, context);
     } else {
       const id = this.#nextId;
@@ -230,6 +230,12 @@ const notLeading = errorResponse('no-leader', 'that node does not lead any more'
  */
 function mayRepeat(request: ApiRequest): boolean {
   return request.kind !== 'transfer-leadership';
+}
+
+/** A shared witness must not see requests. It leads only until a node can. */
+function takesRequests(leader: NodeId | undefined, { state, self }: NodeContext): boolean {
+  if (leader === undefined) return false;
+  return leader === self || state.member(leader)?.isSharedWitness !== true;
 }
 
 function termNow({ raft, now }: NodeContext): number {

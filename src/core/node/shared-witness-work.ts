@@ -1,6 +1,9 @@
+import type { Command } from '../../model/command.ts';
+import type { NodeId } from '../../model/ids.ts';
 import type { OperationResult } from '../../model/operation.ts';
 import { SHARED_WITNESS_LEVEL } from '../../model/shared-witness.ts';
 import type { OrderAction } from '../../model/status.ts';
+import { isWitnessCommand } from '../../model/witness-commands.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
 import type { NodePart } from './node-part.ts';
@@ -32,9 +35,7 @@ export class SharedWitnessWork implements NodePart {
     const { state, self: node, incarnation, wallMs: atMs, now } = context;
     if (incarnation === 0) return;
     const isKnown = (seen: ClusterState): boolean => seen.member(node)?.isSharedWitness === true;
-    if (state.level >= SHARED_WITNESS_LEVEL && !isKnown(state)) {
-      this.#proposals.add('shared witness', { kind: 'shared-witness', node, atMs }, isKnown, now);
-    }
+    if (isKnown(state)) return;
     for (const order of state.orders()) {
       if (order.node !== node || order.incarnation !== incarnation) continue;
       if (order.answer !== undefined) continue;
@@ -45,8 +46,20 @@ export class SharedWitnessWork implements NodePart {
     if (!isClean(state)) {
       const command = { kind: 'cleanup', resource: undefined, node, by: node, atMs } as const;
       this.#proposals.add('cleanup', command, isClean, now);
+    } else if (state.level >= SHARED_WITNESS_LEVEL && !hasOrders(state, node)) {
+      // Last, because the nodes accept no answers and cleanups after it.
+      this.#proposals.add('shared witness', { kind: 'shared-witness', node, atMs }, isKnown, now);
     }
   }
+}
+
+/** Whether a shared witness that leads may append this command: the nodes would refuse any other one. */
+export function mayWrite(command: Command, { level }: ClusterState): boolean {
+  return level < SHARED_WITNESS_LEVEL || isWitnessCommand(command);
+}
+
+function hasOrders(state: ClusterState, node: NodeId): boolean {
+  return [...state.orders()].some((order) => order.node === node);
 }
 
 function resultOf(action: OrderAction): OperationResult {

@@ -1,5 +1,6 @@
 import { sortedBy } from '../../base/order.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { sharedWitnessesIn } from '../../model/shared-witness.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import { VOTERS_MAX, VOTERS_MIN } from '../../model/survival.ts';
 import { twoNodeLack } from '../../model/two-node.ts';
@@ -52,6 +53,7 @@ function changedVoters(
   const { voters } = present;
   const candidates = candidatesFor(present, facts);
   const [next] = candidates;
+  if (next !== undefined && !hasNode(present, facts)) return withVote(present, next);
   const hasSuccessor = next !== undefined && facts.isInStep(next);
   const away = awayMembers(facts).filter(({ node }) => voters.includes(node));
   const fewer = withoutAway(present, away, hasSuccessor, facts);
@@ -60,20 +62,20 @@ function changedVoters(
   if (demoted !== undefined && voters.length > 1) {
     // While others are silent it keeps its vote: without it the change itself would find no majority.
     const others = withoutVote(present, demoted);
-    if (isQuorate(others, isHeard)) return others;
+    if (isQuorate(others, isHeard) && hasNode(others, facts)) return others;
   }
   const leaver = voters.find((node) => going.includes(node) || node === demoted);
   if (leaver !== undefined && voters.length % 2 === 0) {
     const others = withoutVote(present, leaver);
     const keepsVoters = others.voters.some((node) => !going.includes(node));
-    if (keepsVoters && isQuorate(others, isHeard)) return others;
+    if (keepsVoters && isQuorate(others, isHeard) && hasNode(others, facts)) return others;
   }
   const reachable = Math.min(voters.length + candidates.length, VOTERS_MAX);
   const isPair = isTwoNode(facts);
   const wanted = reachable % 2 === 1 || (isPair && reachable === 2) ? reachable : reachable - 1;
   // Two nodes both vote only in two-node mode: without it the loss of either would stop the other.
   const isOver = voters.length === 2 && members.length === 2 && !isPair;
-  const [, last] = voters;
+  const last = sharedWitnessesIn(members).find((node) => voters.includes(node)) ?? voters[1];
   if (isOver && last !== undefined && voters.every(isHeard)) return withoutVote(present, last);
   // It replaces a voter that leaves or is away, which loses its vote next.
   const isReplaced = leaver !== undefined || (away.length > 0 && hasSuccessor);
@@ -122,6 +124,12 @@ function exchanged(
   const isRequested = roleOf(next, facts) !== 'auto';
   const isBetter = chosen.some((node) => isRequested || beside(node) > beside(next));
   return isBetter ? withVote(present, next) : undefined;
+}
+
+/** Whether a voter can schedule resources: a shared witness does not know them. */
+function hasNode({ voters }: RaftConfiguration, { members }: VoterFacts): boolean {
+  const witnesses = sharedWitnessesIn(members);
+  return voters.some((node) => !witnesses.includes(node));
 }
 
 /** Whether two nodes should both vote: each can prove that the other one has no power. */

@@ -207,6 +207,12 @@ export class RaftLog {
     return snapshot;
   }
 
+  snapshotHead(index: number): Omit<RaftSnapshot, 'data'> | undefined {
+    const term = this.termAt(index);
+    const { index: configurationIndex, configuration } = this.#configurations.at(index);
+    return term === undefined ? undefined : { index, term, configuration, configurationIndex };
+  }
+
   /** A snapshot of this node's own state: keeps a tail of entries before it, within both limits, and what follows. */
   compact(
     index: number,
@@ -215,9 +221,7 @@ export class RaftLog {
     tailBytes: number = Number.POSITIVE_INFINITY,
   ): RaftSnapshot<SnapshotData> {
     assert(index <= this.#applied, 'raft: a snapshot of what was not applied');
-    const { index: configurationIndex, configuration } = this.#configurations.at(index);
-    const term = defined(this.termAt(index), 'term at the snapshot');
-    this.#snapshot = { index, term, configuration, configurationIndex, data };
+    this.#snapshot = { ...defined(this.snapshotHead(index), 'term at the snapshot'), data };
     this.#configurations.compactTo(index);
     const baseIndex = this.#tailBase(index, tailEntries, tailBytes);
     const base = { index: baseIndex, term: defined(this.termAt(baseIndex), 'term of the base') };

@@ -7,7 +7,7 @@ import { Candidacy, PreCandidacy } from './candidacy.ts';
 import { CommitQuestions } from './commit-questions.ts';
 import type { RaftEffect, RaftInput, RaftRequest, RaftRole, RaftStart } from './contract.ts';
 import { RaftCore } from './core.ts';
-import type { RaftConfiguration, SnapshotData } from './entry.ts';
+import type { RaftConfiguration, RaftSnapshot, SnapshotData } from './entry.ts';
 import { LeaderWatch } from './leader-watch.ts';
 import { Leadership } from './leadership.ts';
 import type { LogPosition } from './log.ts';
@@ -106,6 +106,16 @@ export class Raft<Data extends SnapshotData = string>
   get leader(): NodeId | undefined {
     if (this.#role.kind === 'leader') return this.#core.self;
     return this.#role.kind === 'follower' ? this.#role.leader : undefined;
+  }
+
+  /** The term that this node leads; undefined if it does not. */
+  get leadingTerm(): number | undefined {
+    return this.#role.kind === 'leader' ? this.#core.term : undefined;
+  }
+
+  /** What a snapshot at an applied index has beside its data; undefined if the log no longer has that entry. */
+  snapshotHead(index: number): Omit<RaftSnapshot, 'data'> | undefined {
+    return this.#core.log.snapshotHead(index);
   }
 
   /** A report for people and for the rest of the node; nothing in it changes later. */

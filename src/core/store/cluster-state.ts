@@ -16,8 +16,10 @@ import type {
   MemberStatus,
   Order,
 } from '../../model/status.ts';
+import { type Digest, shownConfig } from '../../model/witness-view.ts';
 import { kept } from '../../sections/kept/kept.ts';
 import { tickets } from '../../sections/tickets/tickets.ts';
+import { tokens } from '../../sections/tokens/tokens.ts';
 import { cleanup, refresh } from './cleanup.ts';
 import { clockSet } from './clock-set.ts';
 import { bootstrap, configure, wish, wishDone } from './configuration.ts';
@@ -393,6 +395,27 @@ export class ClusterState {
     const text = this.beginSnapshot().advance(Number.POSITIVE_INFINITY);
     assert(text !== undefined, 'store: a snapshot is complete when nothing limits it');
     return text;
+  }
+
+  /** The snapshot of as much of this state as a shared witness may know (`witness-view.ts`). */
+  witnessView(digest: Digest): string {
+    const { index, lastMs, clusterId, config, configSource, configVersion } = this.#state;
+    const { secrets, members, leaving: left, halt: stop, level, nextNumber } = this.#state;
+    const shown = config && shownConfig(config, configSource, digest);
+    const view = new ClusterState();
+    view.#state = {
+      ...view.#state,
+      ...{ index, lastMs, clusterId, configVersion, secrets, level, nextNumber },
+      config: shown?.config,
+      configSource: shown?.source,
+      leaving: left,
+      halt: stop,
+    };
+    for (const [node, { attributes: _, keeps: __, outlasting: ___, ...member }] of members) {
+      view.#state.members.set(node, member);
+    }
+    tokens.load(view.sections.of(tokens), tokens.save(this.sections.of(tokens)));
+    return view.snapshot();
   }
 
   /** The same text in parts, of the state as it is now. */

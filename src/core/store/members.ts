@@ -17,6 +17,7 @@ import { endFencing, fencedAlone, fenceLost } from './fencing.ts';
 import { joinedWhileHalted } from './halt.ts';
 import { noteAllInterrupted } from './interrupted.ts';
 import { dropListener } from './notified.ts';
+import { sharedWitness } from './shared-witness.ts';
 import { endLocks, lockWhatRuns } from './shutdown-locks.ts';
 import { fromInstanceKey, instanceKey, type State } from './state.ts';
 
@@ -67,6 +68,7 @@ export function addNode(state: State, command: Of<'add-node'>): Outcome {
     version: '',
   });
   state.nextNumber += 1;
+  if (command.isSharedWitness === true) sharedWitness(state, command);
   record(state, command.atMs, { kind: 'node-added', node: command.node });
   return applied;
 }

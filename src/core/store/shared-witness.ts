@@ -6,7 +6,7 @@ import type { State } from './state.ts';
 /** A member is a shared witness until it is removed. From here on no configuration can give it another role. */
 export function sharedWitness(
   state: State,
-  { node }: Extract<Command, { kind: 'shared-witness' }>,
+  { node }: Extract<Command, { kind: 'shared-witness' | 'add-node' }>,
 ): Outcome {
   const member = state.members.get(node);
   if (member === undefined) return refused('not-found', `there is no node ${node}`);

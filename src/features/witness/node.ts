@@ -44,14 +44,18 @@ export function isWitness({ state, self }: NodeContext, node: NodeId = self): bo
   return Object.hasOwn(nodes, node) && nodes[node]?.role === 'witness';
 }
 
-/** A voter that runs resources, is heard, and has the whole log. */
+/** A voter that leads better than this one, is heard, and has the whole log. */
 function successor(context: NodeContext): NodeId | undefined {
   const { configuration, peers, lastIndex } = context.raft.status(context.now);
+  // A shared witness cannot schedule, so another kind of witness is a better leader.
+  const isShared = (node: NodeId): boolean => context.state.member(node)?.isSharedWitness === true;
+  const isBetter = (peer: NodeId): boolean =>
+    isShared(context.self) ? !isShared(peer) : !isWitness(context, peer);
   return peers.find(
     ({ peer, match }) =>
       match === lastIndex &&
       configuration.voters.includes(peer) &&
-      !isWitness(context, peer) &&
+      isBetter(peer) &&
       isHeard(context, peer),
   )?.peer;
 }

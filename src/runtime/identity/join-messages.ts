@@ -8,6 +8,8 @@ export interface JoinRequest {
   readonly node: string;
   readonly links: readonly MemberAddress[];
   readonly requestPem: string;
+  /** It must not get the log in plain text. */
+  readonly isSharedWitness?: true;
 }
 
 export type JoinReply =

@@ -39,6 +39,7 @@ export interface NodeFile {
     readonly number: number;
     readonly addresses: readonly MemberAddress[];
     readonly fingerprint?: string | undefined;
+    readonly isSharedWitness?: true;
   }[];
   /** Keys as they were then. */
   readonly secrets: ClusterSecrets;

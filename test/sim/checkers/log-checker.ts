@@ -1,6 +1,7 @@
 import { canonicalJson } from '../../../src/base/canonical-json.ts';
 import type { DiskWrite, NodeEffect } from '../../../src/core/node/node-io.ts';
 import type { Entry } from '../../../src/core/raft/entry.ts';
+import { isSealed, isSealedSnapshot } from '../../../src/model/witness-view.ts';
 import type { DiskImage } from '../disk-image.ts';
 import { Observer, Violation } from '../observer.ts';
 import type { Acknowledged } from '../workload.ts';
@@ -94,7 +95,8 @@ export class LogChecker extends Observer {
 
   #compareEntry(host: number, entry: Entry): void {
     const known = this.#committed[entry.index];
-    if (known === entry) return;
+    // A shared witness holds it in another form. What it hands back is compared on the nodes.
+    if (known === entry || (entry.kind === 'command' && isSealed(entry.command))) return;
     if (known === undefined) {
       this.#committed[entry.index] = entry;
       if (entry.index > this.last) this.last = entry.index;
@@ -106,6 +108,7 @@ export class LogChecker extends Observer {
   }
 
   #compareSnapshot(host: number, index: number, data: string): void {
+    if (isSealedSnapshot(data)) return;
     const known = this.#snapshots.get(index);
     if (known === undefined) this.#snapshots.set(index, data);
     else if (known !== data) {

@@ -16,6 +16,7 @@ import { TakeoverChecker } from '../checkers/takeover-checker.ts';
 import { TaskChecker } from '../checkers/task-checker.ts';
 import { Faults } from '../faults.ts';
 import type { Host } from '../host.ts';
+import type { Machines } from '../machines.ts';
 import type { Observer } from '../observer.ts';
 import { realMachines } from '../real-machines.ts';
 import { DecisionChecker } from '../run-seed.ts';
@@ -42,6 +43,8 @@ export interface ClusterShape {
   readonly witness?: boolean;
   /** The last node runs the program of a shared witness. */
   readonly sharedWitness?: boolean;
+  /** In place of the usual ones. */
+  readonly machines?: Machines;
   readonly resources?: readonly ResourceConfig[];
   readonly options?: Partial<ClusterOptions>;
   readonly rules?: readonly Rule[];
@@ -80,7 +83,7 @@ export class Cluster {
     this.simulation = new Simulation({
       seed,
       nodes,
-      machines: {
+      machines: shape.machines ?? {
         ...realMachines,
         node: (start) => {
           const isSharedWitness = shape.sharedWitness === true && start.self === names.at(-1);

@@ -9,12 +9,14 @@ import type { LogLimits, NodeEffect, NodeInput, PeerAddress } from '../../../cor
 import { NodeMachine } from '../../../core/node/node-machine.ts';
 import type { PeerMessage } from '../../../core/node/peer-message.ts';
 import { nodeNoteText } from '../../../daemon/node-note-text.ts';
+import type { SnapshotLine } from '../../../daemon/sealed-snapshots.ts';
 import { Driver } from '../../../driver/driver.ts';
 import type { Clock } from '../../../driver/ports.ts';
 import { HeartMemoryFile } from '../../../heart/heart-memory.ts';
 import { heartNoteText } from '../../../heart/heart-note-text.ts';
 import { nextRun, raiseRun } from '../../../heart/run-number.ts';
 import type { ClusterSecrets } from '../../../model/command.ts';
+import type { NodeId } from '../../../model/ids.ts';
 import { linkNumber } from '../../../model/member-links.ts';
 import type { NodeDirectories } from '../../../model/node-directories.ts';
 import type { MemberAddress } from '../../../model/status.ts';
@@ -37,6 +39,7 @@ import { type LoadedCredentials, loadCredentials } from '../../../runtime/pki/no
 import { AlarmClock } from '../../../runtime/time/alarm-clock.ts';
 import { WallWatch } from '../../../runtime/time/wall-watch.ts';
 import { PeerAnswers } from './peer-answers.ts';
+import { SnapshotFetcher } from './snapshot-fetcher.ts';
 
 /** Time for which former keys of the heartbeats are accepted. */
 const FORMER_KEYS_MS = 60_000;
@@ -48,6 +51,8 @@ const streamLimits = { pingAfterMs: 10_000, silenceMaxMs: 15_000, connectionsMax
 const logLimits: LogLimits = { snapshotEvery: 200, tailEntries: 50 };
 /** The log of a cluster may not grow beyond this: the others need room too. */
 const LOG_BYTES_MAX = 256 * 1024 ** 2;
+
+type Message = PeerMessage | SnapshotLine;
 
 /** Why a voter has ended. */
 export type VoterEnd =
@@ -92,6 +97,7 @@ export class ClusterVoter {
   #nextRequest = 1;
   readonly #asked = new Map<number, (response: ApiResponse) => void>();
   readonly #answers: PeerAnswers;
+  readonly #snapshots: SnapshotFetcher;
   /** Since when nodes refuse this one, without a stream to any. */
   #refusedSinceMs: number | undefined;
   #hasLeft = false;
@@ -159,6 +165,13 @@ export class ClusterVoter {
       isSharedWitness: options.isSharedWitness,
       logLimits,
     });
+    this.#snapshots = new SnapshotFetcher({
+      self: node.node,
+      machine: this.#machine,
+      feed: (input) => this.feed(input),
+      send: (to, message) => this.#streams.send(to, message),
+      nowMs: () => performance.now(),
+    });
     this.#agent = new Driver<NodeInput, NodeEffect>(
       this.#machine,
       { kind: 'wake' },
@@ -199,6 +212,7 @@ export class ClusterVoter {
   feed(input: NodeInput): void {
     this.#guard(() => {
       this.#agent.feed(input);
+      this.#snapshots.look();
       if (this.#options.hasRole(this) && this.#heldBack !== undefined) this.#join(this.#heldBack);
     });
   }
@@ -322,10 +336,7 @@ export class ClusterVoter {
       links,
       credentials,
       limits: streamLimits,
-      onMessage: (from, message) => {
-        if (this.#answers.receive(from, message as PeerMessage)) return;
-        this.feed({ kind: 'message', from, message: message as PeerMessage });
-      },
+      onMessage: (from, message) => this.#guard(() => this.#receive(from, message as Message)),
       onUp: (peer) => {
         this.#refusedSinceMs = undefined;
         this.feed({ kind: 'stream', peer, up: true });
@@ -343,6 +354,11 @@ export class ClusterVoter {
         answer({ kind: 'refused', code: 'unavailable', message, hint: undefined });
       },
     });
+  }
+
+  #receive(from: NodeId, message: Message): void {
+    if (message.kind === 'sealed-snapshot') this.#snapshots.receive(from, message);
+    else if (!this.#answers.receive(from, message)) this.feed({ kind: 'message', from, message });
   }
 
   #performHeart(effect: HeartEffect): void {

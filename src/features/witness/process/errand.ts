@@ -47,7 +47,12 @@ async function join(errand: Errand & { readonly kind: 'join' }): Promise<JoinedR
     throw new WitnessError('exists', message, hint);
   }
   const { joinCluster } = await import('../../../provision/join.ts');
-  return joinCluster({ ...errand, timeoutMs: JOIN_MS, fillLog: FileLog.create });
+  return joinCluster({
+    ...errand,
+    isSharedWitness: true,
+    timeoutMs: JOIN_MS,
+    fillLog: FileLog.create,
+  });
 }
 
 /** Undefined if its files are damaged, which concerns only that cluster. */

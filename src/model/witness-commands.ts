@@ -1,0 +1,86 @@
+import type { Command } from './command.ts';
+import { isName } from './ids.ts';
+
+type Check = (value: unknown) => boolean;
+type Shape = Readonly<Record<string, Check>>;
+
+const isNumber: Check = (value) => typeof value === 'number' && Number.isFinite(value);
+const isNodeName: Check = (value) => typeof value === 'string' && isName(value);
+const isFlag: Check = (value) => typeof value === 'boolean';
+const isLine: Check = (value) => typeof value === 'string' && /^\P{Cc}{0,2000}$/u.test(value);
+const isHost: Check = (value) =>
+  typeof value === 'string' && /^\w[\w.:%-]*$|^:[\w.:%]+$/.test(value);
+
+function optional(check: Check): Check {
+  return (value) => value === undefined || check(value);
+}
+
+function listOf(check: Check): Check {
+  return (value) => Array.isArray(value) && value.every(check);
+}
+
+/** An object with these fields and no others. */
+function objectOf(shape: Shape): Check {
+  return (value) =>
+    typeof value === 'object' &&
+    value !== null &&
+    Object.keys(value).every((key) => Object.hasOwn(shape, key)) &&
+    Object.entries(shape).every(([key, check]) => check((value as Record<string, unknown>)[key]));
+}
+
+function commandOf(shape: Shape): Check {
+  return objectOf({ kind: isLine, node: isNodeName, atMs: optional(isNumber), ...shape });
+}
+
+const isAddress = objectOf({
+  link: isNodeName,
+  host: isHost,
+  port: isNumber,
+  number: optional(isNumber),
+});
+
+const shapes = new Map<unknown, Check>([
+  ['lead', commandOf({ term: isNumber })],
+  [
+    'join',
+    commandOf({
+      previous: isNumber,
+      putDown: optional(isNumber),
+      addresses: listOf(isAddress),
+      selfStopMs: isNumber,
+      watchdogMs: optional(isNumber),
+      version: isLine,
+      level: optional(isNumber),
+    }),
+  ],
+  ['program', commandOf({ version: isLine, level: isNumber, diskTrouble: optional(isLine) })],
+  ['shared-witness', commandOf({})],
+  ['leaving', commandOf({ incarnation: isNumber, on: isFlag })],
+  ['leave', commandOf({ incarnation: isNumber })],
+  [
+    'lost',
+    commandOf({
+      incarnation: isNumber,
+      silentMs: optional((value) => value === 'unknown' || isNumber(value)),
+    }),
+  ],
+  ['down', commandOf({ incarnation: isNumber, proof: (value) => value === 'lease' })],
+] satisfies readonly (readonly [Command['kind'], Check])[]);
+
+/** A command about one member. */
+export type WitnessCommand = Command & { readonly node: string };
+
+/**
+ * Whether a shared witness may write this command while it leads: it says who is a member, and contains nothing that a
+ * node executes. The value may come from an attacker, so every field is checked.
+ */
+export function isWitnessCommand(value: unknown): value is WitnessCommand {
+  return shapes.get((value as Partial<Command> | undefined)?.kind)?.(value) ?? false;
+}
+
+/** The same for a voter set. */
+export const isVoterSet: Check = objectOf({
+  voters: listOf(isNodeName),
+  learners: listOf(isNodeName),
+  atMs: optional(isNumber),
+});

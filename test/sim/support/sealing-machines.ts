@@ -1,0 +1,105 @@
+import type { Instant } from '../../../src/base/instant.ts';
+import type {
+  NodeEffect,
+  NodeInput,
+  NodeStart,
+  PeerAddress,
+} from '../../../src/core/node/node-io.ts';
+import { NodeMachine } from '../../../src/core/node/node-machine.ts';
+import type { PeerMessage } from '../../../src/core/node/peer-message.ts';
+import { PeerGate } from '../../../src/daemon/peer-gate.ts';
+import type { SnapshotLine } from '../../../src/daemon/sealed-snapshots.ts';
+import { SnapshotFetcher } from '../../../src/features/witness/process/snapshot-fetcher.ts';
+import type { NodeId } from '../../../src/model/ids.ts';
+import { LogCipher } from '../../../src/runtime/pki/log-cipher.ts';
+import type { AgentMachine, Machines } from '../machines.ts';
+import { realMachines } from '../real-machines.ts';
+
+const cipher = new LogCipher(Buffer.alloc(32, 7));
+/** So that a few changes lead to snapshots. */
+const logLimits = { snapshotEvery: 20, tailEntries: 5 };
+
+/** Nodes behind their `PeerGate`, and a shared witness that fetches its snapshots, connected as their processes do it. */
+export class SealingMachines implements Machines {
+  readonly heart: Machines['heart'] = realMachines.heart;
+  /** Everything that the witness has received since it is known as one, as JSON. */
+  readonly seenByWitness: string[] = [];
+  /** Kinds of its messages that nodes have refused. */
+  readonly refused: string[] = [];
+  /** The present machine of each member. */
+  readonly running: Map<NodeId, NodeMachine> = new Map();
+  readonly #witness: string;
+
+  constructor(witness: string) {
+    this.#witness = witness;
+  }
+
+  node(start: NodeStart): AgentMachine {
+    const isSharedWitness = start.self === this.#witness;
+    const machine = new NodeMachine({ ...start, isSharedWitness, logLimits });
+    this.running.set(start.self, machine);
+    return {
+      step: isSharedWitness ? this.#witnessStep(machine, start) : this.#nodeStep(machine, start),
+      deadline: () => machine.deadline(),
+      peek: (request, now) => machine.peek(request, now),
+    };
+  }
+
+  #nodeStep(machine: NodeMachine, start: NodeStart): AgentMachine['step'] {
+    let now: Instant = start.now;
+    let peers: readonly PeerAddress[] = start.seeds;
+    const out: NodeEffect[] = [];
+    const gate = new PeerGate({
+      node: () => machine,
+      peers: () => peers,
+      voters: () => machine.raft.configurationStatus().configuration.voters,
+      cipher: () => cipher,
+      transmit: (to, message) => out.push(sending(to, message)) > 0,
+      onRefused: (_witness, kind) => this.refused.push(kind),
+      nowMs: () => now,
+    });
+    const passed = (input: NodeInput): NodeInput => {
+      if (input.kind !== 'message') return input;
+      const message = gate.receive(input.from, input.message) as PeerMessage | undefined;
+      return message === undefined ? { kind: 'wake' } : { ...input, message };
+    };
+    return (input, at) => {
+      now = at;
+      gate.look();
+      for (const effect of machine.step(passed(input), now)) {
+        if (effect.kind === 'peers') peers = effect.peers;
+        if (effect.kind === 'send') gate.send(effect.to, effect.message);
+        else out.push(effect);
+      }
+      return out.splice(0);
+    };
+  }
+
+  #witnessStep(machine: NodeMachine, { self, now: first }: NodeStart): AgentMachine['step'] {
+    let now: Instant = first;
+    const out: NodeEffect[] = [];
+    const feed = (input: NodeInput): void => {
+      out.push(...machine.step(input, now));
+      fetcher.look();
+    };
+    const send = (to: NodeId, message: object): number => out.push(sending(to, message));
+    const fetcher = new SnapshotFetcher({ self, machine, feed, send, nowMs: () => now });
+    return (input, at) => {
+      now = at;
+      const message = input.kind === 'message' ? (input.message as Received) : undefined;
+      const isKnown = machine.state.member(self)?.isSharedWitness === true;
+      if (isKnown && message !== undefined) this.seenByWitness.push(JSON.stringify(message));
+      if (input.kind === 'message' && message?.kind === 'sealed-snapshot') {
+        fetcher.receive(input.from, message);
+      } else feed(input);
+      return out.splice(0);
+    };
+  }
+}
+
+type Received = PeerMessage | SnapshotLine;
+
+/** The simulated streams carry any message. */
+function sending(to: NodeId, message: object): NodeEffect {
+  return { kind: 'send', to, message: message as PeerMessage };
+}
