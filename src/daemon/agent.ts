@@ -7,13 +7,6 @@ import type { NodeEffect, NodeInput, PeerAddress } from '../core/node/node-io.ts
 import { NodeMachine } from '../core/node/node-machine.ts';
 import type { PeerMessage } from '../core/node/peer-message.ts';
 import { Driver } from '../driver/driver.ts';
-import { sendAlert } from '../features/alerts/host/alert-sender.ts';
-import { CoordinationKeeper } from '../features/coordination/port.ts';
-import { FarmPort } from '../features/farms/port.ts';
-import { farmReports } from '../features/farms/problems.ts';
-import { FitChecker } from '../features/fit/host/fit-checker.ts';
-import { DiscoveryKeeper } from '../features/services/port.ts';
-import { TaskPort } from '../features/tasks/port.ts';
 import { groupOf } from '../model/access.ts';
 import type { ClusterSecrets } from '../model/command.ts';
 import type { NodeId } from '../model/ids.ts';
@@ -48,6 +41,7 @@ import { CommandServer } from './command-server.ts';
 import { completeConfig } from './complete-config.ts';
 import { ControlServer } from './control-server.ts';
 import { CopiedNodes } from './copied-nodes.ts';
+import { FeaturePorts } from './feature-ports.ts';
 import { GuardUnits } from './guard-units.ts';
 import { clearHalt, markHalt } from './halt-mark.ts';
 import { HeartPort } from './heart-port.ts';
@@ -93,18 +87,13 @@ export class Agent {
   readonly #resources: Resources;
   readonly #control: ControlServer;
   readonly #commands: CommandServer;
-  readonly #commandDirectory: string | undefined;
   readonly #decisions: DecisionKeeper;
   readonly #guards: GuardUnits;
-  readonly #tasks: TaskPort;
-  readonly #fitChecker: FitChecker;
+  readonly #ports: FeaturePorts;
   readonly #fenceAgents = new FenceAgents();
   readonly #askedNodes: AskedNodes;
   readonly #refusals = new Refusals(() => this.#clock.now());
   readonly #copied: CopiedNodes;
-  readonly #coordination: CoordinationKeeper;
-  readonly #discovery: DiscoveryKeeper;
-  readonly #farms: FarmPort;
   readonly #load: LoadMeter;
   readonly #readiness: ReadinessWatch;
   readonly #machine: NodeMachine;
@@ -170,75 +159,38 @@ export class Agent {
       cells: (instance) => gate.sharedGroup(instance),
       send: (guard) => this.#heart.send(guard),
     });
-    this.#fitChecker = new FitChecker(node.node);
-    this.#tasks = new TaskPort({
+    this.#ports = new FeaturePorts({
+      self: node.node,
       clusterId: node.clusterId,
-      node: node.node,
+      directories,
       gate,
       launcher: this.#resources.launcher,
       commandDirectory,
-      runDirectory: directories.run,
-      stateDirectory: directories.state,
-      feed: (input) => this.#driver.feed(input),
+      state: () => this.#machine.state,
+      voters: () => this.#voters(),
+      feed: (answer) => this.#driver.feed(answer),
+      ask: (request) => this.#ask(request),
     });
     this.#streams = this.#makeStreams();
     this.#peerGate = this.#makePeerGate();
-    this.#commandDirectory = commandDirectory;
     this.#peerRequests = new PeerRequests({
       directories,
-      commandDirectory,
       self: node.node,
       version: options.version,
       resources: this.#resources,
       gate,
-      tasks: this.#tasks,
+      ports: this.#ports,
       links: () => this.#file.links,
       state: () => this.#machine.state,
       voters: () => this.#voters(),
       peers: () => this.#membership.peers,
       send: (to, message) => this.#peerGate.send(to, message),
-      alertTested: (alert, reason) => this.#driver.feed({ kind: 'alert-tested', alert, reason }),
       ask: (request) => this.#ask(request),
     });
     this.#askedNodes = new AskedNodes({
       self: node.node,
       agents: this.#fenceAgents,
       configure: (request) => this.#request(request, () => {}),
-    });
-    this.#coordination = new CoordinationKeeper({
-      directories,
-      self: node.node,
-      clusterId: node.clusterId,
-      state: () => this.#machine.state,
-      voters: () => this.#voters(),
-      report: (request, body, what) => {
-        const change = { kind: 'change-section', section: 'coordination', request } as const;
-        this.#request({ ...change, body, what, by: node.node }, () => {});
-      },
-    });
-    this.#discovery = new DiscoveryKeeper({
-      directories,
-      self: node.node,
-      clusterId: node.clusterId,
-      config: () => this.#machine.state.config,
-    });
-    this.#farms = new FarmPort({
-      self: node.node,
-      clusterId: node.clusterId,
-      config: () => this.#machine.state.config,
-      catalog: async () => {
-        const answer = await this.#ask({ kind: 'catalog', after: undefined });
-        return answer.kind === 'catalog' ? answer.catalog : undefined;
-      },
-      reported: (farm) =>
-        farmReports(this.#machine.state)
-          .find(({ name }) => name === farm)
-          ?.balancers.find((balancer) => balancer.node === node.node),
-      report: (body) => {
-        const what = `the balancer of the farm ${body.farm} on ${node.node}`;
-        const common = { kind: 'change-section', section: 'farms', request: 'report' } as const;
-        return this.#ask({ ...common, body, what, by: node.node });
-      },
     });
     this.#load = new LoadMeter({
       disks: () => {
@@ -330,9 +282,7 @@ export class Agent {
       if (offsetMs !== undefined) this.#driver.feed({ kind: 'wall-clock', offsetMs });
       this.#peerGate.look();
       this.#peerRequests.look();
-      this.#coordination.look();
-      this.#discovery.look();
-      this.#farms.look();
+      this.#ports.look();
       this.#load.look();
       this.#readiness.look();
     }, WALL_CHECK_MS);
@@ -353,10 +303,9 @@ export class Agent {
       this.#log.close(),
       this.#decisions.settled(),
       this.#peerRequests.audit.settled(),
-      this.#tasks.close(),
+      this.#ports.close(),
     ]);
     this.#peerRequests.close();
-    this.#farms.stop();
     this.#resources.close();
     this.#fenceAgents.close();
     this.#heart.close();
@@ -436,7 +385,7 @@ export class Agent {
         return this.#heart.send(effect.message);
       case 'operate': {
         const { operation } = effect;
-        return this.#farms.perform(operation, () =>
+        return this.#ports.prepare(operation, () =>
           this.#resources.perform(operation, (result) =>
             this.#driver.feed({ kind: 'operation-done', operation: operation.id, result }),
           ),
@@ -458,25 +407,8 @@ export class Agent {
           this.#driver.feed({ kind: 'fence-done', run: run.id, result }),
         );
       }
-      case 'send-alert': {
-        const { notification } = effect;
-        const commandDirectory = this.#commandDirectory;
-        void sendAlert(notification, { commandDirectory }).then((result) =>
-          this.#driver.feed({ kind: 'alert-sent', id: notification.id, result }),
-        );
-        return;
-      }
-      case 'task':
-        return this.#tasks.do(effect.wish);
-      case 'find-dues':
-        void this.#tasks.findDues(effect.questions);
-        return;
-      case 'check-fit':
-        void this.#fitChecker.check(effect.copy).then((sample) => {
-          const { instance, assignment } = effect.copy;
-          this.#driver.feed({ kind: 'fit-checked', copy: { instance, assignment }, sample });
-        });
-        return;
+      case 'port-call':
+        return this.#ports.perform(effect);
       case 'fence-cancel':
         return this.#fenceAgents.cancel(effect.run);
       case 'respond': {
@@ -494,16 +426,13 @@ export class Agent {
       case 'look-up':
         void this.#lookUp(effect.id, effect.request);
         return;
-      case 'events':
-        this.#control.changed('events');
+      case 'changed':
+        this.#ports.changed(effect.topic);
+        this.#control.changed(effect.topic);
+        if (effect.topic !== 'events') return;
         void this.#askedNodes.look(this.#machine.state);
         if (this.#machine.state.configVersion !== this.#preparedVersion) this.#prepareUnits();
         return;
-      case 'sections':
-        return this.#control.changed('sections');
-      case 'catalog':
-        this.#farms.changed();
-        return this.#control.changed('catalog');
       case 'unfit':
         journal('error', `agent: ends: ${effect.reason}`);
         return this.#options.onEnd(exitUnfit);
@@ -609,8 +538,7 @@ export class Agent {
       ...this.#refusals.trouble,
       ...this.#peerRequests.trouble,
       ...this.#copied.trouble,
-      ...this.#coordination.trouble,
-      ...this.#discovery.trouble,
+      ...this.#ports.trouble,
     ];
     return { ...response, status: { ...response.status, trouble } };
   }

@@ -33,6 +33,9 @@ export interface PeerQuestionsOptions {
   readonly wallMs: () => number;
 }
 
+/** Maximum time of the test of an alert, whatever the alert allows: an administrator waits for it. */
+export const ALERT_TEST_MS = 20_000;
+
 /** Programs of a lower feature level would end at a message that they do not know. */
 const LEVEL = 2;
 /** Questions of one kind that are answered at the same time, so that those that wait for news delay no others. */

@@ -7,10 +7,7 @@ import { endText } from '../base/program-end.ts';
 import type { PeerAddress } from '../core/node/node-io.ts';
 import type { PeerMessage } from '../core/node/peer-message.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
-import { type AlertPlaces, sendAlert } from '../features/alerts/host/alert-sender.ts';
-import type { TaskPort } from '../features/tasks/port.ts';
 import type { HostView } from '../host/host-view.ts';
-import type { ClusterConfig } from '../model/config.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import { SHARED_WITNESS_LEVEL } from '../model/shared-witness.ts';
@@ -27,10 +24,16 @@ import { AgentQuestions } from './agent-questions.ts';
 import { Audit, mergedAudit } from './audit.ts';
 import { AuditBook } from './audit-book.ts';
 import { type AuthorityMessage, AuthorityShare } from './authority-share.ts';
+import type { FeaturePorts } from './feature-ports.ts';
 import { type LogKeyMessage, LogKeyShare } from './log-key-share.ts';
 import { PackageCarrier, type PackageMessage } from './package-carrier.ts';
 import { installCode, installLog, PackageStore } from './package-store.ts';
-import { type NodeQuestion, PeerQuestions, type QuestionMessage } from './peer-questions.ts';
+import {
+  ALERT_TEST_MS,
+  type NodeQuestion,
+  PeerQuestions,
+  type QuestionMessage,
+} from './peer-questions.ts';
 import { refusalWords } from './refusals.ts';
 
 /** Messages between agents, beside those of their state machines. */
@@ -42,7 +45,7 @@ export interface PeerRequestsOptions {
   readonly directories: NodeDirectories;
   readonly resources: Resources;
   readonly gate: Gate;
-  readonly tasks: TaskPort;
+  readonly ports: Pick<FeaturePorts, 'answer'>;
   /** Where this node listens now. */
   readonly links: () => readonly MemberAddress[];
   readonly state: () => ClusterState;
@@ -50,10 +53,6 @@ export interface PeerRequestsOptions {
   /** The members, also before this node has applied the log. */
   readonly peers: () => readonly PeerAddress[];
   readonly send: (to: NodeId, message: AgentMessage) => boolean;
-  /** Of the commands of Pacemaker, for the scripts of alerts. */
-  readonly commandDirectory: string | undefined;
-  /** An alert was tried out from here; without a reason it has reached all. */
-  readonly alertTested: (alert: string, reason: string) => void;
   /** Any request, as a client of this node would make it. */
   readonly ask: (request: ApiRequest) => Promise<ApiResponse>;
 }
@@ -79,9 +78,6 @@ const aptOptions = [
 
 /** needrestart(1) would restart services of the cluster after it. */
 const aptEnvironment = 'DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1';
-
-/** Maximum time of a test, whatever the alert allows: an administrator waits for it. */
-const ALERT_TEST_MS = 20_000;
 
 /**
  * Requests to a node, by its clients and by the agents of other nodes, that do not concern the log: about hosts and
@@ -244,18 +240,15 @@ export class PeerRequests {
     if (request.kind === 'audit') {
       return { kind: 'audit', records: await this.audit.newest(request.limit), silent: [] };
     }
-    const { self: node, state, ask } = this.#options;
+    const { self: node, ports, ask } = this.#options;
+    const ofFeature = ports.answer(request);
+    if (ofFeature !== undefined) return await ofFeature;
     if (request.kind === 'links') return await ask({ kind: 'links', of: 'this-node' });
     if (request.kind === 'ask-host') {
       const answer = await this.#answerHost(request.question);
       return { kind: 'host', node, answer, clock: undefined };
     }
-    const { commandDirectory } = this.#options;
-    const by = { node, by: request.by, commandDirectory };
-    const tested = await testAlert(state().config, request.alert, by);
-    const results = tested.kind === 'alert-test' ? tested.results : [];
-    for (const { reason } of results) this.#options.alertTested(request.alert, reason);
-    return tested;
+    return apiError('bad-request', `${node} does not support the request ${request.kind}`);
   }
 
   async #answerHost(question: HostQuestion): Promise<HostAnswer> {
@@ -273,7 +266,6 @@ export class PeerRequests {
       heartPid: process.ppid,
       config: () => state().config,
       facts: () => state().facts(),
-      tasks: this.#options.tasks,
     };
   }
 }
@@ -315,26 +307,6 @@ function installPackage(file: string, directory: string): string | undefined {
   const argv = ['systemd-run', '--quiet', '--collect', '--no-block', unit, '/bin/sh', script];
   const end = runProgramSync(argv, BEGIN_MS);
   return end.exitCode === 0 ? undefined : `the installation did not start: ${endText(end)}`;
-}
-
-async function testAlert(
-  config: ClusterConfig | undefined,
-  id: string,
-  { node, by, ...places }: { readonly node: NodeId; readonly by: string } & AlertPlaces,
-): Promise<ApiResponse> {
-  const alert = config?.alerts?.find((item) => item.id === id);
-  if (config === undefined || alert === undefined) {
-    return apiError('not-found', `there is no alert ${id}`, 'holdfast alert list');
-  }
-  const what = { kind: 'alert-test', alert: id, node, by } as const;
-  const notification = {
-    id: 0,
-    cluster: config.name,
-    alert: { ...alert, timeoutMs: Math.min(alert.timeoutMs, ALERT_TEST_MS) },
-    events: [{ number: 0, index: 0, atMs: Date.now(), what }],
-  };
-  const result = await sendAlert(notification, places);
-  return { kind: 'alert-test', results: [{ node, ...result }] };
 }
 
 /** The results from several nodes. From a node that does not answer the alert does not work. */

@@ -41,14 +41,11 @@ export async function answerQuestion(
   view: HostView,
 ): Promise<HostAnswer> {
   switch (question.kind) {
-    case 'task-output': {
-      const { task, run, part } = question;
-      return { kind: 'task-output', text: await view.tasks.output(task, run, part) };
-    }
-    case 'task-failures': {
-      const { task, run } = question;
-      return { kind: 'task-failures', parts: await view.tasks.failures(task, run) };
-    }
+    // In an agent, the port of tasks answers these two. Without an agent no run is known.
+    case 'task-output':
+      return { kind: 'task-output', text: undefined };
+    case 'task-failures':
+      return { kind: 'task-failures', parts: [] };
     case 'applied':
       return { kind: 'applied', index: await appliedIndex(question, view) };
     case 'journal': {

@@ -29,7 +29,6 @@ export function ownView(known?: KnownState): HostView {
     heartPid: undefined,
     config: () => known?.config,
     facts: () => known?.facts ?? nothing,
-    tasks: { output: () => Promise.resolve(undefined), failures: () => Promise.resolve([]) },
     ask: ({ kind }) => Promise.resolve(answerFrom(kind, known)),
   };
 }

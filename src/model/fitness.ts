@@ -7,6 +7,13 @@ import { type ClusterStatus, type InstanceStatus, type Unfit, works } from './st
 
 export type FitConfig = NonNullable<Settings['fit']>;
 
+/** What belongs in the log. */
+export interface FitNews {
+  readonly instance: InstanceId;
+  readonly assignment: number;
+  readonly unfit: Pick<Unfit, 'reason' | 'isBehind'> | undefined;
+}
+
 /** A resource with `fit`: one of its primitives is checked on behalf of each copy. */
 export interface FitResource {
   readonly resource: ResourceId;

@@ -1,7 +1,5 @@
 import type { Instant } from '../base/instant.ts';
 import type { Prng } from '../base/prng.ts';
-import type { AlertNotification } from '../features/alerts/model.ts';
-import type { DueQuestion } from '../features/tasks/model.ts';
 import type { AccessRole } from '../model/access.ts';
 import type { SectionKind } from '../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig, Rule } from '../model/config.ts';
@@ -9,6 +7,7 @@ import type { ClusterEvent, Happening } from '../model/event.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { Outcome, RefusalCode } from '../model/outcome.ts';
 import type { Assignment } from '../model/plan.ts';
+import type { PortAnswer, PortCall } from '../model/port-protocol.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
 import type { MemberStatus } from '../model/status.ts';
 import type { SectionCommandLine } from './section-command-line.ts';
@@ -18,8 +17,8 @@ import type { SectionWorkload } from './section-workload.ts';
 export type Body = Readonly<Record<string, unknown>>;
 
 /**
- * A part of the replicated state with everything that belongs to it. It lives in one folder and has one entry in
- * `registry.ts`; docs/architecture.md says how to add one. `Item` is one element of its state as plain data.
+ * A part of the replicated state with everything that belongs to it. A feature has its section in `state.ts`, and one
+ * line in `features/sections.ts`; docs/dev/architecture.md says how to add one. `Item` is one element of its state as plain data.
  */
 export interface Section<
   State = unknown,
@@ -165,14 +164,13 @@ export interface SectionLeader<State = unknown, Command = unknown> {
    * into the log.
    */
   advance(state: State, around: LeaderAround): readonly SectionEffect<Command>[];
+  /** A port has answered. Every leader gets every answer, and picks its own with `PortProtocol.answerIn`. */
+  answered?(input: PortAnswer, now: Instant): void;
 }
 
 export type SectionEffect<Command> =
   | { readonly kind: 'append'; readonly command: Command }
-  /** Asks when schedules are due next; answered by the node input `dues-found`. */
-  | { readonly kind: 'find-dues'; readonly questions: readonly DueQuestion[] }
-  /** Sends an alert; answered by the node input `alert-sent`. */
-  | { readonly kind: 'send-alert'; readonly notification: AlertNotification };
+  | PortCall;
 
 export interface LeaderStart {
   readonly now: Instant;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { judgeSample } from '../../src/core/executor/fit-finding.ts';
+import { judgeSample } from '../../src/features/fit/model/fit-finding.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
 import { projectRoot } from '../lab/project.ts';

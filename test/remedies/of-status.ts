@@ -1,4 +1,5 @@
 import { instanceId } from '../../src/model/ids.ts';
+import { FitHost } from '../sim/features/fit.ts';
 import { goodAgents } from '../sim/operation-script.ts';
 import type { RemedyCase, Scene } from './scene.ts';
 
@@ -115,10 +116,10 @@ export const ofStatus: readonly RemedyCase[] = [
   {
     status: 'resource-unfit',
     cause: async (scene) => {
-      for (const { fitness } of scene.cluster.simulation.hosts) fitness.settle();
+      for (const { ports } of scene.cluster.simulation.hosts) ports.settle();
       await scene.type(`resource create ${copies}`, 'clone create cache fit.check=/bin/true');
       await scene.type('resource start cache');
-      scene.host('bravo').fitness.trouble = 'it is far behind';
+      scene.host('bravo').ports.of(FitHost).trouble = 'it is far behind';
     },
     proposes: 'holdfast why cache',
     shows: /it is far behind/,

@@ -2,25 +2,19 @@ import { apiError } from '../../src/api/api-error.ts';
 import type { ApiRequest, ApiResponse } from '../../src/api/requests.ts';
 import { unreachable } from '../../src/base/assert.ts';
 import type { AgentToHeart } from '../../src/core/membership/heart-protocol.ts';
-import type {
-  DiskWrite,
-  FitCheck,
-  NodeEffect,
-  NodeInput,
-  PeerAddress,
-} from '../../src/core/node/node-io.ts';
+import type { DiskWrite, NodeEffect, NodeInput, PeerAddress } from '../../src/core/node/node-io.ts';
 import type { PeerMessage } from '../../src/core/node/peer-message.ts';
-import type { AlertNotification } from '../../src/features/alerts/model.ts';
-import type { DueQuestion, TaskWish } from '../../src/features/tasks/model.ts';
 import type { FenceRun } from '../../src/model/fencing.ts';
 import type { NodeId } from '../../src/model/ids.ts';
 import type { HostClock } from './host-clock.ts';
 import type { AgentMachine } from './machines.ts';
 import type { ResourceRunner } from './resource-runner.ts';
+import type { HostPorts } from './simulated-feature.ts';
 import { type ProcessSurroundings, SimulatedProcess } from './simulated-process.ts';
 
 export interface AgentOutlets {
   readonly runner: ResourceRunner;
+  readonly ports: HostPorts;
   send(to: NodeId, message: PeerMessage): void;
   persist(ticket: number, write: DiskWrite): void;
   toHeart(message: AgentToHeart): void;
@@ -29,10 +23,6 @@ export interface AgentOutlets {
   end(reason: string): void;
   fence(run: FenceRun): void;
   cancelFence(run: number): void;
-  task(wish: TaskWish): void;
-  checkFit(copy: FitCheck): void;
-  findDues(questions: readonly DueQuestion[]): void;
-  sendAlert(notification: AlertNotification): void;
   onInput(input: NodeInput): void;
   onEffect(effect: NodeEffect): void;
 }
@@ -122,17 +112,8 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
       case 'fence-run':
         this.#outlets.fence(effect.run);
         break;
-      case 'send-alert':
-        this.#outlets.sendAlert(effect.notification);
-        break;
-      case 'task':
-        this.#outlets.task(effect.wish);
-        break;
-      case 'find-dues':
-        this.#outlets.findDues(effect.questions);
-        break;
-      case 'check-fit':
-        this.#outlets.checkFit(effect.copy);
+      case 'port-call':
+        this.#outlets.ports.perform(effect);
         break;
       case 'fence-cancel':
         this.#outlets.cancelFence(effect.run);
@@ -147,9 +128,7 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
         break;
       case 'links':
       case 'decided':
-      case 'events':
-      case 'sections':
-      case 'catalog':
+      case 'changed':
       case 'note':
         break;
       default:

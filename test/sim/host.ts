@@ -32,17 +32,15 @@ import type { Packet } from '../../src/core/membership/packet.ts';
 import type { VoterNote } from '../../src/core/membership/voter.ts';
 import type { DiskWrite, PeerAddress } from '../../src/core/node/node-io.ts';
 import type { PeerMessage } from '../../src/core/node/peer-message.ts';
-import type { AlertNotification } from '../../src/features/alerts/model.ts';
 import type { FenceRun } from '../../src/model/fencing.ts';
 import { type InstanceId, type LinkId, linkId, type NodeId } from '../../src/model/ids.ts';
 import type { MemberAddress } from '../../src/model/status.ts';
 import { FEATURE_LEVEL, VERSION } from '../../src/model/version.ts';
 import { AgentProcess } from './agent-process.ts';
-import type { AlertSink } from './alert-sink.ts';
 import { applyWrite, type DiskImage, readImage } from './disk-image.ts';
 import type { EventQueue } from './event-queue.ts';
+import type { AlertSink } from './features/alerts.ts';
 import type { FenceDevices } from './fence-devices.ts';
-import { FitHost } from './fit-host.ts';
 import { HeartProcess, type HostEffect } from './heart-process.ts';
 import { HostClock } from './host-clock.ts';
 import type { Machines } from './machines.ts';
@@ -52,8 +50,8 @@ import { type AgentQuality, goodAgents } from './operation-script.ts';
 import { between, forkPrng } from './random-streams.ts';
 import { ResourceRunner } from './resource-runner.ts';
 import { SimulatedDisk } from './simulated-disk.ts';
+import { HostPorts } from './simulated-feature.ts';
 import type { Streams } from './streams.ts';
-import { TaskHost } from './task-host.ts';
 import { traceText } from './trace-text.ts';
 import type { Activation, World } from './world.ts';
 
@@ -83,8 +81,6 @@ export interface Surroundings {
 
 /** Longest time without a working heart that counts as a short stall, in ms. */
 const SHORT_MS = 40;
-/** Time until an alert arrives, and again until its result is known, in ms. */
-const ALERT_MS = 15;
 /** The heart is held up for this time while its agent ends: the longest seen, at a load average of 20. */
 const REAP_MS = 950;
 /** After a stall of heart or host, resources are stopped within S and a small margin, in ms. */
@@ -120,8 +116,7 @@ export class Host {
   /** The heart that ends in a restart, and the time until the next one begins. */
   #restart: { readonly heart: HeartProcess; readonly downMs: number } | undefined;
   readonly #fenceRuns = new Set<number>();
-  readonly #tasks: TaskHost;
-  readonly fitness: FitHost;
+  readonly ports: HostPorts;
 
   constructor(
     index: number,
@@ -142,18 +137,7 @@ export class Host {
       for (const observer of surroundings.observers) observer.onDurable(index, write, at);
       return at;
     });
-    this.#tasks = new TaskHost(
-      index,
-      surroundings.world,
-      forkPrng(surroundings.seed, `tasks ${index}`),
-      (input) => this.agent?.deliver(input),
-    );
-    this.fitness = new FitHost(
-      index,
-      surroundings.world,
-      forkPrng(surroundings.seed, `fitness ${index}`),
-      (input) => this.agent?.deliver(input),
-    );
+    this.ports = new HostPorts(this, surroundings);
     this.clock = this.#newClock();
     surroundings.network.onChange(() => this.agent?.runner.carrierChanged());
   }
@@ -184,7 +168,7 @@ export class Host {
   #goDark(): void {
     this.memory = undefined;
     this.#note = undefined;
-    this.#tasks.poweredOff();
+    this.ports.poweredOff();
     this.#world.world.powerOff(this.index);
     this.#world.devices.poweredOff(this.index);
     for (const observer of this.#world.observers) observer.onPowerOff(this.index);
@@ -532,6 +516,7 @@ export class Host {
     const surroundings = { queue: this.#world.queue, clock: this.clock, prng: this.#prng };
     const agent: AgentProcess = new AgentProcess(machine, surroundings, {
       runner: this.#makeRunner(() => agent),
+      ports: this.ports,
       send: (to, message) => {
         const target = this.#world.indexOf(to);
         if (target !== undefined) this.#world.streams.send(this.index, target, message);
@@ -545,10 +530,6 @@ export class Host {
       cancelFence: (run) => {
         this.#fenceRuns.delete(run);
       },
-      sendAlert: (notification) => this.#alert(notification, agent),
-      task: (wish) => this.#tasks.do(wish),
-      checkFit: (copy) => this.fitness.check(copy),
-      findDues: (questions) => this.#tasks.findDues(questions),
       onInput: (input) => {
         for (const observer of this.#world.observers) observer.onNodeInput(this.index, input);
         this.#traceItem('agent <', input);
@@ -605,19 +586,6 @@ export class Host {
     this.#world.devices.run(run, (result) => {
       if (!this.#fenceRuns.delete(run.id) || this.agent !== agent) return;
       agent.deliver({ kind: 'fence-done', run: run.id, result });
-    });
-  }
-
-  /** Delivers an alert. The agent may end before it learns the result. */
-  #alert(notification: AlertNotification, agent: AgentProcess): void {
-    this.#later(ALERT_MS, () => {
-      if (this.agent !== agent) return;
-      const succeeded = this.#world.alertSink.hear(notification, this.id);
-      const result = { succeeded, reason: succeeded ? '' : 'no recipient answers' };
-      this.#later(ALERT_MS, () => {
-        if (this.agent === agent)
-          agent.deliver({ kind: 'alert-sent', id: notification.id, result });
-      });
     });
   }
 

@@ -4,7 +4,6 @@ import type { NodeEffect } from '../../src/core/node/node-io.ts';
 import { schedule } from '../../src/core/scheduler/schedule.ts';
 import { ClusterState } from '../../src/core/store/cluster-state.ts';
 import type { ClusterConfig } from '../../src/model/config.ts';
-import { fitResources } from '../../src/model/fitness.ts';
 import { primitiveOf } from '../../src/model/ids.ts';
 import { settingsOf } from '../../src/model/resource-settings.ts';
 import type { KeptDecision } from '../../src/model/saved-state.ts';
@@ -16,7 +15,6 @@ import { TakeoverChecker } from './checkers/takeover-checker.ts';
 import { TaskChecker } from './checkers/task-checker.ts';
 import { TruthChecker } from './checkers/truth-checker.ts';
 import { drawPlan, type FaultPlan, type PlanWishes, type Profile, Storm } from './fault-plan.ts';
-import { FitDrill } from './fit-drill.ts';
 import type { Machines } from './machines.ts';
 import { type Failure, Observer, Violation } from './observer.ts';
 import { between, forkPrng } from './random-streams.ts';
@@ -32,6 +30,7 @@ import {
 } from './sample-cluster.ts';
 import { SectionLoad } from './section-load.ts';
 import { ServiceDrill, sampleServices } from './service-drill.ts';
+import { simulatedFeatures } from './simulated-feature.ts';
 import { type Protection, Simulation } from './simulation.ts';
 import { ANSWER_AGE_MS } from './truth/reality.ts';
 import { Workload } from './workload.ts';
@@ -132,11 +131,15 @@ class Run {
     const whole = hasWitness ? withWitness(plain, names) : plain;
     const hasTasks = options.hasTasks ?? seed % 3 === 0;
     const hasServices = options.services ?? forkPrng(seed, 'services').chance(0.25);
-    this.#config = {
+    const sample: ClusterConfig = {
       ...whole,
       ...(hasServices ? { services: sampleServices } : {}),
       ...(hasTasks ? { tasks: sampleTasks } : {}),
     };
+    this.#config = simulatedFeatures.reduce(
+      (config, feature) => feature.configure?.(config, seed) ?? config,
+      sample,
+    );
     this.#services = hasServices ? new ServiceDrill() : undefined;
     this.#tasks = new TaskChecker(hasTasks ? sampleTasks : []);
     this.#takeover = new TakeoverChecker(protection, this.#config);
@@ -213,9 +216,9 @@ class Run {
     this.#workload.end();
     this.#sections.end();
     storm.heal();
-    for (const { fitness } of simulation.hosts) fitness.settle();
+    for (const { ports } of simulation.hosts) ports.settle();
     if (!this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'healed')) return;
-    if (!this.#checkServices() || !this.#checkFitness()) return;
+    if (!this.#checkServices() || !this.#checkFeatures()) return;
     if (this.#sections.readEverywhere()) this.#checkLog();
     if (simulation.failure === undefined) this.#tasks.checkOnTime(simulation);
     this.#checkScreensAtRest();
@@ -240,10 +243,13 @@ class Run {
     return this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'healed again');
   }
 
-  #checkFitness(): boolean {
-    if (fitResources(this.#config).size === 0) return true;
-    if (!this.#simulation.runFor(SETTLE_MS) || !new FitDrill(this.#simulation).run()) return false;
-    return this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'healed again');
+  #checkFeatures(): boolean {
+    return simulatedFeatures.every((feature) => {
+      const drill = feature.drill?.(this.#simulation, this.#config);
+      if (drill === undefined) return true;
+      if (!this.#simulation.runFor(SETTLE_MS) || !drill()) return false;
+      return this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'healed again');
+    });
   }
 
   #checkLog(): void {

@@ -20,8 +20,8 @@ import { complete } from '../../src/model/settings/setting.ts';
 import { VOTERS_MAX } from '../../src/model/survival.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import { createdImage, type DiskImage } from './disk-image.ts';
+import { sampleFit } from './features/fit.ts';
 import { simulatedDevices } from './fence-devices.ts';
-import { sampleFit } from './fit-drill.ts';
 import { addressesOf } from './host.ts';
 import { dataResource, harmlessResource, type Protection } from './simulation.ts';
 

@@ -58,7 +58,7 @@ export const floors: readonly Floor[] = [
   {
     folder: 'runtime',
     imports: [...ground, 'driver'],
-    types: ['core', 'features/coordination/core', 'features/coordination/tree'],
+    types: ['core'],
     packages: ['@peculiar/x509', 'dbus-native', 'fast-xml-parser', 'reflect-metadata'],
     isPure: false,
   },
@@ -253,21 +253,6 @@ export const bannedNames: readonly { readonly pattern: RegExp; readonly instead:
 /** The files outside `features/` that still import a feature. Remove entries; add none. */
 export const featureImporters: readonly string[] = [
   'src/api/host-questions.ts',
-  'src/core/node/duties.ts',
-  'src/core/node/expected-starts.ts',
-  'src/core/node/heart-link.ts',
-  'src/core/node/local-history.ts',
-  'src/core/node/node-io.ts',
-  'src/core/node/node-machine.ts',
-  'src/core/node/own-membership.ts',
-  'src/core/node/reads.ts',
-  'src/daemon/agent.ts',
-  'src/daemon/peer-requests.ts',
-  'src/host/host-view.ts',
   'src/import/pacemaker/alerts-from.ts',
   'src/model/command.ts',
-  'src/runtime/net/peer-codec.ts',
-  'src/runtime/net/peer-streams.ts',
-  'src/sections/registry.ts',
-  'src/sections/section.ts',
 ];

@@ -1,4 +1,3 @@
-import { LeaveFirst } from '../../features/services/state/leave-first.ts';
 import { cloneShapeOf, isBound } from '../../model/clone-shape.ts';
 import type { PrimitiveConfig } from '../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
@@ -19,6 +18,7 @@ import type {
 } from '../executor/executor-io.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { noticeTypeOf } from '../store/notified.ts';
+import { featureNodes } from './feature-node.ts';
 import { FOUND_LEVEL } from './reports.ts';
 
 /** Operations for each processor that may be starting at the same time, if the configuration sets no number. */
@@ -40,16 +40,13 @@ export function dutiesOf(
     return { incarnation, ...gate, operationsMax, orders: [], owned: [], absent: [], notices: [] };
   }
   const work = (instance: InstanceId): Work | undefined => workOf(state, instance, self);
-  const leaving =
-    state.config.services === undefined
-      ? undefined
-      : new LeaveFirst(state.config, self, state.facts());
+  const delays = featureNodes.flatMap((feature) => feature.delays?.(state, self) ?? []);
   const orders = [...state.orders()]
     .filter((order) => order.node === self && order.incarnation === incarnation)
     .map((order) => ({
       order,
       work: withCopies(state, work(order.instance)),
-      ...delayOf(order, leaving),
+      ...delayOf(order, delays),
     }));
   const own = state.facts().instances.filter(({ node }) => node === self);
   const owned = own.flatMap((status): OwnedInstance[] => {
@@ -68,8 +65,11 @@ export function dutiesOf(
   return { incarnation, ...gate, operationsMax, orders, owned, absent, notices };
 }
 
-function delayOf(order: Order, leaving: LeaveFirst | undefined): { readonly delayMs?: number } {
-  const delayMs = leaving?.msFor(order) ?? 0;
+function delayOf(
+  order: Order,
+  delays: readonly ((order: Order) => number)[],
+): { readonly delayMs?: number } {
+  const delayMs = Math.max(0, ...delays.map((msFor) => msFor(order)));
   return delayMs === 0 ? {} : { delayMs };
 }
 

@@ -1,10 +1,10 @@
-import { isWitness } from '../../features/witness/node.ts';
 import { isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
 import { expectedStart } from '../executor/operations.ts';
 import type { NodeContext } from './context.ts';
 import { workOf } from './duties.ts';
+import { isWitness } from './witness-role.ts';
 
 /**
  * If the only other node that runs resources misses its heartbeats, this node may soon have to start what may overlap.

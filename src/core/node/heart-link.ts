@@ -1,7 +1,6 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { addMs, type Instant } from '../../base/instant.ts';
 import { sortedTexts } from '../../base/order.ts';
-import { isWitness } from '../../features/witness/node.ts';
 import { beyondLease } from '../../model/beyond-lease.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
@@ -13,6 +12,7 @@ import type { InterimWork } from './interim-work.ts';
 import type { PeerAddress } from './node-io.ts';
 import type { NodePart } from './node-part.ts';
 import type { OwnMembership } from './own-membership.ts';
+import { isWitness } from './witness-role.ts';
 
 /** Rounds of heartbeats within the shortest lease time: the lease survives the loss of some in a row. */
 export const ROUNDS_PER_LEASE = 4;

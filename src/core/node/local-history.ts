@@ -1,6 +1,5 @@
 import type { ApiResponse } from '../../api/requests.ts';
 import { earliest, type Instant, msBetween } from '../../base/instant.ts';
-import { isWitness } from '../../features/witness/node.ts';
 import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
 import { type ClusterEvent, type LocalHappening, UNREPORTED } from '../../model/event.ts';
 import { isExclusive, type NodeId } from '../../model/ids.ts';
@@ -14,6 +13,7 @@ import type { NodeStart } from './node-io.ts';
 import type { NodePart } from './node-part.ts';
 import type { PendingProposals } from './pending-proposals.ts';
 import { UnreportedEvents } from './unreported-events.ts';
+import { isWitness } from './witness-role.ts';
 
 /** Changes are written to the disk this much later, so that the writes of a failover do not wait for them. */
 const WRITE_AFTER_MS = 1000;

@@ -1,26 +1,17 @@
+import type { Topic } from '../../api/declared/declaration.ts';
 import type { ApiRequest, ApiResponse, DecisionRequest } from '../../api/requests.ts';
 import type { Instant } from '../../base/instant.ts';
 import type { Prng } from '../../base/prng.ts';
-import type { AlertNotification, AlertResult } from '../../features/alerts/model.ts';
-import type {
-  DueAnswer,
-  DueQuestion,
-  PartId,
-  TaskRunEnd,
-  TaskWish,
-} from '../../features/tasks/model.ts';
 import type { ClusterSecrets, LocalReport } from '../../model/command.ts';
-import type { PrimitiveConfig } from '../../model/config.ts';
 import type { FenceRun, FenceRunResult } from '../../model/fencing.ts';
-import type { FitConfig } from '../../model/fitness.ts';
 import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
 import type { NodeLoad } from '../../model/load.ts';
+import type { PortAnswer, PortCall } from '../../model/port-protocol.ts';
 import type { ReachTarget } from '../../model/reach-targets.ts';
 import type { Lack, Listening } from '../../model/readiness/lacks.ts';
 import type { KeptDecision } from '../../model/saved-state.ts';
 import type { MemberAddress } from '../../model/status.ts';
 import type { ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
-import type { FitSample } from '../executor/fit-finding.ts';
 import type { AgentToHeart, HeartToAgent, HeldPromise } from '../membership/heart-protocol.ts';
 import type { LossNote } from '../membership/loss.ts';
 import type { RaftWrite } from '../raft/contract.ts';
@@ -59,23 +50,7 @@ export type NodeInput =
       readonly listening: readonly Listening[];
     }
   | { readonly kind: 'fence-done'; readonly run: number; readonly result: FenceRunResult }
-  | { readonly kind: 'alert-sent'; readonly id: number; readonly result: AlertResult }
-  /** An alert was tested from this node; without a reason it has reached all recipients. */
-  | { readonly kind: 'alert-tested'; readonly alert: string; readonly reason: string }
-  /** A run of a task is over on this host, with all its processes. */
-  | {
-      readonly kind: 'task-ended';
-      readonly run: number;
-      readonly part?: PartId;
-      readonly end: TaskRunEnd;
-    }
-  /** Answers `check-fit`. */
-  | {
-      readonly kind: 'fit-checked';
-      readonly copy: Pick<FitCheck, 'instance' | 'assignment'>;
-      readonly sample: FitSample;
-    }
-  | { readonly kind: 'dues-found'; readonly answers: readonly DueAnswer[] }
+  | PortAnswer
   | { readonly kind: 'request'; readonly id: number; readonly request: ApiRequest }
   | { readonly kind: 'looked-up'; readonly id: number; readonly response: ApiResponse }
   /**
@@ -94,14 +69,7 @@ export type NodeEffect =
   | { readonly kind: 'fence-run'; readonly run: FenceRun }
   /** That run is no longer needed: it is ended, and not answered. */
   | { readonly kind: 'fence-cancel'; readonly run: number }
-  /** Notifies people or systems of an event; answered by `alert-sent`. */
-  | { readonly kind: 'send-alert'; readonly notification: AlertNotification }
-  /** Starts or ends a run of a task; each start is answered once by `task-ended`. */
-  | { readonly kind: 'task'; readonly wish: TaskWish }
-  /** Measures what the conditions of a copy are about; answered once by `fit-checked`. */
-  | { readonly kind: 'check-fit'; readonly copy: FitCheck }
-  /** Asks when schedules are due next; answered by `dues-found`. */
-  | { readonly kind: 'find-dues'; readonly questions: readonly DueQuestion[] }
+  | PortCall
   | { readonly kind: 'respond'; readonly id: number; readonly response: ApiResponse }
   /** The peers to connect to and to accept connections from, and the keys of datagrams. */
   | {
@@ -119,26 +87,13 @@ export type NodeEffect =
   | { readonly kind: 'decided'; readonly decision: KeptDecision }
   /** Asks for saved decisions; answered by an input `looked-up` with the same id. */
   | { readonly kind: 'look-up'; readonly id: number; readonly request: DecisionRequest }
-  /** There are new events: waiting readers may continue. */
-  | { readonly kind: 'events' }
-  /** A section of the state has changed: waiting clients may continue. */
-  | { readonly kind: 'sections' }
-  /** The catalog of services may have changed: waiting clients may continue. */
-  | { readonly kind: 'catalog' }
+  /** The applied state has changed: clients that wait for this topic may continue. */
+  | { readonly kind: 'changed'; readonly topic: Topic }
   /** This node is no longer a member and has nothing left to do: the process may end. */
   | { readonly kind: 'end'; readonly reason: string }
   /** This program is too old for the cluster: it must not continue. */
   | { readonly kind: 'unfit'; readonly reason: string }
   | { readonly kind: 'note'; readonly note: NodeNote };
-
-/** A copy on this node whose conditions are to be checked. */
-export interface FitCheck extends Pick<PrimitiveConfig, 'agent' | 'parameters'> {
-  readonly instance: InstanceId;
-  readonly assignment: number;
-  readonly fit: FitConfig;
-  /** Whether there is a promoted copy that a replica should be connected to. */
-  readonly hasPrimary: boolean;
-}
 
 /** The floating addresses of the cluster, and the addresses that show whether a node is connected. */
 export interface ConnectionNeeds {

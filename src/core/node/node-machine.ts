@@ -2,12 +2,6 @@ import type { ApiRequest, ApiResponse, SectionQuestion } from '../../api/request
 import { assert, unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
-import { alerts } from '../../features/alerts/state.ts';
-import { FitWork } from '../../features/fit/node.ts';
-import { CatalogKeeper, relevantIndex } from '../../features/services/node.ts';
-import { TaskWork } from '../../features/tasks/node.ts';
-import { tasks } from '../../features/tasks/state.ts';
-import { WitnessRole } from '../../features/witness/node.ts';
 import type { Command } from '../../model/command.ts';
 import { defaultOptions } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -25,6 +19,7 @@ import type { NodeContext, Unstamped } from './context.ts';
 import { CurrentReads } from './current-reads.ts';
 import { DiskQueue } from './disk-queue.ts';
 import { ExpectedStarts } from './expected-starts.ts';
+import { featureNodes, type PartAround } from './feature-node.ts';
 import { FenceController } from './fence-controller.ts';
 import { GateWatch } from './gate-watch.ts';
 import { HeardPeers } from './heard-peers.ts';
@@ -59,6 +54,8 @@ import {
 } from './section-controller.ts';
 import { mayWrite, SharedWitnessWork } from './shared-witness-work.ts';
 import type { OwnKnowledge } from './status-report.ts';
+import { TopicWatch } from './topic-watch.ts';
+import { WitnessRole } from './witness-role.ts';
 
 /** Number of ids for the requests that one agent process forwards. */
 const FORWARDS_PER_PROCESS = 2 ** 20;
@@ -95,11 +92,11 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   readonly #requests: Requests;
   readonly #lookUps: LookUps;
   readonly #currentReads: CurrentReads;
-  readonly #catalog: CatalogKeeper;
   readonly #links: OwnLinks;
   readonly #peers: PeerBook;
   readonly #heard: HeardPeers;
   readonly #gates = new GateWatch();
+  readonly #topics = new TopicWatch();
   readonly #commits = new CommitWatch();
   readonly #clock: ClusterClock;
   readonly #membership: OwnMembership;
@@ -107,8 +104,6 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   readonly #witnessRole = new WitnessRole();
   readonly #heartLink: HeartLink;
   readonly #work: OwnWork;
-  readonly #tasks: TaskWork;
-  readonly #fitness: FitWork;
   readonly #interim: InterimWork;
   readonly #history: LocalHistory;
   readonly #expected = new ExpectedStarts();
@@ -131,9 +126,6 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   #appliedByRaft = 0;
   /** Index of the last proposal. */
   #proposed: number | undefined;
-  #reportedEvents = 0;
-  #reportedSections = 0;
-  #reportedCatalog = 0;
 
   constructor(start: NodeStart) {
     const { disk, ...others } = start;
@@ -147,7 +139,6 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#sections = new SectionController(start.firstOperation);
     this.#requests = new Requests(firstId, this.#sections);
     this.#currentReads = new CurrentReads(firstId);
-    this.#catalog = new CatalogKeeper(this.#currentReads);
     this.#lookUps = new LookUps(this.#requests);
     this.#peers = new PeerBook(start);
     this.#heard = new HeardPeers(self);
@@ -165,10 +156,13 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#work = new OwnWork(
       ...[start, this.#membership, this.#heartLink, this.#gates, this.#reports, this.#interim],
     );
-    this.#tasks = new TaskWork(
-      ...[this.#proposals, this.#gates, this.#heartLink, start.processors],
-    );
-    this.#fitness = new FitWork(this.#reports);
+    const around: PartAround = {
+      proposals: this.#proposals,
+      reports: this.#reports,
+      currentReads: this.#currentReads,
+      mayStart: (incarnation) => this.#gates.isOpen(incarnation) && this.#heartLink.isGuarded,
+      processors: start.processors ?? 1,
+    };
     this.#loss = new LossController(self, disk, this.#detectMaxMs(), now);
     this.#pair = new PairController(prng);
     this.#fencing = new FenceController(
@@ -185,8 +179,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       this.#clock,
       start.isSharedWitness ? new SharedWitnessWork(this.#proposals, this.#reports) : this.#work,
       this.#interim,
-      this.#tasks,
-      this.#fitness,
+      ...featureNodes.map((feature) => feature.part(around)),
       this.#connections,
       this.#load,
       this.#history,
@@ -303,16 +296,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         return this.#readiness.take(input.lacks, input.listening);
       case 'fence-done':
         return this.#fencing.runDone(input.run, input.result, this.#context);
-      case 'alert-tested':
-        return this.#sections.leaderOf(alerts)?.tested(input.alert, input.reason);
-      case 'alert-sent':
-        return this.#sections.leaderOf(alerts)?.sent(input.id, input.result, this.#now);
-      case 'task-ended':
-        return this.#tasks.ended(input.run, input.part, input.end, this.#context);
-      case 'fit-checked':
-        return this.#fitness.checked(input.copy, input.sample, this.#context);
-      case 'dues-found':
-        return this.#sections.leaderOf(tasks)?.found(input.answers);
+      case 'port-answer':
+        for (const part of this.#parts) part.answered?.(input, this.#context);
+        return;
       case 'request':
         return this.#request(input.id, input.request);
       case 'looked-up':
@@ -512,7 +498,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   #apply(entry: Entry): void {
     const done = this.#log.apply(entry);
-    // Of the contents of sections, this machine depends only on its own reports about tasks.
+    // Of the contents of sections, this machine depends only on its own proposals.
     const isSettled = this.#proposals.settle(this.#log.state);
     if (isSettled || this.#log.state.changed === entry.index) this.#isDirty = true;
     if (done?.outcome.kind === 'refused') {
@@ -540,17 +526,13 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   #request(id: number, request: ApiRequest): void {
     if (request.kind === 'config') {
-      const respond = (isCurrent: boolean): void =>
-        this.#respond(id, configAnswer(this.#context, isCurrent));
-      return this.#currentReads.ask(respond, this.#context);
-    }
-    if (request.kind === 'catalog') {
-      return this.#catalog.ask(
-        request.after,
-        (response) => this.#respond(id, response),
+      return this.#currentReads.ask(
+        (isCurrent) => this.#respond(id, configAnswer(this.#context, isCurrent)),
         this.#context,
       );
     }
+    const respond = (response: ApiResponse): void => this.#respond(id, response);
+    if (this.#parts.some((part) => part.request?.(request, respond, this.#context))) return;
     if (request.kind === 'read-section' || request.kind === 'save-sections') {
       return this.#readSection(id, request);
     }
@@ -642,7 +624,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       this.#advance();
     }
     this.#advance();
-    this.#reportNews();
+    this.#topics.look(this.#context);
     const snapshot = this.#log.dueSnapshot(this.#now);
     if (snapshot !== undefined) this.#raftStep(snapshot);
     this.#commits.look(this.#raft, this.#now);
@@ -662,18 +644,6 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   #detectMaxMs(): number {
     return (this.#log.state.config?.options ?? defaultOptions).detectMaxMs;
-  }
-
-  #reportNews(): void {
-    const { lastEvent, sections } = this.#log.state;
-    if (lastEvent !== this.#reportedEvents) this.#out.push({ kind: 'events' });
-    this.#reportedEvents = lastEvent;
-    const { changed } = sections;
-    if (changed !== this.#reportedSections) this.#out.push({ kind: 'sections' });
-    this.#reportedSections = changed;
-    const catalog = relevantIndex(this.#log.state);
-    if (catalog !== this.#reportedCatalog) this.#out.push({ kind: 'catalog' });
-    this.#reportedCatalog = catalog;
   }
 
   /**

@@ -1,7 +1,9 @@
+import type { ApiRequest, ApiResponse } from '../../api/requests.ts';
 import type { Instant } from '../../base/instant.ts';
 import type { Command } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Outcome } from '../../model/outcome.ts';
+import type { PortAnswer } from '../../model/port-protocol.ts';
 import type { Entry } from '../raft/entry.ts';
 import type { NodeContext } from './context.ts';
 
@@ -15,6 +17,14 @@ export interface NodePart {
   roleChanged?(role: Role, context: NodeContext): void;
   /** An entry of the log was applied. */
   applied?(applied: Applied, context: NodeContext): void;
+  /** A port has answered. Every part gets every answer, and picks its own with `PortProtocol.answerIn`. */
+  answered?(input: PortAnswer, context: NodeContext): void;
+  /** A client of this node asks. Returns whether the request is for this part, which then responds once. */
+  request?(
+    request: ApiRequest,
+    respond: (response: ApiResponse) => void,
+    context: NodeContext,
+  ): boolean;
   /** Runs at the end of each step: compares the applied state with what was done about it. */
   advance?(context: NodeContext): void;
 }

@@ -1,13 +1,13 @@
 import { unreachable } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { addMs, type Instant, msBetween } from '../../base/instant.ts';
-import { hasRuns } from '../../features/tasks/node.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { isBeingFenced } from '../../model/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import type { MemberFact } from '../membership/heart-protocol.ts';
 import type { NodeContext } from './context.ts';
+import { featureNodes } from './feature-node.ts';
 import { mayStop } from './leave-check.ts';
 import type { NodeStart } from './node-io.ts';
 import type { OwnLinks } from './own-links.ts';
@@ -316,7 +316,7 @@ export class OwnMembership {
     const { instances, orders } = context.state.facts();
     const isOurs = (node: NodeId): boolean => node === context.self;
     return (
-      hasRuns(context.state, context.self) ||
+      featureNodes.some((feature) => feature.hasWork?.(context.state, context.self)) ||
       instances.some(
         ({ node, assignment, blocked }) =>
           isOurs(node) && assignment !== undefined && blocked === undefined,

@@ -1,20 +1,14 @@
 import type { ApiRequest, ApiResponse, StatusReport } from '../../api/requests.ts';
 import { isRunAlone, seenExplanation } from '../../api/seen-explanation.ts';
-import { type TaskStatus, tasksById } from '../../features/tasks/model.ts';
-import { asResource, runsAsResources, taskOf } from '../../features/tasks/state/task-place.ts';
-import { usesOfRuns } from '../../features/tasks/state/task-uses.ts';
-import { tasks } from '../../features/tasks/state.ts';
 import { explain } from '../../model/explain.ts';
 import { canBeFenced } from '../../model/fencing.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
-import type { Snapshot } from '../../model/plan.ts';
-import { reasonText } from '../../model/reason-text.ts';
 import { resourceById } from '../../model/resources.ts';
 import { placementsOf } from '../scheduler/explain-placement.ts';
 import { schedule } from '../scheduler/schedule.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
-import { placeBeside } from './place-beside.ts';
+import { featureNodes } from './feature-node.ts';
 import { snapshotNow } from './planning.ts';
 import { savedState } from './saved-state.ts';
 import { linkReports, type OwnKnowledge, statusReport } from './status-report.ts';
@@ -68,8 +62,9 @@ function whyAnswer(
   const snapshot = snapshotNow(context);
   if (snapshot === undefined) return noConfiguration;
   const { config } = snapshot;
-  if (tasksById(config).has(resource)) {
-    return whyTask(resource, snapshot, context.state.sections.of(tasks).active());
+  for (const feature of featureNodes) {
+    const answer = feature.why?.(resource, snapshot, context.state);
+    if (answer !== undefined) return answer;
   }
   const alone = isRunAlone(status, resource) ? assumed?.schedulerInput(context.wallMs) : undefined;
   const { assignments, actions } = alone === undefined ? status : schedule(alone);
@@ -92,33 +87,6 @@ function whyAnswer(
     };
   }
   return { kind: 'why', resource, explanation, placements: placements(resource) };
-}
-
-/** Where a task would start now. */
-function whyTask(task: ResourceId, snapshot: Snapshot, active: readonly TaskStatus[]): ApiResponse {
-  const { config } = snapshot;
-  const rules = (config.taskRules ?? []).filter((rule) => taskOf(rule) === task);
-  const others = active.filter((status) => status.task !== task);
-  const present = runsAsResources(usesOfRuns(others, config));
-  const placed = placeBeside(
-    snapshot,
-    [...present.resources, asResource(tasksById(config).get(task) ?? { id: task })],
-    [...present.rules, ...rules],
-  ).find(({ resource }) => resource === task);
-  const { node, reason } = placed ?? {};
-  const because = reason === undefined ? '' : `, because ${reasonText(reason)}`;
-  const idle =
-    reason?.rule === 'no-node' ? reasonText(reason) : `${task} can run on no node now${because}`;
-  const statement = node === undefined ? idle : `${task} would run on ${node}${because}`;
-  const state = node === undefined ? 'waiting' : 'stopped';
-  const causes = node === undefined && reason !== undefined ? [reason] : [];
-  const explanation = { statement, sentence: statement, state, reason, causes } as const;
-  return {
-    kind: 'why',
-    resource: task,
-    explanation: { ...explanation, command: undefined },
-    placements: [],
-  };
 }
 
 function revisionsAnswer(state: ClusterState): ApiResponse {

@@ -1,10 +1,9 @@
 import { msBetween } from '../../base/instant.ts';
 import { HISTORY_LEVEL } from '../../model/command.ts';
 import type { ClusterEvent } from '../../model/event.ts';
-import { isSameFitness } from '../../model/fitness.ts';
+import { type FitNews, isSameFitness } from '../../model/fitness.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import type { ExecutorEffect } from '../executor/executor-io.ts';
-import type { FitNews } from '../executor/fit-watch.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { EVENTS_KEPT } from '../store/event-log.ts';
 import { noticeTypeOf } from '../store/notified.ts';

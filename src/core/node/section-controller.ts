@@ -4,6 +4,7 @@ import type { ApiResponse, SectionChange, SectionQuestion } from '../../api/requ
 import { addMs, earliest, type Instant } from '../../base/instant.ts';
 import type { Command } from '../../model/command.ts';
 import type { ClusterEvent } from '../../model/event.ts';
+import type { PortAnswer } from '../../model/port-protocol.ts';
 import { registry } from '../../sections/registry.ts';
 import { type ReleasedCall, releasedCall } from '../../sections/released-call.ts';
 import type { LeaderAround, Section, SectionLeader } from '../../sections/section.ts';
@@ -43,11 +44,8 @@ export class SectionController implements NodePart {
     return first;
   }
 
-  /** The leader's memory of a section; undefined on a node that does not lead. */
-  leaderOf<State, Command, Item, Leader extends SectionLeader<State, Command>>(
-    section: Section<State, Command, Item, Leader>,
-  ): Leader | undefined {
-    return this.#leading.get(section.name)?.leader as Leader | undefined;
+  answered(input: PortAnswer, { now }: NodeContext): void {
+    for (const { leader } of this.#leading.values()) leader.answered?.(input, now);
   }
 
   advance(context: NodeContext): void {
@@ -114,7 +112,7 @@ export class SectionController implements NodePart {
     const call = request.kind === 'change-section' ? callOf(request) : releasedCall(request);
     if (call === undefined) return refuse('not-found', `no section has such a request`);
     const { section, spec, body } = call;
-    const leader = this.leaderOf(section);
+    const leader = this.#leading.get(section.name)?.leader;
     const write = spec.write(state.sections.of(section), body, { leader, config, wallMs, by });
     switch (write.kind) {
       case 'append':

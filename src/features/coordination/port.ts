@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
+import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { ServiceFile } from '../../daemon/service-file.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { NodeDirectories } from '../../model/node-directories.ts';
@@ -44,11 +45,23 @@ const BAD_ANSWERS = 8;
 /** The server of a node that was removed from the cluster may take part for this number of looks, to hand over its vote. */
 const REMOVED_LOOKS = 60;
 
+export const featurePort: FeaturePort = { open: coordinationPort };
+
+function coordinationPort(around: PortAround): Port {
+  return new CoordinationKeeper({
+    ...around,
+    report: (request, body, what) => {
+      const change = { kind: 'change-section', section: 'coordination', request } as const;
+      void around.ask({ ...change, body, what, by: around.self });
+    },
+  });
+}
+
 /**
  * Writes what the cluster has decided for the coordination service of this node into a file, which systemd and the process
  * watch, and reports the state of the process to the cluster. Both work without each other.
  */
-export class CoordinationKeeper {
+export class CoordinationKeeper implements Port {
   readonly #options: CoordinationKeeperOptions;
   readonly #place: CoordinationPlace;
   readonly #file: ServiceFile;

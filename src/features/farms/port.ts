@@ -1,9 +1,35 @@
+import type { Topic } from '../../api/declared/declaration.ts';
+import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import type { Operation } from '../../model/operation.ts';
 import { journal } from '../../runtime/journal.ts';
 import type { FarmKeeper, FarmKeeperOptions } from './balancer/farm-keeper.ts';
+import { farmReports } from './problems.ts';
+
+export const featurePort: FeaturePort = { open: farmPort };
+
+function farmPort({ self, clusterId, state, ask }: PortAround): Port {
+  return new FarmPort({
+    self,
+    clusterId,
+    config: () => state().config,
+    catalog: async () => {
+      const answer = await ask({ kind: 'catalog', after: undefined });
+      return answer.kind === 'catalog' ? answer.catalog : undefined;
+    },
+    reported: (farm) =>
+      farmReports(state())
+        .find(({ name }) => name === farm)
+        ?.balancers.find(({ node }) => node === self),
+    report: (body) => {
+      const what = `the balancer of the farm ${body.farm} on ${self}`;
+      const common = { kind: 'change-section', section: 'farms', request: 'report' } as const;
+      return ask({ ...common, body, what, by: self });
+    },
+  });
+}
 
 /** Loads what a load balancer needs, on nodes that have one. */
-export class FarmPort {
+class FarmPort implements Port {
   readonly #options: FarmKeeperOptions;
   #loading: Promise<FarmKeeper> | undefined;
   #keeper: FarmKeeper | undefined;
@@ -12,29 +38,28 @@ export class FarmPort {
     this.#options = options;
   }
 
-  /** The configuration or the services may have changed. */
-  changed(): void {
+  /** The topic `catalog` covers the configuration and the services. */
+  changed(topic: Topic): void {
+    if (topic !== 'catalog') return;
     if (this.#keeper !== undefined) this.#keeper.changed();
     else if (this.#isNeeded()) void this.#load();
   }
 
-  /** To be called every second. */
   look(): void {
     this.#keeper?.look();
   }
 
-  /** Performs an operation; the start of a balancer after its file is there. */
-  perform(operation: Operation, begin: () => void): void {
-    if (operation.action !== 'start' || operation.agent.kind !== 'process' || !this.#isNeeded()) {
-      return begin();
-    }
-    void this.#load()
-      .then((keeper) => keeper.prepare(operation.instance))
-      .catch((error: unknown) => journal('error', `agent: a balancer cannot be prepared: ${error}`))
-      .then(begin);
+  /** A balancer starts after its file is there. */
+  prepare({ action, agent, instance }: Operation): Promise<void> | undefined {
+    if (action !== 'start' || agent.kind !== 'process' || !this.#isNeeded()) return undefined;
+    return this.#load()
+      .then((keeper) => keeper.prepare(instance))
+      .catch((error: unknown) =>
+        journal('error', `agent: a balancer cannot be prepared: ${error}`),
+      );
   }
 
-  stop(): void {
+  close(): void {
     this.#keeper?.stop();
   }
 

@@ -1,17 +1,22 @@
 import type { Instant } from '../../base/instant.ts';
-import { type FitSample, judgeSample } from '../../core/executor/fit-finding.ts';
-import { type FitCopy, FitWatch } from '../../core/executor/fit-watch.ts';
 import type { NodeContext } from '../../core/node/context.ts';
+import type { FeatureNode } from '../../core/node/feature-node.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { Reports } from '../../core/node/reports.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { FITNESS_LEVEL } from '../../core/store/fitness.ts';
 import { fitResources } from '../../model/fitness.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
+import type { PortAnswer } from '../../model/port-protocol.ts';
 import { works } from '../../model/status.ts';
+import { judgeSample } from './model/fit-finding.ts';
+import { fitProtocol } from './model/protocol.ts';
+import { type FitCopy, FitWatch } from './node/fit-watch.ts';
+
+export const featureNode: FeatureNode = { part: ({ reports }) => new FitWork(reports) };
 
 /** Checks whether the copies on this node meet their conditions (`fit`), and reports changes of that. */
-export class FitWork implements NodePart {
+class FitWork implements NodePart {
   readonly #reports: Reports;
   readonly #watch = new FitWatch();
   #seen: readonly unknown[] = [];
@@ -38,15 +43,14 @@ export class FitWork implements NodePart {
       const { agent, parameters } = primitive;
       const hasPrimary = hasWorkingPrimary(state, instance);
       const copy = { instance, assignment, fit, agent, parameters, hasPrimary };
-      context.emit({ kind: 'check-fit', copy });
+      context.emit(fitProtocol.call(copy));
     }
   }
 
-  checked(
-    copy: Pick<FitCopy, 'instance' | 'assignment'>,
-    sample: FitSample,
-    context: NodeContext,
-  ): void {
+  answered(input: PortAnswer, context: NodeContext): void {
+    const answer = fitProtocol.answerIn(input);
+    if (answer === undefined) return;
+    const { sample, ...copy } = answer;
     const fit = fitResources(context.state.config ?? nothing).get(primitiveOf(copy.instance))?.fit;
     if (fit === undefined) return;
     const news = this.#watch.checked(copy, judgeSample(sample, fit), context.now);

@@ -1,12 +1,25 @@
-import type { ApiResponse } from '../../api/requests.ts';
+import type { ApiRequest, ApiResponse } from '../../api/requests.ts';
 import { type Instant, msBetween } from '../../base/instant.ts';
 import type { NodeContext } from '../../core/node/context.ts';
 import type { CurrentReads } from '../../core/node/current-reads.ts';
+import type { FeatureNode } from '../../core/node/feature-node.ts';
 import { errorResponse } from '../../core/node/next-command.ts';
+import type { NodePart } from '../../core/node/node-part.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import type { Catalog } from './model/catalog.ts';
 import { catalogOf } from './state/catalog.ts';
+import { LeaveFirst } from './state/leave-first.ts';
 import { services } from './state.ts';
+
+export const featureNode: FeatureNode = {
+  part: ({ currentReads }) => new CatalogKeeper(currentReads),
+  watched: { topic: 'catalog', versionOf: relevantIndex },
+  delays(state, node) {
+    if (state.config?.services === undefined) return undefined;
+    const leaving = new LeaveFirst(state.config, node, state.facts());
+    return (order) => leaving.msFor(order);
+  },
+};
 
 /**
  * The catalog of services, for clients that wait for changes. It is made from the applied state when a client asks and a
@@ -16,7 +29,7 @@ import { services } from './state.ts';
  * restart of the agent the first answer waits until the state is as new as the cluster's (`CurrentReads`). So no client
  * gets an empty or old list then. Later the node answers what it has, also without a quorum.
  */
-export class CatalogKeeper {
+export class CatalogKeeper implements NodePart {
   readonly #reads: CurrentReads;
   #wasCurrent = false;
   #catalog: Catalog | undefined;
@@ -28,6 +41,16 @@ export class CatalogKeeper {
 
   constructor(reads: CurrentReads) {
     this.#reads = reads;
+  }
+
+  request(
+    request: ApiRequest,
+    respond: (response: ApiResponse) => void,
+    context: NodeContext,
+  ): boolean {
+    if (request.kind !== 'catalog') return false;
+    this.ask(request.after, respond, context);
+    return true;
   }
 
   /** `after`: the version that the client has. */

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { ServiceFile } from '../../daemon/service-file.ts';
 import { accessRoles } from '../../model/access.ts';
 import type { ClusterConfig } from '../../model/config.ts';
@@ -26,8 +27,14 @@ const TOKENS_EVERY = 5;
 /** A shorter one could be guessed by trying. */
 const TOKEN_LENGTH_MIN = 16;
 
+export const featurePort: FeaturePort = { open: discoveryPort };
+
+function discoveryPort({ directories, self, clusterId, state }: PortAround): Port {
+  return new DiscoveryKeeper({ directories, self, clusterId, config: () => state().config });
+}
+
 /** Writes the settings of the discovery service of this node into a file, which systemd and the process watch. */
-export class DiscoveryKeeper {
+export class DiscoveryKeeper implements Port {
   readonly #options: DiscoveryKeeperOptions;
   readonly #place: DiscoveryPlace;
   readonly #file: ServiceFile;

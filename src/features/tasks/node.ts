@@ -1,19 +1,21 @@
 import type { Instant } from '../../base/instant.ts';
 import type { NodeContext } from '../../core/node/context.ts';
-import type { GateWatch } from '../../core/node/gate-watch.ts';
-import type { HeartLink } from '../../core/node/heart-link.ts';
+import type { FeatureNode, PartAround } from '../../core/node/feature-node.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { PendingProposals } from '../../core/node/pending-proposals.ts';
-import {
-  type ArrayRun,
-  type PartId,
-  type TaskRun,
-  type TaskRunEnd,
-  type TaskWish,
-  tasksById,
-} from './model.ts';
+import type { PortAnswer } from '../../model/port-protocol.ts';
+import { taskProtocol } from './model/protocol.ts';
+import { type ArrayRun, type TaskRun, type TaskWish, tasksById } from './model.ts';
 import { PartWork } from './node/part-work.ts';
+import { whyTask } from './node/why-task.ts';
 import { tasks } from './state.ts';
+
+export const featureNode: FeatureNode = {
+  rank: 1,
+  part: (around) => new TaskWork(around),
+  hasWork: hasRuns,
+  why: whyTask,
+};
 
 /** What this process has asked its host for. */
 interface Begun {
@@ -24,10 +26,9 @@ interface Begun {
  * The runs of tasks on this node. They begin inside the gate of the incarnation to which the log has given them, so they end
  * with its lease. A new agent process asks for them again: its host knows those that have begun.
  */
-export class TaskWork implements NodePart {
+class TaskWork implements NodePart {
   readonly #proposals: PendingProposals;
-  readonly #gates: GateWatch;
-  readonly #heartLink: HeartLink;
+  readonly #mayStart: PartAround['mayStart'];
   /** By the number of the run. */
   readonly #begun = new Map<number, Begun>();
   readonly #parts: PartWork;
@@ -35,16 +36,10 @@ export class TaskWork implements NodePart {
   /** The open runs that the host knows; undefined: none were reported to it yet. */
   #open: readonly number[] | undefined;
 
-  /** `processors`: parts of a task with `instances` that run here at the same time. */
-  constructor(
-    proposals: PendingProposals,
-    gates: GateWatch,
-    heartLink: HeartLink,
-    processors: number = 1,
-  ) {
+  /** A task with `instances` runs as many parts here at the same time as the host has processors. */
+  constructor({ proposals, mayStart, processors }: PartAround) {
     this.#proposals = proposals;
-    this.#gates = gates;
-    this.#heartLink = heartLink;
+    this.#mayStart = mayStart;
     this.#parts = new PartWork(proposals, processors);
   }
 
@@ -57,7 +52,7 @@ export class TaskWork implements NodePart {
     const { state, self, incarnation } = context;
     const changed = state.sections.find(tasks.name)?.changed ?? 0;
     if (changed === 0 || incarnation === 0) return;
-    const isOpen = this.#gates.isOpen(incarnation) && this.#heartLink.isGuarded;
+    const isOpen = this.#mayStart(incarnation);
     const isLeaving = state.leaving.includes(self);
     const seen = [state, changed, incarnation, isOpen, isLeaving];
     const isSame = seen.every((item, at) => item === this.#seen[at]);
@@ -110,8 +105,11 @@ export class TaskWork implements NodePart {
     }
   }
 
-  /** None of its processes is left. Reported until the log shows it. */
-  ended(run: number, part: PartId | undefined, end: TaskRunEnd, context: NodeContext): void {
+  /** The end of a run is reported until the log shows it. */
+  answered(input: PortAnswer, context: NodeContext): void {
+    const answer = taskProtocol.answerIn(input);
+    if (answer?.kind !== 'ended') return;
+    const { run, part, end } = answer;
     if (part !== undefined) return this.#parts.ended(run, part, end, context);
     const { self, wallMs: atMs, now, state } = context;
     const book = state.sections.of(tasks);
@@ -128,7 +126,7 @@ export class TaskWork implements NodePart {
 }
 
 /** Whether the log has given a node a run that is not over. */
-export function hasRuns(state: NodeContext['state'], node: NodeContext['self']): boolean {
+function hasRuns(state: NodeContext['state'], node: NodeContext['self']): boolean {
   const { incarnation } = state.member(node) ?? {};
   return state.sections
     .of(tasks)
@@ -144,5 +142,5 @@ export function hasRuns(state: NodeContext['state'], node: NodeContext['self']):
 }
 
 function wish(item: TaskWish, context: NodeContext): void {
-  context.emit({ kind: 'task', wish: item });
+  context.emit(taskProtocol.call(item));
 }

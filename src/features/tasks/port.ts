@@ -1,36 +1,57 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import type { NodeInput } from '../../core/node/node-io.ts';
-import type { ResourceId } from '../../model/ids.ts';
+import type { HostAnswer } from '../../api/host-questions.ts';
+import type { ApiResponse } from '../../api/requests.ts';
+import type { NodeQuestion } from '../../daemon/peer-questions.ts';
+import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { journal } from '../../runtime/journal.ts';
-import type { TaskRunner, TaskRunnerOptions } from './host/task-runner.ts';
-import type { DueAnswer, DueQuestion, PartEnd, TaskWish } from './model.ts';
-
-export interface TaskPortOptions extends Omit<TaskRunnerOptions, 'onEnd'> {
-  readonly feed: (input: NodeInput) => void;
-}
+import type { TaskRunner } from './host/task-runner.ts';
+import { type TaskCall, taskProtocol } from './model/protocol.ts';
+import type { DueAnswer, DueQuestion } from './model.ts';
 
 /** Answers that are computed in one turn of the event loop: each may take half a millisecond. */
 const ANSWERS_PER_TURN = 10;
 
-/** Runs tasks on this host, and computes when they are due. Loaded only where there are tasks. */
-export class TaskPort {
-  readonly #options: TaskPortOptions;
+export const featurePort: FeaturePort = { open: (around) => new TaskPort(around) };
+
+/** Runs tasks on this host, and computes when they are due. Runner and calendar are loaded only where there are tasks. */
+class TaskPort implements Port<TaskCall> {
+  readonly protocol = taskProtocol;
+  readonly #around: PortAround;
   #runner: Promise<TaskRunner> | undefined;
 
-  constructor(options: TaskPortOptions) {
-    this.#options = options;
+  constructor(around: PortAround) {
+    this.#around = around;
   }
 
-  /** Wishes are carried out in their order. */
-  do(wish: TaskWish): void {
-    void this.#loaded().then((runner) => runner.do(wish));
+  perform(call: TaskCall): void {
+    if (call.kind === 'find-dues') void this.#findDues(call.questions);
+    else void this.#loaded().then((runner) => runner.do(call));
   }
 
-  async findDues(questions: readonly DueQuestion[]): Promise<void> {
+  /** The questions are about what runs on this node have printed, and which of their parts have failed. */
+  answer(request: NodeQuestion): Promise<ApiResponse> | undefined {
+    if (request.kind !== 'ask-host') return undefined;
+    const { question } = request;
+    if (question.kind !== 'task-output' && question.kind !== 'task-failures') return undefined;
+    return this.#loaded().then(async (runner) => {
+      const { task, run } = question;
+      const answer: HostAnswer =
+        question.kind === 'task-output'
+          ? { kind: question.kind, text: await runner.output(task, run, question.part) }
+          : { kind: question.kind, parts: await runner.failures(task, run) };
+      return { kind: 'host', node: this.#around.self, answer, clock: undefined };
+    });
+  }
+
+  async close(): Promise<void> {
+    (await this.#runner)?.close();
+  }
+
+  async #findDues(questions: readonly DueQuestion[]): Promise<void> {
     const { answerDue } = await import('./calendar/due-times.ts');
     for (let at = 0; at < questions.length; at += ANSWERS_PER_TURN) {
       const some = questions.slice(at, at + ANSWERS_PER_TURN);
-      const answers = some.map((question): DueAnswer => {
+      const dues = some.map((question): DueAnswer => {
         try {
           return answerDue(question);
         } catch (error) {
@@ -39,32 +60,20 @@ export class TaskPort {
           return { task, schedule, afterMs, nowMs, past: [], nextMs: undefined };
         }
       });
-      this.#options.feed({ kind: 'dues-found', answers });
+      this.#around.feed(taskProtocol.answer({ kind: 'dues', dues }));
       await turn();
     }
   }
 
-  /** What a run on this node has printed; undefined: nothing is known of it. */
-  async output(task: ResourceId, run: number, part?: number): Promise<string | undefined> {
-    return await (await this.#loaded()).output(task, run, part);
-  }
-
-  async failures(task: ResourceId, run: number): Promise<readonly PartEnd[]> {
-    return await (await this.#loaded()).failures(task, run);
-  }
-
-  async close(): Promise<void> {
-    (await this.#runner)?.close();
-  }
-
   #loaded(): Promise<TaskRunner> {
-    const { feed, ...others } = this.#options;
+    const { self, clusterId, directories, gate, launcher, commandDirectory, feed } = this.#around;
     this.#runner ??= import('./host/task-runner.ts').then(
       (module) =>
         new module.TaskRunner({
-          ...others,
-          onEnd: (run, end, part) =>
-            feed({ kind: 'task-ended', run, end, ...(part === undefined ? {} : { part }) }),
+          ...{ node: self, clusterId, gate, launcher, commandDirectory },
+          runDirectory: directories.run,
+          stateDirectory: directories.state,
+          onEnd: (run, end, part) => feed(taskProtocol.answer({ kind: 'ended', run, part, end })),
         }),
     );
     return this.#runner;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type FitSample, judgeSample } from '../../../src/core/executor/fit-finding.ts';
+import { type FitSample, judgeSample } from '../../../src/features/fit/model/fit-finding.ts';
 import type { FitConfig } from '../../../src/model/fitness.ts';
 
 const MB = 2 ** 20;

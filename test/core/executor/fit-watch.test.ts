@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
-import type { FitFinding } from '../../../src/core/executor/fit-finding.ts';
-import { type FitCopy, FitWatch } from '../../../src/core/executor/fit-watch.ts';
+import type { FitFinding } from '../../../src/features/fit/model/fit-finding.ts';
+import { type FitCopy, FitWatch } from '../../../src/features/fit/node/fit-watch.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import type { Unfit } from '../../../src/model/status.ts';
 

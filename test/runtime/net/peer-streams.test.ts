@@ -1,8 +1,8 @@
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { PeerMessage } from '../../../src/features/coordination/core/contract.ts';
 import type { CoordinationFile } from '../../../src/features/coordination/model.ts';
+import { PeerStreams } from '../../../src/features/coordination/process/peer-streams.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';
-import { PeerStreams } from '../../../src/runtime/net/peer-streams.ts';
 import { type CertificateAndKey, createAuthority } from '../../../src/runtime/pki/authority.ts';
 import { clusterUuid, freeTcpPort, makeCredentials } from './stream-hosts.ts';
 import { until } from './until.ts';

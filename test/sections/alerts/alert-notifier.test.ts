@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
+import { alertProtocol } from '../../../src/features/alerts/model/protocol.ts';
 import type { AlertNotification, AlertStatus } from '../../../src/features/alerts/model.ts';
 import { AlertNotifier } from '../../../src/features/alerts/state/alert-notifier.ts';
 import type { ClusterEvent, Happening } from '../../../src/model/event.ts';
@@ -70,7 +71,8 @@ class World {
       },
     );
     for (const effect of effects) {
-      if (effect.kind === 'send-alert') this.running.push(effect.notification);
+      const notification = alertProtocol.callIn(effect);
+      if (notification !== undefined) this.running.push(notification);
       else if (effect.kind === 'append') {
         this.statuses = effect.command.alerts;
         this.writes += 1;

@@ -1,6 +1,7 @@
 import { instant } from '../../../src/base/instant.ts';
 import { answerDue } from '../../../src/features/tasks/calendar/due-times.ts';
 import { commonParts, unitedParts } from '../../../src/features/tasks/model/part-set.ts';
+import { taskProtocol } from '../../../src/features/tasks/model/protocol.ts';
 import type { TaskRunEnd, TaskStatus } from '../../../src/features/tasks/model.ts';
 import { applyTask } from '../../../src/features/tasks/state/apply-task.ts';
 import { TaskBook } from '../../../src/features/tasks/state/task-book.ts';
@@ -87,7 +88,8 @@ export class TaskCluster {
       if (effects.length === 0) return;
       for (const effect of effects) {
         if (effect.kind === 'append') this.apply(effect.command);
-        if (effect.kind === 'find-dues') this.#leader.found(effect.questions.map(answerDue));
+        const call = taskProtocol.callIn(effect);
+        if (call?.kind === 'find-dues') this.#leader.found(call.questions.map(answerDue));
       }
     }
     throw new Error('the leader never settles');

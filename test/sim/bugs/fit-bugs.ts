@@ -1,4 +1,5 @@
-import { type FitCopy, FitWatch } from '../../../src/core/executor/fit-watch.ts';
+import { fitProtocol } from '../../../src/features/fit/model/protocol.ts';
+import { type FitCopy, FitWatch } from '../../../src/features/fit/node/fit-watch.ts';
 import { type Bug, replaceMethod } from './bug.ts';
 
 /** Mistakes about copies that do not meet their conditions. */
@@ -34,8 +35,9 @@ export const fitBugs: readonly Bug[] = [
     node: () => {
       let checks = 0;
       return (input, step) => {
-        if (input.kind === 'fit-checked') checks += 1;
-        return input.kind === 'fit-checked' && checks > 20 ? [] : step(input);
+        if (fitProtocol.answerIn(input) === undefined) return step(input);
+        checks += 1;
+        return checks > 20 ? [] : step(input);
       };
     },
   },

@@ -1,5 +1,6 @@
+import { taskProtocol } from '../../../src/features/tasks/model/protocol.ts';
 import { TaskBook } from '../../../src/features/tasks/state/task-book.ts';
-import { TaskHost } from '../task-host.ts';
+import { TaskHost } from '../features/tasks.ts';
 import { type Bug, replaceMethod } from './bug.ts';
 
 /** Mistakes about tasks: two runs at the same time, or due times that are handled twice or never. */
@@ -13,11 +14,11 @@ export const taskBugs: readonly Bug[] = [
     hasTasks: true,
     kinds: ['isolated'],
     node: () => (input, step) =>
-      step(input).map((effect) =>
-        effect.kind === 'task' && effect.wish.kind === 'start'
-          ? { kind: 'task', wish: { ...effect.wish, run: { ...effect.wish.run, incarnation: 0 } } }
-          : effect,
-      ),
+      step(input).map((effect) => {
+        const call = taskProtocol.callIn(effect);
+        if (call?.kind !== 'start') return effect;
+        return taskProtocol.call({ ...call, run: { ...call.run, incarnation: 0 } });
+      }),
   },
   {
     name: 'lost-is-over',
@@ -54,12 +55,11 @@ export const taskBugs: readonly Bug[] = [
     seedsMax: 40,
     hasTasks: true,
     kinds: ['isolated'],
-    node: () => (input, step) =>
-      step(
-        input.kind === 'task-ended' && input.end.outcome === 'interrupted'
-          ? { ...input, end: { ...input.end, outcome: 'done' } }
-          : input,
-      ),
+    node: () => (input, step) => {
+      const answer = taskProtocol.answerIn(input);
+      if (answer?.kind !== 'ended' || answer.end.outcome !== 'interrupted') return step(input);
+      return step(taskProtocol.answer({ ...answer, end: { ...answer.end, outcome: 'done' } }));
+    },
   },
   {
     name: 'due-times-skipped',
@@ -68,11 +68,11 @@ export const taskBugs: readonly Bug[] = [
     seedsMax: 60,
     hasTasks: true,
     kinds: ['all power-off', 'two power-offs'],
-    node: () => (input, step) =>
-      step(
-        input.kind === 'dues-found'
-          ? { ...input, answers: input.answers.map((answer) => ({ ...answer, past: [] })) }
-          : input,
-      ),
+    node: () => (input, step) => {
+      const answer = taskProtocol.answerIn(input);
+      if (answer?.kind !== 'dues') return step(input);
+      const dues = answer.dues.map((due) => ({ ...due, past: [] }));
+      return step(taskProtocol.answer({ kind: 'dues', dues }));
+    },
   },
 ];

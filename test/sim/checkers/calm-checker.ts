@@ -1,8 +1,8 @@
 import type { HeartEffect } from '../../../src/core/membership/heart-machine.ts';
 import type { Entry } from '../../../src/core/raft/entry.ts';
 import type { Command } from '../../../src/model/command.ts';
+import { isTaskRun } from '../features/tasks.ts';
 import { Observer, Violation } from '../observer.ts';
-import { isTaskRun } from '../task-host.ts';
 import type { Activation } from '../world.ts';
 
 /**

@@ -3,9 +3,9 @@ import { canonicalJson } from '../../../src/base/canonical-json.ts';
 import type { ResourceConfig } from '../../../src/model/config.ts';
 import { type InstanceId, instanceId, primitiveOf } from '../../../src/model/ids.ts';
 import { primitivesOf } from '../../../src/model/resources.ts';
+import { isTaskRun } from '../features/tasks.ts';
 import { Violation } from '../observer.ts';
 import type { Simulation } from '../simulation.ts';
-import { isTaskRun } from '../task-host.ts';
 
 /** Why the cluster has not recovered yet; undefined: it has. */
 export function missing(

@@ -1,6 +1,7 @@
 import type { NodeInput } from '../../../src/core/node/node-io.ts';
 import type { Entry } from '../../../src/core/raft/entry.ts';
 import { nextDue } from '../../../src/features/tasks/calendar/due-times.ts';
+import { taskProtocol } from '../../../src/features/tasks/model/protocol.ts';
 import type { TaskConfig, TaskStatus } from '../../../src/features/tasks/model.ts';
 import type { TaskCommand } from '../../../src/features/tasks/state/task-command.ts';
 import { LATE_MS } from '../../../src/features/tasks/state/task-leader.ts';
@@ -61,10 +62,11 @@ export class TaskChecker extends Observer {
   }
 
   override onNodeInput(_host: number, input: NodeInput): void {
-    if (input.kind !== 'task-ended' || input.part === undefined) return;
-    if (input.end.outcome !== 'done') return;
-    const parts = this.#succeeded.get(input.run) ?? new Set();
-    this.#succeeded.set(input.run, parts.add(input.part.part));
+    const answer = taskProtocol.answerIn(input);
+    if (answer?.kind !== 'ended' || answer.part === undefined) return;
+    if (answer.end.outcome !== 'done') return;
+    const parts = this.#succeeded.get(answer.run) ?? new Set();
+    this.#succeeded.set(answer.run, parts.add(answer.part.part));
   }
 
   /** No part counts as done that has never run to its end. */

@@ -4,12 +4,12 @@ import type { ClusterEvent } from '../../../src/model/event.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../../src/model/ids.ts';
 import { primitivesOf } from '../../../src/model/resources.ts';
 import { knownEvents } from '../../../src/model/timeline.ts';
+import { isTaskRun } from '../features/tasks.ts';
 import type { Host } from '../host.ts';
 import { Observer, Violation } from '../observer.ts';
 import { goodAgents } from '../operation-script.ts';
 import { exponential, forkPrng } from '../random-streams.ts';
 import type { Simulation } from '../simulation.ts';
-import { isTaskRun } from '../task-host.ts';
 import { Past } from '../truth/past.ts';
 import { Reality } from '../truth/reality.ts';
 import {

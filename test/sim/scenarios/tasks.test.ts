@@ -3,9 +3,9 @@ import { defined } from '../../../src/base/assert.ts';
 import type { TaskStatus } from '../../../src/features/tasks/model.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
+import { isTaskRun, taskInstance } from '../features/tasks.ts';
 import { hostNames, primitive, sampleTasks } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
-import { isTaskRun, taskInstance } from '../task-host.ts';
 
 const tick = defined(sampleTasks[0], 'a task');
 

@@ -5,8 +5,8 @@ import type { TaskCommand } from '../../../src/features/tasks/state/task-command
 import { tasks } from '../../../src/features/tasks/state.ts';
 import type { Command } from '../../../src/model/command.ts';
 import type { ResourceId } from '../../../src/model/ids.ts';
+import { taskInstance } from '../features/tasks.ts';
 import { Observer, Violation } from '../observer.ts';
-import { taskInstance } from '../task-host.ts';
 import type { Activation } from '../world.ts';
 import { duesBetween, type Pattern } from './second-calendar.ts';
 

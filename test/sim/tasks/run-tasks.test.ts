@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { TaskBook } from '../../../src/features/tasks/state/task-book.ts';
 import { TaskLeader } from '../../../src/features/tasks/state/task-leader.ts';
 import { replaceMethod } from '../bugs/bug.ts';
-import { TaskHost } from '../task-host.ts';
+import { TaskHost } from '../features/tasks.ts';
 import { runTasks } from './run-tasks.ts';
 
 /** Few, because `npm run soak` runs many. */

@@ -1,11 +1,13 @@
 import { addMs, earliest, type Instant } from '../../../base/instant.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
+import type { PortAnswer } from '../../../model/port-protocol.ts';
 import type {
   LeaderAround,
   LeaderStart,
   SectionEffect,
   SectionLeader,
 } from '../../../sections/section.ts';
+import { alertProtocol } from '../model/protocol.ts';
 import {
   type AlertConfig,
   type AlertNotification,
@@ -86,6 +88,12 @@ export class AlertNotifier implements SectionLeader<AlertStates, AlertProgress> 
     return first;
   }
 
+  answered(input: PortAnswer, now: Instant): void {
+    const answer = alertProtocol.answerIn(input);
+    if (answer?.kind === 'sent') this.sent(answer.id, answer.result, now);
+    if (answer?.kind === 'tested') this.tested(answer.alert, answer.reason);
+  }
+
   /** A user has tested an alert from this node; an empty reason means that it has reached all recipients. */
   tested(alert: string, reason: string): void {
     const course = this.#courses.get(alert);
@@ -101,7 +109,7 @@ export class AlertNotifier implements SectionLeader<AlertStates, AlertProgress> 
     const effects: Effect[] = [];
     for (const course of this.#courses.values()) {
       const notification = this.#next(course, facts, now);
-      if (notification !== undefined) effects.push({ kind: 'send-alert', notification });
+      if (notification !== undefined) effects.push(alertProtocol.call(notification));
     }
     return [...effects, ...this.#progress(now)];
   }

@@ -1,11 +1,11 @@
 import { statfs } from 'node:fs/promises';
 import { freemem, totalmem } from 'node:os';
 import { howEnded } from '../../../base/program-end.ts';
-import type { CheckEnd, FitSample, Space } from '../../../core/executor/fit-finding.ts';
-import type { FitCheck } from '../../../core/node/node-io.ts';
 import { dataDirectory } from '../../../model/data-directory.ts';
 import type { InstanceId, NodeId } from '../../../model/ids.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
+import type { CheckEnd, FitSample, Space } from '../model/fit-finding.ts';
+import type { FitCheck } from '../model/protocol.ts';
 import { PostgresqlLag } from './postgresql-lag.ts';
 
 /** A longer check counts as a bad one. */

@@ -1,9 +1,9 @@
 import { readFile, readlink, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { endText } from '../../../base/program-end.ts';
-import type { ReplicaLag } from '../../../core/executor/fit-finding.ts';
 import { asUser } from '../../../runtime/resources/service-command.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
+import type { ReplicaLag } from '../model/fit-finding.ts';
 
 const TIMEOUT_MS = 5000;
 

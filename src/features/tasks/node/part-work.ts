@@ -3,6 +3,7 @@ import type { NodeContext } from '../../../core/node/context.ts';
 import type { PendingProposals } from '../../../core/node/pending-proposals.ts';
 import type { ResourceId } from '../../../model/ids.ts';
 import { hasPart, noParts, partCount, partNumbers, partSet } from '../model/part-set.ts';
+import { taskProtocol } from '../model/protocol.ts';
 import {
   type ArrayRun,
   type PartId,
@@ -177,7 +178,7 @@ export class PartWork {
       part.phase = 'running';
       part.since = now;
       const single = singleRun(run, part.id, context);
-      context.emit({ kind: 'task', wish: { kind: 'start', config, run: single, part: part.id } });
+      context.emit(taskProtocol.call({ kind: 'start', config, run: single, part: part.id }));
     }
     const hasOthers = run.spread.nodes.some(({ node, isOpen }) => isOpen && node !== self);
     if (!hasOthers) return;
@@ -235,10 +236,7 @@ function endAll(work: Work, run: ArrayRun, context: NodeContext): void {
     if (part.phase === 'queued') giveBack(part, run, context);
     if (part.phase === 'over' || part.isStopping) continue;
     part.isStopping = true;
-    context.emit({
-      kind: 'task',
-      wish: { kind: 'stop', run: run.number, part: part.id, outcome },
-    });
+    context.emit(taskProtocol.call({ kind: 'stop', run: run.number, part: part.id, outcome }));
   }
 }
 
@@ -247,7 +245,7 @@ function giveBack(part: HeldPart, run: ArrayRun, context: NodeContext): void {
   part.phase = 'given-back';
   const single = singleRun(run, part.id, context);
   const wish = { kind: 'start', config: undefined, run: single, part: part.id } as const;
-  context.emit({ kind: 'task', wish });
+  context.emit(taskProtocol.call(wish));
 }
 
 /** A part as its host runs it: like a whole run. */

@@ -1,7 +1,9 @@
 import { addMs, earliest, type Instant } from '../../../base/instant.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { ResourceId } from '../../../model/ids.ts';
+import type { PortAnswer } from '../../../model/port-protocol.ts';
 import type { LeaderAround, SectionEffect, SectionLeader } from '../../../sections/section.ts';
+import { taskProtocol } from '../model/protocol.ts';
 import {
   CRON_LEVEL,
   type DueAnswer,
@@ -72,6 +74,11 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
   nextOf(task: ResourceId): number | undefined {
     const calendar = this.#calendars.get(task);
     return calendar === undefined ? undefined : firstOf(calendar);
+  }
+
+  answered(input: PortAnswer): void {
+    const answer = taskProtocol.answerIn(input);
+    if (answer?.kind === 'dues') this.found(answer.dues);
   }
 
   /** Takes the answers of the port. One for an earlier due time, schedule or clock is ignored. */
@@ -160,7 +167,7 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
         pastMax: missed === 'all' ? MISSED_MAX : 1,
       });
     }
-    return questions.length === 0 ? none : [{ kind: 'find-dues', questions }];
+    return questions.length === 0 ? none : [taskProtocol.call({ kind: 'find-dues', questions })];
   }
 
   /** Tasks whose time has come. */

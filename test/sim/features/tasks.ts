@@ -1,13 +1,25 @@
-import type { Prng } from '../../src/base/prng.ts';
-import type { NodeInput } from '../../src/core/node/node-io.ts';
-import { answerDue } from '../../src/features/tasks/calendar/due-times.ts';
-import { EndedRuns } from '../../src/features/tasks/model/ended-runs.ts';
-import type { DueQuestion, PartId, TaskRunEnd, TaskWish } from '../../src/features/tasks/model.ts';
-import { gateNumber } from '../../src/model/gate-number.ts';
-import { type InstanceId, instanceId, type ResourceId } from '../../src/model/ids.ts';
-import { Violation } from './observer.ts';
-import { between, exponential } from './random-streams.ts';
-import type { World } from './world.ts';
+import type { Prng } from '../../../src/base/prng.ts';
+import { answerDue } from '../../../src/features/tasks/calendar/due-times.ts';
+import { EndedRuns } from '../../../src/features/tasks/model/ended-runs.ts';
+import {
+  type TaskAnswer,
+  type TaskCall,
+  taskProtocol,
+} from '../../../src/features/tasks/model/protocol.ts';
+import type { PartId, TaskRunEnd, TaskWish } from '../../../src/features/tasks/model.ts';
+import { gateNumber } from '../../../src/model/gate-number.ts';
+import { type InstanceId, instanceId, type ResourceId } from '../../../src/model/ids.ts';
+import { Violation } from '../observer.ts';
+import { between, exponential, forkPrng } from '../random-streams.ts';
+import type { SimulatedFeature, SimulatedPort } from '../simulated-feature.ts';
+import type { World } from '../world.ts';
+
+export const simulatedFeature: SimulatedFeature = {
+  port: (host, { world, seed }) =>
+    new TaskHost(host.index, world, forkPrng(seed, `tasks ${host.index}`), (answer) =>
+      host.agent?.deliver(taskProtocol.answer(answer)),
+    ),
+};
 
 /** What a host has in `/run` about a run or a part of one. */
 interface KnownRun {
@@ -38,16 +50,17 @@ export function isTaskRun(instance: InstanceId): boolean {
  * The commands of tasks on one host. They outlive the agent, whose next process asks for them again, and end with their gate
  * or with the power.
  */
-export class TaskHost {
+export class TaskHost implements SimulatedPort<TaskCall> {
+  readonly protocol: typeof taskProtocol = taskProtocol;
   readonly #host: number;
   readonly #world: World;
   readonly #prng: Prng;
   /** To the present process of the agent; what it does not take is reported to the next one. */
-  readonly #deliver: (input: NodeInput) => void;
+  readonly #deliver: (answer: TaskAnswer) => void;
   readonly #runs = new Map<string, KnownRun>();
   readonly #ended = new EndedRuns();
 
-  constructor(host: number, world: World, prng: Prng, deliver: (input: NodeInput) => void) {
+  constructor(host: number, world: World, prng: Prng, deliver: (answer: TaskAnswer) => void) {
     this.#host = host;
     this.#world = world;
     this.#prng = prng;
@@ -59,13 +72,11 @@ export class TaskHost {
     this.#runs.clear();
   }
 
-  findDues(questions: readonly DueQuestion[]): void {
-    const answers = questions.map(answerDue);
-    this.#later(between(this.#prng, 0.5, 5), () => this.#deliver({ kind: 'dues-found', answers }));
-  }
-
-  do(wish: TaskWish): void {
-    if (wish.kind === 'open') {
+  perform(wish: TaskCall): void {
+    if (wish.kind === 'find-dues') {
+      const dues = wish.questions.map(answerDue);
+      this.#later(between(this.#prng, 0.5, 5), () => this.#deliver({ kind: 'dues', dues }));
+    } else if (wish.kind === 'open') {
       const known = new Set([...this.#runs.values()].map(({ run }) => run));
       const forgotten = new Set(this.#ended.forgettable([...known], wish));
       for (const [name, { run }] of this.#runs) if (forgotten.has(run)) this.#runs.delete(name);
@@ -142,9 +153,7 @@ export class TaskHost {
     const known = this.#runs.get(name);
     if (known === undefined) return;
     const { run, part } = known;
-    this.#later(between(this.#prng, 1, 50), () =>
-      this.#deliver({ kind: 'task-ended', run, end, ...(part === undefined ? {} : { part }) }),
-    );
+    this.#later(between(this.#prng, 1, 50), () => this.#deliver({ kind: 'ended', run, part, end }));
   }
 
   #later(ms: number, action: () => void): void {

@@ -1,7 +1,7 @@
 import type { Instant } from '../../base/instant.ts';
-import { isHeard, later, type NodeContext } from '../../core/node/context.ts';
-import type { NodePart } from '../../core/node/node-part.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { isHeard, later, type NodeContext } from './context.ts';
+import type { NodePart } from './node-part.ts';
 
 /** Time between two heartbeats of the leader to a witness that it does not need. */
 const PATIENCE_MS = 4000;

@@ -1,8 +1,8 @@
-import { addMs, earliest, type Instant, msBetween } from '../../base/instant.ts';
-import { type FitConfig, isSameFitness } from '../../model/fitness.ts';
-import type { InstanceId } from '../../model/ids.ts';
-import type { Unfit } from '../../model/status.ts';
-import type { FitFinding } from './fit-finding.ts';
+import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.ts';
+import { type FitConfig, type FitNews, isSameFitness } from '../../../model/fitness.ts';
+import type { InstanceId } from '../../../model/ids.ts';
+import type { Unfit } from '../../../model/status.ts';
+import type { FitFinding } from '../model/fit-finding.ts';
 
 /** A copy on this node that has conditions. */
 export interface FitCopy {
@@ -12,11 +12,6 @@ export interface FitCopy {
   /** What the log says of it. */
   readonly unfit: Unfit | undefined;
 }
-
-/** What belongs in the log. */
-export type FitNews = Pick<FitCopy, 'instance' | 'assignment'> & {
-  readonly unfit: Pick<Unfit, 'reason' | 'isBehind'> | undefined;
-};
 
 /** Bad checks in a row that make a copy unfit. */
 const BAD_CHECKS = 2;

@@ -1,10 +1,15 @@
-import type { PeerMessage } from '../../features/coordination/core/contract.ts';
-import type { CoordinationFile, CoordinationMember } from '../../features/coordination/model.ts';
-import { linkId, type NodeId } from '../../model/ids.ts';
-import type { NodeCredentials } from '../pki/node-credentials.ts';
+import { linkId, type NodeId } from '../../../model/ids.ts';
+import type {
+  StreamLimits,
+  StreamLink,
+  StreamMember,
+  StreamRefused,
+} from '../../../runtime/net/stream-contract.ts';
+import { Streams } from '../../../runtime/net/streams.ts';
+import type { NodeCredentials } from '../../../runtime/pki/node-credentials.ts';
+import type { PeerMessage } from '../core/contract.ts';
+import type { CoordinationFile, CoordinationMember } from '../model.ts';
 import { decodePeerMessage, encodePeerMessage } from './peer-codec.ts';
-import type { StreamLimits, StreamLink, StreamMember, StreamRefused } from './stream-contract.ts';
-import { Streams } from './streams.ts';
 
 /**
  * Followed by the number of the group. After a restore some servers still belong to the former group for a moment: they must

@@ -1,7 +1,53 @@
-import { copyKey, leftOutCopies } from '../../src/model/fitness.ts';
-import { primitiveOf } from '../../src/model/ids.ts';
-import type { ClusterStatus } from '../../src/model/status.ts';
-import type { Simulation } from './simulation.ts';
+import type { Prng } from '../../../src/base/prng.ts';
+import { type FitCheck, fitProtocol } from '../../../src/features/fit/model/protocol.ts';
+import { copyKey, fitResources, leftOutCopies } from '../../../src/model/fitness.ts';
+import { primitiveOf } from '../../../src/model/ids.ts';
+import type { ClusterStatus } from '../../../src/model/status.ts';
+import { between, forkPrng } from '../random-streams.ts';
+import type { PortHost, SimulatedFeature, SimulatedPort } from '../simulated-feature.ts';
+import type { Simulation } from '../simulation.ts';
+import type { World } from '../world.ts';
+
+export const simulatedFeature: SimulatedFeature = {
+  port: (host, { world, seed }) =>
+    new FitHost(host, world, forkPrng(seed, `fitness ${host.index}`)),
+  drill: (simulation, config) =>
+    fitResources(config).size === 0 ? undefined : () => new FitDrill(simulation).run(),
+};
+
+/** Measures the copies of one host. */
+export class FitHost implements SimulatedPort<FitCheck> {
+  readonly protocol: typeof fitProtocol = fitProtocol;
+  readonly #host: PortHost;
+  readonly #world: World;
+  readonly #prng: Prng;
+
+  /** Why the copies on this host are bad at present; undefined: they are fit. */
+  trouble: string | undefined;
+  /** During the faults of a run, copies become unfit and fit by themselves. */
+  #isSettled = false;
+
+  constructor(host: PortHost, world: World, prng: Prng) {
+    this.#host = host;
+    this.#world = world;
+    this.#prng = prng;
+  }
+
+  settle(): void {
+    this.#isSettled = true;
+    this.trouble = undefined;
+  }
+
+  perform({ instance, assignment }: FitCheck): void {
+    if (!this.#isSettled && this.#prng.chance(0.1)) {
+      this.trouble = this.trouble === undefined ? 'it has trouble' : undefined;
+    }
+    this.#world.onHost(this.#host.index, between(this.#prng, 1, 50), () => {
+      const check = { exitCode: this.trouble === undefined ? 0 : 1, line: this.trouble ?? '' };
+      this.#host.agent?.deliver(fitProtocol.answer({ instance, assignment, sample: { check } }));
+    });
+  }
+}
 
 /** Conditions of the copies of a clone, with times that matter within a run. */
 export const sampleFit = { check: 'true', everyMs: 1000, forMs: 4000 } as const;
@@ -12,7 +58,7 @@ const NOTICE_MS = 2 * sampleFit.everyMs + 1500;
 const TOO_EARLY_MS = sampleFit.forMs - 500;
 
 /** Takes copies out of service in a healthy cluster, and looks at what each node knows of it. */
-export class FitDrill {
+class FitDrill {
   readonly #simulation: Simulation;
 
   constructor(simulation: Simulation) {
@@ -45,7 +91,8 @@ export class FitDrill {
 
   #trouble(nodes: readonly string[], trouble: string | undefined): void {
     for (const [index, host] of this.#simulation.hosts.entries()) {
-      if (nodes.includes(this.#simulation.names[index] ?? '')) host.fitness.trouble = trouble;
+      if (nodes.includes(this.#simulation.names[index] ?? ''))
+        host.ports.of(FitHost).trouble = trouble;
     }
   }
 

@@ -1,5 +1,5 @@
-import type { PeerMessage } from '../../features/coordination/core/contract.ts';
-import { decodeRaftMessage, encodeRaftMessage } from './raft-codec.ts';
+import { decodeRaftMessage, encodeRaftMessage } from '../../../runtime/net/raft-codec.ts';
+import type { PeerMessage } from '../core/contract.ts';
 
 /** Beside the numbers of `raft-codec.ts`. */
 const BATCH = 128;

@@ -1,0 +1,47 @@
+import type { Topic } from '../../api/declared/declaration.ts';
+import type { ApiResponse } from '../../api/requests.ts';
+import { inRankOrder, type Ranked } from '../../base/ranked.ts';
+import * as features from '../../features/node-parts.ts';
+import type { NodeId, ResourceId } from '../../model/ids.ts';
+import type { Snapshot } from '../../model/plan.ts';
+import type { Order } from '../../model/status.ts';
+import type { ClusterState } from '../store/cluster-state.ts';
+import type { CurrentReads } from './current-reads.ts';
+import type { NodePart } from './node-part.ts';
+import type { PendingProposals } from './pending-proposals.ts';
+import type { Reports } from './reports.ts';
+
+/** What a feature adds to the agent's machine. Only `part` has memory; the other methods read the applied state. */
+export interface FeatureNode extends Ranked {
+  part(around: PartAround): NodePart;
+  /** Clients can wait for changes of this. */
+  readonly watched?: Watched;
+  /** Whether the log has given a node work of this feature. The node leaves the cluster only when that is over. */
+  hasWork?(state: ClusterState, node: NodeId): boolean;
+  /** How long each order for a node waits before it begins, in ms; undefined: none waits. */
+  delays?(state: ClusterState, node: NodeId): ((order: Order) => number) | undefined;
+  /** The answer of `why` for a name of this feature; undefined for other names. */
+  why?(name: ResourceId, snapshot: Snapshot, state: ClusterState): ApiResponse | undefined;
+}
+
+/** The parts of the core that the part of a feature may use. */
+export interface PartAround {
+  /** Repeats a command until the log shows it, across changes of the leader. */
+  readonly proposals: PendingProposals;
+  /** Puts facts about the instances on this node into the log. */
+  readonly reports: Reports;
+  readonly currentReads: CurrentReads;
+  /** Whether processes may start: the gate of the incarnation is open, and the heart knows how to stop them. */
+  readonly mayStart: (incarnation: number) => boolean;
+  /** Number of processors of this host. */
+  readonly processors: number;
+}
+
+export interface Watched {
+  readonly topic: Topic;
+  /** The number differs whenever waiting clients may have news; it is 0 for an empty state. */
+  versionOf(state: ClusterState): number;
+}
+
+/** The parts of features act in this order. */
+export const featureNodes: readonly FeatureNode[] = inRankOrder<FeatureNode>(features);

@@ -1,0 +1,52 @@
+import type { Topic } from '../api/declared/declaration.ts';
+import type { ApiResponse } from '../api/requests.ts';
+import { inRankOrder } from '../base/ranked.ts';
+import * as features from '../features/ports.ts';
+import type { Operation } from '../model/operation.ts';
+import { type PortCall, performCall } from '../model/port-protocol.ts';
+import type { NodeQuestion } from './peer-questions.ts';
+import type { FeaturePort, Port, PortAround } from './port.ts';
+
+/** The ports of all features as one. `Port` describes the methods. */
+export class FeaturePorts {
+  readonly #ports: readonly Port[];
+
+  constructor(around: PortAround) {
+    this.#ports = inRankOrder<FeaturePort>(features).map((feature) => feature.open(around));
+  }
+
+  get trouble(): readonly string[] {
+    return this.#ports.flatMap((port) => port.trouble ?? []);
+  }
+
+  perform(effect: PortCall): void {
+    performCall(this.#ports, effect);
+  }
+
+  look(): void {
+    for (const port of this.#ports) port.look?.();
+  }
+
+  changed(topic: Topic): void {
+    for (const port of this.#ports) port.changed?.(topic);
+  }
+
+  /** `begin` is called before this returns, unless a port has something to prepare. */
+  prepare(operation: Operation, begin: () => void): void {
+    const waits = this.#ports.flatMap((port) => port.prepare?.(operation) ?? []);
+    if (waits.length === 0) begin();
+    else void Promise.all(waits).then(begin);
+  }
+
+  answer(question: NodeQuestion): Promise<ApiResponse> | undefined {
+    for (const port of this.#ports) {
+      const answer = port.answer?.(question);
+      if (answer !== undefined) return answer;
+    }
+    return undefined;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#ports.map((port) => port.close?.()));
+  }
+}

@@ -1,0 +1,52 @@
+import type { Topic } from '../api/declared/declaration.ts';
+import type { ApiRequest, ApiResponse } from '../api/requests.ts';
+import type { Ranked } from '../base/ranked.ts';
+import type { ClusterState } from '../core/store/cluster-state.ts';
+import type { NodeId } from '../model/ids.ts';
+import type { NodeDirectories } from '../model/node-directories.ts';
+import type { Operation } from '../model/operation.ts';
+import type { CalledPort, PortAnswer } from '../model/port-protocol.ts';
+import type { Gate } from '../runtime/gate/gate.ts';
+import type { Resources } from '../runtime/resources/resources.ts';
+import type { NodeQuestion } from './peer-questions.ts';
+
+/** The entry of a feature in `features/ports.ts`. */
+export interface FeaturePort extends Ranked {
+  open(around: PortAround): Port;
+}
+
+/**
+ * The I/O of one feature in the agent. Every agent opens every port, so a port loads large modules only when the
+ * configuration needs them. `Call` is what the pure part of the feature asks for (`PortProtocol`).
+ */
+export interface Port<Call = unknown> extends Partial<CalledPort<Call>> {
+  /** Problems of this node, for its status. */
+  readonly trouble?: readonly string[];
+  /** The agent calls this every second. */
+  look?(): void;
+  /** The applied state has changed. */
+  changed?(topic: Topic): void;
+  /** An operation of a resource waits for this promise, which must not reject; undefined: it begins immediately. */
+  prepare?(operation: Operation): Promise<void> | undefined;
+  /** Answers a question to this node alone; undefined: it is not about this feature. */
+  answer?(question: NodeQuestion): Promise<ApiResponse> | undefined;
+  /** The agent ends. Processes that the port has started keep running. */
+  close?(): Promise<void> | void;
+}
+
+/** What the agent gives to a port. The functions work only after all ports are open. */
+export interface PortAround {
+  readonly self: NodeId;
+  readonly clusterId: string;
+  readonly directories: NodeDirectories;
+  readonly gate: Gate;
+  readonly launcher: Resources['launcher'];
+  /** The directory with the commands of Pacemaker, for the PATH of scripts. */
+  readonly commandDirectory: string | undefined;
+  readonly state: () => ClusterState;
+  /** The voters of the cluster; none while they are being changed. */
+  readonly voters: () => readonly NodeId[];
+  readonly feed: (answer: PortAnswer) => void;
+  /** Makes a request as a client of this node would. */
+  readonly ask: (request: ApiRequest) => Promise<ApiResponse>;
+}

@@ -1,0 +1,5 @@
+// What features add to the agent's machine: one `FeatureNode` each.
+
+export { featureNode as fit } from './fit/node.ts';
+export { featureNode as services } from './services/node.ts';
+export { featureNode as tasks } from './tasks/node.ts';

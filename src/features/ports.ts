@@ -1,0 +1,8 @@
+// The I/O of features in the agent: one `FeaturePort` each.
+
+export { featurePort as alerts } from './alerts/port.ts';
+export { featurePort as coordination } from './coordination/port.ts';
+export { featurePort as farms } from './farms/port.ts';
+export { featurePort as fit } from './fit/port.ts';
+export { featurePort as services } from './services/port.ts';
+export { featurePort as tasks } from './tasks/port.ts';

@@ -1,0 +1,7 @@
+// The replicated state of features: one `Section` each.
+
+export { alerts } from './alerts/state.ts';
+export { coordination } from './coordination/state.ts';
+export { farms } from './farms/state.ts';
+export { services } from './services/state.ts';
+export { tasks } from './tasks/state.ts';
