@@ -1,4 +1,4 @@
-import { type Declaration, placeOf, type Values } from '../api/declared/declaration.ts';
+import { type Declaration, placeOf } from '../api/declared/declaration.ts';
 import {
   type AnswerKind,
   type ArgumentsOf,
@@ -14,6 +14,7 @@ import type {
   ReportPart,
 } from '../api/host-questions.ts';
 import type { ApiResponse, StatusReport } from '../api/requests.ts';
+import type { Values } from '../model/arguments/argument.ts';
 import type { SavedState } from '../model/saved-state.ts';
 import { ClusterError } from './cluster-error.ts';
 import { type Exchange, exchange } from './exchange.ts';

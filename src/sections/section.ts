@@ -1,20 +1,17 @@
 import type { Instant } from '../base/instant.ts';
 import type { Prng } from '../base/prng.ts';
-import type { AccessRole } from '../model/access.ts';
 import type { SectionKind } from '../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig, Rule } from '../model/config.ts';
 import type { ClusterEvent, Happening } from '../model/event.ts';
 import type { NodeId } from '../model/ids.ts';
-import type { Outcome, RefusalCode } from '../model/outcome.ts';
+import type { Outcome } from '../model/outcome.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { PortAnswer, PortCall } from '../model/port-protocol.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
 import type { MemberStatus } from '../model/status.ts';
 import type { SectionCommandLine } from './section-command-line.ts';
+import type { SectionRequest } from './section-request.ts';
 import type { SectionWorkload } from './section-workload.ts';
-
-/** What came with a request: a JSON object, or the texts of a query. */
-export type Body = Readonly<Record<string, unknown>>;
 
 /**
  * A part of the replicated state with everything that belongs to it. A feature has its section in `state.ts`, and one
@@ -90,70 +87,6 @@ export interface SectionBackup {
   /** Whether a value of a backup file is an item that `load` accepts. */
   isItem(value: unknown): boolean;
 }
-
-export type SectionRequest<State = unknown, Command = unknown, Leader = SectionLeader> =
-  | ReadRequest<State>
-  | WriteRequest<State, Command, Leader>;
-
-interface CommonRequest {
-  readonly role: AccessRole;
-  /** Keys of the JSON body of a write, or of the query of a read. */
-  readonly keys: readonly string[];
-  /** The answer in docs/api.md, in Markdown, if there is more to say than its kind. */
-  readonly means?: string;
-  /** The error of a body as a sentence; undefined: it is valid. */
-  check?(body: Body): string | undefined;
-}
-
-/** GET /v1/sections/NAME/REQUEST. The answer shows every write that was acknowledged before the question. */
-export interface ReadRequest<State> extends CommonRequest {
-  readonly kind: 'read';
-  read(state: State, body: Body): unknown;
-}
-
-/** POST /v1/sections/NAME/REQUEST. */
-export interface WriteRequest<State = unknown, Command = unknown, Leader = SectionLeader>
-  extends CommonRequest {
-  readonly kind: 'write';
-  /** For the requests of the first release alone. */
-  readonly released?: ReleasedRequest;
-  /**
-   * For the audit, in the imperative: `add 3 to the counter`. Undefined: the audit does not contain it, because programs
-   * report something all the time.
-   */
-  text(body: Body): string | undefined;
-  /** Runs on the leader. */
-  write(state: State, body: Body, around: WriteAround<Leader>): SectionWrite<Command>;
-}
-
-/** How a request of the first release looks: as it did then, for ever. */
-export interface ReleasedRequest {
-  /** Its kind among the requests of clients and agents. */
-  readonly kind: string;
-  readonly path: string;
-  /** The key in the body for the part of the path that matches `*`. */
-  readonly param?: string;
-}
-
-/** What the leader knows when it is asked for a change. */
-export interface WriteAround<Leader> {
-  readonly leader: Leader | undefined;
-  readonly config: ClusterConfig;
-  readonly wallMs: number;
-  /** The user or client. */
-  readonly by: string;
-}
-
-export type SectionWrite<Command> =
-  | { readonly kind: 'append'; readonly command: Command }
-  /** No log entry is needed. */
-  | { readonly kind: 'unchanged' }
-  | {
-      readonly kind: 'refuse';
-      readonly code: Exclude<RefusalCode, 'stale'>;
-      readonly message: string;
-      readonly hint?: string;
-    };
 
 /** What the leader alone remembers of a section, such as when each session was last heard of. */
 export interface SectionLeader<State = unknown, Command = unknown> {

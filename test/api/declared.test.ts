@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Declarations, Values } from '../../src/api/declared/declaration.ts';
+import type { Declarations } from '../../src/api/declared/declaration.ts';
 import { declared } from '../../src/api/declared/declared.ts';
 import { routeOf } from '../../src/api/router.ts';
 import { canonicalJson } from '../../src/base/canonical-json.ts';
 import { httpCall } from '../../src/client/control-client.ts';
+import type { Values } from '../../src/model/arguments/argument.ts';
 import { expectGolden } from '../cli/support/golden.ts';
 
 /** A request as the client sends it, as the server reads it, and as the audit has it. */

@@ -1,5 +1,6 @@
-import type { Declaration, Values } from '../../src/api/declared/declaration.ts';
+import type { Declaration } from '../../src/api/declared/declaration.ts';
 import { declared } from '../../src/api/declared/declared.ts';
+import type { Values } from '../../src/model/arguments/argument.ts';
 
 /** A request that the product does not have. Nothing else is written for it. */
 export const inspect: Declaration = {

@@ -1,4 +1,5 @@
-import { type Argument, type Declaration, placeOf } from '../../src/api/declared/declaration.ts';
+import { type Declaration, placeOf } from '../../src/api/declared/declaration.ts';
+import type { Argument } from '../../src/model/arguments/argument.ts';
 
 /** The rows of docs/api.md for some requests. */
 export function requestRows(requests: readonly Declaration[]): readonly string[] {

@@ -1,7 +1,7 @@
+import type { Values } from '../../model/arguments/argument.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { shownCommand } from '../../model/shown-command.ts';
 import { COMMAND_WAIT_MAX_MS, type HostCommandQuestion } from '../host-commands.ts';
-import type { Values } from './declaration.ts';
 
 /** Nodes that one request may name, and texts that a command may have. */
 const LIST_MAX = 1000;

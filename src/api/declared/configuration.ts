@@ -1,4 +1,4 @@
-import type { Values } from './declaration.ts';
+import type { Values } from '../../model/arguments/argument.ts';
 
 export const configurationRequests = {
   config: {

@@ -1,7 +1,8 @@
+import type { Values } from '../../model/arguments/argument.ts';
+import { readArguments } from '../../model/arguments/read-arguments.ts';
 import type { ApiRequest } from '../requests.ts';
 import { type Call, type Route, type RouteSpec, refuse } from '../route.ts';
-import { type Declaration, placeOf, type Values } from './declaration.ts';
-import { readArguments } from './read-arguments.ts';
+import { type Declaration, placeOf } from './declaration.ts';
 
 export function declaredRoute(name: string, declaration: Declaration): RouteSpec {
   const { role, args = {}, bodyMaxBytes } = declaration;

@@ -1,6 +1,7 @@
+import type { Given } from '../../model/arguments/argument.ts';
 import { commandRequests } from './commands.ts';
 import { configurationRequests } from './configuration.ts';
-import type { Given, RequestOf } from './declaration.ts';
+import type { RequestOf } from './declaration.ts';
 import { fencingRequests } from './fencing.ts';
 import { hostRequests } from './hosts.ts';
 import { nodeRequests } from './nodes.ts';

@@ -1,4 +1,4 @@
-import type { Values } from './declaration.ts';
+import type { Values } from '../../model/arguments/argument.ts';
 
 export const fencingRequests = {
   fence: {
@@ -35,7 +35,7 @@ export const fencingRequests = {
   'alert-test': {
     route: 'POST /v1/alerts/{alert}/test',
     role: 'operate',
-    args: { alert: { type: 'alert' } },
+    args: { alert: { nameOf: 'alert' } },
     text: ({ alert }: Values): string => `test alert ${alert}`,
     takesMs: 60_000,
     answer: 'alert-test',

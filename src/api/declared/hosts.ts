@@ -1,3 +1,4 @@
+import type { Values } from '../../model/arguments/argument.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { isNeeds, type Need, needKinds } from '../../model/readiness/needs.ts';
 import {
@@ -10,7 +11,6 @@ import {
   type ReportPart,
   reportParts,
 } from '../host-questions.ts';
-import type { Values } from './declaration.ts';
 
 /** Requests that the host of a node answers, whichever node is asked. */
 export const hostRequests = {

@@ -1,5 +1,5 @@
+import type { Values } from '../../model/arguments/argument.ts';
 import type { NodeId } from '../../model/ids.ts';
-import type { Values } from './declaration.ts';
 
 /** Requests about nodes and about the cluster as a whole. */
 export const nodeRequests = {

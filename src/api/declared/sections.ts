@@ -1,4 +1,4 @@
-import type { Values } from './declaration.ts';
+import type { Values } from '../../model/arguments/argument.ts';
 
 /** Requests about all sections of the replicated state; those of one section are declared there (src/sections). */
 export const sectionRequests = {
@@ -12,7 +12,7 @@ export const sectionRequests = {
     route: 'PUT /v1/sections/{section}',
     role: 'configure',
     args: {
-      section: { type: 'section' },
+      section: { nameOf: 'section' },
       items: { type: 'list' },
       isFirst: { type: 'flag', means: 'whether they replace the present ones' },
     },

@@ -2,11 +2,11 @@ import { apiError } from '../../api/api-error.ts';
 import { belowLevel } from '../../api/below-level.ts';
 import type { ApiResponse, SectionChange, SectionQuestion } from '../../api/requests.ts';
 import { addMs, earliest, type Instant } from '../../base/instant.ts';
+import type { Values } from '../../model/arguments/argument.ts';
 import type { Command } from '../../model/command.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { registry } from '../../sections/registry.ts';
-import { type ReleasedCall, releasedCall } from '../../sections/released-call.ts';
 import type { LeaderAround, Section, SectionLeader } from '../../sections/section.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext, Unstamped } from './context.ts';
@@ -109,9 +109,11 @@ export class SectionController implements NodePart {
     if (config === undefined) return refuse('unavailable', 'the cluster is not set up yet');
     if (request.kind === 'restore-section') return restored(request);
     const { by } = request;
-    const call = request.kind === 'change-section' ? callOf(request) : releasedCall(request);
-    if (call === undefined) return refuse('not-found', `no section has such a request`);
-    const { section, spec, body } = call;
+    const { section, name, body } = callOf(request);
+    const spec = section?.requests[name];
+    if (section === undefined || spec?.kind !== 'write') {
+      return refuse('not-found', 'no section has such a request');
+    }
     const leader = this.#leading.get(section.name)?.leader;
     const write = spec.write(state.sections.of(section), body, { leader, config, wallMs, by });
     switch (write.kind) {
@@ -125,14 +127,20 @@ export class SectionController implements NodePart {
   }
 }
 
-function callOf({
-  section: name,
-  request,
-  body,
-}: Extract<SectionChange, { kind: 'change-section' }>): ReleasedCall | undefined {
-  const section = registry.find((item) => item.name === name);
-  const spec = section?.requests[request];
-  return section === undefined || spec?.kind !== 'write' ? undefined : { section, spec, body };
+interface Call {
+  readonly section: Section | undefined;
+  readonly name: string;
+  readonly body: Values;
+}
+
+/** The requests of the first release do not name their section, and have their arguments beside their kind. */
+function callOf(request: Exclude<SectionChange, { kind: 'restore-section' }>): Call {
+  if (request.kind === 'change-section') {
+    const section = registry.find(({ name }) => name === request.section);
+    return { section, name: request.request, body: request.body };
+  }
+  const section = registry.find(({ released, requests }) => released && request.kind in requests);
+  return { section, name: request.kind, body: request };
 }
 
 function entryFor({ name, released }: Section, command: unknown, by: string): Unstamped<Command> {

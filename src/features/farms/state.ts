@@ -1,15 +1,10 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { cleanText } from '../../base/clean-text.ts';
-import { nodeId } from '../../model/ids.ts';
-import { nameFault } from '../../model/name-fault.ts';
+import { oneOf, readMap, readText } from '../../model/arguments/readers.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
-import type { Body, Section, SectionEntry } from '../../sections/section.ts';
-import {
-  type BackEnd,
-  type BackEndState,
-  type BalancerStatus,
-  backEndStates,
-} from './model/farm-status.ts';
+import type { Section, SectionEntry } from '../../sections/section.ts';
+import { readRequest, writeRequest } from '../../sections/section-request.ts';
+import { type BackEnd, type BalancerStatus, backEndStates } from './model/farm-status.ts';
 import type { FarmConfig } from './model.ts';
 
 /** By farm and node. */
@@ -24,29 +19,37 @@ export const farms: Section<Balancers, Report, BalancerStatus> = {
   name: 'farms',
   level: 7,
   requests: {
-    balancers: {
-      kind: 'read',
+    balancers: readRequest({
       role: 'view',
-      keys: [],
       means:
         'each balancer of a farm with the back ends that it sees; without `backEnds` HAProxy does not answer there',
       read: (state) => [...state.values()],
-    },
-    report: {
-      kind: 'write',
+    }),
+    report: writeRequest({
       role: 'admin',
-      keys: ['farm', 'node', 'backEnds', 'trouble'],
+      args: {
+        farm: { nameOf: 'farm' },
+        node: { type: 'node' },
+        backEnds: {
+          listOf: readBackEnd,
+          optional: true,
+          means: 'each with `address`, `state` and `reason`',
+        },
+        trouble: { listOf: shortText, optional: true },
+      },
       means: '`done`. Agents report their own balancers',
-      check: ({ farm, node, backEnds, trouble }) =>
-        nameFault(farm, 'farm') ??
-        nameFault(node, 'node') ??
-        (backEnds === undefined || (Array.isArray(backEnds) && backEnds.every(isBackEnd))
-          ? undefined
-          : 'backEnds must be a list of { address, state, reason }') ??
-        (trouble === undefined || isTexts(trouble) ? undefined : 'trouble must be a list of texts'),
       text: ({ farm, node }) => `the balancer of the farm ${farm} on ${node}`,
-      write: (_state, body) => ({ kind: 'append', command: reportOf(body) }),
-    },
+      write: (_state, { farm, node, backEnds, trouble }) => ({
+        kind: 'append',
+        command: {
+          kind: 'report',
+          farm,
+          node,
+          ...(backEnds === undefined ? {} : { backEnds: backEnds.slice(0, BACK_ENDS_MAX) }),
+          ...(trouble === undefined ? {} : { trouble }),
+        },
+      }),
+    }),
   },
 
   empty: () => new Map(),
@@ -73,38 +76,17 @@ function isPart(known: readonly FarmConfig[] | undefined, farm: string, node: st
   return known?.some(({ name, on }) => name === farm && on.includes(node)) ?? false;
 }
 
-function isBackEnd(value: unknown): value is BackEnd {
-  const { address, state, reason } = Object(value);
-  return (
-    typeof address === 'string' &&
-    backEndStates.some((item) => item === state) &&
-    (reason === undefined || typeof reason === 'string')
-  );
-}
-
-function isTexts(value: unknown): value is readonly string[] {
-  return Array.isArray(value) && value.every((item) => typeof item === 'string');
-}
-
-function reportOf({ farm, node, backEnds, trouble }: Body): Report {
-  const seen = Array.isArray(backEnds) ? backEnds.filter(isBackEnd).slice(0, BACK_ENDS_MAX) : [];
+function readBackEnd(value: unknown, key: string): BackEnd {
+  const { address, state, reason } = readMap(value, key);
   return {
-    kind: 'report',
-    farm: String(farm),
-    node: nodeId(String(node)),
-    ...(backEnds === undefined
-      ? {}
-      : {
-          backEnds: seen.map(({ address, state, reason }) => ({
-            address: cleanText(address, TEXT_MAX_CHARS),
-            state: state as BackEndState,
-            ...(reason === undefined ? {} : { reason: cleanText(reason, TEXT_MAX_CHARS) }),
-          })),
-        }),
-    ...(isTexts(trouble)
-      ? { trouble: trouble.map((text) => cleanText(text, TEXT_MAX_CHARS)) }
-      : {}),
+    address: shortText(address, `${key}.address`),
+    state: oneOf(backEndStates)(state, `${key}.state`),
+    ...(reason === undefined ? {} : { reason: shortText(reason, `${key}.reason`) }),
   };
+}
+
+function shortText(value: unknown, key: string): string {
+  return cleanText(readText(value, key), TEXT_MAX_CHARS);
 }
 
 function reported(

@@ -1,9 +1,9 @@
 import { didYouMean } from '../../base/nearest-word.ts';
 import { sortedEntries } from '../../base/order.ts';
-import { nameFault } from '../../model/name-fault.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import type { TicketStatus } from '../../model/status.ts';
-import type { Body, Section, SectionEntry, SectionWrite, WriteAround } from '../section.ts';
+import type { Section, SectionEntry } from '../section.ts';
+import { type SectionWrite, type WriteAround, writeRequest } from '../section-request.ts';
 
 /** By name: all that were ever granted or revoked. */
 type Tickets = Map<string, TicketStatus>;
@@ -24,20 +24,13 @@ export const tickets: Section<Tickets, SetTicket, readonly [string, TicketStatus
   name: 'tickets',
   level: 1,
   requests: {
-    set: {
-      kind: 'write',
-      released: { kind: 'ticket', path: '/v1/tickets/*', param: 'ticket' },
+    ticket: writeRequest({
+      route: 'POST /v1/tickets/{ticket}',
       role: 'operate',
-      keys: ['state'],
-      means: '`done`. The state must be `granted`, `standby` or `revoked`',
-      check: ({ ticket, state }) =>
-        nameFault(ticket, 'ticket') ??
-        (states.some((item) => item === state)
-          ? undefined
-          : `state must be one of ${states.join(', ')}`),
+      args: { ticket: { nameOf: 'ticket' }, state: { choice: states } },
       text: ({ ticket, state }) => `ticket ${ticket}: ${state}`,
       write: set,
-    },
+    }),
   },
   released: { kinds: ['ticket'], key: 'tickets', image: 'record', isForScheduler: true },
 
@@ -52,17 +45,16 @@ export const tickets: Section<Tickets, SetTicket, readonly [string, TicketStatus
 /** Only a ticket that a rule names, or that was set before: a mistyped one would silently do nothing. */
 function set(
   state: Tickets,
-  body: Body,
+  { ticket, state: wanted }: { readonly ticket: string; readonly state: (typeof states)[number] },
   { config, by }: Pick<WriteAround<unknown>, 'config' | 'by'>,
 ): SectionWrite<SetTicket> {
-  const ticket = String(body.ticket);
   const named = config.rules.flatMap((rule) => (rule.kind === 'ticket' ? [rule.ticket] : []));
   if (!named.includes(ticket) && !state.has(ticket)) {
     const hint = didYouMean(ticket, named) ?? 'see "holdfast rule list"';
     return { kind: 'refuse', code: 'not-found', message: `no rule names a ticket ${ticket}`, hint };
   }
-  const granted = body.state !== 'revoked';
-  const standby = body.state === 'standby';
+  const granted = wanted !== 'revoked';
+  const standby = wanted === 'standby';
   return { kind: 'append', command: { kind: 'ticket', ticket, granted, standby, by } };
 }
 

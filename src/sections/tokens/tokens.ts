@@ -1,7 +1,8 @@
 import { sortedEntries } from '../../base/order.ts';
-import { isName } from '../../model/ids.ts';
+import { integerIn, textLike } from '../../model/arguments/readers.ts';
 import { applied } from '../../model/outcome.ts';
-import type { Body, Section } from '../section.ts';
+import type { Section } from '../section.ts';
+import { writeRequest } from '../section-request.ts';
 
 /** A join token, kept for a while after its end, so that a node that uses it learns what is wrong. */
 export interface JoinToken {
@@ -33,25 +34,21 @@ export const tokens: Section<Tokens, MakeToken, readonly [string, JoinToken]> = 
   name: 'tokens',
   level: 1,
   requests: {
-    create: {
-      kind: 'write',
-      released: { kind: 'create-token', path: '/v1/tokens' },
+    'create-token': writeRequest({
+      route: 'POST /v1/tokens',
       role: 'admin',
-      keys: ['tokenId', 'secretHash', 'lifetimeMs'],
-      means: '`done`; the token admits a new node. All keys are required',
-      check: fault,
+      args: {
+        tokenId: { nameOf: 'token' },
+        secretHash: { read: textLike('a hash in hex or base64', /^[A-Za-z0-9+/=_-]{16,128}$/) },
+        lifetimeMs: { read: integerIn(1000, LIFETIME_MAX_MS, 'between a second and a week') },
+      },
+      means: '`done`; the token admits a new node',
       text: ({ tokenId }) => `make join token ${tokenId}`,
-      write: (_state, { tokenId, secretHash, lifetimeMs }, { wallMs, by }) => ({
+      write: (_state, { tokenId: id, secretHash, lifetimeMs }, { wallMs, by }) => ({
         kind: 'append',
-        command: {
-          kind: 'token',
-          id: String(tokenId),
-          secretHash: String(secretHash),
-          untilMs: wallMs + Number(lifetimeMs),
-          by,
-        },
+        command: { kind: 'token', id, secretHash, untilMs: wallMs + lifetimeMs, by },
       }),
-    },
+    }),
   },
   released: { kinds: ['token'], key: 'tokens', isForScheduler: false },
 
@@ -68,16 +65,6 @@ export const tokens: Section<Tokens, MakeToken, readonly [string, JoinToken]> = 
     for (const [id, token] of items) state.set(id, token);
   },
 };
-
-function fault({ tokenId, secretHash, lifetimeMs }: Body): string | undefined {
-  if (typeof tokenId !== 'string' || !isName(tokenId)) return 'tokenId must be a name';
-  if (typeof secretHash !== 'string' || !/^[A-Za-z0-9+/=_-]{16,128}$/.test(secretHash)) {
-    return 'secretHash must be a hash in hex or base64';
-  }
-  const lifetime = typeof lifetimeMs === 'number' ? lifetimeMs : Number.NaN;
-  const isGood = Number.isInteger(lifetime) && lifetime >= 1000 && lifetime <= LIFETIME_MAX_MS;
-  return isGood ? undefined : 'lifetimeMs must be between a second and a week';
-}
 
 /** Why no node joins with this token; undefined: it is good. */
 export function tokenTrouble(token: JoinToken | undefined, atMs: number): string | undefined {

@@ -4,12 +4,12 @@ import { applied, type Outcome, unchanged } from '../../../src/model/outcome.ts'
 import type { SectionMetric } from '../../../src/model/section-metric.ts';
 import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import type {
-  Body,
   LeaderAround,
   Section,
   SectionEffect,
   SectionLeader,
 } from '../../../src/sections/section.ts';
+import { readRequest, writeRequest } from '../../../src/sections/section-request.ts';
 import type { SectionWorkload } from '../../../src/sections/section-workload.ts';
 import { CounterWorkload } from './counter-workload.ts';
 
@@ -65,34 +65,24 @@ export const counter: Section<Counter, Command, Item, LastUse> = {
   name: 'counter',
   level: FEATURE_LEVEL,
   requests: {
-    sum: {
-      kind: 'read',
-      role: 'view',
-      keys: [],
-      read: ({ sum, isResting }) => ({ sum, isResting }),
-    },
-    add: {
-      kind: 'write',
+    sum: readRequest({ role: 'view', read: ({ sum, isResting }) => ({ sum, isResting }) }),
+    add: writeRequest({
       role: 'operate',
-      keys: ['amount', 'secret'],
-      check: ({ amount }) =>
-        Number.isInteger(Number(amount)) ? undefined : 'amount must be a whole number',
+      args: { amount: { type: 'number' }, secret: { type: 'text', default: '' } },
       text: ({ amount }) => `add ${amount} to the counter`,
-      write: (_state, body, { leader }) => {
+      write: (_state, { amount, secret }, { leader }) => {
         leader?.touch();
-        return { kind: 'append', command: addition(body) };
+        return { kind: 'append', command: { kind: 'add', amount, secret } };
       },
-    },
-    touch: {
-      kind: 'write',
+    }),
+    touch: writeRequest({
       role: 'operate',
-      keys: [],
       text: () => 'keep the counter awake',
-      write: (_state, _body, { leader }) => {
+      write: (_state, _args, { leader }) => {
         leader?.touch();
         return { kind: 'unchanged' };
       },
-    },
+    }),
   },
   commandLines: [
     {
@@ -139,10 +129,6 @@ export const counter: Section<Counter, Command, Item, LastUse> = {
   ],
   workload: (prng: Prng): SectionWorkload => new CounterWorkload(prng),
 };
-
-function addition({ amount, secret }: Body): Command {
-  return { kind: 'add', amount: Number(amount), secret: String(secret ?? '') };
-}
 
 function add(state: Counter, index: number, item: Addition): void {
   state.additions.set(index, item);

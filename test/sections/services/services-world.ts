@@ -77,8 +77,6 @@ export class ServicesWorld extends StoreWorld {
     const spec = services.requests[request];
     const { config } = this.state;
     if (spec?.kind !== 'write' || config === undefined) throw new Error(`no write ${request}`);
-    const fault = spec.check?.(body);
-    if (fault !== undefined) return fault;
     const around = { leader: undefined, config, wallMs: 0, by: 'ann' };
     const write = spec.write(this.state.sections.of(services), body, around);
     if (write.kind === 'refuse') return write.message;

@@ -1,8 +1,7 @@
 import { cleanText } from '../../../base/clean-text.ts';
-import { nodeId } from '../../../model/ids.ts';
+import { ArgumentFault as Fault, type Values } from '../../../model/arguments/argument.ts';
+import { integerIn, listOf, oneOf, readMap } from '../../../model/arguments/readers.ts';
 import { isIpv4, isIpv6 } from '../../../model/ip-address.ts';
-import { nameFault } from '../../../model/name-fault.ts';
-import type { Body } from '../../../sections/section.ts';
 import type { ServiceStatus, ServiceWeights } from '../model/catalog.ts';
 import {
   type CheckKind,
@@ -14,62 +13,44 @@ import {
 /** Largest registration, as JSON in characters: the log and every node hold a copy of it. */
 const SIZE_MAX = 16_384;
 const CHECKS_MAX = 16;
-const LIST_MAX = 64;
+export const LIST_MAX = 64;
 const TEXT_MAX = 255;
 const OUTPUT_MAX = 500;
 const DAY_MS = 86_400_000;
 
-const statuses: readonly unknown[] = ['passing', 'warning', 'critical'];
+export const statuses: readonly ServiceStatus[] = ['passing', 'warning', 'critical'];
 
-/** Thrown within this file only: the body of a request is wrong. */
-class Fault extends Error {}
-
-/** The registration in the body of a request, without anything that does not belong there; or its first mistake. */
-export function readRegistration(body: Body): Registration | string {
-  try {
-    const registration = registrationOf(body);
-    const size = JSON.stringify(registration).length;
-    if (size <= SIZE_MAX) return registration;
-    return `the registration has ${size} characters, and may have ${SIZE_MAX}`;
-  } catch (error) {
-    if (error instanceof Fault) return error.message;
-    throw error;
-  }
+/** Returns the registration in the arguments of a request; without an address it has no such key. */
+export function registrationOf({
+  node,
+  id,
+  service,
+  address,
+  ...more
+}: Omit<Registration, 'address'> & { readonly address: string | undefined }): Registration {
+  return { node, id, service, ...(address === undefined ? {} : { address }), ...more };
 }
 
-function registrationOf(body: Body): Registration {
-  const { node, id, service, address, port = 0, tags = [], meta = {}, weights } = body;
-  const wrong = nameFault(node, 'node') ?? nameFault(service, 'service') ?? idFault(id);
-  if (wrong !== undefined) throw new Fault(wrong);
-  const { checks = [] } = body;
-  if (!Array.isArray(checks)) throw new Fault('checks must be a list');
-  if (checks.length > CHECKS_MAX) throw new Fault(`checks: at most ${CHECKS_MAX} are possible`);
-  const read = checks.map((check: unknown, i) =>
-    checkOf(mapOf(check, `checks.${i}`), `checks.${i}`),
-  );
-  const twice = read.find((check, i) => read.findIndex((other) => other.id === check.id) < i);
-  if (twice !== undefined) throw new Fault(`checks: two have the id ${twice.id}`);
-  return {
-    node: nodeId(String(node)),
-    id: String(id),
-    service: String(service),
-    ...(address === undefined || address === '' ? {} : { address: hostOf(address, 'address') }),
-    port: whole(port, 'port', 0, 65_535),
-    tags: tagsOf(tags),
-    meta: textsOf(meta, 'meta'),
-    weights: weightsOf(weights),
-    checks: read,
-  };
+export function sizeFault(registration: Registration): string | undefined {
+  const size = JSON.stringify(registration).length;
+  if (size <= SIZE_MAX) return undefined;
+  return `the registration has ${size} characters, and may have ${SIZE_MAX}`;
 }
 
-/** Why a value cannot be the id of an instance that a program registers; undefined: it can. */
-export function idFault(id: unknown): string | undefined {
+/** Reads the id of an instance that a program registers. */
+export function idOf(id: unknown): string {
   if (typeof id !== 'string' || !isPlain(id) || id === '' || /\s/.test(id)) {
-    return `id must be a text without blanks, at most ${TEXT_MAX} characters`;
+    throw new Fault(`id must be a text without blanks, at most ${TEXT_MAX} characters`);
   }
-  return id.startsWith('holdfast:')
-    ? 'an id that begins with holdfast: belongs to the cluster'
-    : undefined;
+  if (!id.startsWith('holdfast:')) return id;
+  throw new Fault('an id that begins with holdfast: belongs to the cluster');
+}
+
+export function checksOf(value: unknown, at: string): readonly RegisteredCheck[] {
+  const read = listOf(checkOf, CHECKS_MAX)(value, at);
+  const twice = read.find((check, i) => read.findIndex((other) => other.id === check.id) < i);
+  if (twice !== undefined) throw new Fault(`${at}: two have the id ${twice.id}`);
+  return read;
 }
 
 /** Text of a program in one line, such as the output of a check. */
@@ -82,19 +63,14 @@ export function outputOf(text: unknown): string {
   );
 }
 
-export function statusFault(status: unknown): string | undefined {
-  return statuses.includes(status) ? undefined : `status must be one of ${statuses.join(', ')}`;
-}
-
-function checkOf(check: Body, at: string): RegisteredCheck {
-  const { id, name = id, kind, status, output, removeAfterMs, incarnation } = check;
-  const wrong = statusFault(status);
-  if (wrong !== undefined) throw new Fault(`${at}.${wrong}`);
+function checkOf(value: unknown, at: string): RegisteredCheck {
+  const { id, name = id, kind, status, output, removeAfterMs, incarnation } = readMap(value, at);
+  const known = oneOf(statuses)(status, `${at}.status`);
   return {
     id: plainText(id, `${at}.id`),
     name: plainText(name, `${at}.name`),
-    kind: kindOf(mapOf(kind, `${at}.kind`), `${at}.kind`),
-    status: status as ServiceStatus,
+    kind: kindOf(readMap(kind, `${at}.kind`), `${at}.kind`),
+    status: known,
     output: outputOf(output),
     ...(removeAfterMs === undefined
       ? {}
@@ -103,7 +79,7 @@ function checkOf(check: Body, at: string): RegisteredCheck {
   };
 }
 
-function kindOf(kind: Body, at: string): CheckKind {
+function kindOf(kind: Values, at: string): CheckKind {
   if (kind.kind === 'heartbeat') {
     return { kind: 'heartbeat', ttlMs: whole(kind.ttlMs, `${at}.ttlMs`, 100, 30 * DAY_MS) };
   }
@@ -128,15 +104,15 @@ function kindOf(kind: Body, at: string): CheckKind {
   return { kind: 'http', url, method, headers: textsOf(headers, `${at}.headers`), ...pace };
 }
 
-function weightsOf(value: unknown): ServiceWeights {
-  const { passing = 1, warning = 1 } = mapOf(value ?? {}, 'weights');
+export function weightsOf(value: unknown): ServiceWeights {
+  const { passing = 1, warning = 1 } = readMap(value, 'weights');
   return {
     passing: whole(passing, 'weights.passing', 0, 65_535),
     warning: whole(warning, 'weights.warning', 0, 65_535),
   };
 }
 
-function hostOf(value: unknown, at: string): string {
+export function hostOf(value: unknown, at: string): string {
   const isHost = (text: string): boolean =>
     isIpv4(text) ||
     isIpv6(text) ||
@@ -145,14 +121,8 @@ function hostOf(value: unknown, at: string): string {
   throw new Fault(`${at} must be an IP address or a host name`);
 }
 
-function tagsOf(value: unknown): readonly string[] {
-  if (!Array.isArray(value)) throw new Fault('tags must be a list');
-  if (value.length > LIST_MAX) throw new Fault(`tags: at most ${LIST_MAX} are possible`);
-  return value.map((tag: unknown, i) => plainText(tag, `tags.${i}`));
-}
-
-function textsOf(value: unknown, at: string): Readonly<Record<string, string>> {
-  const entries = Object.entries(mapOf(value, at));
+export function textsOf(value: unknown, at: string): Readonly<Record<string, string>> {
+  const entries = Object.entries(readMap(value, at));
   if (entries.length > LIST_MAX) throw new Fault(`${at}: at most ${LIST_MAX} are possible`);
   return Object.fromEntries(
     entries.map(([key, item]) => {
@@ -165,7 +135,7 @@ function textsOf(value: unknown, at: string): Readonly<Record<string, string>> {
   );
 }
 
-function plainText(value: unknown, at: string): string {
+export function plainText(value: unknown, at: string): string {
   if (typeof value === 'string' && value !== '' && isPlain(value)) return value;
   throw new Fault(`${at} must be a text without control characters, at most ${TEXT_MAX}`);
 }
@@ -174,14 +144,6 @@ function isPlain(text: string): boolean {
   return cleanText(text, TEXT_MAX) === text;
 }
 
-function mapOf(value: unknown, at: string): Body {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Body;
-  throw new Fault(`${at} must be a map`);
-}
-
 function whole(value: unknown, at: string, min: number, max: number): number {
-  if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max) {
-    return value;
-  }
-  throw new Fault(`${at} must be a whole number from ${min} to ${max}`);
+  return integerIn(min, max)(value, at);
 }

@@ -1,9 +1,9 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { addressText } from '../../../model/address-port.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { nodeId } from '../../../model/ids.ts';
-import { nameFault } from '../../../model/name-fault.ts';
-import type { Body, SectionWrite } from '../../../sections/section.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import type { SectionWrite } from '../../../sections/section-request.ts';
+import type { ServiceStatus } from '../model/catalog.ts';
 import type { Registration } from '../model/registration.ts';
 import type { ServicesCommand } from './apply-services.ts';
 import { outputOf } from './read-registration.ts';
@@ -23,32 +23,41 @@ const REASON_MAX = 200;
 
 type Write = SectionWrite<ServicesCommand>;
 
-export function deregistered({ registrations }: ServicesState, body: Body): Write {
-  if (!registrations.has(keyOf(body))) return unknownInstance(body);
-  return { kind: 'append', command: { kind: 'deregister', ...placeOf(body) } };
+type Place = Pick<Registration, 'node' | 'id'>;
+
+/** The result of a check on a node. */
+interface Finding {
+  readonly node: NodeId;
+  readonly status: ServiceStatus;
+  readonly output: string;
 }
 
-function placeOf({ node, id }: Body): Pick<Registration, 'node' | 'id'> {
-  return { node: nodeId(String(node)), id: String(id) };
+/** What a request for maintenance names. */
+interface Named {
+  readonly service?: string | undefined;
+  readonly node?: NodeId | undefined;
+  readonly id?: string | undefined;
 }
 
-function keyOf(body: Body): string {
-  return registrationKey(placeOf(body));
+interface Maintenance extends Named {
+  readonly reason: string | undefined;
+  readonly off: boolean;
 }
 
-function unknownInstance(body: Body): Write {
-  const { node, id } = placeOf(body);
+export function deregistered({ registrations }: ServicesState, place: Place): Write {
+  if (!registrations.has(registrationKey(place))) return unknownInstance(place);
+  return { kind: 'append', command: { kind: 'deregister', ...place } };
+}
+
+function unknownInstance({ node, id }: Place): Write {
   return { kind: 'refuse', code: 'not-found', message: `${node} has registered no instance ${id}` };
 }
 
 export function registered(
   { registrations }: ServicesState,
-  registration: Registration | string,
+  registration: Registration,
   config: ClusterConfig,
 ): Write {
-  if (typeof registration === 'string') {
-    return { kind: 'refuse', code: 'conflict', message: registration };
-  }
   const { service, node } = registration;
   const own = config.services?.find(({ name, of }) => name === service && of !== undefined);
   if (own !== undefined) {
@@ -81,88 +90,77 @@ export function registered(
   return { kind: 'append', command: { kind: 'register', registration } };
 }
 
-export function reported({ registrations }: ServicesState, body: Body): Write {
-  const held = registrations.get(keyOf(body));
-  const check = held?.registration.checks.find(({ id }) => id === body.check);
-  if (held === undefined) return unknownInstance(body);
+export function reported(
+  { registrations }: ServicesState,
+  news: Place & Finding & { readonly check: string; readonly incarnation: number },
+): Write {
+  const held = registrations.get(registrationKey(news));
+  if (held === undefined) return unknownInstance(news);
+  const check = held.registration.checks.find(({ id }) => id === news.check);
   if (check === undefined) {
-    const message = `${held.registration.id} has no check ${String(body.check)}`;
-    return { kind: 'refuse', code: 'not-found', message };
+    return { kind: 'refuse', code: 'not-found', message: `${news.id} has no check ${news.check}` };
   }
-  const status = body.status as RegisteredStatus;
-  const news = { status, output: outputOf(body.output), incarnation: Number(body.incarnation) };
   const isSame = check.status === news.status && check.incarnation === news.incarnation;
   if (isSame && check.output === news.output) return { kind: 'unchanged' };
-  return {
-    kind: 'append',
-    command: { kind: 'status', ...placeOf(body), check: check.id, ...news },
-  };
+  return { kind: 'append', command: { kind: 'status', ...news } };
 }
-
-type RegisteredStatus = Registration['checks'][number]['status'];
 
 export function judged(
   state: ServicesState,
-  body: Body,
+  {
+    service,
+    address,
+    ...verdict
+  }: Finding & { readonly service: string; readonly address: string },
   { config }: { readonly config: ClusterConfig },
 ): Write {
-  const service = String(body.service);
-  const address = String(body.address);
   const configured = config.services?.find(({ name }) => name === service);
   if (configured?.at?.some((item) => addressText(item) === address) !== true) {
     const message = `service ${service} has no address ${address.slice(0, 60)}`;
     return { kind: 'refuse', code: 'not-found', message };
   }
-  const node = nodeId(String(body.node));
-  const status = body.status as RegisteredStatus;
-  const verdict = { node, status, output: outputOf(body.output) };
   const known = state.addresses.get(addressKey({ service, address }));
-  const before = known?.verdicts.find((item) => item.node === node);
+  const before = known?.verdicts.find((item) => item.node === verdict.node);
   if (before?.status === verdict.status && before.output === verdict.output) {
     return { kind: 'unchanged' };
   }
   return { kind: 'append', command: { kind: 'verdict', service, address, verdict } };
 }
 
-export function maintenanceFault({ service, node, id, reason, off }: Body): string | undefined {
+export function maintenanceFault({
+  service,
+  node,
+  id,
+  reason = '',
+  off,
+}: Maintenance): string | undefined {
   if (service === undefined && node === undefined && id === undefined) {
     return 'service, node or id is missing: what is in maintenance?';
   }
-  const wrong =
-    (service === undefined ? undefined : nameFault(service, 'service')) ??
-    (node === undefined ? undefined : nameFault(node, 'node')) ??
-    (id === undefined || (typeof id === 'string' && id.length <= 300 && !/\s/.test(id))
-      ? undefined
-      : 'id must be that of an instance');
-  if (wrong !== undefined || off === true) return wrong;
-  if (off !== undefined && off !== false) return 'off must be true or false';
-  const text = typeof reason === 'string' ? reason.trim() : '';
-  if (text === '') return 'reason is missing: others see it in the list';
-  return text.length > REASON_MAX ? `reason has more than ${REASON_MAX} characters` : undefined;
-}
-
-export function maintenanceOf({ service, node, id }: Body): MaintenanceOf {
-  return {
-    ...(service === undefined ? {} : { service: String(service) }),
-    ...(node === undefined ? {} : { node: nodeId(String(node)) }),
-    ...(id === undefined ? {} : { id: String(id) }),
-  };
+  if (off) return undefined;
+  const { length } = reason.trim();
+  if (length === 0) return 'reason is missing: others see it in the list';
+  return length > REASON_MAX ? `reason has more than ${REASON_MAX} characters` : undefined;
 }
 
 export function maintained(
   state: ServicesState,
-  body: Body,
+  { service, node, id, off, reason: text }: Maintenance,
   { by }: { readonly by: string },
 ): Write {
-  const of = maintenanceOf(body);
+  const of: MaintenanceOf = {
+    ...(service === undefined ? {} : { service }),
+    ...(node === undefined ? {} : { node }),
+    ...(id === undefined ? {} : { id }),
+  };
   const known = state.maintenance.get(maintenanceKey(of));
-  const reason = body.off === true ? undefined : outputOf(body.reason);
+  const reason = off ? undefined : outputOf(text);
   if (known?.reason === reason) return { kind: 'unchanged' };
   return { kind: 'append', command: { kind: 'maintenance', of, reason, by } };
 }
 
 /** What is in maintenance, in words: `web on alpha`. */
-export function maintenanceText({ service, node, id }: MaintenanceOf): string {
+export function maintenanceText({ service, node, id }: Named): string {
   const what = id ?? service ?? 'all services';
   return node === undefined ? what : `${what} on ${node}`;
 }
