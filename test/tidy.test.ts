@@ -3,14 +3,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { storedTexts } from '../src/model/stored-texts.ts';
 import { VERSION } from '../src/model/version.ts';
-import {
-  bannedNames,
-  type Floor,
-  featureImporters,
-  floors,
-  layerPath,
-  pureImports,
-} from './tidy/floors.ts';
+import { bannedNames, type Floor, floors, layerPath, pureImports } from './tidy/floors.ts';
 import { bannedIdentifiers, bannedLines, proseOf } from './tidy/plain-words.ts';
 import { fileSizes, functionSizes } from './tidy/sizes.ts';
 import { SourceCutter } from './tidy/source-text.ts';
@@ -123,7 +116,7 @@ describe('floors', () => {
     const found = product
       .filter(({ path }) => !path.startsWith('src/features/'))
       .filter(({ imports }) => imports.some(({ target }) => /^src\/features\/.*\//.test(target)));
-    expect(found.map(({ path }) => path)).toEqual(featureImporters);
+    expect(found.map(({ path }) => path)).toEqual([]);
   });
 
   test('programs are run to their end by one module, and only what lives longer is started elsewhere', () => {
@@ -153,6 +146,52 @@ describe('floors', () => {
     );
     expect(pure.length).toBeGreaterThan(50);
     expect(found).toEqual([]);
+  });
+});
+
+describe('registries', () => {
+  const byPath = new Map(product.map((file) => [file.path, file]));
+  const registries = product.filter(({ path }) => /^src\/features\/[^/]+$/.test(path));
+
+  /** The modules and packages that are loaded together with a file. It is among them only if it is in a circle. */
+  function loadedWith(path: string): readonly string[] {
+    const direct = (from: string): readonly string[] =>
+      (byPath.get(from)?.imports ?? [])
+        .filter(({ isType, isDynamic }) => !isType && !isDynamic)
+        .map(({ target }) => target);
+    const loaded = new Set(direct(path));
+    for (const module of loaded) for (const next of direct(module)) loaded.add(next);
+    return [...loaded];
+  }
+
+  test('a registry has one line for each feature, and no code', () => {
+    const entry = /^export \{ [\w ]+ \} from '\.\/[\w-]+\/[\w-]+\.ts';$/;
+    const found = registries.flatMap(({ path, text }) =>
+      text
+        .split('\n')
+        .filter((line) => line !== '' && !/^\/[/*]|^ \*/.test(line) && !entry.test(line))
+        .map((line) => `${path}: ${line}`),
+    );
+    expect(registries.length).toBeGreaterThan(3);
+    expect(found).toEqual([]);
+  });
+
+  test('no feature loads the registry that it is in: the result would depend on the order of imports', () => {
+    const found = registries.map(({ path }) => path).filter((it) => loadedWith(it).includes(it));
+    expect(found).toEqual([]);
+  });
+
+  test('the agent begins without the reader of the configuration and without commands', () => {
+    const loaded = loadedWith('src/daemon/main.ts');
+    expect(loaded).toContain('src/features/problems.ts');
+    expect(loaded.filter((it) => /^(?:zod|yaml)$|\/cli(?:\/|\.ts$)/.test(it))).toEqual([]);
+  });
+
+  test('the command begins without the reader of the configuration and without any command', () => {
+    const loaded = loadedWith('src/cli/dispatch.ts');
+    expect(loaded).toContain('src/features/commands.ts');
+    const late = /^(?:zod|yaml)$|^src\/cli\/commands\/|^src\/features\/[\w-]+\/cli\//;
+    expect(loaded.filter((it) => late.test(it))).toEqual([]);
   });
 });
 

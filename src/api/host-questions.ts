@@ -1,4 +1,3 @@
-import type { PartEnd } from '../features/tasks/model.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
 import type { Lack } from '../model/readiness/lacks.ts';
 import type { Need } from '../model/readiness/needs.ts';
@@ -54,11 +53,15 @@ export const powerActions = ['leave', 'reboot', 'poweroff'] as const;
 
 export type PowerAction = (typeof powerActions)[number];
 
-export type HostAnswer =
+/** A feature with answers of its own adds a field with their type. */
+export interface HostAnswers {
+  readonly core: CoreAnswer;
+}
+
+export type HostAnswer = HostAnswers[keyof HostAnswers];
+
+type CoreAnswer =
   | { readonly kind: 'command'; readonly state: HostCommandState }
-  /** `text` undefined: the node has kept none of that run. */
-  | { readonly kind: 'task-output'; readonly text: string | undefined }
-  | { readonly kind: 'task-failures'; readonly parts: readonly PartEnd[] }
   /** The newest entry that the node has applied. */
   | { readonly kind: 'applied'; readonly index: number }
   /** It has begun. */

@@ -1,4 +1,3 @@
-import type { AlertStatus } from '../features/alerts/model.ts';
 import type { ClusterConfig } from './config.ts';
 import type { LocalHappening } from './event.ts';
 import type { FenceAction, FenceCause, FenceTry } from './fencing.ts';
@@ -292,8 +291,8 @@ export type Command = (
       readonly value: string | undefined;
       readonly by: string;
     }
-  /** The leader has sent alerts for events up to these. */
-  | { readonly kind: 'alert-progress'; readonly alerts: readonly AlertStatus[] }
+  /** The leader has sent alerts for events up to these. Only their section knows the content. */
+  | { readonly kind: 'alert-progress'; readonly alerts: readonly unknown[] }
   | {
       readonly kind: 'ticket';
       readonly ticket: string;

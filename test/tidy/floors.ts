@@ -217,6 +217,7 @@ export const registryLayers: Readonly<Record<string, string>> = {
   problems: 'api',
   'node-parts': 'core/node',
   ports: 'daemon',
+  imports: 'import',
   commands: 'cli',
 };
 
@@ -248,11 +249,4 @@ export const bannedNames: readonly { readonly pattern: RegExp; readonly instead:
   { pattern: /(?<![.\w])WeakRef\b/, instead: 'a Map' },
   { pattern: /(?<![.\w])Intl\b/, instead: 'order by code unit (base/order.ts)' },
   { pattern: /\.localeCompare\b/, instead: 'order by code unit (base/order.ts)' },
-];
-
-/** The files outside `features/` that still import a feature. Remove entries; add none. */
-export const featureImporters: readonly string[] = [
-  'src/api/host-questions.ts',
-  'src/import/pacemaker/alerts-from.ts',
-  'src/model/command.ts',
 ];

@@ -4,7 +4,7 @@ import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import { spanText } from '../../model/duration.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { counted } from '../../model/reason-text.ts';
-import type { TaskEnd } from './model.ts';
+import type { PartEnd, TaskEnd } from './model.ts';
 import { LATE_MS } from './state/task-leader.ts';
 import { tasks as taskSection } from './state.ts';
 
@@ -15,11 +15,22 @@ declare module '../../api/requests.ts' {
   }
 }
 
+declare module '../../api/host-questions.ts' {
+  interface HostAnswers {
+    readonly tasks: TaskAnswer;
+  }
+}
+
 declare module '../../api/status-problem.ts' {
   interface ProblemCodes {
     readonly tasks: TaskProblemCode;
   }
 }
+
+/** What a node has kept of a run. `text` is undefined if it has none of its output. */
+type TaskAnswer =
+  | { readonly kind: 'task-output'; readonly text: string | undefined }
+  | { readonly kind: 'task-failures'; readonly parts: readonly PartEnd[] };
 
 /** The tasks of the cluster: how many there are, and those that need attention. */
 export interface TaskReport {

@@ -13,8 +13,8 @@ import { isName, type ResourceId, resourceId } from '../../model/ids.ts';
 import type { Imported } from '../import-text.ts';
 import { Names } from '../names.ts';
 import { type Note, Notes, type Place } from '../notes.ts';
-import { alertsFrom } from './alerts-from.ts';
 import { childNamed, childrenNamed, type Element, indexById, STRAY_TEXT } from './element.ts';
+import { featureImports } from './feature-import.ts';
 import { withFenceDelays } from './fence-delays.ts';
 import { withFencing } from './fencing-from.ts';
 import { cloneNames, conditionalMetaFrom, metaFrom, readMetas } from './meta-from.ts';
@@ -98,7 +98,9 @@ export function importConfig(cib: Element, nowS: number, use: ImportUse): Import
     known: new Set([...own, ...Object.keys(templates), ...Object.keys(tags)]),
   });
   noteAccess(section('acls'), source);
-  const alerts = alertsFrom(section('alerts'), source);
+  const ofFeatures = featureImports.map((feature) =>
+    feature.read(section(feature.section), source),
+  );
   const whole: ClusterConfig = {
     name: clusterName(texts['cluster-name'], names),
     options: optionsFrom(sets, place),
@@ -109,7 +111,7 @@ export function importConfig(cib: Element, nowS: number, use: ImportUse): Import
     ...(Object.keys(templates).length === 0 ? {} : { templates }),
     ...(Object.keys(tags).length === 0 ? {} : { tags }),
     fencing: { ...noFencing, action: fenceActionFrom(texts) },
-    ...(alerts.length === 0 ? {} : { alerts }),
+    ...Object.assign({}, ...ofFeatures),
   };
   if (use !== 'cluster') return { config: whole, notes: notes.list() };
   const fenced = withFencing(whole, { ...source, topology: section('fencing-topology'), texts });

@@ -1,14 +1,15 @@
 import { isTrue } from '../../core/scheduler/policy/texts.ts';
-import { alertSettings } from '../../features/alerts/config/settings.ts';
-import { isSecretParameter } from '../../features/alerts/config.ts';
-import { type AlertConfig, type AlertKind, alertDefaults } from '../../features/alerts/model.ts';
-import { Notes, type Place } from '../notes.ts';
-import { childNamed, childrenNamed, type Element } from './element.ts';
-import { type PairSets, readPairsNow, type Texts } from './pairs.ts';
-import { secretsFrom } from './secrets-from.ts';
-import type { Source } from './source.ts';
-import { table } from './table.ts';
-import { allowedMs, readDuration } from './times.ts';
+import { Notes, type Place } from '../../import/notes.ts';
+import { childNamed, childrenNamed, type Element } from '../../import/pacemaker/element.ts';
+import type { FeatureImport } from '../../import/pacemaker/feature-import.ts';
+import { type PairSets, readPairsNow, type Texts } from '../../import/pacemaker/pairs.ts';
+import { secretsFrom } from '../../import/pacemaker/secrets-from.ts';
+import type { Source } from '../../import/pacemaker/source.ts';
+import { table } from '../../import/pacemaker/table.ts';
+import { allowedMs, readDuration } from '../../import/pacemaker/times.ts';
+import { alertSettings } from './config/settings.ts';
+import { isSecretParameter } from './config.ts';
+import { type AlertConfig, type AlertKind, alertDefaults } from './model.ts';
 
 /** The selections of Pacemaker's alerts, each with the kind here; for `select_attributes` there is none. */
 const selections: ReadonlyMap<string, AlertKind> = table({
@@ -18,9 +19,13 @@ const selections: ReadonlyMap<string, AlertKind> = table({
 });
 
 /** Pacemaker's alerts as scripts: they are called in the same environment. */
-export function alertsFrom(section: Element | undefined, source: Source): readonly AlertConfig[] {
-  return childrenNamed(section, 'alert').flatMap((element) => alertFrom(element, source));
-}
+export const featureImport: FeatureImport = {
+  section: 'alerts',
+  read(section, source) {
+    const alerts = childrenNamed(section, 'alert').flatMap((element) => alertFrom(element, source));
+    return alerts.length === 0 ? {} : { alerts };
+  },
+};
 
 /** One alert, and one more for each recipient that has settings of its own. */
 function alertFrom(element: Element, source: Source): readonly AlertConfig[] {

@@ -1,0 +1,3 @@
+// What features take from the configuration of Pacemaker: one `FeatureImport` each. Most features need none.
+
+export { featureImport as alerts } from './alerts/import.ts';
