@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { commandRequests } from '../../src/api/declared/commands.ts';
 import { configurationRequests } from '../../src/api/declared/configuration.ts';
 import type { Declarations } from '../../src/api/declared/declaration.ts';
-import { declared } from '../../src/api/declared/declared.ts';
+import { declared, featureRequests } from '../../src/api/declared/declared.ts';
 import { fencingRequests } from '../../src/api/declared/fencing.ts';
 import { hostRequests } from '../../src/api/declared/hosts.ts';
 import { nodeRequests } from '../../src/api/declared/nodes.ts';
@@ -29,6 +29,7 @@ const tables: Readonly<Record<string, Declarations>> = {
   commands: commandRequests,
   sections: { ...sectionRequests, ...ofSections },
   fencing: fencingRequests,
+  features: featureRequests,
 };
 
 test('the page about the API lists every request, made from its declaration', () => {

@@ -1,4 +1,5 @@
 import type { Given } from '../../model/arguments/argument.ts';
+import * as features from '../../features/requests.ts';
 import { commandRequests } from './commands.ts';
 import { configurationRequests } from './configuration.ts';
 import type { RequestOf } from './declaration.ts';
@@ -16,7 +17,17 @@ type Declared = typeof statusRequests &
   typeof hostRequests &
   typeof commandRequests &
   typeof fencingRequests &
-  typeof sectionRequests;
+  typeof sectionRequests &
+  FeatureRequests;
+
+/** The intersection of the requests of all features. */
+type FeatureRequests = {
+  [Name in keyof typeof features]: (requests: (typeof features)[Name]) => void;
+}[keyof typeof features] extends (requests: infer All) => void
+  ? All
+  : never;
+
+export const featureRequests: FeatureRequests = Object.assign({}, ...Object.values(features));
 
 /** Every request of the control API by its name, except those that a section declares. */
 export const declared: Declared = {
@@ -28,6 +39,7 @@ export const declared: Declared = {
   ...commandRequests,
   ...fencingRequests,
   ...sectionRequests,
+  ...featureRequests,
 };
 
 /** Those that are answered in JSON. */

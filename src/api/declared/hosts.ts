@@ -1,5 +1,5 @@
 import type { Values } from '../../model/arguments/argument.ts';
-import type { NodeId, ResourceId } from '../../model/ids.ts';
+import type { NodeId } from '../../model/ids.ts';
 import { isNeeds, type Need, needKinds } from '../../model/readiness/needs.ts';
 import {
   type HostQuestion,
@@ -37,35 +37,6 @@ export const hostRequests = {
     }),
     answer: 'host',
     means: '`host`: `lines`, `cursor` (for the next `after`), `isEnd`',
-  },
-  'task-output': {
-    route: 'GET /v1/nodes/{node}/tasks/{task}/{run}',
-    role: 'operate',
-    args: {
-      node: { type: 'node' },
-      task: { type: 'resource' },
-      run: { type: 'number' },
-      part: { type: 'number', optional: true, means: 'of a task with `instances`' },
-    },
-    request: ({ node, task, run, part }: OutputWish): AskHost => ({
-      kind: 'ask-host',
-      node,
-      question: { kind: 'task-output', task, run, part },
-    }),
-    answer: 'host',
-    means: '`host`: `text`, what the run has printed so far; without it the node has kept nothing',
-  },
-  'task-failures': {
-    route: 'GET /v1/nodes/{node}/tasks/{task}/{run}/failures',
-    role: 'operate',
-    args: { node: { type: 'node' }, task: { type: 'resource' }, run: { type: 'number' } },
-    request: ({ node, task, run }: RunWish): AskHost => ({
-      kind: 'ask-host',
-      node,
-      question: { kind: 'task-failures', task, run },
-    }),
-    answer: 'host',
-    means: '`host`: `parts` of a task with `instances` that failed on that node',
   },
   applied: {
     route: 'GET /v1/nodes/{node}/applied',
@@ -156,7 +127,7 @@ interface OfNode {
   readonly node: NodeId;
 }
 
-interface AskHost extends OfNode {
+export interface AskHost extends OfNode {
   readonly kind: 'ask-host';
   readonly question: HostQuestion;
 }
@@ -164,15 +135,6 @@ interface AskHost extends OfNode {
 interface JournalWish extends OfNode, Omit<JournalQuery, 'sinceMs' | 'waitMs'> {
   readonly since: number | undefined;
   readonly wait: number;
-}
-
-interface RunWish extends OfNode {
-  readonly task: ResourceId;
-  readonly run: number;
-}
-
-interface OutputWish extends RunWish {
-  readonly part: number | undefined;
 }
 
 interface AppliedWish extends OfNode {

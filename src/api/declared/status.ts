@@ -47,22 +47,6 @@ export const statusRequests = {
     answer: 'events',
     means: '`events`, `last`; `unreported`: those of this node that wait for a quorum',
   },
-  catalog: {
-    route: 'GET /v1/catalog',
-    role: 'view',
-    args: {
-      after: { type: 'number', optional: true, means: 'version that the client has' },
-      wait: { whole: [0, 60_000], default: 0, means: 'how long to wait for another version' },
-    },
-    request: ({ after }: Omit<CatalogQuestion, 'kind'>): CatalogQuestion => ({
-      kind: 'catalog',
-      after,
-    }),
-    watch: 'catalog',
-    answer: 'catalog',
-    means:
-      '`catalog`: the instances of all [services](services.md) with their state; missing if its version is `after`. `ageMs`: for how long the node has known no leader, so that its state may be old. A node that has just started answers only when it knows the present state',
-  },
   links: {
     route: 'GET /v1/links',
     role: 'view',
@@ -109,11 +93,6 @@ export const statusRequests = {
       '`packed`: the decision with its input as JSON, compressed with gzip, in base64. It contains parameters that may be secret',
   },
 } as const;
-
-interface CatalogQuestion {
-  readonly kind: 'catalog';
-  readonly after: number | undefined;
-}
 
 interface EventsQuestion {
   readonly kind: 'events';
