@@ -61,8 +61,6 @@ export interface ReleasedForm {
   /** Its commands are entries of these kinds, as a whole. */
   readonly kinds: readonly SectionKind[];
   readonly key: string;
-  /** Its form under that key in saved states and kept decisions; undefined: it is not there. */
-  readonly image?: 'list' | 'record';
   /** Whether the scheduler decides by it: then each change makes a new plan. */
   readonly isForScheduler: boolean;
 }

@@ -1,5 +1,5 @@
-import type { Given } from '../../model/arguments/argument.ts';
 import * as features from '../../features/requests.ts';
+import type { Given } from '../../model/arguments/argument.ts';
 import { commandRequests } from './commands.ts';
 import { configurationRequests } from './configuration.ts';
 import type { RequestOf } from './declaration.ts';

@@ -28,7 +28,6 @@ import { localEvents, record } from './event-log.ts';
 import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } from './fencing.ts';
 import { fitness } from './fitness.ts';
 import { halt } from './halt.ts';
-import { imageOf, stateOfImage } from './image.ts';
 import { degraded, failure, found, order, restored, result, unprobedCopies } from './instances.ts';
 import { assertInvariants } from './invariants.ts';
 import {
@@ -46,16 +45,14 @@ import { notified } from './notified.ts';
 import { program, raiseLevel } from './program.ts';
 import type { KeptRevision } from './revisions.ts';
 import { entryOf } from './section-entry.ts';
-import type { SavedSection, SectionStates } from './section-states.ts';
+import type { SectionStates } from './section-states.ts';
 import { sharedWitness } from './shared-witness.ts';
 import { SnapshotText } from './snapshot-text.ts';
 import { emptyState, instanceKey, type State } from './state.ts';
+import { dataOf, fromImage, fromSnapshot, stateOf, toImage, toSnapshot } from './state-data.ts';
 
 /** From this feature level on, all nodes take the time of a voter set from its entry. */
 const TIMED_VOTERS_LEVEL = 11;
-
-/** Format of the text that `snapshot` returns. */
-const FORMAT = 1;
 
 /**
  * The replicated state machine. It applies the committed commands of the log in order, so every node has the same
@@ -261,14 +258,18 @@ export class ClusterState {
 
   /** Plain data from which `fromImage` restores this state for the scheduler, without secrets and history. */
   image(): StateImage {
-    return imageOf(this.#state, this.facts());
+    return toImage(dataOf(this.#state, this.facts()));
   }
 
   /** Throws a `RangeError` if the data is no image. */
   static fromImage(image: StateImage): ClusterState {
+    return ClusterState.#holding(stateOf(fromImage(image)));
+  }
+
+  static #holding(held: State): ClusterState {
     const state = new ClusterState();
-    state.#state = stateOfImage(image);
-    state.#changed = state.index;
+    state.#state = held;
+    state.#changed = held.index;
     return state;
   }
 
@@ -420,64 +421,12 @@ export class ClusterState {
 
   /** The same text in parts, of the state as it is now. */
   beginSnapshot(): SnapshotText {
-    return new SnapshotText(this.#state.index, this.#coreText(), this.sections.save());
-  }
-
-  #coreText(): string {
-    const {
-      members,
-      leaving: leave_,
-      instances,
-      definitions,
-      orders,
-      sections,
-      ...rest
-    } = this.#state;
-    return canonicalJson({
-      format: FORMAT,
-      ...rest,
-      ...sections.saveReleased(),
-      members: sortedBy(members.values(), (member) => member.node),
-      leaving: sortedTexts(leave_),
-      instances: sortedEntries(instances),
-      definitions: sortedEntries(definitions),
-      orders: [...orders.values()],
-    });
+    const core = canonicalJson(toSnapshot(dataOf(this.#state, this.facts())));
+    return new SnapshotText(this.#state.index, core, this.sections.save());
   }
 
   /** Restores the state from the text of `snapshot`. Throws on a text of another format. */
   static restore(text: string): ClusterState {
-    const data = JSON.parse(text) as SnapshotData;
-    if (data.format !== FORMAT) {
-      throw new RangeError(`snapshot format ${data.format} is not ${FORMAT}`);
-    }
-    const { format: _, members, leaving: left, instances, definitions, orders, ...others } = data;
-    const state = new ClusterState();
-    const { sections } = state;
-    const rest = sections.load(others);
-    state.#state = {
-      ...emptyState(),
-      ...rest,
-      sections,
-      members: new Map(members.map((member) => [member.node, member])),
-      leaving: new Set(left),
-      instances: new Map(instances),
-      definitions: new Map(definitions),
-      orders: new Map(orders.map((item) => [item.id, item])),
-    };
-    state.#changed = state.index;
-    return state;
+    return ClusterState.#holding(stateOf(fromSnapshot(JSON.parse(text))));
   }
 }
-
-type MapName = 'members' | 'leaving' | 'instances' | 'definitions' | 'orders';
-
-type SnapshotData = Omit<State, MapName | 'sections'> & {
-  readonly format: number;
-  readonly sections?: Readonly<Record<string, SavedSection>>;
-  readonly members: readonly MemberStatus[];
-  readonly leaving: readonly NodeId[];
-  readonly instances: readonly [string, InstanceStatus][];
-  readonly definitions: readonly [string, PrimitiveConfig][];
-  readonly orders: readonly Order[];
-};

@@ -2,7 +2,6 @@ import { assert } from '../../base/assert.ts';
 import type { SectionCommand } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { applied, type Outcome, refused } from '../../model/outcome.ts';
-import type { StateImage } from '../../model/saved-state.ts';
 import { registry } from '../../sections/registry.ts';
 import type { Section, SectionEntry, SectionLeader } from '../../sections/section.ts';
 
@@ -128,28 +127,6 @@ export class SectionStates {
       this.#changed(held, saved[name]?.changed ?? 0);
     }
     return withoutReleased(data);
-  }
-
-  /** The part of sections in saved states and decisions: only what was always there. */
-  image(): StateImage {
-    const image = [...this.#held.values()].flatMap(({ section, state }) => {
-      const { key, image: form } = section.released ?? {};
-      if (key === undefined || form === undefined) return [];
-      const items = section.save(state);
-      return [[key, form === 'list' ? items : Object.fromEntries(items as [string, unknown][])]];
-    });
-    return Object.fromEntries(image);
-  }
-
-  /** As `load`. */
-  loadImage(image: StateImage): StateImage {
-    for (const { section, state } of this.#held.values()) {
-      const { key, image: form } = section.released ?? {};
-      const data = key === undefined || form === undefined ? undefined : image[key];
-      if (typeof data !== 'object' || data === null) continue;
-      section.load(state, form === 'list' ? (data as readonly unknown[]) : Object.entries(data));
-    }
-    return withoutReleased(image);
   }
 
   #restore(

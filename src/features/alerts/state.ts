@@ -8,7 +8,7 @@ export const alerts: Section<AlertStates, AlertProgress, AlertStatus, AlertNotif
   name: 'alerts',
   level: 1,
   requests: {},
-  released: { kinds: ['alert-progress'], key: 'alerts', image: 'list', isForScheduler: false },
+  released: { kinds: ['alert-progress'], key: 'alerts', isForScheduler: false },
 
   empty: () => ({ statuses: [] }),
   apply: progress,

@@ -22,4 +22,3 @@ interface CatalogQuestion {
   readonly kind: 'catalog';
   readonly after: number | undefined;
 }
-

@@ -43,4 +43,3 @@ interface RunWish {
 interface OutputWish extends RunWish {
   readonly part: number | undefined;
 }
-

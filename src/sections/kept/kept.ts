@@ -21,7 +21,7 @@ export const kept: Section<Kept, KeepAttribute, readonly [string, Values]> = {
   name: 'kept',
   level: 1,
   requests: {},
-  released: { kinds: ['keep-attribute'], key: 'kept', image: 'record', isForScheduler: true },
+  released: { kinds: ['keep-attribute'], key: 'kept', isForScheduler: true },
 
   empty: () => new Map(),
   apply,

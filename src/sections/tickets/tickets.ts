@@ -32,7 +32,7 @@ export const tickets: Section<Tickets, SetTicket, readonly [string, TicketStatus
       write: set,
     }),
   },
-  released: { kinds: ['ticket'], key: 'tickets', image: 'record', isForScheduler: true },
+  released: { kinds: ['ticket'], key: 'tickets', isForScheduler: true },
 
   empty: () => new Map(),
   apply,

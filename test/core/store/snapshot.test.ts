@@ -117,3 +117,53 @@ describe('the replicated state, over random commands', () => {
     expect(() => ClusterState.restore(text)).toThrow('snapshot format 9 is not 1');
   });
 });
+
+describe('the released formats of the state', () => {
+  function busy(): ClusterState {
+    const world = made();
+    const config = configOf(primitive('web'));
+    const ifVersion = world.state.configVersion;
+    world.apply({
+      kind: 'configure',
+      config,
+      ifVersion,
+      source: '# mine',
+      by: 'ann',
+      what: 'apply',
+    });
+    const web = instanceId('web');
+    for (const node of nodes) world.answer(world.order('probe', web, node), 7, 'done');
+    world.answer(world.order('start', web, alpha), 0, 'done');
+    world.apply({ kind: 'ticket', ticket: 'west', granted: true, standby: false, by: 'ann' });
+    world.apply({ kind: 'keep-attribute', node: alpha, name: 'rack', value: 'r1', by: 'ann' });
+    world.apply({ kind: 'token', id: 't1', secretHash: 'hash', untilMs: 9e12, by: 'ann' });
+    return world.state;
+  }
+
+  it('write maps as pairs in a snapshot, and as records in an image', () => {
+    const state = busy();
+    const snapshot = JSON.parse(state.snapshot());
+    expect(snapshot).toMatchObject({
+      definitions: [['web@alpha', { id: 'web' }]],
+      tickets: [['west', { granted: true }]],
+      kept: [['alpha', { rack: 'r1' }]],
+      tokens: [['t1', { secretHash: 'hash' }]],
+    });
+    const running = expect.objectContaining({ instance: 'web', node: 'alpha' });
+    expect(snapshot.instances).toContainEqual(['web@alpha', running]);
+    expect(state.image().instances).toContainEqual(running);
+    expect(state.image()).toMatchObject({
+      definitions: { 'web@alpha': { id: 'web' } },
+      tickets: { west: { granted: true } },
+      kept: { alpha: { rack: 'r1' } },
+    });
+  });
+
+  it('have all parts in an image, except the secrets and what is only for display', () => {
+    const state = busy();
+    const image = JSON.parse(JSON.stringify(state.image()));
+    const lacking = Object.keys(JSON.parse(state.snapshot())).filter((key) => !(key in image));
+    expect(lacking).toEqual(['configSource', 'events', 'format', 'revisions', 'secrets', 'tokens']);
+    expect(ClusterState.fromImage(image).image()).toEqual(image);
+  });
+});
