@@ -28,6 +28,7 @@ import {
 } from '../runtime/identity/node-file.ts';
 import { journal } from '../runtime/journal.ts';
 import { LoadMeter } from '../runtime/load-meter.ts';
+import { PairSecrets } from '../runtime/net/pair-secrets.ts';
 import { Streams } from '../runtime/net/streams.ts';
 import type { LoadedCredentials } from '../runtime/pki/node-credentials.ts';
 import { type ResourceEvent, Resources } from '../runtime/resources/resources.ts';
@@ -82,6 +83,7 @@ export class Agent {
   readonly #log: LogStore;
   readonly #streams: Streams;
   readonly #peerGate: PeerGate;
+  readonly #pairs: PairSecrets;
   readonly #peerRequests: PeerRequests;
   readonly #heart: HeartPort;
   readonly #resources: Resources;
@@ -170,6 +172,13 @@ export class Agent {
       voters: () => this.#voters(),
       feed: (answer) => this.#driver.feed(answer),
       ask: (request) => this.#ask(request),
+    });
+    this.#pairs = new PairSecrets({
+      node,
+      keyPem: options.credentials.keyPem,
+      stateDirectory: directories.state,
+      onNetwork: (network) => this.#heart.sendNetwork(network, this.#file.links),
+      onTrouble: (text) => journal('warning', `agent: ${text}`),
     });
     this.#streams = this.#makeStreams();
     this.#peerGate = this.#makePeerGate();
@@ -300,6 +309,7 @@ export class Agent {
       this.#control.close(),
       this.#commands.close(),
       this.#streams.close(),
+      this.#pairs.close(),
       this.#log.close(),
       this.#decisions.settled(),
       this.#peerRequests.audit.settled(),
@@ -347,6 +357,7 @@ export class Agent {
         if (message === undefined || this.#peerRequests.receive(from, message)) return;
         this.#driver.feed({ kind: 'message', from, message: message as PeerMessage });
       },
+      onCertificate: (peer, certificate) => this.#pairs.meet(peer, certificate),
       onUp: (peer) => {
         this.#refusals.accepted(peer);
         this.#driver.feed({ kind: 'stream', peer, up: true });
@@ -465,7 +476,7 @@ export class Agent {
         ...(fingerprint === undefined ? {} : { fingerprints: [fingerprint] }),
       })),
     );
-    this.#heart.sendNetwork(peers, secrets, this.#file.links);
+    this.#pairs.configure(peers, secrets);
   }
 
   #joined(): void {
@@ -477,8 +488,7 @@ export class Agent {
   #linksChanged(links: readonly MemberAddress[], linksAt: number): void {
     this.#file.linksChanged(links, linksAt);
     this.#streams.relink(links);
-    const { peers, secrets } = this.#membership;
-    this.#heart.sendNetwork(peers, secrets, links);
+    this.#heart.sendLinks(links);
     const list = links.map((link) => `${link.link}=${linkAddressText(link)}`).join(', ');
     journal('notice', `agent: this node now listens on ${list}`);
   }

@@ -1,9 +1,8 @@
 import type { AgentToHeart, HeldAddress } from '../core/membership/heart-protocol.ts';
-import type { PeerAddress } from '../core/node/node-io.ts';
 import type { ChannelFromAgent, ChannelToAgent } from '../heart/channel-messages.ts';
-import type { ClusterSecrets } from '../model/command.ts';
 import type { GateNumber } from '../model/gate-number.ts';
 import type { MemberAddress } from '../model/status.ts';
+import type { HeartNetwork } from '../runtime/net/heart-network.ts';
 import { LocalChannel } from '../runtime/net/local-channel.ts';
 import type { HeartAddresses } from '../runtime/resources/address-agent.ts';
 
@@ -12,6 +11,7 @@ export class HeartPort implements HeartAddresses {
   /** Requests about addresses that the heart has not answered. */
   readonly #asked = new Map<number, (error: string | undefined) => void>();
   #nextRequest = 1;
+  #network: HeartNetwork | undefined;
 
   constructor(onMessage: (message: ChannelToAgent) => void, onGone: () => void) {
     this.#channel = LocalChannel.toHeart({
@@ -28,12 +28,14 @@ export class HeartPort implements HeartAddresses {
   }
 
   /** Before `configure`: the sockets must know the peers of whom the machine hears. */
-  sendNetwork(
-    peers: readonly PeerAddress[],
-    secrets: ClusterSecrets,
-    links: readonly MemberAddress[],
-  ): void {
-    this.#channel.send({ kind: 'network', peers, secrets, links });
+  sendNetwork(network: HeartNetwork, links: readonly MemberAddress[]): void {
+    this.#network = network;
+    this.#channel.send({ kind: 'network', ...network, links });
+  }
+
+  /** This node listens on other addresses. Before the first network they wait for that. */
+  sendLinks(links: readonly MemberAddress[]): void {
+    if (this.#network !== undefined) this.sendNetwork(this.#network, links);
   }
 
   setAddress(held: HeldAddress, gate: GateNumber): Promise<string | undefined> {

@@ -1,19 +1,16 @@
 import type { AgentToHeart, HeartToAgent } from '../core/membership/heart-protocol.ts';
-import type { PeerAddress } from '../core/node/node-io.ts';
-import type { ClusterSecrets } from '../model/command.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { MemberAddress } from '../model/status.ts';
+import type { HeartNetwork } from '../runtime/net/heart-network.ts';
 
 /** What travels on the channel from the agent: for the heart's machine, or for its sockets. */
 export type ChannelFromAgent =
   | { readonly kind: 'machine'; readonly message: AgentToHeart }
-  | {
+  | (HeartNetwork & {
       readonly kind: 'network';
-      readonly peers: readonly PeerAddress[];
-      readonly secrets: ClusterSecrets;
       /** Where this node listens. */
       readonly links: readonly MemberAddress[];
-    };
+    });
 
 export type ChannelToAgent =
   | HeartToAgent

@@ -15,8 +15,8 @@ import { describeProcess } from '../runtime/gate/proc.ts';
 import type { NodeFile } from '../runtime/identity/node-file.ts';
 import { journal } from '../runtime/journal.ts';
 import type { LocalLink } from '../runtime/net/datagram-link.ts';
-import { datagramKey } from '../runtime/net/datagram-seal.ts';
 import { Datagrams } from '../runtime/net/datagrams.ts';
+import { datagramConfiguration, type HeartNetwork } from '../runtime/net/heart-network.ts';
 import { AlarmClock } from '../runtime/time/alarm-clock.ts';
 import { AgentProcess } from './agent-process.ts';
 import type { ChannelFromAgent } from './channel-messages.ts';
@@ -26,15 +26,13 @@ import { exitConfig } from './exit-config.ts';
 import { FormerAgent } from './former-agent.ts';
 import { HeartMemoryFile } from './heart-memory.ts';
 import { heartNoteText } from './heart-note-text.ts';
-import { type Network, NetworkMemory } from './network-memory.ts';
+import { NetworkMemory } from './network-memory.ts';
 import type { NodeWatchdog } from './node-watchdog.ts';
 import { OutageNotices } from './outage-notices.ts';
 import { inRealTime } from './real-time.ts';
 import { takeRestartMark } from './restart-mark.ts';
 import { endRun, raiseRun } from './run-number.ts';
 
-/** Time for which older keys are accepted: a member that gets the new one later receives it by its streams. */
-const formerKeysMs = 60_000;
 /** EX_TEMPFAIL of sysexits: the unit starts again. */
 const exitAgain = 75;
 const copyNoticeMs = 10_000;
@@ -86,7 +84,6 @@ export class HeartProcess {
   #isEnding = false;
   /** Something could not be stopped in time. */
   #resets = false;
-  #formerKeys: NodeJS.Timeout | undefined;
   #agentTimer: NodeJS.Timeout | undefined;
   #copyTimer: NodeJS.Timeout | undefined;
   #copyNotice: NodeJS.Timeout | undefined;
@@ -151,8 +148,9 @@ export class HeartProcess {
     // Only now: the ports are ours, so no other heart is there whose agent it could be.
     if (this.#formerAgent.end()) journal('notice', 'heart: stopped the agent of the previous run');
     this.#addresses.start();
-    const { seeds, secrets } = this.#options.node;
-    this.#configureNetwork(this.#network.load() ?? { peers: seeds, secrets });
+    // After a boot the heart waits for its agent: the key in node.json may have been replaced since the join.
+    const network = this.#network.load();
+    if (network !== undefined) this.#configureNetwork(network);
     this.#driver.feed({ kind: 'wake' });
     this.#outages.open();
   }
@@ -226,7 +224,6 @@ export class HeartProcess {
     clearTimeout(this.#agentTimer);
     clearTimeout(this.#copyTimer);
     clearInterval(this.#copyNotice);
-    clearTimeout(this.#formerKeys);
     this.#deferredWrites.close();
     this.#outages.close();
     this.#driver.stop();
@@ -307,19 +304,8 @@ export class HeartProcess {
     if (message.kind === 'applied' && message.index >= this.#floor) this.#options.onServing();
   }
 
-  #configureNetwork({ peers, secrets }: Network): void {
-    const { clusterId } = this.#options.node;
-    const [key, ...alsoAccepted] = secrets.datagramKeys.map(({ generation, secretBase64 }) =>
-      datagramKey(clusterId, generation, Buffer.from(secretBase64, 'base64')),
-    );
-    if (key === undefined) return;
-    this.#datagrams.configure({ peers, key, alsoAccepted });
-    clearTimeout(this.#formerKeys);
-    if (alsoAccepted.length === 0) return;
-    // A node that was removed knows them: they only bridge the time in which the others learn the new one.
-    this.#formerKeys = setTimeout(() => {
-      this.#datagrams.configure({ peers, key, alsoAccepted: [] });
-    }, formerKeysMs);
+  #configureNetwork(network: HeartNetwork): void {
+    this.#datagrams.configure(datagramConfiguration(this.#options.node.clusterId, network));
   }
 
   #perform(effect: HeartEffect): void {

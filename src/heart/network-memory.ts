@@ -1,17 +1,10 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { PeerAddress } from '../core/node/node-io.ts';
-import type { ClusterSecrets } from '../model/command.ts';
-
-/** Whom the heart exchanges packets with, and the keys of these. */
-export interface Network {
-  readonly peers: readonly PeerAddress[];
-  readonly secrets: ClusterSecrets;
-}
+import type { HeartNetwork } from '../runtime/net/heart-network.ts';
 
 /**
  * The network that the agent reported last, for the next heart of this boot: it needs answers long before its agent
- * is there, or the lease would end in every restart. The file node.json knows only what was true at the join.
+ * is there, or the lease would end in every restart.
  */
 export class NetworkMemory {
   readonly #path: string;
@@ -23,11 +16,11 @@ export class NetworkMemory {
     this.#clusterId = clusterId;
   }
 
-  load(): Network | undefined {
+  load(): HeartNetwork | undefined {
     try {
       const { clusterId, network } = JSON.parse(readFileSync(this.#path, 'utf8')) as {
         readonly clusterId: string;
-        readonly network: Network;
+        readonly network: HeartNetwork;
       };
       return clusterId === this.#clusterId ? network : undefined;
     } catch {
@@ -36,7 +29,7 @@ export class NetworkMemory {
   }
 
   /** For root only: it has the keys. */
-  store(network: Network): void {
+  store(network: HeartNetwork): void {
     const text = JSON.stringify({ clusterId: this.#clusterId, network });
     if (text === this.#stored) return;
     this.#stored = text;

@@ -10,6 +10,9 @@ const reserved = 32;
 /** 2026-01-01: leaves room in 32 bits for long. */
 const epochSeconds = 1_767_225_600;
 
+/** No node reaches this number by its clock and its restarts. */
+const plausibleRunMax = 3 * 2 ** 30;
+
 /** What the run directory (memory, no disk) says of the last run of this boot. */
 interface LastRun {
   readonly boot: string;
@@ -56,10 +59,14 @@ function runByClock(): number {
   return seconds < 2 ** 31 ? seconds : 0;
 }
 
-/** Another machine used this number in the name of this node: the next run takes a higher one. */
+/**
+ * Another machine used this number in the name of this node: the next run takes a higher one. A peer reports the number, and
+ * must not be able to use up the 32 bits.
+ */
 export function raiseRun(runDirectory: string, run: number): void {
   const last = readLast(runDirectory);
-  if (last !== undefined && last.run < run) writeLast(runDirectory, { ...last, run });
+  if (last !== undefined && last.run < run && run <= plausibleRunMax)
+    writeLast(runDirectory, { ...last, run });
 }
 
 /** This run ends on request: the next one must not assume a crash. */

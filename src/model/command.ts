@@ -363,6 +363,6 @@ export type NewOrder = Pick<
 
 /** Secrets that only members know. */
 export interface ClusterSecrets {
-  /** Keys that seal datagrams, newest first; the second is accepted during a rotation. */
+  /** Keys that seal datagrams below feature level 11, newest first. Only older versions use the second. */
   readonly datagramKeys: readonly { readonly generation: number; readonly secretBase64: string }[];
 }

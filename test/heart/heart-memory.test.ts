@@ -8,7 +8,7 @@ import { instant } from '../../src/base/instant.ts';
 import type { HeartMemory } from '../../src/core/membership/heart-machine.ts';
 import { FormerAgent } from '../../src/heart/former-agent.ts';
 import { HeartMemoryFile } from '../../src/heart/heart-memory.ts';
-import { endRun, nextRun } from '../../src/heart/run-number.ts';
+import { endRun, nextRun, raiseRun } from '../../src/heart/run-number.ts';
 import { holdAlone } from '../../src/heart/sole-heart.ts';
 import { AlreadyRunning, isShortage, startProblem } from '../../src/heart/start-problem.ts';
 import type { NodeDirectories } from '../../src/model/node-directories.ts';
@@ -107,6 +107,14 @@ describe('the number of a run', () => {
     const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.UTC(2200, 0));
     onTestFinished(() => clock.mockRestore());
     expect(nextRun(directories()).run).toBeLessThan(2 ** 31);
+  });
+
+  it('passes that of a copy, unless a peer names one that would use up the 32 bits', () => {
+    nextRun(directories());
+    raiseRun(join(directory, 'run'), 2 ** 31);
+    expect(nextRun(directories()).run).toBe(2 ** 31 + 1);
+    raiseRun(join(directory, 'run'), 2 ** 32 - 1);
+    expect(nextRun(directories()).run).toBe(2 ** 31 + 2);
   });
 
   it('tells of a run that crashed, and of none that ended in order', () => {

@@ -2,11 +2,12 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type Network, NetworkMemory } from '../../src/heart/network-memory.ts';
+import { NetworkMemory } from '../../src/heart/network-memory.ts';
 import { nodeId } from '../../src/model/ids.ts';
+import type { HeartNetwork } from '../../src/runtime/net/heart-network.ts';
 
-const network: Network = {
-  peers: [{ node: nodeId('bravo'), number: 2, addresses: [] }],
+const network: HeartNetwork = {
+  peers: [{ node: nodeId('bravo'), number: 2, addresses: [], pairSecretBase64: 'cGFpcg==' }],
   secrets: { datagramKeys: [{ generation: 1, secretBase64: 'c2VjcmV0' }] },
 };
 let directory: string;

@@ -34,6 +34,7 @@ export async function createLoopbackCluster(
   name: string,
   port: number,
   options: Partial<ClusterOptions> = {},
+  level: number = FEATURE_LEVEL,
 ): Promise<LoopbackCluster> {
   const clusterId = randomUUID();
   const authority = await createAuthority(clusterId);
@@ -57,7 +58,14 @@ export async function createLoopbackCluster(
     addresses: links[at] ?? [],
     fingerprint: fingerprint(certificates[at]?.certificatePem ?? ''),
   }));
-  const data = initialState({ ...defaultOptions, ...options }, name, clusterId, secrets, seeds);
+  const data = initialState(
+    { ...defaultOptions, ...options },
+    name,
+    clusterId,
+    secrets,
+    seeds,
+    level,
+  );
   for (const [at, place] of places.entries()) {
     const node = names[at];
     const own = certificates[at];
@@ -89,6 +97,7 @@ function initialState(
     readonly addresses: readonly MemberAddress[];
     readonly fingerprint: string;
   }[],
+  level: number,
 ): string {
   const state = new ClusterState();
   const atMs = Date.now();
@@ -100,7 +109,7 @@ function initialState(
     rules: [],
   };
   const first = { clusterId, config, source: undefined, secrets, node: nodeId('a') };
-  state.apply({ kind: 'bootstrap', ...first, level: FEATURE_LEVEL, atMs }, 1);
+  state.apply({ kind: 'bootstrap', ...first, level, atMs }, 1);
   members.forEach((member, at) => {
     state.apply({ kind: 'add-node', ...member, tokenId: undefined, atMs }, at + 2);
   });

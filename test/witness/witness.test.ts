@@ -1,16 +1,17 @@
 import { createSocket } from 'node:dgram';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ClusterVoter } from '../../src/features/witness/process/cluster-voter.ts';
+import { ClusterVoter, type VoterEnd } from '../../src/features/witness/process/cluster-voter.ts';
 import { withFreePorts } from '../../src/features/witness/process/free-ports.ts';
 import { Witness } from '../../src/features/witness/process/witness.ts';
 import type { ClusterReport } from '../../src/features/witness/process/witness-protocol.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { NodeDirectories } from '../../src/model/node-directories.ts';
+import { sendAsCopy } from './impostor.ts';
 import { createLoopbackCluster, type LoopbackCluster } from './loopback-cluster.ts';
 
 /** Long enough for a busy machine: the tests are about what happens, not about when. */
@@ -66,25 +67,28 @@ async function freePorts(): Promise<number> {
   }
 }
 
-async function cluster(name: string): Promise<LoopbackCluster> {
-  return createLoopbackCluster(directory, witnessPlace(name), name, await freePorts(), calm);
+async function cluster(name: string, level?: number): Promise<LoopbackCluster> {
+  return createLoopbackCluster(directory, witnessPlace(name), name, await freePorts(), calm, level);
 }
 
-async function startNode(directories: NodeDirectories): Promise<ClusterVoter> {
+async function startNode(
+  directories: NodeDirectories,
+  onEnd: (end: VoterEnd) => void = () => {},
+): Promise<ClusterVoter> {
   const node = await ClusterVoter.start({
     directories,
     hasRole: () => true,
     isSharedWitness: false,
     report: () => {},
-    onEnd: () => {},
+    onEnd,
   });
   nodes.push(node);
   return node;
 }
 
-async function until(what: string, isSo: () => boolean): Promise<void> {
+async function until(what: string, isSo: () => boolean | Promise<boolean>): Promise<void> {
   const end = performance.now() + waitMs;
-  while (!isSo()) {
+  while (!(await isSo())) {
     if (performance.now() > end) expect.fail(`not within ${waitMs} ms: ${what}`);
     await pause(50);
   }
@@ -117,7 +121,7 @@ describe('shared witness', { timeout: 4 * waitMs }, () => {
 
   it('remains a member of its clusters when it restarts', async () => {
     const shop = await cluster('shop');
-    const [first] = await Promise.all(shop.nodes.map(startNode));
+    const [first] = await Promise.all(shop.nodes.map((place) => startNode(place)));
     await witness.start();
     await untilServed('shop', first);
     const member = (): unknown => {
@@ -135,7 +139,7 @@ describe('shared witness', { timeout: 4 * waitMs }, () => {
   it('serves the others when the files of one cluster are damaged', async () => {
     const [shop] = [await cluster('shop'), await cluster('bank')];
     rmSync(join(witnessPlace('bank').state, 'log'), { recursive: true });
-    await Promise.all(shop.nodes.map(startNode));
+    await Promise.all(shop.nodes.map((place) => startNode(place)));
     await witness.start();
     await until('shop has its witness', isVoting('shop'));
     const broken = witness.list().find(({ id }) => id === 'bank');
@@ -145,7 +149,7 @@ describe('shared witness', { timeout: 4 * waitMs }, () => {
 
   it('closes the ports of a cluster that floods it, and serves the others', async () => {
     const [shop] = [await cluster('shop'), await cluster('bank')];
-    await Promise.all(shop.nodes.map(startNode));
+    await Promise.all(shop.nodes.map((place) => startNode(place)));
     await witness.start();
     await untilServed('shop', nodes[0]);
     const incarnation = nodes[0]?.state.member(nodeId('w'))?.incarnation;
@@ -168,5 +172,59 @@ describe('shared witness', { timeout: 4 * waitMs }, () => {
     expect(await witness.leave('shop')).toBe(true);
     expect(await witness.leave('shop')).toBe(false);
     expect(readdirSync(join(directory, 'witness'))).toEqual(['bank']);
+  });
+});
+
+/** The condition that each of these members receives the heartbeats of this number of peers. */
+function hearing(members: readonly ClusterVoter[], count: number): () => Promise<boolean> {
+  return async () => {
+    const answers = await Promise.all(members.map((member) => member.ask({ kind: 'status' })));
+    return answers.every(
+      (answer) =>
+        answer.kind === 'status' &&
+        answer.status.peers.filter(({ heard }) => heard).length === count,
+    );
+  };
+}
+
+describe('keys of the heartbeats', { timeout: 4 * waitMs }, () => {
+  it('become those of pairs at feature level 11, also for a member that is off then', async () => {
+    const shop = await cluster('shop', 10);
+    const ends: string[] = [];
+    const start = (place: NodeDirectories): Promise<ClusterVoter> =>
+      startNode(place, (end) => ends.push(end.kind === 'failed' ? end.reason : end.kind));
+    const [a, b, w] = await Promise.all([...shop.nodes, shop.witness].map(start));
+    if (a === undefined || b === undefined || w === undefined) throw new Error('three members');
+    const hasJoined = (): boolean =>
+      a.state.members().every(({ presence }) => presence === 'joined');
+    await until('all have joined', hasJoined);
+    await until('they hear each other', hearing([a, b, w], 2));
+    const incarnations = (): unknown =>
+      [a, b].map(({ node }) => a.state.member(node.node)?.incarnation);
+    const before = incarnations();
+
+    // Each member can speak for another one while they share a key: this one is made to end.
+    await sendAsCopy(b.node, w.node, 1);
+    await until('the witness has ended', () => ends.length === 1);
+    expect(ends).toEqual(['another machine sends as w: a copy of it?']);
+    await w.close();
+    await until('the level is raised', async () => {
+      await a.ask({ kind: 'raise-level', by: 'test' });
+      return a.state.level >= 11 && b.state.level >= 11;
+    });
+
+    rmSync(shop.witness.run, { recursive: true }); // A reboot.
+    mkdirSync(shop.witness.run);
+    const again = await start(shop.witness);
+    await until('the witness is back', () => again.state.level >= 11 && again.isVoting);
+    await until('they hear each other again', hearing([a, b, again], 2));
+    for (const to of [a, again]) await sendAsCopy(b.node, to.node, 2);
+    // The datagrams arrived before this change was asked for.
+    await until('a change is committed', async () => {
+      const answer = await again.ask({ kind: 'raise-level', by: 'test' });
+      return answer.kind === 'done';
+    });
+    expect(ends).toHaveLength(1);
+    expect(incarnations()).toEqual(before);
   });
 });

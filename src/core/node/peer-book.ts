@@ -6,6 +6,9 @@ import type { NodeStart, PeerAddress } from './node-io.ts';
 
 type Known = Pick<NodeStart, 'seeds' | 'secrets' | 'moved'>;
 
+/** The feature level from which on each pair of members has a key of its own, and none is shared (ADR 70). */
+const PAIR_KEYS_LEVEL = 11;
+
 /** The nodes of the cluster and their addresses: as this node got them with its admission, then as the log says. */
 export class PeerBook {
   readonly #start: Known;
@@ -24,7 +27,8 @@ export class PeerBook {
     const { state } = context;
     const isKnown = state.index > 0 && isAdmitted;
     const known = isKnown ? state.members() : this.#start.seeds;
-    const secrets = isKnown ? state.secrets : this.#start.secrets;
+    const shared = isKnown ? state.secrets : this.#start.secrets;
+    const secrets = state.level >= PAIR_KEYS_LEVEL ? { datagramKeys: [] } : shared;
     const peers = known.map((member) => ({
       node: member.node,
       number: member.number,

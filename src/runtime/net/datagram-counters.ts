@@ -4,7 +4,7 @@ export interface DatagramCounters {
   received: number;
   /** The kernel refused to send: address or route gone, cable down. Trouble of that path only. */
   sendFailed: number;
-  /** Not sent: the link's socket is not bound, or its queue is full. */
+  /** Not sent: the link's socket is not bound, its queue is full, or the peer has no key yet. */
   notSent: number;
   /** A link's socket could not be bound to its address, or broke. */
   bindFailed: number;
@@ -13,6 +13,8 @@ export interface DatagramCounters {
   dropForeignCluster: number;
   /** Sealed with a generation that is not accepted (any more). */
   dropUnknownKey: number;
+  /** Sealed with a replaced key, and from a newer run than the one that is heard. */
+  dropReplacedKey: number;
   /** Addressed to another node. */
   dropMisaddressed: number;
   /** Came over another link than it was sealed for. */
@@ -23,7 +25,7 @@ export interface DatagramCounters {
   dropOldRun: number;
   /** Seen before, or too far behind. */
   dropReplayed: number;
-  /** The seal does not fit. */
+  /** The seal does not fit, or the packet names another run than the header. */
   dropForged: number;
   /** Genuine, but its content is no packet: another version of this program, or a bug. */
   dropUndecodable: number;
@@ -39,6 +41,7 @@ export function noDatagrams(): DatagramCounters {
     dropMalformed: 0,
     dropForeignCluster: 0,
     dropUnknownKey: 0,
+    dropReplacedKey: 0,
     dropMisaddressed: 0,
     dropWrongLink: 0,
     dropUnknownSender: 0,

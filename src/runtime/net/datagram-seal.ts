@@ -14,7 +14,7 @@ import { assert } from '../../base/assert.ts';
  *   magic 2 | version 1 | link 1 | cluster tag 4 | generation 2 | receiver 2 | sender 2 | run 4 | counter 6
  *
  * Its last 12 bytes (sender, run, counter) are the nonce: a run never comes back, and the counter grows with every
- * datagram of a run whatever its link and receiver, so that no nonce is used twice under one key.
+ * datagram of a run whatever its link and receiver, so that no nonce is used twice under one key. The generation names the key.
  */
 
 const magic = 0x4846;
@@ -30,9 +30,12 @@ export const sealBytes: number = headerBytes + tagBytes;
 /** Larger datagrams are neither sent nor read: they would not fit the smallest MTU of IPv6. */
 export const datagramBytesMax = 1232;
 
-/** One generation of the cluster's datagram secret; a new one comes whenever a node is removed. */
+/** The generation of a key that only two members know. Those of the shared key begin with 1. */
+export const pairGeneration = 0;
+
+/** The key of a pair, or a generation of the key that all members share below feature level 11. */
 export interface DatagramKey {
-  /** 0 … 65535, grows with every rotation. */
+  /** 0 … 65535. That of the shared key grows whenever a node is removed. */
   readonly generation: number;
   readonly key: KeyObject;
 }

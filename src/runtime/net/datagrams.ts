@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { assert, defined } from '../../base/assert.ts';
+import { assert } from '../../base/assert.ts';
 import type { Packet } from '../../core/membership/packet.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
 import { type DatagramCounters, noDatagrams } from './datagram-counters.ts';
@@ -17,8 +17,8 @@ import {
 } from './datagram-seal.ts';
 import { NodeNumbers } from './node-numbers.ts';
 import { decodePacket, encodePacket, packetBytesMax } from './packet-codec.ts';
+import { type PeerKey, PeerKeys } from './peer-keys.ts';
 import { PortError } from './port-error.ts';
-import { ReplayWindow } from './replay-window.ts';
 
 /** Another node and where its heart listens, per link. */
 export interface DatagramPeer {
@@ -31,15 +31,15 @@ export interface DatagramPeer {
     readonly host: string;
     readonly port: number;
   }[];
+  /** The key that only this node and the peer know; undefined until they were connected once. */
+  readonly key?: DatagramKey | undefined;
 }
 
 /** The members with their keys; replaced as a whole while running. */
 export interface DatagramConfiguration {
   readonly peers: readonly DatagramPeer[];
-  /** The key for outgoing datagrams. */
-  readonly key: DatagramKey;
-  /** Opened as well, during a rotation: the one before, or the one to come. */
-  readonly alsoAccepted: readonly DatagramKey[];
+  /** The key of all members; undefined in a cluster that has only keys of pairs. */
+  readonly sharedKey: DatagramKey | undefined;
 }
 
 export interface DatagramsSettings {
@@ -66,13 +66,16 @@ const copyCheckMs = 1000;
 const counterMax = 0xffff_ffff_ffff;
 const runMax = 0xffff_ffff;
 
+/** The reason why a datagram was not accepted. */
+type Drop = Extract<keyof DatagramCounters, `drop${string}`>;
+
 interface Destination {
   readonly link: DatagramLink;
   readonly host: string;
   readonly port: number;
 }
 
-/** The memory of a peer: its addresses, and the counters that it must not repeat. */
+/** The memory of a peer: its addresses, its run and its keys. */
 interface PeerState {
   readonly node: NodeId;
   readonly number: number;
@@ -81,8 +84,7 @@ interface PeerState {
   run: number;
   runSince: number;
   copyCheckedAt: number;
-  /** One per link number. */
-  readonly windows: Map<number, ReplayWindow>;
+  readonly keys: PeerKeys;
 }
 
 /** Sends and receives sealed heart packets on all links. What cannot be sent or is not genuine is counted, no more. */
@@ -102,8 +104,6 @@ export class Datagrams {
   #numbers: NodeNumbers;
   #byName = new Map<NodeId, PeerState>();
   #byNumber = new Map<number, PeerState>();
-  #key: DatagramKey | undefined;
-  #accepted: readonly DatagramKey[] = [];
 
   constructor(settings: DatagramsSettings) {
     const { run, number, links } = settings;
@@ -158,7 +158,7 @@ export class Datagrams {
     this.#former.set(link, setTimeout(end, isWanted ? 0 : formerLinksMs));
   }
 
-  /** The known runs and counters of peers that stay are kept. */
+  /** The known runs and counters of peers that stay are kept, and their replaced keys for a while. */
   configure(configuration: DatagramConfiguration): void {
     this.#configuration = configuration;
     const { self, number } = this.#settings;
@@ -168,33 +168,35 @@ export class Datagrams {
       [self, number],
       ...peers.map((peer): [NodeId, number] => [peer.node, peer.number]),
     ]);
-    const states = peers.map((peer) => this.#stateOf(peer));
+    const states = peers.map((peer) => this.#stateOf(peer, configuration.sharedKey));
     this.#byName = new Map(states.map((state) => [state.node, state]));
     this.#byNumber = new Map(states.map((state) => [state.number, state]));
-    this.#key = configuration.key;
-    this.#accepted = [configuration.key, ...configuration.alsoAccepted];
   }
 
   /** Seals a packet and hands it to the kernel. Whatever hinders that is counted. */
   send(to: NodeId, link: LinkId, packet: Packet): void {
     const peer = this.#byName.get(to);
     const destination = peer?.destinations.get(link);
-    const key = this.#key;
-    const datagram = destination?.link.buffer();
-    if (!peer || !destination || !key || !datagram) {
-      if (!destination) this.#counters.notSent += 1;
+    const keys = peer?.keys.sealing(performance.now()) ?? [];
+    if (!peer || !destination || keys.length === 0) {
+      this.#counters.notSent += 1;
       return;
     }
     const header = this.#outgoing;
     header.counter += 1;
     assert(header.counter <= counterMax, 'datagram counter is used up');
     header.link = destination.link.local.number;
-    header.generation = key.generation;
     header.receiver = peer.number;
-    writeHeader(header, datagram);
-    const plainBytes = encodePacket(packet, this.#numbers, this.#plain, 0);
-    const length = seal(key.key, this.#plain.subarray(0, plainBytes), datagram);
-    destination.link.send(datagram, length, destination.host, destination.port);
+    const plain = this.#plain.subarray(0, encodePacket(packet, this.#numbers, this.#plain, 0));
+    // Both copies have one counter, so an older version that accepts both keys takes the packet once.
+    for (const { key } of keys) {
+      const datagram = destination.link.buffer();
+      if (datagram === undefined) return;
+      header.generation = key.generation;
+      writeHeader(header, datagram);
+      const length = seal(key.key, plain, datagram);
+      destination.link.send(datagram, length, destination.host, destination.port);
+    }
   }
 
   counters(): Readonly<DatagramCounters> {
@@ -213,7 +215,7 @@ export class Datagrams {
     await Promise.all(all.map((link) => link.close()));
   }
 
-  #stateOf(peer: DatagramPeer): PeerState {
+  #stateOf(peer: DatagramPeer, sharedKey: DatagramKey | undefined): PeerState {
     const destinations = new Map<LinkId, Destination>();
     for (const { link: id, host, port } of peer.addresses) {
       const link = this.#links.find(({ local }) => local.link === id);
@@ -221,6 +223,8 @@ export class Datagrams {
     }
     const known = this.#byNumber.get(peer.number);
     const kept = known?.node === peer.node ? known : undefined;
+    const keys = kept?.keys ?? new PeerKeys();
+    keys.configure(sharedKey, peer.key, performance.now());
     return {
       node: peer.node,
       number: peer.number,
@@ -228,7 +232,7 @@ export class Datagrams {
       run: kept?.run ?? 0,
       runSince: kept?.runSince ?? 0,
       copyCheckedAt: kept?.copyCheckedAt ?? 0,
-      windows: kept?.windows ?? new Map(),
+      keys,
     };
   }
 
@@ -249,53 +253,59 @@ export class Datagrams {
   }
 
   #open(datagram: Buffer, header: DatagramHeader, link: LocalLink): void {
-    const counters = this.#counters;
-    const key = this.#accepted.find(({ generation }) => generation === header.generation);
-    if (key === undefined) {
-      counters.dropUnknownKey += 1;
-      return;
-    }
     const peer = this.#byNumber.get(header.sender);
     if (peer === undefined) {
-      counters.dropUnknownSender += 1;
+      this.#counters.dropUnknownSender += 1;
       return;
     }
-    if (header.run < peer.run) {
-      counters.dropOldRun += 1;
-      this.#checkCopy(peer, key, datagram);
-      return;
-    }
-    const window = windowOf(peer, link.number);
-    if (header.run === peer.run && !window.admits(header.counter)) {
-      counters.dropReplayed += 1;
-      return;
-    }
-    const plain = open(key.key, datagram);
-    if (plain === undefined) {
-      counters.dropForged += 1;
-      return;
-    }
-    if (header.run > peer.run) beginRun(peer, header.run);
-    window.mark(header.counter);
-    this.#deliver(peer.node, link.link, plain);
-  }
-
-  /** A run that goes on after the next one has begun is another machine, if the datagram is genuine. */
-  #checkCopy(peer: PeerState, key: DatagramKey, datagram: Buffer): void {
     const now = performance.now();
-    if (now - peer.runSince < lateMs || now - peer.copyCheckedAt < copyCheckMs) return;
-    peer.copyCheckedAt = now;
-    if (open(key.key, datagram) !== undefined) this.#settings.onCopy?.(peer.node);
-  }
-
-  #deliver(from: NodeId, link: LinkId, plain: Buffer): void {
-    const packet = decodePacket(plain, this.#numbers);
-    if (typeof packet === 'string') {
-      this.#counters.dropUndecodable += 1;
+    let outcome: Packet | Drop = 'dropUnknownKey';
+    // Two keys have one generation when the certificate of a member has changed.
+    for (const key of peer.keys.opening(now)) {
+      if (key.key.generation !== header.generation) continue;
+      outcome = this.#openWith(key, peer, datagram, now);
+      if (typeof outcome !== 'string') break;
+    }
+    if (typeof outcome === 'string') {
+      this.#counters[outcome] += 1;
       return;
     }
     this.#counters.received += 1;
-    this.#settings.onPacket(from, link, packet);
+    this.#settings.onPacket(peer.node, link.link, outcome);
+  }
+
+  /** Only a genuine datagram changes what is known of the peer. */
+  #openWith(key: PeerKey, peer: PeerState, datagram: Buffer, now: number): Packet | Drop {
+    const { run, link, counter } = this.#incoming;
+    const isReplaced = peer.keys.isReplaced(key);
+    if (run < peer.run) {
+      if (!isReplaced) this.#checkCopy(peer, key.key, datagram, now);
+      return 'dropOldRun';
+    }
+    if (run > peer.run && isReplaced) return 'dropReplacedKey';
+    const window = key.window(link);
+    if (run === peer.run && !window.admits(counter)) return 'dropReplayed';
+    const plain = open(key.key.key, datagram);
+    if (plain === undefined) return 'dropForged';
+    const packet = decodePacket(plain, this.#numbers);
+    if (typeof packet === 'string') return 'dropUndecodable';
+    // The heart takes the run from the packet.
+    if (run !== (packet.kind === 'ack' ? packet.voterRun : packet.run)) return 'dropForged';
+    if (run > peer.run) {
+      peer.run = run;
+      peer.runSince = now;
+      peer.keys.reset();
+    }
+    window.mark(counter);
+    peer.keys.heard(key, now);
+    return packet;
+  }
+
+  /** A run that goes on after the next one has begun is another machine, if the datagram is genuine. */
+  #checkCopy(peer: PeerState, key: DatagramKey, datagram: Buffer, now: number): void {
+    if (now - peer.runSince < lateMs || now - peer.copyCheckedAt < copyCheckMs) return;
+    peer.copyCheckedAt = now;
+    if (open(key.key, datagram) !== undefined) this.#settings.onCopy?.(peer.node);
   }
 }
 
@@ -311,16 +321,4 @@ const emptyHeader: DatagramHeader = {
 
 function isSame(a: LocalLink, b: LocalLink): boolean {
   return a.link === b.link && a.number === b.number && a.host === b.host && a.port === b.port;
-}
-
-function windowOf(peer: PeerState, link: number): ReplayWindow {
-  if (!peer.windows.has(link)) peer.windows.set(link, new ReplayWindow());
-  return defined(peer.windows.get(link), 'replay window');
-}
-
-/** Only a genuine datagram may begin a run. */
-function beginRun(peer: PeerState, run: number): void {
-  peer.run = run;
-  peer.runSince = performance.now();
-  for (const window of peer.windows.values()) window.reset();
 }

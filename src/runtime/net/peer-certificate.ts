@@ -15,7 +15,12 @@ export interface CertificateRules {
 
 /** The node at the other end, or why it is refused. */
 export type CertificateVerdict =
-  | { readonly kind: 'accepted'; readonly node: NodeId; readonly fingerprint: string }
+  | {
+      readonly kind: 'accepted';
+      readonly node: NodeId;
+      readonly fingerprint: string;
+      readonly certificate: X509Certificate;
+    }
   | {
       readonly kind: 'refused';
       readonly refusal: StreamRefusal;
@@ -51,7 +56,7 @@ export function judgeCertificate(
   if (rules.expected !== undefined && identity.node !== rules.expected) {
     return refuse('wrong-peer', claimed);
   }
-  return { kind: 'accepted', node: identity.node, fingerprint };
+  return { kind: 'accepted', node: identity.node, fingerprint, certificate };
 }
 
 /** Whether a certificate is (still) one of those that count for a member. */
@@ -59,7 +64,8 @@ export function counts(fingerprint: string, member: StreamMember): boolean {
   return member.fingerprints === undefined || member.fingerprints.includes(fingerprint);
 }
 
-function fingerprintOf(certificate: X509Certificate): string {
+/** SHA-256 of a certificate, as the replicated state has it. */
+export function fingerprintOf(certificate: X509Certificate): string {
   return certificate.fingerprint256.replaceAll(':', '').toLowerCase();
 }
 

@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto';
 import type { LinkId, NodeId } from '../../model/ids.ts';
 import type { NodeCredentials } from '../pki/node-credentials.ts';
 
@@ -151,6 +152,8 @@ export interface StreamCallbacks {
    * Undefined: it went without a request that could be read. Without this callback only members may connect.
    */
   readonly onJoin?: (request: unknown, host: string, answer: (reply: unknown) => void) => void;
+  /** A member has proven that it has the key of this certificate. Repeated with each connection. */
+  readonly onCertificate?: (peer: NodeId, certificate: X509Certificate) => void;
   /** The host of a member refuses connections: its process has ended. Repeated with each attempt. */
   readonly onGone?: (peer: NodeId) => void;
 }

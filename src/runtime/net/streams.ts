@@ -203,7 +203,11 @@ export class Streams {
     }
     const { self, clusterUuid } = this.#settings;
     const { authorityPem } = this.#credentials;
-    return judgePeer(socket, { self, clusterUuid, authorityPem, members: this.#members, expected });
+    const rules = { self, clusterUuid, authorityPem, members: this.#members, expected };
+    const verdict = judgePeer(socket, rules);
+    if (verdict.kind === 'accepted')
+      this.#settings.onCertificate?.(verdict.node, verdict.certificate);
+    return verdict;
   }
 
   #refused(about: Refusing, verdict: CertificateVerdict & { readonly kind: 'refused' }): void {

@@ -29,3 +29,17 @@ it('a path that this node does not have leads to nobody', () => {
   const [peer] = book.sharedPaths([at('net1', '10.1.0.1')]);
   expect(peer?.addresses).toEqual([at('net1', '10.1.0.2')]);
 });
+
+it('a cluster has no shared key from feature level 11 on, also for nodes that it admits', () => {
+  const fake = new FakeContext();
+  fake.world.join(alpha);
+  const book = new PeerBook(start);
+  const keysAt = (level: number): unknown => {
+    fake.world.apply({ kind: 'program', node: alpha, version: '1', level });
+    fake.world.apply({ kind: 'raise-level', level, by: 'test' });
+    book.advance(true, fake.context);
+    return fake.effects.findLast((effect) => effect.kind === 'peers')?.secrets.datagramKeys;
+  };
+  expect(keysAt(10)).toHaveLength(1);
+  expect(keysAt(11)).toEqual([]);
+});

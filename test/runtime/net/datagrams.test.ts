@@ -3,8 +3,13 @@ import { createSocket, type Socket } from 'node:dgram';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Packet } from '../../../src/core/membership/packet.ts';
 import { type LinkId, linkId, type NodeId, nodeId } from '../../../src/model/ids.ts';
-import { type DatagramKey, datagramKey } from '../../../src/runtime/net/datagram-seal.ts';
+import {
+  type DatagramKey,
+  datagramKey,
+  pairGeneration,
+} from '../../../src/runtime/net/datagram-seal.ts';
 import { type DatagramPeer, Datagrams } from '../../../src/runtime/net/datagrams.ts';
+import { datagramConfiguration } from '../../../src/runtime/net/heart-network.ts';
 import { until } from './until.ts';
 
 const alpha = nodeId('alpha');
@@ -14,6 +19,9 @@ const net1 = linkId('net1');
 const cluster = 'c1b8b6a2-0000-4000-8000-000000000001';
 const secret = randomBytes(32);
 const key = datagramKey(cluster, 1, secret);
+
+const nextKey = datagramKey(cluster, 2, randomBytes(32));
+const pairKey = datagramKey(cluster, pairGeneration, randomBytes(32));
 
 const numbers = new Map([
   [alpha, 1],
@@ -83,15 +91,15 @@ async function host(node: NodeId, options: HostOptions = {}): Promise<Host> {
 
 function connect(a: Host, b: Host, keyOfA: DatagramKey = key, keyOfB: DatagramKey = key): void {
   const peers = [a.peer, b.peer];
-  a.datagrams.configure({ peers, key: keyOfA, alsoAccepted: [] });
-  b.datagrams.configure({ peers, key: keyOfB, alsoAccepted: [] });
+  a.datagrams.configure({ peers, sharedKey: keyOfA });
+  b.datagrams.configure({ peers, sharedKey: keyOfB });
 }
 
-function heartbeat(sequence: number): Packet {
+function heartbeat(sequence: number, run = 1): Packet {
   return {
     kind: 'heartbeat',
     incarnation: 3,
-    run: 1,
+    run,
     sequence,
     configuration: 1,
     peerRun: 0,
@@ -112,7 +120,7 @@ async function tap(sender: Host, receiver: Host): Promise<{ socket: Socket; seen
   const { address, port } = socket.address();
   const addresses = receiver.peer.addresses.map(({ link }) => ({ link, host: address, port }));
   const peers = [{ ...receiver.peer, addresses }];
-  sender.datagrams.configure({ peers, key, alsoAccepted: [] });
+  sender.datagrams.configure({ peers, sharedKey: key });
   return { socket, seen };
 }
 
@@ -216,34 +224,19 @@ describe('datagrams', () => {
 
   it('sealed with a secret that was rotated away are dropped', async () => {
     const { b, socket, datagram } = await caught();
-    const next = datagramKey(cluster, 2, randomBytes(32));
     b.datagrams.configure({
       peers: [{ ...b.peer, node: alpha, number: 1 }],
-      key: next,
-      alsoAccepted: [],
+      sharedKey: nextKey,
     });
     inject(socket, b, datagram);
     await until(() => b.datagrams.counters().dropUnknownKey === 1);
     const guessed = datagramKey(cluster, 1, randomBytes(32));
     b.datagrams.configure({
       peers: [{ ...b.peer, node: alpha, number: 1 }],
-      key: guessed,
-      alsoAccepted: [],
+      sharedKey: guessed,
     });
     inject(socket, b, datagram);
     await until(() => b.datagrams.counters().dropForged === 1);
-  });
-
-  it('are accepted under both keys during a rotation', async () => {
-    const a = await host(alpha);
-    const b = await host(beta);
-    const peers = [a.peer, b.peer];
-    const next = datagramKey(cluster, 2, randomBytes(32));
-    a.datagrams.configure({ peers, key: next, alsoAccepted: [key] });
-    b.datagrams.configure({ peers, key, alsoAccepted: [next] });
-    a.datagrams.send(beta, net0, heartbeat(1));
-    b.datagrams.send(alpha, net0, heartbeat(2));
-    await until(() => a.received.length === 1 && b.received.length === 1);
   });
 
   it('of an earlier run of the sender are dropped once a newer run was heard', async () => {
@@ -253,7 +246,7 @@ describe('datagrams', () => {
     await a.datagrams.close();
     const again = await host(alpha, { run: 2 });
     connect(again, b);
-    again.datagrams.send(beta, net0, heartbeat(9));
+    again.datagrams.send(beta, net0, heartbeat(9, 2));
     await until(() => b.received.length === 2);
     inject(socket, b, datagram);
     await until(() => b.datagrams.counters().dropOldRun === 1);
@@ -267,7 +260,7 @@ describe('datagrams', () => {
     const copy = await host(alpha, { run: 2 });
     connect(original, b);
     connect(copy, b);
-    copy.datagrams.send(beta, net0, heartbeat(1));
+    copy.datagrams.send(beta, net0, heartbeat(1, 2));
     await until(() => b.received.length === 1);
     await until(() => {
       original.datagrams.send(beta, net0, heartbeat(1));
@@ -279,7 +272,7 @@ describe('datagrams', () => {
 
   it('of a removed node are dropped', async () => {
     const { b, socket, datagram } = await caught();
-    b.datagrams.configure({ peers: [b.peer], key, alsoAccepted: [] });
+    b.datagrams.configure({ peers: [b.peer], sharedKey: key });
     inject(socket, b, datagram);
     await until(() => b.datagrams.counters().dropUnknownSender === 1);
   });
@@ -298,9 +291,135 @@ describe('datagrams', () => {
     const { a, b, socket, datagram } = await caught();
     inject(socket, b, datagram);
     await until(() => b.received.length === 1);
-    b.datagrams.configure({ peers: [a.peer, b.peer], key, alsoAccepted: [] });
+    b.datagrams.configure({ peers: [a.peer, b.peer], sharedKey: key });
     inject(socket, b, datagram);
     await until(() => b.datagrams.counters().dropReplayed === 1);
+  });
+});
+
+/** Gives a host its keys for one peer. */
+function giveKeys(own: Host, other: Host, sharedKey?: DatagramKey, ofPair?: DatagramKey): void {
+  own.datagrams.configure({ peers: [{ ...other.peer, key: ofPair }], sharedKey });
+}
+
+/** Sends one packet each way, and waits for both. */
+async function exchange(a: Host, b: Host, sequence: number): Promise<void> {
+  const packet = heartbeat(sequence);
+  const last = (to: Host): number | undefined => to.received.at(-1)?.packet.sequence;
+  a.datagrams.send(beta, net0, packet);
+  await until(() => last(b) === sequence);
+  b.datagrams.send(alpha, net0, packet);
+  await until(() => last(a) === sequence);
+}
+
+/** Alpha and beta, which have heard each other under the shared key. */
+async function acquainted(ofPair?: DatagramKey): Promise<readonly [Host, Host]> {
+  const [a, b] = [await host(alpha), await host(beta)];
+  giveKeys(a, b, key, ofPair);
+  giveKeys(b, a, key, ofPair);
+  await exchange(a, b, 1);
+  return [a, b];
+}
+
+/** Another machine that has the shared key, and sends to beta in the name of alpha. */
+async function impostor(b: Host, run: number): Promise<Host> {
+  const other = await host(alpha, { run });
+  giveKeys(other, b, key);
+  return other;
+}
+
+const sequences = (to: Host): readonly number[] => to.received.map(({ packet }) => packet.sequence);
+
+describe('a change of the key', () => {
+  it.each([
+    ['the next shared key', nextKey, undefined],
+    ['the key of the pair', undefined, pairKey],
+  ])('to %s loses and repeats no packet while one node is behind', async (_, shared, ofPair) => {
+    const [a, b] = await acquainted();
+    giveKeys(a, b, shared, ofPair);
+    await exchange(a, b, 2);
+    giveKeys(b, a, shared, ofPair);
+    await exchange(a, b, 3);
+    await exchange(a, b, 4);
+    expect([sequences(a), sequences(b)]).toEqual([
+      [1, 2, 3, 4],
+      [1, 2, 3, 4],
+    ]);
+  });
+
+  it('ends with one datagram for each packet', async () => {
+    const [a, b] = await acquainted(pairKey);
+    giveKeys(a, b, undefined, pairKey);
+    await exchange(a, b, 2);
+    await exchange(a, b, 3);
+    // Only the second packet of alpha was sent twice: beta changed when it arrived.
+    expect([a.datagrams.counters().sent, b.datagrams.counters().sent]).toEqual([4, 3]);
+  });
+
+  it('reaches a node that was off, and still has the shared key', async () => {
+    const [a, b] = [await host(alpha), await host(beta)];
+    giveKeys(a, b, undefined, pairKey);
+    giveKeys(b, a, key, pairKey);
+    await exchange(a, b, 1);
+    expect([sequences(a), sequences(b)]).toEqual([[1], [1]]);
+  });
+
+  it('shuts out the shared key as soon as the peer has used the key of the pair', async () => {
+    const [a, b] = await acquainted(pairKey);
+    giveKeys(a, b, undefined, pairKey);
+    await exchange(a, b, 2);
+    const before = b.datagrams.counters().dropUnknownKey;
+    (await impostor(b, 7)).datagrams.send(beta, net0, heartbeat(9, 7));
+    await until(() => b.datagrams.counters().dropUnknownKey > before);
+    expect(sequences(b)).toEqual([1, 2]);
+  });
+
+  it('never lets the replaced key begin a run', async () => {
+    const [a, b] = await acquainted();
+    giveKeys(b, a, nextKey);
+    const runMax = 0xffff_ffff;
+    (await impostor(b, runMax)).datagrams.send(beta, net0, heartbeat(9, runMax));
+    await until(() => b.datagrams.counters().dropReplacedKey === 1);
+    await exchange(a, b, 2);
+    expect(sequences(b)).toEqual([1, 2]);
+  });
+
+  it('never lets the replaced key name another run inside of the packet', async () => {
+    const [a, b] = await acquainted();
+    giveKeys(b, a, nextKey);
+    (await impostor(b, 1)).datagrams.send(beta, net1, heartbeat(9, 0xffff_ffff));
+    await until(() => b.datagrams.counters().dropForged === 1);
+    expect(sequences(b)).toEqual([1]);
+  });
+
+  it('forgets the counters that were used under the replaced key', async () => {
+    const [a, b] = await acquainted();
+    giveKeys(b, a, nextKey);
+    const other = await impostor(b, 1);
+    // Far ahead of the real counter, and beyond the window.
+    for (let sent = 1; sent <= 1100; sent += 1) {
+      other.datagrams.send(beta, net1, heartbeat(9));
+      if (sent % 50 === 0) await until(() => b.received.length === 1 + sent);
+    }
+    giveKeys(a, b, nextKey);
+    a.datagrams.send(beta, net1, heartbeat(2));
+    await until(() => sequences(b).at(-1) === 2);
+    expect(b.datagrams.counters().dropReplayed).toBe(0);
+  });
+
+  it('leaves a heart that starts later with the newest key alone', async () => {
+    const [a, b] = [await host(alpha), await host(beta)];
+    const datagramKeys = [
+      { generation: 2, secretBase64: randomBytes(32).toString('base64') },
+      { generation: 1, secretBase64: secret.toString('base64') },
+    ];
+    b.datagrams.configure(
+      datagramConfiguration(cluster, { peers: [a.peer], secrets: { datagramKeys } }),
+    );
+    giveKeys(a, b, key);
+    a.datagrams.send(beta, net0, heartbeat(1));
+    await until(() => b.datagrams.counters().dropUnknownKey === 1);
+    expect(b.received).toEqual([]);
   });
 });
 
@@ -334,10 +453,9 @@ describe('a link of datagrams', () => {
     const unreachable = { link: net0, host: '192.0.2.1', port: 9 };
     a.datagrams.configure({
       peers: [{ ...b.peer, addresses: [unreachable, ...b.peer.addresses.slice(1)] }],
-      key,
-      alsoAccepted: [],
+      sharedKey: key,
     });
-    b.datagrams.configure({ peers: [a.peer], key, alsoAccepted: [] });
+    b.datagrams.configure({ peers: [a.peer], sharedKey: key });
     a.datagrams.send(beta, net0, heartbeat(1)); // A socket of the loopback cannot send there.
     a.datagrams.send(beta, net1, heartbeat(2));
     await until(() => b.received.length === 1 && a.datagrams.counters().sendFailed === 1);
@@ -368,7 +486,7 @@ describe('a node that gets other addresses', () => {
     a.datagrams.send(beta, net1, heartbeat(1));
     await until(() => b.received.length === 1);
     const addresses = [...b.peer.addresses.slice(0, 1), moved];
-    a.datagrams.configure({ peers: [{ ...b.peer, addresses }], key, alsoAccepted: [] });
+    a.datagrams.configure({ peers: [{ ...b.peer, addresses }], sharedKey: key });
     await until(() => b.datagrams.boundLinks().length === 2);
     a.datagrams.send(beta, net1, heartbeat(2));
     await until(() => b.received.length === 2);
@@ -392,7 +510,7 @@ describe('a node that gets other addresses', () => {
       { link: net1, number: 1, ...first },
     ];
     b.datagrams.relink(swapped);
-    a.datagrams.configure({ peers: [{ ...b.peer, addresses: swapped }], key, alsoAccepted: [] });
+    a.datagrams.configure({ peers: [{ ...b.peer, addresses: swapped }], sharedKey: key });
     await until(() => b.datagrams.boundLinks().length === 2);
     a.datagrams.send(beta, net0, heartbeat(1));
     await until(() => b.received.length === 1);

@@ -32,8 +32,9 @@ import {
 } from '../../../runtime/identity/node-file.ts';
 import type { Urgency } from '../../../runtime/journal.ts';
 import type { LocalLink } from '../../../runtime/net/datagram-link.ts';
-import { datagramKey } from '../../../runtime/net/datagram-seal.ts';
 import { Datagrams } from '../../../runtime/net/datagrams.ts';
+import { datagramConfiguration } from '../../../runtime/net/heart-network.ts';
+import { PairSecrets } from '../../../runtime/net/pair-secrets.ts';
 import { Streams } from '../../../runtime/net/streams.ts';
 import { type LoadedCredentials, loadCredentials } from '../../../runtime/pki/node-credentials.ts';
 import { AlarmClock } from '../../../runtime/time/alarm-clock.ts';
@@ -41,8 +42,6 @@ import { WallWatch } from '../../../runtime/time/wall-watch.ts';
 import { PeerAnswers } from './peer-answers.ts';
 import { SnapshotFetcher } from './snapshot-fetcher.ts';
 
-/** Time for which former keys of the heartbeats are accepted. */
-const FORMER_KEYS_MS = 60_000;
 /** If all nodes refuse this one for this time, it was removed: a new node is not known to all of them at first. */
 const REMOVED_AFTER_MS = 30_000;
 /** The nodes ask whether a quiet connection still works; this end only has to notice when they no longer do. */
@@ -85,12 +84,12 @@ export class ClusterVoter {
   readonly #clock = new AlarmClock();
   readonly #wall = new WallWatch(this.#clock.clock);
   readonly #datagrams: Datagrams;
+  readonly #pairs: PairSecrets;
   readonly #streams: Streams;
   readonly #heart: Driver<HeartInput, HeartEffect>;
   readonly #machine: NodeMachine;
   readonly #agent: Driver<NodeInput, NodeEffect>;
   #links: readonly MemberAddress[];
-  #formerKeys: NodeJS.Timeout | undefined;
   #isEnded = false;
   /** Messages of the agent to the heart while this node may not join yet. */
   #heldBack: AgentToHeart[] | undefined = [];
@@ -125,6 +124,16 @@ export class ClusterVoter {
       links: numbered(node.links),
       onPacket: (from, link, packet) =>
         this.#guard(() => this.#heart.feed({ kind: 'packet', from, link, packet })),
+    });
+    this.#pairs = new PairSecrets({
+      node,
+      keyPem: credentials.keyPem,
+      stateDirectory: directories.state,
+      onNetwork: (network) =>
+        this.#guard(() =>
+          this.#datagrams.configure(datagramConfiguration(node.clusterId, network)),
+        ),
+      onTrouble: (text) => options.report('warning', text),
     });
     this.#streams = this.#makeStreams(credentials);
     this.#answers = new PeerAnswers({
@@ -282,10 +291,14 @@ export class ClusterVoter {
   async close(): Promise<void> {
     this.#isEnded = true;
     this.#mayEnd?.();
-    clearTimeout(this.#formerKeys);
     this.#heart.stop();
     this.#agent.stop();
-    await Promise.all([this.#datagrams.close(), this.#streams.close(), this.#log.close()]);
+    await Promise.all([
+      this.#datagrams.close(),
+      this.#streams.close(),
+      this.#pairs.close(),
+      this.#log.close(),
+    ]);
   }
 
   fail(error: unknown): void {
@@ -300,7 +313,6 @@ export class ClusterVoter {
   async #begin(): Promise<void> {
     await this.#datagrams.start();
     await this.#streams.start();
-    this.#configureDatagrams(this.node.seeds, this.node.secrets);
     this.#heart.feed({ kind: 'wake' });
   }
 
@@ -337,6 +349,7 @@ export class ClusterVoter {
       credentials,
       limits: streamLimits,
       onMessage: (from, message) => this.#guard(() => this.#receive(from, message as Message)),
+      onCertificate: (peer, certificate) => this.#pairs.meet(peer, certificate),
       onUp: (peer) => {
         this.#refusedSinceMs = undefined;
         this.feed({ kind: 'stream', peer, up: true });
@@ -440,19 +453,7 @@ export class ClusterVoter {
         ...(fingerprint === undefined ? {} : { fingerprints: [fingerprint] }),
       })),
     );
-    this.#configureDatagrams(peers, secrets);
-  }
-
-  #configureDatagrams(peers: readonly PeerAddress[], secrets: ClusterSecrets): void {
-    const [key, ...alsoAccepted] = secrets.datagramKeys.map(({ generation, secretBase64 }) =>
-      datagramKey(this.node.clusterId, generation, Buffer.from(secretBase64, 'base64')),
-    );
-    if (key === undefined) return;
-    this.#datagrams.configure({ peers, key, alsoAccepted });
-    clearTimeout(this.#formerKeys);
-    if (alsoAccepted.length === 0) return;
-    const drop = (): void => this.#datagrams.configure({ peers, key, alsoAccepted: [] });
-    this.#formerKeys = setTimeout(drop, FORMER_KEYS_MS);
+    this.#pairs.configure(peers, secrets);
   }
 
   #linksChanged(links: readonly MemberAddress[], linksAt: number): void {
