@@ -1,3 +1,5 @@
+import { vi } from 'vitest';
+import { ControlClient } from '../../src/client/control-client.ts';
 import { instanceId } from '../../src/model/ids.ts';
 import { FitHost } from '../sim/features/fit.ts';
 import { goodAgents } from '../sim/operation-script.ts';
@@ -339,6 +341,30 @@ export const ofStatus: readonly RemedyCase[] = [
     },
     proposes: 'holdfast task history backup',
     shows: /charlie/,
+  },
+  {
+    status: 'service-open',
+    cause: async (scene) => {
+      const body = { node: 'bravo', id: 'x1', service: 'ldap' };
+      await new ControlClient({
+        socket: scene.served.socket(),
+        by: 'ann',
+        timeoutMs: 60_000,
+      }).changeSection('services', 'register', body);
+      vi.stubEnv(
+        'VISUAL',
+        `sed -i '$a services: { ldap: { at: [10.0.0.31:389], check: { tcp: false } } }'`,
+      );
+      await scene.type('config edit');
+    },
+    before: () => vi.stubEnv('VISUAL', `sed -i 's/ldap: {/& open: true,/'`),
+    proposes: 'holdfast config edit',
+  },
+  {
+    status: 'discovery-open',
+    config: 'discovery: { listen: [eth0] }',
+    before: () => vi.stubEnv('VISUAL', `sed -i -E 's/listen: (.eth0.)/listen-for: { dns: \\1 }/'`),
+    proposes: 'holdfast config edit',
   },
   {
     status: 'service-down',

@@ -3,16 +3,21 @@ import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import { sortedTexts } from '../../base/order.ts';
 import { primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { listText } from '../../model/reason-text.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { primitivesOf, resourceById } from '../../model/resources.ts';
 import type { Catalog, ServiceInstance } from './model/catalog.ts';
+import type { DiscoveryPart } from './model/discovery.ts';
 import { catalogOf } from './state/catalog.ts';
+import { CLOSED_LEVEL, isKeptOpen } from './state/joined-services.ts';
 import { services } from './state.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
     /** Undefined: there are none. */
     readonly services?: readonly ServiceReport[];
+    /** Undefined: `discovery` has no `listen`. */
+    readonly discoveryListen?: ListenReport;
   }
 
   interface ApiResponses {
@@ -43,16 +48,27 @@ export interface ServiceReport {
   readonly resource?: ResourceId;
   /** Whether it is in the configuration. */
   readonly isConfigured: boolean;
+  /** Programs can join it only because they did so earlier. */
+  readonly isKeptOpen?: true;
 }
 
-type ServiceProblemCode = 'service-down';
+/** What `listen` of `discovery:` opens to other machines without a token. */
+export interface ListenReport {
+  readonly listen: readonly string[];
+  readonly parts: readonly DiscoveryPart[];
+}
+
+type ServiceProblemCode = 'service-down' | 'service-open' | 'discovery-open';
 
 export const featureStatus: FeatureStatus<ServiceProblemCode> = {
   rank: 2,
-  report: servicesReport,
-  problems: serviceProblems,
+  report: (source) => ({ ...servicesReport(source), ...listenReport(source) }),
+  problems: (status) => [...serviceProblems(status), ...opennessProblems(status)],
   meanings: {
     'service-down': 'clients find no working instance of a service.',
+    'service-open':
+      'programs have joined a service of the configuration, so every user of a node still can.',
+    'discovery-open': '`listen` of `discovery:` opens all parts of the service to other machines.',
   },
   consequences: ['service-down'],
   names: {
@@ -78,6 +94,53 @@ export function serviceProblems(status: StatusReport): readonly StatusProblem[] 
     const text = `no instance of service ${service} is available to clients${why}`;
     return [problem('critical', 'service-down', service, text, `holdfast service list ${service}`)];
   });
+}
+
+const partTexts: Readonly<Record<DiscoveryPart, string>> = {
+  dns: 'DNS',
+  services: 'services',
+  keys: 'all keys',
+  page: 'the status page',
+};
+
+/** What is open although the configuration does not name it. The settings that end this need the newest feature level. */
+function opennessProblems({
+  services = [],
+  discoveryListen,
+  facts,
+}: StatusReport): readonly StatusProblem[] {
+  const canChoose = (facts.level ?? 1) >= CLOSED_LEVEL;
+  const note = (
+    code: ServiceProblemCode,
+    about: string | undefined,
+    text: string,
+    choice: string,
+  ): StatusProblem =>
+    canChoose
+      ? problem('note', code, about, `${text}: ${choice}`, 'holdfast config edit')
+      : problem('note', code, about, text);
+  const joined = services
+    .filter(({ isKeptOpen }) => isKeptOpen)
+    .map(({ service }) => {
+      const text = `programs have joined the service ${service}, so every user of a node can`;
+      return note('service-open', service, text, 'give it "open: true" or "open: false"');
+    });
+  if (discoveryListen === undefined) return joined;
+  const { listen, parts } = discoveryListen;
+  const text = `machines that reach ${listText(listen)} can read ${listText(parts.map((part) => partTexts[part]))} without a token`;
+  return [
+    ...joined,
+    note('discovery-open', undefined, text, 'choose with "listen-for" in place of "listen"'),
+  ];
+}
+
+function listenReport({ state: { config } }: StatusSource): Pick<StatusReport, 'discoveryListen'> {
+  const { listen = [], page = false } = config?.discovery ?? {};
+  if (listen.length === 0) return {};
+  const parts: DiscoveryPart[] = ['dns', 'services'];
+  if (config?.coordination !== undefined) parts.push('keys');
+  if (page) parts.push('page');
+  return { discoveryListen: { listen, parts } };
 }
 
 /** It is stopped on request, or is being started or stopped at this moment. */
@@ -111,14 +174,16 @@ function servicesReport({ state }: StatusSource): Pick<StatusReport, 'services'>
   const reports = names.map((service): ServiceReport => {
     const all = byName.get(service) ?? [];
     const [reason] = all.flatMap((instance) => troubleOf(instance) ?? []);
-    const resource = configured.get(service)?.of?.resource;
+    const declared = configured.get(service);
+    const resource = declared?.of?.resource;
     return {
       service,
       instances: all.length,
       serving: all.filter(({ status }) => status !== 'critical').length,
       ...(reason === undefined ? {} : { reason }),
       ...(resource === undefined ? {} : { resource }),
-      isConfigured: configured.has(service),
+      isConfigured: declared !== undefined,
+      ...(declared !== undefined && isKeptOpen(held, declared) ? { isKeptOpen: true } : {}),
     };
   });
   return { services: reports };
