@@ -225,7 +225,9 @@ describe('dead files', () => {
 
   test('every other file is reached from a program or a test', () => {
     const tests = sources.map(({ path }) => path).filter((path) => path.endsWith('.test.ts'));
-    const alive = reachable([...scripts(), ...tests, 'vitest.config.ts']);
+    // These are copied into the sources by test/example/new-feature.test.ts.
+    const example = files.filter((path) => /^test\/example\/(?:src|test)\//.test(path));
+    const alive = reachable([...scripts(), ...tests, ...example, 'vitest.config.ts']);
     expect(sources.map(({ path }) => path).filter((path) => !alive.has(path))).toEqual([]);
   });
 });

@@ -1,15 +1,19 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { assert } from '../../src/base/assert.ts';
-import { inRankOrder, type Ranked } from '../../src/base/ranked.ts';
+import { sortedTexts } from '../../src/base/order.ts';
 import type { ClusterConfig } from '../../src/model/config.ts';
 import type { NodeId } from '../../src/model/ids.ts';
 import { type CalledPort, type PortCall, performCall } from '../../src/model/port-protocol.ts';
 import type { AgentProcess } from './agent-process.ts';
-import * as features from './features.ts';
 import type { Surroundings } from './host.ts';
 import type { Simulation } from './simulation.ts';
 
-/** The ports and checks of one feature in the simulator. */
-export interface SimulatedFeature extends Ranked {
+/**
+ * The ports and checks of one feature in the simulator: the export `simulatedFeature` of a file in `features/`. That
+ * file imports only types from this one and from those that use it, such as `host.ts` and `simulation.ts`.
+ */
+export interface SimulatedFeature {
   /** Makes the port of one host. It outlives the agent's processes. */
   port?(host: PortHost, surroundings: Surroundings): SimulatedPort;
   /** Adds the feature to the configuration of a seed. */
@@ -32,8 +36,12 @@ export interface PortHost {
   readonly agent: AgentProcess | undefined;
 }
 
-export const simulatedFeatures: readonly SimulatedFeature[] =
-  inRankOrder<SimulatedFeature>(features);
+export const simulatedFeatures: readonly SimulatedFeature[] = await Promise.all(
+  sortedTexts(readdirSync(join(import.meta.dirname, 'features'))).map(async (file) => {
+    const name = file.replace(/\.ts$/, '');
+    return (await import(`./features/${name}.ts`)).simulatedFeature as SimulatedFeature;
+  }),
+);
 
 /** The simulated ports of all features on one host. */
 export class HostPorts {

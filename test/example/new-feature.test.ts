@@ -1,0 +1,60 @@
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+
+/*
+ * How a feature is added: the sources are copied, the folder of the feature and its file for the simulator are put into
+ * the copy, and these lines are appended to the registries. Nothing else is changed.
+ */
+const lines = {
+  'configs.ts': "export { featureConfig as files } from './files/config.ts';",
+  'sections.ts': "export { files } from './files/state.ts';",
+  'node-parts.ts': "export { featureNode as files } from './files/node.ts';",
+  'ports.ts': "export { featurePort as files } from './files/port.ts';",
+  'problems.ts': "export { featureStatus as files } from './files/problems.ts';",
+};
+
+const root = join(import.meta.dirname, '../..');
+let copy: string;
+
+beforeAll(() => {
+  copy = mkdtempSync(join(tmpdir(), 'holdfast-feature-'));
+  for (const path of ['src', 'test/sim', 'test/cli/support', 'package.json', 'tsconfig.json']) {
+    cpSync(join(root, path), join(copy, path), { recursive: true });
+  }
+  symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
+  for (const path of ['src', 'test']) {
+    cpSync(join(import.meta.dirname, path), join(copy, path), { recursive: true });
+  }
+  for (const [registry, line] of Object.entries(lines)) {
+    appendFileSync(join(copy, 'src/features', registry), `${line}\n`);
+  }
+});
+afterAll(() => rmSync(copy, { recursive: true }));
+
+function run(program: string, ...args: readonly string[]): string {
+  const { status, stdout, stderr } = spawnSync(program, args, { cwd: copy, encoding: 'utf8' });
+  expect(status, stdout + stderr).toBe(0);
+  return stdout;
+}
+
+test('the example of a feature has correct types', () => {
+  const project = { extends: './tsconfig.json', include: ['test/use-files.ts'] };
+  writeFileSync(join(copy, 'example.json'), JSON.stringify(project));
+  run(join(root, 'node_modules/.bin/tsc'), '-p', 'example.json');
+});
+
+test('one folder, one file in the simulator and five lines are enough for a feature', () => {
+  expect(JSON.parse(run(process.execPath, 'test/use-files.ts'))).toMatchObject({
+    refused: { error: expect.stringContaining('must be the absolute path of a file') },
+    applied: { error: '', exitCode: 0 },
+    before: { out: 'no file is missing\n' },
+    after: { out: 'bravo: key\n' },
+    status: { out: expect.stringMatching(/bravo lacks files: key[\s\S]*holdfast file missing/) },
+    port: ['gone'],
+    seed: 'none',
+    seedWithBug: 'file-report',
+  });
+});

@@ -1,0 +1,60 @@
+import type { Instant } from '../../base/instant.ts';
+import { later, type NodeContext } from '../../core/node/context.ts';
+import type { FeatureNode } from '../../core/node/feature-node.ts';
+import type { NodePart } from '../../core/node/node-part.ts';
+import type { PendingProposals } from '../../core/node/pending-proposals.ts';
+import { isWitness } from '../../core/node/witness-role.ts';
+import type { PortAnswer } from '../../model/port-protocol.ts';
+import { fileProtocol } from './model.ts';
+import { files, isKnown } from './state.ts';
+
+/** Time from an answer of the port to the next question. */
+export const CHECK_MS = 2000;
+
+export const featureNode: FeatureNode = { part: ({ proposals }) => new FileWatch(proposals) };
+
+/** Checks the files of this node, and puts changes into the log. */
+class FileWatch implements NodePart {
+  readonly #proposals: PendingProposals;
+  /** The end of the pause after an answer. */
+  #pausedUntil: Instant | undefined;
+  #isAsking = false;
+
+  constructor(proposals: PendingProposals) {
+    this.#proposals = proposals;
+  }
+
+  deadline(): Instant | undefined {
+    return this.#pausedUntil;
+  }
+
+  wake(): void {
+    this.#pausedUntil = undefined;
+  }
+
+  advance(context: NodeContext): void {
+    const { state, self, incarnation } = context;
+    if (this.#isAsking || this.#pausedUntil !== undefined) return;
+    if (incarnation === 0 || isWitness(context)) return;
+    const wanted = state.config?.files ?? [];
+    // After the last file was removed from the configuration, one more answer clears the report.
+    if (wanted.length === 0 && !state.sections.of(files).has(self)) return;
+    this.#isAsking = true;
+    context.emit(fileProtocol.call(wanted));
+  }
+
+  answered(input: PortAnswer, context: NodeContext): void {
+    const missing = fileProtocol.answerIn(input);
+    if (missing === undefined) return;
+    const { self, wallMs: atMs, now } = context;
+    this.#isAsking = false;
+    this.#pausedUntil = later(context, CHECK_MS);
+    const command = { node: self, missing };
+    const isInLog = ({ sections }: NodeContext['state']): boolean =>
+      isKnown(sections.of(files), command);
+    this.#proposals.drop(files.name);
+    if (isInLog(context.state)) return;
+    const entry = { kind: 'section', section: files.name, command, by: self, atMs } as const;
+    this.#proposals.add(files.name, entry, isInLog, now);
+  }
+}
