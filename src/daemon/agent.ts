@@ -31,13 +31,13 @@ import { LoadMeter } from '../runtime/load-meter.ts';
 import { PairSecrets } from '../runtime/net/pair-secrets.ts';
 import { Streams } from '../runtime/net/streams.ts';
 import type { LoadedCredentials } from '../runtime/pki/node-credentials.ts';
-import { type ResourceEvent, Resources } from '../runtime/resources/resources.ts';
+import { Resources } from '../runtime/resources/resources.ts';
 import { RareJournal } from '../runtime/service/rare-journal.ts';
 import { AlarmClock } from '../runtime/time/alarm-clock.ts';
 import { WallWatch } from '../runtime/time/wall-watch.ts';
 import { Admission } from './admission.ts';
 import { AskedNodes } from './asked-nodes.ts';
-import { clusterUnits, resourcesOfUnit } from './cluster-units.ts';
+import { clusterUnits } from './cluster-units.ts';
 import { CommandServer } from './command-server.ts';
 import { completeConfig } from './complete-config.ts';
 import { ControlServer } from './control-server.ts';
@@ -55,6 +55,7 @@ import { PeerGate } from './peer-gate.ts';
 import { PeerRequests } from './peer-requests.ts';
 import { ReadinessWatch } from './readiness-watch.ts';
 import { Refusals } from './refusals.ts';
+import { resourceInputs } from './resource-inputs.ts';
 import { lesserSockets } from './role-socket.ts';
 import { writeStandIns } from './stand-ins.ts';
 
@@ -147,7 +148,10 @@ export class Agent {
       runDirectory: directories.run,
       node: node.node,
       heart: this.#heart,
-      onEvent: (event) => this.#resourceEvent(event),
+      onEvent: (event) => {
+        for (const input of resourceInputs(event, this.#machine.state.config))
+          this.#driver.feed(input);
+      },
       onVerdict: (instance, name, value) => {
         const common = { kind: 'set-attribute', node: node.node, scope: 'incarnation' } as const;
         this.#request({ ...common, name, value, by: instance }, () => {});
@@ -551,31 +555,6 @@ export class Agent {
       ...this.#ports.trouble,
     ];
     return { ...response, status: { ...response.status, trouble } };
-  }
-
-  #resourceEvent(event: ResourceEvent): void {
-    if (event.kind === 'connections') return this.#driver.feed(event);
-    if (event.kind === 'unit-appeared') {
-      for (const resource of resourcesOfUnit(this.#machine.state.config, event.unit)) {
-        this.#driver.feed({ kind: 'appeared', resource });
-      }
-      return;
-    }
-    const { instance, detail } = event;
-    if (event.kind === 'address-restored') {
-      journal('warning', `agent: ${instance}: ${detail}`);
-      this.#driver.feed({ kind: 'restored', instance, detail });
-      return;
-    }
-    if (event.kind === 'address-possible') {
-      journal('notice', `agent: ${instance}: ${detail}`);
-      this.#driver.feed({ kind: 'possible', instance });
-      return;
-    }
-    // A main process can be replaced on purpose (an upgrade in place): then the agent's own monitor decides.
-    const isDoubt = event.kind === 'address-doubt';
-    const certain = !isDoubt && (event.kind !== 'main-exited' || event.certain);
-    this.#driver.feed({ kind: 'ended', instance, detail, certain });
   }
 
   #diskTrouble(error: Error, final: boolean): void {

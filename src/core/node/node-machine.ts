@@ -1,4 +1,4 @@
-import type { ApiRequest, ApiResponse, SectionQuestion } from '../../api/requests.ts';
+import type { ApiRequest, ApiResponse } from '../../api/requests.ts';
 import { assert, unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
@@ -12,6 +12,7 @@ import type { Raft } from '../raft/raft.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { AppliedLog } from './applied-log.ts';
 import { Attributes } from './attributes.ts';
+import { ClientRequests } from './client-requests.ts';
 import { ClusterClock } from './cluster-clock.ts';
 import { CommitWatch } from './commit-watch.ts';
 import { Connections } from './connections.ts';
@@ -26,7 +27,6 @@ import { HeardPeers } from './heard-peers.ts';
 import { HeartLink } from './heart-link.ts';
 import { InterimWork } from './interim-work.ts';
 import { Leadership } from './leadership.ts';
-import { whyNotLeave } from './leave-check.ts';
 import { LocalHistory } from './local-history.ts';
 import { isLookUp, LookUps } from './look-ups.ts';
 import { LossController } from './loss-controller.ts';
@@ -37,23 +37,15 @@ import { OwnLinks } from './own-links.ts';
 import { OwnLoad } from './own-load.ts';
 import { OwnMembership } from './own-membership.ts';
 import { OwnReadiness } from './own-readiness.ts';
-import { ownReport } from './own-report.ts';
 import { OwnWork } from './own-work.ts';
 import { PairController } from './pair-controller.ts';
 import { PeerBook } from './peer-book.ts';
 import type { PeerMessage } from './peer-message.ts';
 import { PendingProposals } from './pending-proposals.ts';
-import { configAnswer, readAnswer } from './reads.ts';
 import { Reports } from './reports.ts';
-import { noLeader, Requests } from './requests.ts';
-import {
-  SectionController,
-  sameAnswer,
-  sectionAnswer,
-  sectionRefusal,
-} from './section-controller.ts';
+import { Requests } from './requests.ts';
+import { SectionController } from './section-controller.ts';
 import { mayWrite, SharedWitnessWork } from './shared-witness-work.ts';
-import type { OwnKnowledge } from './status-report.ts';
 import { TopicWatch } from './topic-watch.ts';
 import { WitnessRole } from './witness-role.ts';
 
@@ -113,6 +105,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   readonly #sections: SectionController;
   /** In the order in which they act. */
   readonly #parts: readonly NodePart[];
+  readonly #clients: ClientRequests;
   readonly #context: NodeContext;
   #now: Instant;
   #out: NodeEffect[] = [];
@@ -197,6 +190,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       this.#heartLink,
       this.#log,
     ];
+    this.#clients = this.#makeClients();
     this.#context = this.#makeContext();
   }
 
@@ -230,7 +224,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   peek(request: ApiRequest, now: Instant): ApiResponse | undefined {
     const before = this.#now;
     this.#now = now;
-    const answer = this.#read(request);
+    const answer = this.#clients.read(request, this.#context);
     this.#now = before;
     return answer;
   }
@@ -300,7 +294,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         for (const part of this.#parts) part.answered?.(input, this.#context);
         return;
       case 'request':
-        return this.#request(input.id, input.request);
+        return this.#clients.take(input.id, input.request, this.#context);
       case 'looked-up':
         return this.#lookUps.found(input.id, input.response, this.#context);
       case 'wall-clock':
@@ -348,6 +342,12 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       default:
         message satisfies never; // From a newer program: unknown messages are ignored.
     }
+  }
+
+  #peerRequest(node: NodeId, message: PeerMessage & { readonly kind: 'request' }): void {
+    const { id, term, request } = message;
+    if (isLookUp(request)) this.#lookUps.fromPeer(node, id, request, this.#context);
+    else this.#requests.fromPeer({ node, id }, term, request, this.#context);
   }
 
   // --- The heart -------------------------------------------------------------------------------------------------
@@ -522,86 +522,6 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#out.push({ kind: 'send', to, message });
   }
 
-  // --- Requests --------------------------------------------------------------------------------------------------
-
-  #request(id: number, request: ApiRequest): void {
-    if (request.kind === 'config') {
-      return this.#currentReads.ask(
-        (isCurrent) => this.#respond(id, configAnswer(this.#context, isCurrent)),
-        this.#context,
-      );
-    }
-    const respond = (response: ApiResponse): void => this.#respond(id, response);
-    if (this.#parts.some((part) => part.request?.(request, respond, this.#context))) return;
-    if (request.kind === 'read-section' || request.kind === 'save-sections') {
-      return this.#readSection(id, request);
-    }
-    if (request.kind === 'change-section' || request.kind === 'restore-section') {
-      const refusal = sectionRefusal(request.section, this.#context);
-      if (refusal !== undefined) return this.#respond(id, refusal);
-    }
-    const read = this.#read(request);
-    if (read !== undefined) return this.#respond(id, read);
-    if (request.kind === 'local') {
-      return this.#respond(id, { kind: 'local', local: this.#attributes.report(this.#context) });
-    }
-    if (request.kind === 'set-attribute') {
-      this.#isDirty = true;
-      return this.#respond(id, this.#attributes.set(request, this.#context));
-    }
-    if (request.kind === 'override') {
-      return this.#respond(id, this.#pair.override(request.peer, request.by, this.#context));
-    }
-    if (isLookUp(request)) return this.#lookUps.fromClient(id, request, this.#context);
-    if (request.kind !== 'leave') return this.#requests.fromClient(id, request, this.#context);
-    const unsafe = whyNotLeave(this.#context);
-    if (unsafe !== undefined) return this.#respond(id, unsafe);
-    this.#leadership.handOver(this.#context);
-    this.#membership.leave(this.#context);
-    this.#isDirty = true;
-    const { index } = this.#log.state;
-    this.#respond(id, { kind: 'done', changed: true, index, plan: undefined });
-  }
-
-  #read(request: ApiRequest): ApiResponse | undefined {
-    const { incarnation } = this.#membership;
-    const sources = {
-      gates: this.#gates,
-      interim: this.#interim,
-      membership: this.#membership,
-      proposals: this.#proposals,
-    };
-    const modes = (): OwnKnowledge => ({
-      twoNode: this.#pair.report(this.#context),
-      interim: this.#interim.report(this.#context),
-      own: ownReport(sources, this.#context),
-      isOutdated: this.#commits.isOutdated(this.#now),
-      assumed: this.#interim.state,
-    });
-    const read = readAnswer(request, incarnation, this.#trouble, modes, this.#context);
-    return read?.kind === 'events' ? this.#history.completed(read, this.#context) : read;
-  }
-
-  /** Never from an old state: a lock that another client holds by now must not look free. */
-  #readSection(id: number, request: SectionQuestion): void {
-    const same = sameAnswer(request, this.#context);
-    if (same !== undefined) return this.#respond(id, same);
-    this.#currentReads.ask((isCurrent) => {
-      const { state } = this.#context;
-      this.#respond(id, isCurrent ? sectionAnswer(request, state) : noLeader(this.#context));
-    }, this.#context);
-  }
-
-  #peerRequest(node: NodeId, message: PeerMessage & { readonly kind: 'request' }): void {
-    const { id, term, request } = message;
-    if (isLookUp(request)) this.#lookUps.fromPeer(node, id, request, this.#context);
-    else this.#requests.fromPeer({ node, id }, term, request, this.#context);
-  }
-
-  #respond(id: number, response: ApiResponse): void {
-    this.#out.push({ kind: 'respond', id, response });
-  }
-
   // --- What follows from a step ----------------------------------------------------------------------------------
 
   /** Each part compares the applied state with its own work, until nothing more changes. */
@@ -652,6 +572,25 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
    */
   get #isAdmitted(): boolean {
     return this.#log.state.index >= (this.#start.admittedAt ?? 0);
+  }
+
+  #makeClients(): ClientRequests {
+    return new ClientRequests({
+      all: this.#parts,
+      attributes: this.#attributes,
+      commits: this.#commits,
+      currentReads: this.#currentReads,
+      gates: this.#gates,
+      history: this.#history,
+      interim: this.#interim,
+      leadership: this.#leadership,
+      lookUps: this.#lookUps,
+      membership: this.#membership,
+      pair: this.#pair,
+      proposals: this.#proposals,
+      requests: this.#requests,
+      trouble: () => this.#trouble,
+    });
   }
 
   /** One object for the machine's whole life: its parts always see the present state. */

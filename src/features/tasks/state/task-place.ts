@@ -48,7 +48,7 @@ export function runsAsResources(uses: readonly NodeUse[]): {
 
 /**
  * The nodes on which the rules allow each task now, for its parts. A node without the capacity for one is left out; what is
- * free there changes all the time, so each node itself counts the parts that fit (`core/node/part-room.ts`).
+ * free there changes all the time, so each node itself counts the parts that fit (`node/part-room.ts`).
  */
 export function openNodes(
   tasks: readonly ResourceId[],

@@ -1,0 +1,118 @@
+import type { ApiRequest, ApiResponse, SectionQuestion } from '../../api/requests.ts';
+import type { Attributes } from './attributes.ts';
+import type { CommitWatch } from './commit-watch.ts';
+import type { NodeContext } from './context.ts';
+import type { CurrentReads } from './current-reads.ts';
+import type { GateWatch } from './gate-watch.ts';
+import type { InterimWork } from './interim-work.ts';
+import type { Leadership } from './leadership.ts';
+import { whyNotLeave } from './leave-check.ts';
+import type { LocalHistory } from './local-history.ts';
+import { isLookUp, type LookUps } from './look-ups.ts';
+import type { NodePart } from './node-part.ts';
+import type { OwnMembership } from './own-membership.ts';
+import { ownReport } from './own-report.ts';
+import type { PairController } from './pair-controller.ts';
+import type { PendingProposals } from './pending-proposals.ts';
+import { configAnswer, readAnswer } from './reads.ts';
+import { noLeader, type Requests } from './requests.ts';
+import { sameAnswer, sectionAnswer, sectionRefusal } from './section-controller.ts';
+import type { OwnKnowledge } from './status-report.ts';
+
+/** The parts of the node that answer requests, or know something that answers contain. */
+export interface AnsweringParts {
+  /** All parts; each may take requests of its own kind (`NodePart.request`). */
+  readonly all: readonly NodePart[];
+  readonly attributes: Attributes;
+  readonly commits: CommitWatch;
+  readonly currentReads: CurrentReads;
+  readonly gates: GateWatch;
+  readonly history: LocalHistory;
+  readonly interim: InterimWork;
+  readonly leadership: Leadership;
+  readonly lookUps: LookUps;
+  readonly membership: OwnMembership;
+  readonly pair: PairController;
+  readonly proposals: PendingProposals;
+  readonly requests: Requests;
+  /** The problems of this node's disk. */
+  readonly trouble: () => readonly string[];
+}
+
+type Respond = (response: ApiResponse) => void;
+
+/** Answers the clients of this node, or passes their requests on: to a part, or through `Requests` to the leader. */
+export class ClientRequests {
+  readonly #parts: AnsweringParts;
+
+  constructor(parts: AnsweringParts) {
+    this.#parts = parts;
+  }
+
+  take(id: number, request: ApiRequest, context: NodeContext): void {
+    const { all, currentReads, lookUps, requests } = this.#parts;
+    const respond: Respond = (response) => context.emit({ kind: 'respond', id, response });
+    if (all.some((part) => part.request?.(request, respond, context))) return;
+    if (request.kind === 'config') {
+      return currentReads.ask((isCurrent) => respond(configAnswer(context, isCurrent)), context);
+    }
+    if (request.kind === 'read-section' || request.kind === 'save-sections') {
+      return this.#readSection(request, respond, context);
+    }
+    const answer = this.read(request, context) ?? this.#ownAnswer(request, context);
+    if (answer !== undefined) respond(answer);
+    else if (isLookUp(request)) lookUps.fromClient(id, request, context);
+    else requests.fromClient(id, request, context);
+  }
+
+  /** The answer to a request that only reads the applied state; undefined for all others. */
+  read(request: ApiRequest, context: NodeContext): ApiResponse | undefined {
+    const { commits, history, interim, membership, pair, trouble } = this.#parts;
+    const modes = (): OwnKnowledge => ({
+      twoNode: pair.report(context),
+      interim: interim.report(context),
+      own: ownReport(this.#parts, context),
+      isOutdated: commits.isOutdated(context.now),
+      assumed: interim.state,
+    });
+    const read = readAnswer(request, membership.incarnation, trouble(), modes, context);
+    return read?.kind === 'events' ? history.completed(read, context) : read;
+  }
+
+  /** The answer to a request that this node carries out or refuses without the leader; undefined for all others. */
+  #ownAnswer(request: ApiRequest, context: NodeContext): ApiResponse | undefined {
+    const { attributes, pair } = this.#parts;
+    switch (request.kind) {
+      case 'change-section':
+      case 'restore-section':
+        return sectionRefusal(request.section, context);
+      case 'local':
+        return { kind: 'local', local: attributes.report(context) };
+      case 'set-attribute':
+        context.changed();
+        return attributes.set(request, context);
+      case 'override':
+        return pair.override(request.peer, request.by, context);
+      case 'leave':
+        return whyNotLeave(context) ?? this.#leave(context);
+      default:
+        return undefined;
+    }
+  }
+
+  #leave(context: NodeContext): ApiResponse {
+    this.#parts.leadership.handOver(context);
+    this.#parts.membership.leave(context);
+    context.changed();
+    return { kind: 'done', changed: true, index: context.state.index, plan: undefined };
+  }
+
+  /** The answer never comes from an old state: a lock that another client holds by now must not look free. */
+  #readSection(request: SectionQuestion, respond: Respond, context: NodeContext): void {
+    const same = sameAnswer(request, context);
+    if (same !== undefined) return respond(same);
+    this.#parts.currentReads.ask((isCurrent) => {
+      respond(isCurrent ? sectionAnswer(request, context.state) : noLeader(context));
+    }, context);
+  }
+}
