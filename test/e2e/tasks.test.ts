@@ -71,7 +71,9 @@ async function partsOn(host: Host | undefined): Promise<number> {
 describe('a cluster with tasks', { timeout: 240_000 }, () => {
   test('runs one command on all nodes, outside the control group of the agent', async () => {
     const [first] = cluster.running;
-    const all = await holdfast(first, 'run', '--all', '--', 'cat /proc/self/cgroup; exit 4');
+    // The rest of the path has the name of the node, and only equal outputs are shown together.
+    const command = 'grep -o /shared/.command/ /proc/self/cgroup; exit 4';
+    const all = await holdfast(first, 'run', '--all', '--', command);
     expect([all.exitCode, all.stderr]).toEqual([4, '']);
     expect(all.stdout).toMatch(/^alpha, beta, gamma: exit code 4\n/);
     expect(all.stdout).toContain('/shared/.command/');
