@@ -1,6 +1,5 @@
-import type { Message } from 'dbus-native';
+import type { BusSignal, BusSocket } from '../dbus/bus-client.ts';
 import {
-  type BusSocket,
   managerInterface,
   managerPath,
   NoAnswer,
@@ -84,7 +83,7 @@ export class SystemdBus {
     this.#events = events;
     this.#connection = new SystemdConnection(
       {
-        onSignal: (message) => this.#read(message),
+        onSignal: (signal) => this.#read(signal),
         onConnected: () => {
           for (const job of this.#jobs.keys()) void this.#lookForJob(job);
           events.onConnected();
@@ -96,7 +95,7 @@ export class SystemdBus {
 
   /** The object path of a unit, which is loaded. */
   async loadUnit(unit: string, patience: Patience): Promise<string> {
-    return String(await this.#call('LoadUnit', 's', [unit], patience));
+    return String(await this.#call('LoadUnit', [unit], patience));
   }
 
   async unitState(path: string, patience: Patience): Promise<UnitState> {
@@ -152,7 +151,7 @@ export class SystemdBus {
     const isHeldBack = method === 'StopUnit' && (await this.#isHeldBack(unit, patience));
     const mode = isHeldBack ? 'ignore-dependencies' : 'replace';
     await this.#connection.listen(jobRule);
-    const job = String(await this.#call(method, 'ss', [unit, mode], patience));
+    const job = String(await this.#call(method, [unit, mode], patience));
     const { promise, resolve } = Promise.withResolvers<JobResult>();
     const { signal } = patience;
     const cancel = (): void => resolve('cancelled');
@@ -185,11 +184,11 @@ export class SystemdBus {
 
   /** Makes systemd read its unit files again. */
   async reload(patience: Patience): Promise<void> {
-    await this.#call('Reload', '', [], patience);
+    await this.#call('Reload', [], patience);
   }
 
   async resetFailed(unit: string, patience: Patience): Promise<void> {
-    await this.#call('ResetFailedUnit', 's', [unit], patience);
+    await this.#call('ResetFailedUnit', [unit], patience);
   }
 
   /** From now on changes of this unit are reported. */
@@ -244,25 +243,13 @@ export class SystemdBus {
     interfaceName: string,
     patience: Patience,
   ): Promise<Record<string, unknown>> {
-    const message: Message = {
-      path,
-      interface: propertiesInterface,
-      member: 'GetAll',
-      signature: 's',
-      body: [interfaceName],
-    };
-    return await this.#connection.invoke<Record<string, unknown>>(message, patience);
+    const call = { path, interface: propertiesInterface, member: 'GetAll', args: [interfaceName] };
+    return (await this.#connection.invoke(call, patience)) as Record<string, unknown>;
   }
 
-  #call(
-    member: string,
-    signature: string,
-    body: readonly unknown[],
-    patience: Patience,
-  ): Promise<unknown> {
-    const message = { path: managerPath, interface: managerInterface, member };
-    if (signature === '') return this.#connection.invoke(message, patience);
-    return this.#connection.invoke({ ...message, signature, body: [...body] }, patience);
+  #call(member: string, args: readonly string[], patience: Patience): Promise<unknown> {
+    const call = { path: managerPath, interface: managerInterface, member, args };
+    return this.#connection.invoke(call, patience);
   }
 
   /** The signal of its end may have been missed. */
@@ -272,14 +259,14 @@ export class SystemdBus {
     if (job === undefined) this.#jobs.get(path)?.('unseen');
   }
 
-  #read(message: Message): void {
-    if (message.member === 'JobRemoved' && message.path === managerPath) {
-      const [, job, , result] = message.body ?? [];
+  #read({ member, path, body }: BusSignal): void {
+    if (member === 'JobRemoved' && path === managerPath) {
+      const [, job, , result] = body;
       const waiting = this.#jobs.get(String(job));
       if (waiting !== undefined) waiting(String(result));
       else this.#remember(String(job), String(result));
-    } else if (message.member === 'PropertiesChanged' && message.path !== undefined) {
-      if (this.#followed.has(message.path)) this.#events.onUnit(message.path);
+    } else if (member === 'PropertiesChanged' && this.#followed.has(path)) {
+      this.#events.onUnit(path);
     }
   }
 

@@ -1,6 +1,13 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Message, MessageBus } from 'dbus-native';
+import {
+  BusClient,
+  BusError,
+  type BusSignal,
+  type BusSocket,
+  busDriver,
+} from '../dbus/bus-client.ts';
+import type { MethodCall } from '../dbus/bus-message.ts';
 
 export const systemdService = 'org.freedesktop.systemd1';
 export const managerPath = '/org/freedesktop/systemd1';
@@ -26,19 +33,13 @@ export class NoAnswer extends Error {
 }
 
 export interface ConnectionEvents {
-  readonly onSignal: (message: Message) => void;
+  readonly onSignal: (signal: BusSignal) => void;
   /** systemd is there, for the first time or again: signals may have been missed. */
   readonly onConnected: () => void;
 }
 
-/** A way to systemd: through the system bus, or directly. */
-export interface BusSocket {
-  readonly path: string;
-  readonly direct: boolean;
-}
-
 /**
- * The second is for root only, and works while the bus is down: early at boot, late at shutdown, in
+ * The ways to systemd. The second is for root only, and works while the bus is down: early at boot, late at shutdown, in
  * its restart.
  */
 const systemdSockets: readonly BusSocket[] = [
@@ -47,6 +48,8 @@ const systemdSockets: readonly BusSocket[] = [
 ];
 
 const connectMs = 5_000;
+/** The time for which libdbus waits for an answer by default. */
+const ruleMs = 25_000;
 const retryMs = 50;
 /** A bus on which systemd is missing for longer than a re-execution takes is left for the direct way. */
 const absentMaxMs = 3_000;
@@ -61,7 +64,7 @@ export class SystemdConnection {
   readonly #sockets: readonly BusSocket[];
   /** Rules for the signals that are wanted (D-Bus specification, "Match Rules"). */
   readonly #rules = new Set<string>([ownerRule]);
-  #bus: Promise<MessageBus> | undefined;
+  #bus: Promise<BusClient> | undefined;
   /** Whether the connection leads to systemd itself: then there is no bus that chooses messages. */
   #direct = false;
   /** Since when no call has been answered on this connection. */
@@ -74,11 +77,11 @@ export class SystemdConnection {
     this.#sockets = sockets;
   }
 
-  /** Throws what systemd answered, or `NoAnswer`; where the signal aborts, anything. */
-  async invoke<T>(message: Message, patience: Patience): Promise<T> {
+  /** Returns the first value of the reply. Throws what systemd answered, or `NoAnswer`; where the signal aborts, anything. */
+  async invoke(call: MethodCall, patience: Patience): Promise<unknown> {
     for (;;) {
       try {
-        return await this.#ask<T>(message, patience);
+        return await this.#ask(call, patience);
       } catch (error) {
         if (isAnswer(error) || patience.signal?.aborted === true) throw error;
         if (this.#isClosed || performance.now() + retryMs >= patience.untilMs) {
@@ -105,12 +108,11 @@ export class SystemdConnection {
     void this.#bus?.then((bus) => bus.close()).catch(() => undefined);
   }
 
-  async #ask<T>(message: Message, { untilMs, signal }: Patience): Promise<T> {
+  async #ask(call: MethodCall, { untilMs, signal }: Patience): Promise<unknown> {
     const bus = await within(leftMs(untilMs), this.#connect(), signal);
-    const timeout = leftMs(untilMs);
-    const options = signal === undefined ? { timeout } : { timeout, signal };
     try {
-      const answer = await bus.invoke<T>({ destination: systemdService, ...message }, options);
+      const addressed = { destination: systemdService, ...call };
+      const [answer] = await bus.call(addressed, leftMs(untilMs), signal);
       this.#silentSince = undefined;
       return answer;
     } catch (error) {
@@ -120,9 +122,9 @@ export class SystemdConnection {
     }
   }
 
-  #leaveIfAbsent(bus: MessageBus): void {
+  #leaveIfAbsent(bus: BusClient): void {
     this.#silentSince ??= performance.now();
-    if (performance.now() - this.#silentSince > absentMaxMs) bus.connection.end();
+    if (performance.now() - this.#silentSince > absentMaxMs) bus.close();
   }
 
   /** A connection that is just lost gets all rules when it is made again. */
@@ -135,12 +137,12 @@ export class SystemdConnection {
     }
   }
 
-  #connect(): Promise<MessageBus> {
+  #connect(): Promise<BusClient> {
     this.#bus ??= this.#open();
     return this.#bus;
   }
 
-  async #open(): Promise<MessageBus> {
+  async #open(): Promise<BusClient> {
     let first: unknown;
     for (const socket of this.#sockets) {
       try {
@@ -153,26 +155,22 @@ export class SystemdConnection {
     throw first;
   }
 
-  async #openSocket({ path, direct }: BusSocket): Promise<MessageBus> {
+  async #openSocket({ path, direct }: BusSocket): Promise<BusClient> {
     if (!existsSync(path)) throw new Error(`there is no D-Bus socket ${path}`);
-    // By its default: a bundle has no other names of a CommonJS package.
-    const { createClient } = (await import('dbus-native')).default;
-    const bus = createClient({ busAddress: `unix:path=${path}`, direct });
-    const { connection } = bus;
     let isOpen = false;
-    const broken = new Promise<never>((_, reject) => {
-      connection.on('error', reject);
-      connection.on('close', (cause) => {
-        reject(cause ?? new Error('D-Bus closed the connection'));
-        if (isOpen) this.#lost();
-      });
-    });
-    broken.catch(() => {}); // After the opening, 'close' says it all.
-    connection.on('message', (message) => this.#read(message, bus));
+    const bus: BusClient = new BusClient(
+      { path, direct },
+      {
+        onSignal: (signal) => this.#read(signal, bus),
+        onClose: () => {
+          if (isOpen) this.#lost();
+        },
+      },
+    );
     try {
-      await Promise.race([within(connectMs, this.#subscribe(bus, direct)), broken]);
+      await within(connectMs, this.#subscribe(bus, direct));
     } catch (error) {
-      connection.end();
+      bus.close();
       throw error;
     }
     isOpen = true;
@@ -182,7 +180,7 @@ export class SystemdConnection {
     return bus;
   }
 
-  async #subscribe(bus: MessageBus, direct: boolean): Promise<void> {
+  async #subscribe(bus: BusClient, direct: boolean): Promise<void> {
     if (direct) await firstAnswer(bus);
     else await Promise.all([...this.#rules].map((rule) => busCall(bus, 'AddMatch', rule)));
     await subscribe(bus);
@@ -203,14 +201,14 @@ export class SystemdConnection {
     }, retryMs).unref();
   }
 
-  #read(message: Message, bus: MessageBus): void {
-    if (message.member !== 'NameOwnerChanged' || message.body?.[0] !== systemdService) {
-      this.#events.onSignal(message);
-    } else if (message.body[2] !== '') {
+  #read(signal: BusSignal, bus: BusClient): void {
+    if (signal.member !== 'NameOwnerChanged' || signal.body[0] !== systemdService) {
+      this.#events.onSignal(signal);
+    } else if (signal.body[2] !== '') {
       // Another process of systemd behind the same bus: it may not know who wants its signals.
       subscribe(bus).then(
         () => this.#events.onConnected(),
-        () => bus.connection.end(),
+        () => bus.close(),
       );
     }
   }
@@ -239,18 +237,18 @@ const silences: readonly string[] = [
 
 /** Whether the error is an answer of systemd itself. */
 function isAnswer(error: unknown): boolean {
-  const name = error instanceof Error && 'dbusName' in error ? String(error.dbusName) : undefined;
-  if (name === undefined) return false;
+  if (!(error instanceof BusError)) return false;
+  const name = error.errorName;
   return !silences.some((silence) =>
     silence.endsWith('.') ? name.startsWith(silence) : name === silence,
   );
 }
 
 /** Asks for systemd's signals; a second time it says that it knows. */
-async function subscribe(bus: MessageBus): Promise<void> {
+async function subscribe(bus: BusClient): Promise<void> {
   const message = { destination: systemdService, path: managerPath, interface: managerInterface };
   try {
-    await bus.invoke({ ...message, member: 'Subscribe' }, { timeout: connectMs });
+    await bus.call({ ...message, member: 'Subscribe' }, connectMs);
   } catch (error) {
     if (!isAnswer(error)) throw error;
   }
@@ -261,10 +259,10 @@ async function subscribe(bus: MessageBus): Promise<void> {
  * reaches it together with the end of the authentication, until another one comes: so it is asked
  * again until it answers.
  */
-async function firstAnswer(bus: MessageBus): Promise<void> {
+async function firstAnswer(bus: BusClient): Promise<void> {
   const ping = { path: '/', interface: 'org.freedesktop.DBus.Peer', member: 'Ping' };
   const { promise, resolve, reject } = Promise.withResolvers<void>();
-  const ask = (): void => void bus.invoke(ping).then(() => resolve(), reject);
+  const ask = (): void => void bus.call(ping, connectMs).then(() => resolve(), reject);
   const timer = setInterval(ask, pingMs);
   try {
     await promise;
@@ -273,8 +271,8 @@ async function firstAnswer(bus: MessageBus): Promise<void> {
   }
 }
 
-async function busCall(bus: MessageBus, member: string, rule: string): Promise<void> {
-  await bus.invokeDbus({ member, signature: 's', body: [rule] });
+async function busCall(bus: BusClient, member: string, rule: string): Promise<void> {
+  await bus.call({ ...busDriver, member, args: [rule] }, ruleMs);
 }
 
 /** Waits for work that others wait for as well: it goes on when this patience ends. Throws as `invoke` does. */
