@@ -16,6 +16,7 @@ import type { Gate } from '../runtime/gate/gate.ts';
 import { hasSystemd } from '../runtime/has-systemd.ts';
 import { journal } from '../runtime/journal.ts';
 import type { StreamRefused } from '../runtime/net/stream-contract.ts';
+import { COORDINATION_CERTIFICATE_LEVEL } from '../runtime/pki/coordination-credentials.ts';
 import type { Resources } from '../runtime/resources/resources.ts';
 import { runProgramSync } from '../runtime/run-program.ts';
 import { unpackTarball } from '../runtime/unpack-tarball.ts';
@@ -24,6 +25,7 @@ import { AgentQuestions } from './agent-questions.ts';
 import { Audit, mergedAudit } from './audit.ts';
 import { AuditBook } from './audit-book.ts';
 import { type AuthorityMessage, AuthorityShare } from './authority-share.ts';
+import { type CertificateMessage, CoordinationCertificate } from './coordination-certificate.ts';
 import type { FeaturePorts } from './feature-ports.ts';
 import { type LogKeyMessage, LogKeyShare } from './log-key-share.ts';
 import { PackageCarrier, type PackageMessage } from './package-carrier.ts';
@@ -37,7 +39,12 @@ import {
 import { refusalWords } from './refusals.ts';
 
 /** Messages between agents, beside those of their state machines. */
-export type AgentMessage = AuthorityMessage | LogKeyMessage | PackageMessage | QuestionMessage;
+export type AgentMessage =
+  | AuthorityMessage
+  | CertificateMessage
+  | LogKeyMessage
+  | PackageMessage
+  | QuestionMessage;
 
 export interface PeerRequestsOptions {
   readonly self: NodeId;
@@ -88,6 +95,7 @@ export class PeerRequests {
   readonly logKey: LogKeyShare;
   readonly #options: PeerRequestsOptions;
   readonly #authority: AuthorityShare;
+  readonly #certificate: CoordinationCertificate;
   readonly #packages: PackageCarrier;
   readonly #resources: AgentQuestions;
   readonly #peers: PeerQuestions;
@@ -107,6 +115,12 @@ export class PeerRequests {
       voters().filter((voter) => state().member(voter)?.isSharedWitness !== true);
     this.#authority = new AuthorityShare({ self, directory, voters: signers, send });
     this.logKey = new LogKeyShare({ directory, holders: () => this.#logKeyHolders(), send });
+    this.#certificate = new CoordinationCertificate({
+      ...{ self, directory, signers, send },
+      isNeeded: () =>
+        state().level >= COORDINATION_CERTIFICATE_LEVEL &&
+        state().config?.coordination !== undefined,
+    });
     this.#packages = new PackageCarrier({
       self,
       store: new PackageStore({
@@ -148,14 +162,19 @@ export class PeerRequests {
   look(): void {
     this.#authority.look();
     this.logKey.look();
+    this.#certificate.look();
   }
 
   /** Problems of this node, for its status. */
   get trouble(): readonly string[] {
     const witness = this.#options.peers().find(({ isSharedWitness }) => isSharedWitness);
-    if (witness === undefined || !this.logKey.isMissing) return [];
-    const effect = `it cannot exchange the log with ${witness.node}`;
-    return [`this node lacks the log key, so ${effect}: it gets the key from any other node`];
+    const ofKey = `this node lacks the log key, so it cannot exchange the log with ${witness?.node}: it waits for another node`;
+    const ofCertificate =
+      'the coordination service has no certificate on this node: it waits for a voter that has the CA key';
+    return [
+      ...(witness !== undefined && this.logKey.isMissing ? [ofKey] : []),
+      ...(this.#certificate.isMissing ? [ofCertificate] : []),
+    ];
   }
 
   /** Older programs do not know the question. A new node sees from a shared witness that there are none. */
@@ -185,6 +204,7 @@ export class PeerRequests {
   /** Whether the message was for here. It must have passed the `PeerGate`. */
   receive(from: NodeId, message: PeerMessage | AgentMessage): boolean {
     if (AuthorityShare.isOne(message)) this.#authority.receive(from, message);
+    else if (CoordinationCertificate.isOne(message)) this.#certificate.receive(from, message);
     else if (LogKeyShare.isOne(message)) this.logKey.receive(from, message);
     else if (PackageCarrier.isOne(message)) this.#packages.receive(from, message);
     else if (PeerQuestions.isOne(message)) this.#peers.receive(from, message);

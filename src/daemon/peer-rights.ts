@@ -38,6 +38,8 @@ const senders: Readonly<Record<IncomingMessage['kind'], readonly PeerKind[]>> = 
   'authority-key': voters,
   'authority-held': nodes,
   'authority-holder': voters,
+  'certificate-wanted': nodes,
+  certificate: nodes,
   'log-key-wanted': nodes,
   'log-key': nodes,
   'sealed-snapshot-wanted': ['shared-witness'],

@@ -28,8 +28,15 @@ function objectOf(shape: Shape): Check {
     Object.entries(shape).every(([key, check]) => check((value as Record<string, unknown>)[key]));
 }
 
-function commandOf(shape: Shape): Check {
-  return objectOf({ kind: isLine, node: isNodeName, atMs: optional(isNumber), ...shape });
+type Common = 'kind' | 'node' | 'atMs' | 'passedOn';
+type FieldOf<Kind> = Exclude<keyof Extract<Command, { readonly kind: Kind }>, Common>;
+
+/** The type names every field, so that a new one cannot be forgotten here. */
+function commandOf<Kind extends Command['kind']>(
+  kind: Kind,
+  fields: Readonly<Record<FieldOf<Kind>, Check>>,
+): readonly [Kind, Check] {
+  return [kind, objectOf({ kind: isLine, node: isNodeName, atMs: optional(isNumber), ...fields })];
 }
 
 const isAddress = objectOf({
@@ -40,32 +47,30 @@ const isAddress = objectOf({
 });
 
 const shapes = new Map<unknown, Check>([
-  ['lead', commandOf({ term: isNumber })],
-  [
-    'join',
-    commandOf({
-      previous: isNumber,
-      putDown: optional(isNumber),
-      addresses: listOf(isAddress),
-      selfStopMs: isNumber,
-      watchdogMs: optional(isNumber),
-      version: isLine,
-      level: optional(isNumber),
-    }),
-  ],
-  ['program', commandOf({ version: isLine, level: isNumber, diskTrouble: optional(isLine) })],
-  ['shared-witness', commandOf({})],
-  ['leaving', commandOf({ incarnation: isNumber, on: isFlag })],
-  ['leave', commandOf({ incarnation: isNumber })],
-  [
-    'lost',
-    commandOf({
-      incarnation: isNumber,
-      silentMs: optional((value) => value === 'unknown' || isNumber(value)),
-    }),
-  ],
-  ['down', commandOf({ incarnation: isNumber, proof: (value) => value === 'lease' })],
-] satisfies readonly (readonly [Command['kind'], Check])[]);
+  commandOf('lead', { term: isNumber }),
+  commandOf('join', {
+    previous: isNumber,
+    putDown: optional(isNumber),
+    addresses: listOf(isAddress),
+    selfStopMs: isNumber,
+    watchdogMs: optional(isNumber),
+    version: isLine,
+    level: optional(isNumber),
+  }),
+  commandOf('program', { version: isLine, level: isNumber, diskTrouble: optional(isLine) }),
+  commandOf('shared-witness', {}),
+  commandOf('leaving', { incarnation: isNumber, on: isFlag }),
+  commandOf('leave', { incarnation: isNumber }),
+  commandOf('lost', {
+    incarnation: isNumber,
+    silentMs: optional((value) => value === 'unknown' || isNumber(value)),
+  }),
+  commandOf('down', {
+    incarnation: isNumber,
+    proof: (value) => value === 'lease',
+    by: (value) => value === undefined,
+  }),
+]);
 
 /** A command about one member. */
 export type WitnessCommand = Command & { readonly node: string };

@@ -96,6 +96,20 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
       if (level >= since.coordination) {
         const get = ['holdfast', 'tree', 'get', '/hello'];
         await until('the data is there', async () => (await host.execOrThrow(get)) === 'world');
+        const keyLine = (
+          await host.execOrThrow(['sed', '-n', '3p', '/etc/holdfast/node.key'])
+        ).trim();
+        const search = ['grep', '-rqF', keyLine, '/run/holdfast/coordination'];
+        await until(
+          'it has a key of its own',
+          async () => (await host.exec(search)).exitCode === 1,
+        );
+        await host.execOrThrow(['systemctl', 'restart', 'holdfast-coordination']);
+        const set = ['holdfast', 'tree', 'set', '/hello', 'again'];
+        await until(
+          'the other servers accept it',
+          async () => (await host.exec(set)).exitCode === 0,
+        );
       }
 
       // The file from which it was made changes nothing, and the cluster survives what it survived before.

@@ -52,9 +52,13 @@ export interface CoordinationFile {
   /** Where this server keeps its log and snapshots. It exists, and belongs to the user of the process. */
   readonly dataDirectory: string;
   /**
-   * Directory with `authority.pem`, `node.pem` and `node.key` for connections between members. Under systemd the same files
-   * are in `$CREDENTIALS_DIRECTORY` instead, with an access list that looks like a readable mode.
+   * Certificate and key for connections between members: from feature level 11 on its own ones, and before that those of
+   * the node, because older servers accept no others.
    */
+  readonly credentials?:
+    | { readonly authorityPem: string; readonly certificatePem: string; readonly keyPem: string }
+    | undefined;
+  /** Without `credentials`: the directory with `authority.pem`, `node.pem` and `node.key`. */
   readonly credentialsDirectory: string;
   /**
    * A Unix socket for the agent and for root, which the process creates with mode 0600: HTTP with the commands of the admin
@@ -105,7 +109,7 @@ export interface CoordinationClients {
    */
   readonly listen: readonly string[];
   readonly port: number;
-  /** A second port with TLS; the texts are PEM. Without them: the certificate of the node, and the cluster's authority. */
+  /** A second port with TLS; the texts are PEM. Without them: `credentials`, and the cluster's authority. */
   readonly tls?:
     | {
         readonly port: number;

@@ -4,6 +4,8 @@ import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { ServiceFile } from '../../daemon/service-file.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { NodeDirectories } from '../../model/node-directories.ts';
+import { hasSystemd } from '../../runtime/has-systemd.ts';
+import { runProgram } from '../../runtime/run-program.ts';
 import {
   COORDINATION_USER,
   type CoordinationPlace,
@@ -21,6 +23,7 @@ import { changesList } from './node.ts';
 import { prepareDirectory } from './port/coordination-directory.ts';
 import { type CoordinationHealth, coordinationHealth } from './port/coordination-health.ts';
 import { type CoordinationSecrets, readCoordinationSecrets } from './port/coordination-secrets.ts';
+import { ServerCredentials } from './port/server-credentials.ts';
 import { type CoordinationPlan, coordinationPlan } from './state/plan.ts';
 
 export interface CoordinationKeeperOptions {
@@ -65,8 +68,11 @@ export class CoordinationKeeper implements Port {
   readonly #options: CoordinationKeeperOptions;
   readonly #place: CoordinationPlace;
   readonly #file: ServiceFile;
+  readonly #credentials: ServerCredentials;
   #secrets: CoordinationSecrets | undefined;
   #looks = 0;
+  /** This agent has written the file, and has not restarted the process since. */
+  #mayRestart = false;
   #isAsking = false;
   #badAnswers = 0;
   /** The backup with which this server begins. */
@@ -80,6 +86,7 @@ export class CoordinationKeeper implements Port {
   constructor(options: CoordinationKeeperOptions) {
     this.#options = options;
     this.#place = coordinationPlace(options.directories);
+    this.#credentials = new ServerCredentials(options.directories.etc);
     this.#file = new ServiceFile({
       path: this.#place.file,
       service: 'the coordination service',
@@ -104,7 +111,8 @@ export class CoordinationKeeper implements Port {
     this.#looks += 1;
     const plan = coordinationPlan(this.#options.state(), voters);
     const wanted = plan && this.#wantedFile(plan);
-    this.#write(wanted);
+    const credentials = wanted && this.#credentials.at(this.#options.state().level);
+    if (credentials !== 'awaited') this.#write(wanted && { ...wanted, credentials });
     if (wanted !== undefined && !this.#isAsking) void this.#ask(wanted.group.id);
   }
 
@@ -181,6 +189,7 @@ export class CoordinationKeeper implements Port {
       if (wanted !== undefined) prepareDirectory(wanted.dataDirectory, owner);
     });
     if (!isWritten || wanted === undefined) return;
+    this.#mayRestart = true;
     const { snapshot } = wanted.group;
     if (snapshot === undefined && this.#snapshot !== undefined) {
       rmSync(this.#snapshot, { force: true });
@@ -192,12 +201,20 @@ export class CoordinationKeeper implements Port {
     this.#isAsking = true;
     const health = await coordinationHealth(this.#place.adminSocket);
     this.#isAsking = false;
+    if (health.isOutdated === true) this.#restart();
     this.#badAnswers = serves(health) ? 0 : this.#badAnswers + 1;
     // A process that has not read the file again yet speaks of the former group.
     const isCurrent = health.group === group || health.state === 'silent';
     if (!isCurrent || (this.#badAnswers > 0 && this.#badAnswers < BAD_ANSWERS)) return;
     this.#report(health, group);
     if (health.members !== undefined) this.#reportMembers(health.members, group);
+  }
+
+  /** An upgrade from a tarball leaves the former process running, and that would refuse the other servers. */
+  #restart(): void {
+    if (!this.#mayRestart || !hasSystemd()) return;
+    this.#mayRestart = false;
+    void runProgram(['systemctl', '--no-block', 'try-restart', 'holdfast-coordination.service']);
   }
 
   #report({ state, reason }: CoordinationHealth, group: number): void {

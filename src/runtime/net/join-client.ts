@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { connect, type TLSSocket } from 'node:tls';
 import type { JoinAddress } from '../pki/join-token.ts';
+import { identityOf } from '../pki/node-credentials.ts';
 import { encodeFrame, FrameReader, parseBody } from './frames.ts';
 import { frameType, joinMs, joinProtocol, joinReplyBytesMax } from './stream-contract.ts';
 
@@ -75,11 +76,12 @@ export function requestJoin(
   });
 }
 
-/** Whether the member's certificate was signed by the authority that it shows and that the token names. */
+/** Whether the certificate is that of a member, and was signed by the authority that it shows and that the token names. */
 function signedBy(socket: TLSSocket, authority: string): boolean {
   const certificate = socket.getPeerX509Certificate();
   const issuer: X509Certificate | undefined = certificate?.issuerCertificate;
   if (certificate === undefined || issuer === undefined) return false;
   const shown = issuer.fingerprint256.replaceAll(':', '').toLowerCase();
-  return shown === authority && certificate.verify(issuer.publicKey);
+  const isNode = identityOf(certificate) !== undefined;
+  return isNode && shown === authority && certificate.verify(issuer.publicKey);
 }

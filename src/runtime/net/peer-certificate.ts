@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { NodeId } from '../../model/ids.ts';
+import { nodeBehind } from '../pki/coordination-credentials.ts';
 import { identityOf } from '../pki/node-credentials.ts';
 import type { StreamMember, StreamRefusal } from './stream-contract.ts';
 
@@ -11,6 +12,8 @@ export interface CertificateRules {
   readonly members: ReadonlyMap<NodeId, StreamMember>;
   /** The node that must be at the other end; undefined where any member may. */
   readonly expected: NodeId | undefined;
+  /** The coordination process of a member may speak for it. */
+  readonly isForCoordination: boolean;
 }
 
 /** The node at the other end, or why it is refused. */
@@ -41,7 +44,8 @@ export function judgeCertificate(
   rules: CertificateRules,
 ): CertificateVerdict {
   if (certificate === undefined) return refuse('no-certificate', undefined);
-  const identity = identityOf(certificate);
+  const ofNode = (rules.isForCoordination ? nodeBehind(certificate) : undefined) ?? certificate;
+  const identity = identityOf(ofNode);
   const claimed = identity?.node;
   if (trouble !== undefined && !isOnlyOutOfDate(certificate, trouble, rules.authorityPem)) {
     return refuse('foreign-authority', claimed);
@@ -51,7 +55,7 @@ export function judgeCertificate(
   if (identity.node === rules.self) return refuse('own-identity', claimed);
   const member = rules.members.get(identity.node);
   if (member === undefined) return refuse('not-a-member', claimed);
-  const fingerprint = fingerprintOf(certificate);
+  const fingerprint = fingerprintOf(ofNode);
   if (!counts(fingerprint, member)) return refuse('certificate-replaced', claimed);
   if (rules.expected !== undefined && identity.node !== rules.expected) {
     return refuse('wrong-peer', claimed);

@@ -117,8 +117,8 @@ export interface StreamLimits {
   readonly queuedBytesMax: number;
   /** Between two attempts to listen on an address that is missing. */
   readonly rebindMs: number;
-  /** More connections than a cluster needs; further ones are refused before they cost anything. */
-  readonly connectionsMax: number;
+  /** Connections from addresses of no member; further ones are refused before they cost anything. */
+  readonly strangersMax: number;
 }
 
 export const defaultStreamLimits: StreamLimits = {
@@ -134,7 +134,7 @@ export const defaultStreamLimits: StreamLimits = {
   messageBytesMax: 8 << 20,
   queuedBytesMax: 32 << 20,
   rebindMs: 250,
-  connectionsMax: 512,
+  strangersMax: 256,
 };
 
 export interface StreamCallbacks {
@@ -163,6 +163,8 @@ export interface StreamsSettings extends StreamCallbacks {
   readonly clusterUuid: string;
   /** For ALPN: both ends must have the same. By default that of agents. */
   readonly protocol?: string;
+  /** The certificates of coordination processes count too. Never on the port of agents. */
+  readonly isForCoordination?: boolean;
   readonly links: readonly StreamLink[];
   readonly credentials: NodeCredentials;
   readonly limits?: Partial<StreamLimits>;

@@ -1,7 +1,12 @@
+import { createServer as createTcpServer, type Server as TcpServer } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import type { NodeCredentials } from '../pki/node-credentials.ts';
 import { portError } from './port-error.ts';
 import type { StreamCounters, StreamLimits, StreamLink } from './stream-contract.ts';
+import type { StreamPlaces } from './stream-places.ts';
+
+/** Connections that wait to be accepted. With fewer, a flood makes the kernel drop those of members too. */
+const BACKLOG = 4096;
 
 /** Listens for streams on one link. While the link's address is missing it tries again and again. */
 export class StreamListener {
@@ -10,7 +15,9 @@ export class StreamListener {
   readonly #counters: StreamCounters;
   readonly #protocols: readonly string[];
   readonly #onConnection: (socket: TLSSocket, link: StreamLink) => void;
-  readonly #server: Server;
+  /** Gets only the connections that have a place: TLS takes memory before the first byte. */
+  readonly #tls: Server;
+  readonly #server: TcpServer;
   #retry: NodeJS.Timeout | undefined;
   #closed = false;
 
@@ -20,6 +27,7 @@ export class StreamListener {
     limits: StreamLimits,
     counters: StreamCounters,
     protocols: readonly string[],
+    places: StreamPlaces,
     onConnection: (socket: TLSSocket, link: StreamLink) => void,
   ) {
     this.local = local;
@@ -27,7 +35,11 @@ export class StreamListener {
     this.#counters = counters;
     this.#protocols = protocols;
     this.#onConnection = onConnection;
-    this.#server = this.#makeServer(credentials);
+    this.#tls = this.#makeServer(credentials);
+    this.#server = createTcpServer({ pauseOnConnect: true }, (socket) => {
+      if (places.admit(socket)) this.#tls.emit('connection', socket);
+      else socket.destroy();
+    });
   }
 
   /** Rejects with a `PortError` where the port is taken; a missing address is no error. */
@@ -45,7 +57,7 @@ export class StreamListener {
   }
 
   setCredentials(credentials: NodeCredentials): void {
-    this.#server.setSecureContext(secureOptions(credentials));
+    this.#tls.setSecureContext(secureOptions(credentials));
   }
 
   /** Takes no more connections. Those that are there are not this class's to end. */
@@ -63,7 +75,6 @@ export class StreamListener {
       ALPNProtocols: [...this.#protocols],
       handshakeTimeout: this.#limits.handshakeMs,
     });
-    server.maxConnections = this.#limits.connectionsMax;
     server.on('secureConnection', (socket: TLSSocket) => this.#onConnection(socket, this.local));
     server.on('tlsClientError', (_error, socket) => {
       this.#counters.handshakeFailed += 1;
@@ -87,7 +98,7 @@ export class StreamListener {
       server.on('error', settle);
       server.on('listening', settle);
       const { host, port } = this.local;
-      server.listen({ host, port, ipv6Only: true, exclusive: true });
+      server.listen({ host, port, ipv6Only: true, exclusive: true, backlog: BACKLOG });
     });
   }
 

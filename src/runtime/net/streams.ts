@@ -22,6 +22,7 @@ import {
 } from './stream-contract.ts';
 import { StreamListener, secureOptions } from './stream-listener.ts';
 import { type Dial, StreamPeer } from './stream-peer.ts';
+import { StreamPlaces } from './stream-places.ts';
 
 const checkMs = 1000;
 /** Other nodes learn of new addresses a moment later: for this time they may call the former ones. */
@@ -42,6 +43,7 @@ export class Streams {
   readonly #limits: StreamLimits;
   readonly #protocol: string;
   readonly #counters = noStreams();
+  readonly #places: StreamPlaces;
   #listeners: readonly StreamListener[];
   /** Of former addresses. */
   readonly #former = new Map<StreamListener, NodeJS.Timeout>();
@@ -61,6 +63,7 @@ export class Streams {
     this.#limits = { ...defaultStreamLimits, ...settings.limits };
     this.#protocol = settings.protocol ?? streamProtocol;
     this.#credentials = settings.credentials;
+    this.#places = new StreamPlaces(this.#limits);
     this.#listeners = settings.links.map((link) => this.#makeListener(link));
   }
 
@@ -80,6 +83,7 @@ export class Streams {
   configure(members: readonly StreamMember[]): void {
     const others = members.filter(({ node }) => node !== this.#settings.self);
     this.#members = new Map(others.map((member) => [member.node, member]));
+    this.#places.configure(others);
     for (const [node, peer] of this.#peers) {
       if (this.#members.has(node)) continue;
       const wasUp = peer.active !== undefined;
@@ -171,6 +175,7 @@ export class Streams {
     ];
     return new StreamListener(
       ...([link, this.#credentials, this.#limits, this.#counters, protocols] as const),
+      this.#places,
       (socket, on) => this.#accept(socket, on),
     );
   }
@@ -201,10 +206,10 @@ export class Streams {
     if (socket.alpnProtocol !== this.#protocol) {
       return { kind: 'refused', refusal: 'wrong-protocol', claimed: undefined };
     }
-    const { self, clusterUuid } = this.#settings;
+    const { self, clusterUuid, isForCoordination = false } = this.#settings;
     const { authorityPem } = this.#credentials;
     const rules = { self, clusterUuid, authorityPem, members: this.#members, expected };
-    const verdict = judgePeer(socket, rules);
+    const verdict = judgePeer(socket, { ...rules, isForCoordination });
     if (verdict.kind === 'accepted')
       this.#settings.onCertificate?.(verdict.node, verdict.certificate);
     return verdict;

@@ -1,4 +1,10 @@
-import { createPrivateKey, randomBytes, webcrypto, X509Certificate } from 'node:crypto';
+import {
+  createPrivateKey,
+  type KeyObject,
+  randomBytes,
+  webcrypto,
+  X509Certificate,
+} from 'node:crypto';
 import type * as x509 from '@peculiar/x509';
 import type { NodeId } from '../../model/ids.ts';
 import { identityUri } from './identity-uri.ts';
@@ -88,8 +94,27 @@ export interface Signing {
 export async function signRequest(signing: Signing): Promise<string> {
   const lib = await library();
   const publicKey = await requestedKey(lib, signing.requestPem);
+  return await sign(signing, identityUri(signing), publicKey);
+}
+
+/** Signs the key of the coordination process on a node. `uri`: its name, which the caller has checked. */
+export async function signCoordinationKey(
+  signing: Pick<Signing, 'authority' | 'node'>,
+  uri: string,
+  key: KeyObject,
+): Promise<string> {
+  const der = key.export({ format: 'der', type: 'spki' });
+  const publicKey = await webcrypto.subtle.importKey('spki', der, algorithm, true, ['verify']);
+  return await sign(signing, uri, publicKey);
+}
+
+async function sign(
+  signing: Pick<Signing, 'authority' | 'node' | 'validity'>,
+  uri: string,
+  publicKey: webcrypto.CryptoKey,
+): Promise<string> {
+  const lib = await library();
   const issuer = new lib.X509Certificate(signing.authority.certificatePem);
-  const uri = identityUri({ clusterUuid: signing.clusterUuid, node: signing.node });
   const certificate = await lib.X509CertificateGenerator.create({
     serialNumber: serialNumber(),
     subject: [{ CN: [signing.node] }],

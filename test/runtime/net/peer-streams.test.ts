@@ -3,8 +3,18 @@ import type { PeerMessage } from '../../../src/features/coordination/core/contra
 import type { CoordinationFile } from '../../../src/features/coordination/model.ts';
 import { PeerStreams } from '../../../src/features/coordination/process/peer-streams.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';
-import { type CertificateAndKey, createAuthority } from '../../../src/runtime/pki/authority.ts';
-import { clusterUuid, freeTcpPort, makeCredentials } from './stream-hosts.ts';
+import {
+  type CertificateAndKey,
+  createAuthority,
+  fingerprint,
+} from '../../../src/runtime/pki/authority.ts';
+import type { NodeCredentials } from '../../../src/runtime/pki/node-credentials.ts';
+import {
+  clusterUuid,
+  freeTcpPort,
+  makeCoordinationCredentials,
+  makeCredentials,
+} from './stream-hosts.ts';
 import { until } from './until.ts';
 
 const [alpha, beta] = [nodeId('alpha'), nodeId('beta')];
@@ -46,12 +56,22 @@ interface Server {
   readonly received: PeerMessage[];
 }
 
-async function start(node: NodeId): Promise<Server> {
+/** `pinned`: the certificate of each node that counts. */
+async function start(
+  node: NodeId,
+  own?: NodeCredentials,
+  pinned?: ReadonlyMap<NodeId, NodeCredentials>,
+): Promise<Server> {
   const events: string[] = [];
   const received: PeerMessage[] = [];
+  const file = fileOf(node);
+  const members = file.members.map((member) => {
+    const pem = pinned?.get(member.node)?.certificatePem;
+    return pem === undefined ? member : { ...member, fingerprint: fingerprint(pem) };
+  });
   const streams = new PeerStreams({
-    file: fileOf(node),
-    credentials: await makeCredentials(authority, node),
+    file: { ...file, members },
+    credentials: own ?? (await makeCredentials(authority, node)),
     onMessage: (_, message) => received.push(message),
     onUp: (peer) => events.push(`up ${peer}`),
     onDown: (peer) => events.push(`down ${peer}`),
@@ -64,6 +84,28 @@ async function start(node: NodeId): Promise<Server> {
 }
 
 describe('streams between servers of the coordination service', () => {
+  test.each([
+    ['of its node', 'up beta'],
+    ['of a former node of the same name', 'certificate-replaced'],
+    ['made with the CA key alone', 'no-identity'],
+  ])('with the certificate of a process %s: %s', async (whose, event) => {
+    const [ofAlpha, ofBeta] = [
+      await makeCredentials(authority, alpha),
+      await makeCredentials(authority, beta),
+    ];
+    const pinned = new Map([
+      [alpha, ofAlpha],
+      [beta, ofBeta],
+    ]);
+    const other = await makeCredentials(authority, beta);
+    const forged = whose.includes('CA key') ? { ...ofBeta, keyPem: other.keyPem } : other;
+    const ofNode = whose === 'of its node' ? ofBeta : forged;
+    // Alpha has not changed to a certificate of its own yet.
+    const a = await start(alpha, ofAlpha, pinned);
+    await start(beta, await makeCoordinationCredentials(authority, beta, ofNode), pinned);
+    expect(await until(() => a.events[0])).toBe(event);
+  });
+
   test('carry messages of Raft and batches, in order', async () => {
     const [a, b] = [await start(alpha), await start(beta)];
     await until(() => a.events.length > 0 && b.events.length > 0);

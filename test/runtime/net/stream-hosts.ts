@@ -1,3 +1,4 @@
+import { createPublicKey } from 'node:crypto';
 import { createServer } from 'node:net';
 import { type LinkId, linkId, type NodeId, nodeId } from '../../../src/model/ids.ts';
 import type {
@@ -13,8 +14,10 @@ import {
   type CertificateAndKey,
   createRequest,
   type Signing,
+  signCoordinationKey,
   signRequest,
 } from '../../../src/runtime/pki/authority.ts';
+import { coordinationUri } from '../../../src/runtime/pki/coordination-credentials.ts';
 import type { NodeCredentials } from '../../../src/runtime/pki/node-credentials.ts';
 
 export const clusterUuid = 'c1b8b6a2-0000-4000-8000-000000000001';
@@ -45,6 +48,23 @@ export async function makeCredentials(
     requestPem,
     ...changes,
   });
+  return { authorityPem: authority.certificatePem, certificatePem, keyPem };
+}
+
+/** Those of the coordination process on the node that has `ofNode`. */
+export async function makeCoordinationCredentials(
+  authority: CertificateAndKey,
+  name: string,
+  ofNode: NodeCredentials,
+): Promise<NodeCredentials> {
+  const node = nodeId(name);
+  const { keyPem } = await createRequest(node);
+  const key = createPublicKey(keyPem);
+  const certificatePem = await signCoordinationKey(
+    { authority, node },
+    coordinationUri(ofNode, key),
+    key,
+  );
   return { authorityPem: authority.certificatePem, certificatePem, keyPem };
 }
 

@@ -5,6 +5,8 @@ export interface CoordinationHealth {
   /** The group whose log the server has begun; undefined: none yet. */
   readonly group: number | undefined;
   readonly reason: string | undefined;
+  /** Its program is older than the certificates of coordination processes. */
+  readonly isOutdated?: boolean;
   /** Only of a leader. */
   readonly members?: CoordinationMembers | undefined;
 }
@@ -27,6 +29,7 @@ export async function coordinationHealth(socketPath: string): Promise<Coordinati
           : 'waits',
     group: typeof group === 'number' ? group : undefined,
     reason: typeof trouble === 'string' ? trouble : undefined,
+    isOutdated: answer.readsCredentials !== true,
     members: isMembers(members) ? members : undefined,
   };
 }

@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { loadCredentials, type NodeCredentials } from '../../../runtime/pki/node-credentials.ts';
 import type { CoordinationClients, CoordinationFile } from '../model.ts';
 
@@ -9,20 +7,12 @@ export interface TlsMaterial {
   readonly authority: string;
 }
 
-/** The certificate of this node, for other servers. Throws a `CredentialError` or an error of `node:fs`. */
-export function ownCredentials({ credentialsDirectory }: CoordinationFile): NodeCredentials {
-  const bySystemd = process.env.CREDENTIALS_DIRECTORY;
-  if (bySystemd === undefined) return loadCredentials(credentialsDirectory);
-  // Only this process can read them, but their access list looks like a mode that is too open.
-  const read = (name: string): string => readFileSync(join(bySystemd, name), 'utf8');
-  return {
-    authorityPem: read('authority.pem'),
-    certificatePem: read('node.pem'),
-    keyPem: read('node.key'),
-  };
+/** The certificate of this server, for other servers. Throws a `CredentialError` or an error of `node:fs`. */
+export function ownCredentials(file: CoordinationFile): NodeCredentials {
+  return file.credentials ?? loadCredentials(file.credentialsDirectory);
 }
 
-/** What clients with TLS see: the configured certificate, or that of the node. */
+/** What clients with TLS see: the configured certificate, or that of this server. */
 export function clientTls(
   { certificate, key, authority }: NonNullable<CoordinationClients['tls']>,
   file: CoordinationFile,

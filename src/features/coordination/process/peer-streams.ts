@@ -61,6 +61,7 @@ export class PeerStreams {
         self: file.node,
         clusterUuid: file.clusterId,
         protocol: `${PROTOCOL}/${file.group.id}`,
+        isForCoordination: true,
         limits,
       },
       links: ownLinks(file),

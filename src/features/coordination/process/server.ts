@@ -122,6 +122,7 @@ export class CoordinationServer {
         group: this.#file.group.id,
         trouble: this.#trouble ?? this.#start.trouble,
         members: this.#members(),
+        readsCredentials: true,
       }),
     });
   }
@@ -171,12 +172,16 @@ export class CoordinationServer {
   }
 
   /** To be called from time to time with the present file: addresses of this host come and go as well. */
-  follow(file: CoordinationFile): void {
+  follow(written: CoordinationFile): void {
+    // During an upgrade the former agent may write the file once more.
+    const isComplete = written.credentials !== undefined;
+    const file = isComplete ? written : { ...written, credentials: this.#file.credentials };
     if (JSON.stringify(file) !== JSON.stringify(this.#file)) {
       this.#file = file;
       this.feed({ kind: 'settings', settings: serviceSettings(file) });
       const { tls } = file.clients;
       if (tls !== undefined) this.#connections.renewTls(clientTls(tls, file));
+      if (file.credentials !== undefined) this.#peers.setCredentials(file.credentials);
       this.#peers.follow(file);
     }
     this.#checkRun();

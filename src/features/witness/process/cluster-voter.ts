@@ -45,7 +45,7 @@ import { SnapshotFetcher } from './snapshot-fetcher.ts';
 /** If all nodes refuse this one for this time, it was removed: a new node is not known to all of them at first. */
 const REMOVED_AFTER_MS = 30_000;
 /** The nodes ask whether a quiet connection still works; this end only has to notice when they no longer do. */
-const streamLimits = { pingAfterMs: 10_000, silenceMaxMs: 15_000, connectionsMax: 32 } as const;
+const streamLimits = { pingAfterMs: 10_000, silenceMaxMs: 15_000, strangersMax: 32 } as const;
 /** The entries of many clusters are in memory. A node that is further behind gets a snapshot, which is small. */
 const logLimits: LogLimits = { snapshotEvery: 200, tailEntries: 50 };
 /** The log of a cluster may not grow beyond this: the others need room too. */
