@@ -460,8 +460,10 @@ describe('streams and strangers', () => {
     const plain = new Socket().connect(address(a).port, address(a).host);
     cleanups.push(() => void plain.destroy());
     plain.on('error', () => {});
-    plain.write('GET / HTTP/1.0\r\n\r\n');
-    await until(() => a.streams.counters().handshakeFailed === 1);
+    // If both have called, the call that was given up counts too.
+    const before = a.streams.counters().handshakeFailed;
+    plain.resume().write('GET / HTTP/1.0\r\n\r\n');
+    await until(() => plain.closed && a.streams.counters().handshakeFailed > before);
     b.streams.send(alpha, 'still here');
     await until(() => a.received.length === 1);
   });
