@@ -187,6 +187,12 @@ describe('registries', () => {
     expect(loaded.filter((it) => /^(?:zod|yaml)$|\/cli(?:\/|\.ts$)/.test(it))).toEqual([]);
   });
 
+  test('the plain status begins without the code of the replicated state', () => {
+    const loaded = loadedWith('src/cli/plain-status.ts');
+    expect(loaded).toContain('src/features/problems.ts');
+    expect(loaded.filter((it) => /^src\/features\/[\w-]+\/state\b/.test(it))).toEqual([]);
+  });
+
   test('the command begins without the reader of the configuration and without any command', () => {
     const loaded = loadedWith('src/cli/dispatch.ts');
     expect(loaded).toContain('src/features/commands.ts');

@@ -1,18 +1,15 @@
 import { inRankOrder, type Ranked } from '../base/ranked.ts';
 import * as registry from '../features/problems.ts';
 import type { ClusterConfig } from '../model/config.ts';
-import type { NodeId } from '../model/ids.ts';
-import type { StateView } from '../sections/state-view.ts';
 import type { StatusReport } from './requests.ts';
 import type { ProblemCode, StatusProblem } from './status-problem.ts';
 
 /**
  * The part of a feature in `holdfast status`. The feature exports it from its `problems.ts`, adds its fields to
- * `StatusReport` and its codes to `ProblemCodes` with `declare module`, and imports only types from this file.
+ * `StatusReport` and its codes to `ProblemCodes` with `declare module`, and imports only types from this file. The agent
+ * fills the fields (`FeatureNode.report`), so `holdfast status` does not load the code of the replicated state.
  */
 export interface FeatureStatus<Code extends ProblemCode = never> extends Ranked {
-  /** Its fields of the status report; none if the cluster does not use the feature. It runs in the agent. */
-  report(source: StatusSource): Partial<StatusReport>;
   /** Its problems in a report, which may come from an older agent. */
   problems(status: StatusReport): readonly StatusProblem[];
   /** The meaning of each of its codes, for `holdfast help CODE`. */
@@ -26,13 +23,6 @@ export interface FeatureStatus<Code extends ProblemCode = never> extends Ranked 
     | { inStatus(status: StatusReport): readonly string[] }
     | { inConfig(config: ClusterConfig): readonly string[] }
   );
-}
-
-export interface StatusSource {
-  readonly state: StateView;
-  /** The voters of the cluster. */
-  readonly voters: readonly NodeId[];
-  readonly wallMs: number;
 }
 
 export const featureStatuses: readonly FeatureStatus[] = inRankOrder<FeatureStatus>(registry);

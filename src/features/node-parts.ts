@@ -1,5 +1,8 @@
 // What features add to the agent's machine: one `FeatureNode` each.
 
+export { featureNode as alerts } from './alerts/node.ts';
+export { featureNode as coordination } from './coordination/node.ts';
+export { featureNode as farms } from './farms/node.ts';
 export { featureNode as fit } from './fit/node.ts';
 export { featureNode as services } from './services/node.ts';
 export { featureNode as tasks } from './tasks/node.ts';

@@ -1,11 +1,12 @@
 import type { Topic } from '../../api/declared/declaration.ts';
-import type { ApiResponse } from '../../api/requests.ts';
+import type { ApiResponse, StatusReport } from '../../api/requests.ts';
 import { inRankOrder, type Ranked } from '../../base/ranked.ts';
 import * as features from '../../features/node-parts.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import type { Snapshot } from '../../model/plan.ts';
 import type { Order } from '../../model/status.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
+import type { NodeContext } from './context.ts';
 import type { CurrentReads } from './current-reads.ts';
 import type { NodePart } from './node-part.ts';
 import type { PendingProposals } from './pending-proposals.ts';
@@ -13,7 +14,9 @@ import type { Reports } from './reports.ts';
 
 /** What a feature adds to the agent's machine. Only `part` has memory; the other methods read the applied state. */
 export interface FeatureNode extends Ranked {
-  part(around: PartAround): NodePart;
+  part?(around: PartAround): NodePart;
+  /** Its fields of the status report; none if the cluster does not use the feature. */
+  report?(context: NodeContext): Partial<StatusReport>;
   /** Clients can wait for changes of this. */
   readonly watched?: Watched;
   /** Whether the log has given a node work of this feature. The node leaves the cluster only when that is over. */

@@ -172,7 +172,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       this.#clock,
       start.isSharedWitness ? new SharedWitnessWork(this.#proposals, this.#reports) : this.#work,
       this.#interim,
-      ...featureNodes.map((feature) => feature.part(around)),
+      ...featureNodes.flatMap((feature) => feature.part?.(around) ?? []),
       this.#connections,
       this.#load,
       this.#history,

@@ -1,4 +1,3 @@
-import { featureStatuses } from '../../api/feature-status.ts';
 import type { FencingReport } from '../../api/fencing-report.ts';
 import {
   API_VERSION,
@@ -14,6 +13,7 @@ import { certainEndMs } from '../../model/watchdog.ts';
 import { heldByStorm } from '../fencing/fence-step.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
+import { featureNodes } from './feature-node.ts';
 import { mayStop } from './leave-check.ts';
 import { planNow } from './planning.ts';
 import { lastVoters } from './voters-reached.ts';
@@ -83,9 +83,8 @@ function firstStartReport({ state, wallMs }: NodeContext): Pick<StatusReport, 'f
   return clones.length === 0 ? {} : { firstStarts: clones };
 }
 
-function featureReports({ state, raft, now, wallMs }: NodeContext): Partial<StatusReport> {
-  const source = { state, voters: raft.status(now).configuration.voters, wallMs };
-  return Object.assign({}, ...featureStatuses.map((feature) => feature.report(source)));
+function featureReports(context: NodeContext): Partial<StatusReport> {
+  return Object.assign({}, ...featureNodes.map((feature) => feature.report?.(context)));
 }
 
 function raftReport(context: NodeContext): StatusReport['raft'] {

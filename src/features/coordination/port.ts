@@ -19,12 +19,11 @@ import {
   coordinationFileText,
   hostsOf,
 } from './model.ts';
-import { changesList } from './node.ts';
+import { type CoordinationPlan, changesList, coordinationPlan } from './node.ts';
 import { prepareDirectory } from './port/coordination-directory.ts';
 import { type CoordinationHealth, coordinationHealth } from './port/coordination-health.ts';
 import { type CoordinationSecrets, readCoordinationSecrets } from './port/coordination-secrets.ts';
 import { ServerCredentials } from './port/server-credentials.ts';
-import { type CoordinationPlan, coordinationPlan } from './state/plan.ts';
 
 export interface CoordinationKeeperOptions {
   readonly directories: NodeDirectories;

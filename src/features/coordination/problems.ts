@@ -10,7 +10,6 @@ import {
   NO_DATA_REMEDY,
   serves,
 } from './model/coordination-status.ts';
-import { type CoordinationPlan, coordinationPlan } from './state/plan.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
@@ -47,10 +46,6 @@ type CoordinationProblemCode = 'coordination-down' | 'coordination-server' | 'co
 
 export const featureStatus: FeatureStatus<CoordinationProblemCode> = {
   rank: 1,
-  report({ state, voters, wallMs }) {
-    const plan = coordinationPlan(state, voters);
-    return plan === undefined ? {} : { coordination: plannedReport(plan, wallMs) };
-  },
   problems: coordinationProblems,
   meanings: {
     'coordination-down': 'too few nodes run the coordination service, so it serves no clients.',
@@ -155,24 +150,4 @@ export function coordinationText(status: StatusReport): string | undefined {
   const leader = serving.find(({ state }) => state === 'leads')?.node;
   const led = leader === undefined ? 'no leader' : `leader ${leader}`;
   return `coordination service: ${serving.length} of ${counted(servers.length, 'node', 'nodes')}, ${led}, port ${port}`;
-}
-
-/** A server counts as a voter while it is one in the group, whatever it is to become. */
-function plannedReport(
-  { config, group, list, servers }: CoordinationPlan,
-  wallMs: number,
-): CoordinationReport {
-  const voters = list?.voters;
-  const absent = (voters ?? []).filter((voter) => !servers.some(({ node }) => node === voter));
-  return {
-    port: config.port,
-    sinceMs: Math.max(group?.sinceMs ?? wallMs, list?.sinceMs ?? 0),
-    servers: servers.map(({ node, votes, leaves, server }) => ({
-      ...server,
-      node,
-      votes: voters?.includes(node) ?? votes,
-      ...(leaves === true ? { leaves } : {}),
-    })),
-    ...(absent.length === 0 ? {} : { absentVoters: absent }),
-  };
 }

@@ -3,7 +3,7 @@ import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import type { Operation } from '../../model/operation.ts';
 import { journal } from '../../runtime/journal.ts';
 import type { FarmKeeper, FarmKeeperOptions } from './balancer/farm-keeper.ts';
-import { farmReports } from './problems.ts';
+import { farmReports } from './node.ts';
 
 export const featurePort: FeaturePort = { open: farmPort };
 

@@ -1,13 +1,9 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
-import { readAddressPort } from '../../model/address-port.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
-import type { StateView } from '../../sections/state-view.ts';
 import type { BackEnd, BalancerStatus } from './model/farm-status.ts';
-import { addressName, farmAddresses } from './model.ts';
-import { farms } from './state.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
@@ -46,7 +42,6 @@ type FarmProblemCode = 'farm-down' | 'farm-balancer' | 'farm-back-end' | 'farm-d
 
 export const featureStatus: FeatureStatus<FarmProblemCode> = {
   rank: 3,
-  report: ({ state }) => (state.config?.farms === undefined ? {} : { farms: farmReports(state) }),
   problems: farmProblems,
   meanings: {
     'farm-down': 'no back end of a load balancer farm works.',
@@ -128,20 +123,4 @@ function seenIn(
     const [first] = same;
     return first === undefined ? [] : [{ ...first, nodes: same.map(({ node }) => node) }];
   });
-}
-
-/** The load balancer farms, each with the last reports of its balancers. */
-export function farmReports({ config, sections }: StateView): readonly FarmReport[] {
-  const { farms: configured = [] } = config ?? {};
-  if (configured.length === 0) return [];
-  const balancers = [...sections.of(farms).values()];
-  return configured.map((farm) => ({
-    name: farm.name,
-    addresses: farmAddresses(farm).map((item) => ({
-      address: item.host,
-      resource: addressName(farm.name, item),
-    })),
-    named: farm.to.filter((target) => readAddressPort(target) !== undefined),
-    balancers: balancers.filter((balancer) => balancer.farm === farm.name),
-  }));
 }

@@ -7,12 +7,14 @@ import { errorResponse } from '../../core/node/next-command.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import type { Catalog } from './model/catalog.ts';
+import { listenReport, servicesReport } from './node/report.ts';
 import { catalogOf } from './state/catalog.ts';
 import { LeaveFirst } from './state/leave-first.ts';
 import { services } from './state.ts';
 
 export const featureNode: FeatureNode = {
   part: ({ currentReads }) => new CatalogKeeper(currentReads),
+  report: (context) => ({ ...servicesReport(context), ...listenReport(context) }),
   watched: { topic: 'catalog', versionOf: relevantIndex },
   delays(state, node) {
     if (state.config?.services === undefined) return undefined;

@@ -1,16 +1,13 @@
-import type { FeatureStatus, StatusSource } from '../../api/feature-status.ts';
+import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
-import { sortedTexts } from '../../base/order.ts';
 import { primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { primitivesOf, resourceById } from '../../model/resources.ts';
-import type { Catalog, ServiceInstance } from './model/catalog.ts';
+import type { ServiceInstance } from './model/catalog.ts';
 import type { DiscoveryPart } from './model/discovery.ts';
-import { catalogOf } from './state/catalog.ts';
-import { CLOSED_LEVEL, isKeptOpen } from './state/joined-services.ts';
-import { services } from './state.ts';
+import { CLOSED_LEVEL } from './model/registration.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
@@ -18,16 +15,6 @@ declare module '../../api/requests.ts' {
     readonly services?: readonly ServiceReport[];
     /** Undefined: `discovery` has no `listen`. */
     readonly discoveryListen?: ListenReport;
-  }
-
-  interface ApiResponses {
-    readonly services: {
-      readonly kind: 'catalog';
-      /** For how long this node has known no leader: then its state may be old. */
-      readonly ageMs: number;
-      /** Missing if the client has this version already. */
-      readonly catalog?: Catalog;
-    };
   }
 }
 
@@ -62,7 +49,6 @@ type ServiceProblemCode = 'service-down' | 'service-open' | 'discovery-open';
 
 export const featureStatus: FeatureStatus<ServiceProblemCode> = {
   rank: 2,
-  report: (source) => ({ ...servicesReport(source), ...listenReport(source) }),
   problems: (status) => [...serviceProblems(status), ...opennessProblems(status)],
   meanings: {
     'service-down': 'clients find no working instance of a service.',
@@ -134,15 +120,6 @@ function opennessProblems({
   ];
 }
 
-function listenReport({ state: { config } }: StatusSource): Pick<StatusReport, 'discoveryListen'> {
-  const { listen = [], page = false } = config?.discovery ?? {};
-  if (listen.length === 0) return {};
-  const parts: DiscoveryPart[] = ['dns', 'services'];
-  if (config?.coordination !== undefined) parts.push('keys');
-  if (page) parts.push('page');
-  return { discoveryListen: { listen, parts } };
-}
-
 /** It is stopped on request, or is being started or stopped at this moment. */
 function isMeant(
   { resources, defaults, facts, actions }: StatusReport,
@@ -158,33 +135,4 @@ function isMeant(
   return [...facts.orders, ...planned].some(
     ({ action, instance }) => action !== 'probe' && parts.includes(primitiveOf(instance)),
   );
-}
-
-/** The services of the configuration, and those that programs have registered. */
-function servicesReport({ state }: StatusSource): Pick<StatusReport, 'services'> {
-  const { config, clusterId } = state;
-  const held = state.sections.of(services);
-  if (config === undefined || (config.services === undefined && held.registrations.size === 0)) {
-    return {};
-  }
-  const { instances } = catalogOf({ clusterId, config, facts: state.facts(), services: held });
-  const configured = new Map((config.services ?? []).map((service) => [service.name, service]));
-  const byName = Map.groupBy(instances, ({ service }) => service);
-  const names = sortedTexts(new Set([...configured.keys(), ...byName.keys()]));
-  const reports = names.map((service): ServiceReport => {
-    const all = byName.get(service) ?? [];
-    const [reason] = all.flatMap((instance) => troubleOf(instance) ?? []);
-    const declared = configured.get(service);
-    const resource = declared?.of?.resource;
-    return {
-      service,
-      instances: all.length,
-      serving: all.filter(({ status }) => status !== 'critical').length,
-      ...(reason === undefined ? {} : { reason }),
-      ...(resource === undefined ? {} : { resource }),
-      isConfigured: declared !== undefined,
-      ...(declared !== undefined && isKeptOpen(held, declared) ? { isKeptOpen: true } : {}),
-    };
-  });
-  return { services: reports };
 }

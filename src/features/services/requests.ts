@@ -1,3 +1,17 @@
+import type { Catalog } from './model/catalog.ts';
+
+declare module '../../api/requests.ts' {
+  interface ApiResponses {
+    readonly services: {
+      readonly kind: 'catalog';
+      /** For how long this node has known no leader: then its state may be old. */
+      readonly ageMs: number;
+      /** Missing if the client has this version already. */
+      readonly catalog?: Catalog;
+    };
+  }
+}
+
 /** The catalog is made from the whole state, so it is no request of the section `services`. */
 export const requests = {
   catalog: {

@@ -7,12 +7,14 @@ import type { PortAnswer } from '../../model/port-protocol.ts';
 import { taskProtocol } from './model/protocol.ts';
 import { type ArrayRun, type TaskRun, type TaskWish, tasksById } from './model.ts';
 import { PartWork } from './node/part-work.ts';
+import { taskReport } from './node/report.ts';
 import { whyTask } from './node/why-task.ts';
 import { tasks } from './state.ts';
 
 export const featureNode: FeatureNode = {
   rank: 1,
   part: (around) => new TaskWork(around),
+  report: taskReport,
   hasWork: hasRuns,
   why: whyTask,
 };

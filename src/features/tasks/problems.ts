@@ -1,12 +1,9 @@
-import type { FeatureStatus, StatusSource } from '../../api/feature-status.ts';
+import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import { spanText } from '../../model/duration.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { counted } from '../../model/reason-text.ts';
-import type { PartEnd, TaskEnd } from './model.ts';
-import { LATE_MS } from './state/task-leader.ts';
-import { tasks as taskSection } from './state.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
@@ -15,22 +12,11 @@ declare module '../../api/requests.ts' {
   }
 }
 
-declare module '../../api/host-questions.ts' {
-  interface HostAnswers {
-    readonly tasks: TaskAnswer;
-  }
-}
-
 declare module '../../api/status-problem.ts' {
   interface ProblemCodes {
     readonly tasks: TaskProblemCode;
   }
 }
-
-/** What a node has kept of a run. `text` is undefined if it has none of its output. */
-type TaskAnswer =
-  | { readonly kind: 'task-output'; readonly text: string | undefined }
-  | { readonly kind: 'task-failures'; readonly parts: readonly PartEnd[] };
 
 /** The tasks of the cluster: how many there are, and those that need attention. */
 export interface TaskReport {
@@ -51,7 +37,6 @@ type TaskProblemCode = 'task-failed' | 'task-late';
 
 export const featureStatus: FeatureStatus<TaskProblemCode> = {
   rank: 5,
-  report: taskReport,
   problems: taskProblems,
   meanings: {
     'task-failed': 'the last due time of a task was not carried out.',
@@ -82,25 +67,4 @@ function taskLine({ tasks }: StatusReport): string | undefined {
   const { count, running, failed } = tasks;
   const trouble = failed.length === 0 ? '' : `, ${failed.length} failed`;
   return `${counted(count, 'task', 'tasks')}, ${running} running${trouble}: holdfast task list`;
-}
-
-function taskReport({ state, wallMs }: StatusSource): Pick<StatusReport, 'tasks'> {
-  const count = state.config?.tasks?.length ?? 0;
-  if (count === 0) return {};
-  const book = state.sections.of(taskSection);
-  const failed = book.all().flatMap(({ task, failedSinceMs: sinceMs, ends }) => {
-    if (sinceMs === undefined) return [];
-    const { node, reason = '' } = ends.findLast(({ outcome }) => isFailure(outcome)) ?? {};
-    return [{ task, sinceMs, reason, ...(node === undefined ? {} : { node }) }];
-  });
-  const late = book.active().flatMap(({ task, waiting, run }) => {
-    const dueMs = Math.max(waiting?.dueMs ?? wallMs, waiting?.notBeforeMs ?? 0);
-    return run === undefined && wallMs - dueMs > LATE_MS ? [{ task, dueMs }] : [];
-  });
-  const running = book.active().filter(({ run }) => run !== undefined).length;
-  return { tasks: { count, running, failed, late } };
-}
-
-function isFailure(outcome: TaskEnd['outcome']): boolean {
-  return outcome !== 'done' && outcome !== 'skipped' && outcome !== 'stopped';
 }

@@ -1,5 +1,17 @@
 import type { AskHost } from '../../api/declared/hosts.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
+import type { PartEnd } from './model.ts';
+
+declare module '../../api/host-questions.ts' {
+  interface HostAnswers {
+    readonly tasks: TaskAnswer;
+  }
+}
+
+/** What a node has kept of a run. `text` is undefined if it has none of its output. */
+type TaskAnswer =
+  | { readonly kind: 'task-output'; readonly text: string | undefined }
+  | { readonly kind: 'task-failures'; readonly parts: readonly PartEnd[] };
 
 /** Requests for what a node has kept of the runs of tasks. */
 export const requests = {

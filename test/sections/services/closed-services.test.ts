@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CLOSED_LEVEL } from '../../../src/features/services/state/joined-services.ts';
+import { CLOSED_LEVEL } from '../../../src/features/services/model/registration.ts';
 import { services } from '../../../src/features/services/state.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { ServicesWorld } from './services-world.ts';

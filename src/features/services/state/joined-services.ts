@@ -1,9 +1,7 @@
 import type { SectionEntry } from '../../../sections/section.ts';
+import { CLOSED_LEVEL } from '../model/registration.ts';
 import type { ServiceConfig } from '../model.ts';
 import { addItem, type ServicesState } from './services-state.ts';
-
-/** From this feature level on, programs can join a service of the configuration only if it says so. */
-export const CLOSED_LEVEL = 11;
 
 type Entry = Pick<SectionEntry, 'config' | 'level'>;
 

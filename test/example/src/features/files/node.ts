@@ -11,7 +11,11 @@ import { files, isKnown } from './state.ts';
 /** Time from an answer of the port to the next question. */
 export const CHECK_MS = 2000;
 
-export const featureNode: FeatureNode = { part: ({ proposals }) => new FileWatch(proposals) };
+export const featureNode: FeatureNode = {
+  part: ({ proposals }) => new FileWatch(proposals),
+  report: ({ state }) =>
+    state.config?.files === undefined ? {} : { missingFiles: files.save(state.sections.of(files)) },
+};
 
 /** Checks the files of this node, and puts changes into the log. */
 class FileWatch implements NodePart {

@@ -1,6 +1,6 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import { problem } from '../../api/status-problem.ts';
-import { files, type MissingFiles } from './state.ts';
+import type { MissingFiles } from './state.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
@@ -16,8 +16,6 @@ declare module '../../api/status-problem.ts' {
 }
 
 export const featureStatus: FeatureStatus<'file-missing'> = {
-  report: ({ state }) =>
-    state.config?.files === undefined ? {} : { missingFiles: files.save(state.sections.of(files)) },
   problems: ({ missingFiles = [] }) =>
     missingFiles.map(({ node, missing }) => {
       const text = `${node} lacks files: ${missing.join(', ')}`;
