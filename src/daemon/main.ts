@@ -1,3 +1,4 @@
+import { readdirSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { socketNameOf } from '../model/access.ts';
 import { nodeDirectories } from '../model/node-directories.ts';
@@ -41,9 +42,10 @@ async function main(): Promise<void> {
     process.once(signal, () => void agent.stop());
 }
 
+/** Each thread has its own priority, and those that write the log may exist already. */
 function raisePriority(): void {
   try {
-    setPriority(NICENESS);
+    for (const thread of readdirSync('/proc/self/task')) setPriority(Number(thread), NICENESS);
   } catch {
     // Not allowed here: it works all the same.
   }

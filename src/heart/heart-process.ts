@@ -116,7 +116,8 @@ export class HeartProcess {
     });
     this.#agent = new AgentProcess(
       agentCommand,
-      {},
+      // The log needs a thread also while lookups of names take half of them, and dead file servers some more.
+      { UV_THREADPOOL_SIZE: '24' },
       {
         onStart: (pid) =>
           this.#deferredWrites.write('agent', () => this.#formerAgent.remember(pid)),

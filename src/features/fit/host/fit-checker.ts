@@ -6,6 +6,7 @@ import type { InstanceId, NodeId } from '../../../model/ids.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import type { CheckEnd, FitSample, Space } from '../model/fit-finding.ts';
 import type { FitCheck } from '../model/protocol.ts';
+import { limitedFileCall } from './file-calls.ts';
 import { PostgresqlLag } from './postgresql-lag.ts';
 
 /** A longer check counts as a bad one. */
@@ -82,7 +83,7 @@ export class FitChecker {
 /** As df(1) counts: without what only root may use. */
 async function spaceAt(path: string): Promise<Space | string> {
   try {
-    const { blocks, bfree, bavail, bsize } = await statfs(path);
+    const { blocks, bfree, bavail, bsize } = await limitedFileCall(() => statfs(path));
     return { freeBytes: bavail * bsize, totalBytes: (blocks - bfree + bavail) * bsize };
   } catch (error) {
     return `${path} cannot be read (${(error as NodeJS.ErrnoException).code})`;

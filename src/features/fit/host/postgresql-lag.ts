@@ -4,6 +4,7 @@ import { endText } from '../../../base/program-end.ts';
 import { asUser } from '../../../runtime/resources/service-command.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import type { ReplicaLag } from '../model/fit-finding.ts';
+import { limitedFileCall } from './file-calls.ts';
 
 const TIMEOUT_MS = 5000;
 
@@ -64,7 +65,8 @@ export class PostgresqlLag {
 async function findServer(directory: string): Promise<Server | string> {
   const path = join(directory, 'postmaster.pid');
   try {
-    const [text, { uid, gid }] = await Promise.all([readFile(path, 'utf8'), stat(path)]);
+    const text = await limitedFileCall(() => readFile(path, 'utf8'));
+    const { uid, gid } = await limitedFileCall(() => stat(path));
     const [pid = '', , , port = '', socketDirectory = ''] = text.split('\n');
     const program = await readlink(`/proc/${pid}/exe`);
     const psql = join(dirname(program), 'psql');
