@@ -9,7 +9,7 @@ const root: string = join(import.meta.dirname, '..');
 /**
  * What the package runs, as few files in `dist/`: `cli.js` (the command), `heart.js` (`holdfast agent`), `agent.js`
  * (the heart's child), `coordination.js` (`holdfast-coordination`), `discovery.js` (`holdfast-discovery`), `stand-in.js` (what resource
- * agents call) and the workers of the log, of the launcher and for long configurations beside them; `quick.js` shares nothing with them.
+ * agents call) and the workers of the launcher and for long configurations beside them; `quick.js` shares nothing with them.
  */
 const entries: Readonly<Record<string, string>> = {
   cli: 'src/cli/main.ts',
@@ -21,7 +21,6 @@ const entries: Readonly<Record<string, string>> = {
   discovery: 'src/features/services/process/main.ts',
   'stand-in': 'src/stand-in/main.ts',
   'config-worker': 'src/daemon/config-worker.ts',
-  'log-worker': 'src/runtime/disk/log-worker.ts',
   'launch-worker': 'src/runtime/resources/launch-worker.ts',
 };
 

@@ -79,6 +79,7 @@ async function writeCompressed(at: (path: string) => string, options: TreeOption
 const programs: Readonly<Record<string, string>> = {
   'bin/holdfast': `${library}/bin/holdfast`,
   'bin/status-screen': `${library}/bin/status-screen`,
+  'packaging/check-downgrade': `${library}/check-downgrade`,
   'packaging/before-stop': `${library}/before-stop`,
 };
 
@@ -99,6 +100,7 @@ const plainFiles: Readonly<Record<string, string>> = {
   'packaging/completion/holdfast.bash': 'usr/share/bash-completion/completions/holdfast',
   'packaging/completion/_holdfast': 'usr/share/zsh/vendor-completions/_holdfast',
   'packaging/completion/holdfast.fish': 'usr/share/fish/vendor_completions.d/holdfast.fish',
+  'packaging/debian/apt.conf': 'etc/apt/apt.conf.d/50holdfast',
   'packaging/debian/lintian-overrides': 'usr/share/lintian/overrides/holdfast',
 };
 

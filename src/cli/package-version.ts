@@ -22,6 +22,14 @@ export async function readPackageFile(path: string): Promise<PackageFile> {
   throw new UserError('invalid-config', `${path} is not a package of holdfast`, hint);
 }
 
+/** Throws for the versions before 0.2, which all call themselves 0.1.0: they read only format 1 of the log. */
+export function refuseFormerLog({ version }: PackageFile): void {
+  if (!version.startsWith('0.1.')) return;
+  const message = `version ${version} cannot read the log of an upgraded node, which has format 2, and would not start`;
+  const hint = 'see "Downgrade" in /usr/share/doc/holdfast/operations.md';
+  throw new UserError('bad-request', message, hint);
+}
+
 async function debVersion(file: string): Promise<string | undefined> {
   const { stdout } = await runProgram(['dpkg-deb', '-f', file, 'Package', 'Version']);
   const [name, version] = stdout.split('\n').map((line) => line.replace(/^\w+: /, ''));

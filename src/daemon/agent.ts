@@ -272,7 +272,6 @@ export class Agent {
     const log = await LogStore.open({
       directory: logDirectory(directories),
       identity: { clusterUuid: node.clusterId, node: node.node },
-      create: false,
       failedSyncMark: failedSyncMark(directories),
       onWritten: (ticket) =>
         whenReady((ready) => ready.#driver.feed({ kind: 'persisted', ticket })),

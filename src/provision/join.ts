@@ -5,6 +5,7 @@ import { nodeId } from '../model/ids.ts';
 import { numberLinks } from '../model/member-links.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { utcText } from '../model/utc-time.ts';
+import { nodeLog, witnessLog } from '../runtime/disk/log-kinds.ts';
 import { type JoinReply, type JoinRequest, tokenMarks } from '../runtime/identity/join-messages.ts';
 import {
   hasNodeFile,
@@ -117,7 +118,8 @@ async function join(options: JoinOptions): Promise<JoinReport> {
     storeNodeFile(directories, file);
   };
   const log = logDirectory(directories);
-  await createLog(log, clusterId, node, undefined, complete, options.fillLog);
+  const logKind = options.isSharedWitness ? witnessLog : nodeLog;
+  await createLog(log, clusterId, node, undefined, complete, logKind);
   return {
     cluster,
     clusterId,

@@ -1,7 +1,6 @@
 import type { ClusterConfig } from '../model/config.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import type { ClusterStatus } from '../model/status.ts';
-import type { FillLog } from './node-log.ts';
 
 /** One network path on which this node can be reached: `net0=10.0.0.1:7400`. */
 export interface LocalLink {
@@ -46,8 +45,6 @@ export interface JoinOptions {
   /** Maximum time to wait for an answer of a member. */
   readonly timeoutMs: number;
   readonly isSharedWitness?: true;
-  /** Creates another kind of log than that of a node. */
-  readonly fillLog?: FillLog;
 }
 
 export interface JoinReport {

@@ -1,10 +1,12 @@
 import { accessSync, constants, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { dirname } from 'node:path';
 import type { RaftWrite } from '../core/raft/contract.ts';
 import { linkId, type NodeId } from '../model/ids.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import type { MemberAddress } from '../model/status.ts';
-import type { LogIdentity, LogWrite } from '../runtime/disk/log-contract.ts';
+import type { LogKind } from '../runtime/disk/log-contract.ts';
 import { LogStore } from '../runtime/disk/log-store.ts';
+import { syncDirectory } from '../runtime/disk/sync-directory.ts';
 import { logDirectory, type NodeFile } from '../runtime/identity/node-file.ts';
 import { secureDirectory } from '../runtime/pki/secure-files.ts';
 import { type InitOptions, LocalError, type LocalLink } from './local-types.ts';
@@ -12,9 +14,6 @@ import { type InitOptions, LocalError, type LocalLink } from './local-types.ts';
 export function memberAddresses(links: readonly LocalLink[]): readonly MemberAddress[] {
   return links.map(({ link, host, port }) => ({ link: linkId(link), host, port }));
 }
-
-/** Creates a log with its first write. */
-export type FillLog = (directory: string, identity: LogIdentity, first: LogWrite) => Promise<void>;
 
 /** The state with which a log begins, and its voters. */
 interface InitialLog {
@@ -78,41 +77,24 @@ export async function createLog(
   node: NodeId,
   initial: InitialLog | undefined,
   complete: () => void,
-  fill: FillLog = fillLog,
+  kind?: LogKind,
 ): Promise<void> {
   const made = `${directory}.new`;
   rmSync(made, { recursive: true, force: true });
   try {
     const first = initial === undefined ? { floor: 0 } : { raft: firstWrite(initial) };
-    await fill(made, { clusterUuid, node }, first);
+    await LogStore.create(made, { clusterUuid, node }, first, kind);
     renameSync(made, directory);
   } catch (error) {
     rmSync(made, { recursive: true, force: true });
     throw error;
   }
   try {
+    await syncDirectory(dirname(directory));
     complete();
   } catch (error) {
     rmSync(directory, { recursive: true, force: true });
     throw error;
-  }
-}
-
-async function fillLog(directory: string, identity: LogIdentity, first: LogWrite): Promise<void> {
-  const { promise, resolve, reject } = Promise.withResolvers<void>();
-  const store = await LogStore.open({
-    directory,
-    identity,
-    create: true,
-    onWritten: () => resolve(),
-    onTrouble: (error) => reject(error),
-    onRecovered: () => {},
-  });
-  try {
-    store.write(1, first);
-    await promise;
-  } finally {
-    await store.close();
   }
 }
 

@@ -24,7 +24,6 @@ export async function openOwnLog(
     const store = await LogStore.open({
       directory,
       identity: { clusterUuid: file.clusterId, node: file.node },
-      create: false,
       lockWaitMs: 0,
       failedSyncMark: failedSyncMark(directories),
       onWritten: () => written.resolve(),

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { cpSync } from 'node:fs';
 import type { RaftSnapshot } from '../core/raft/entry.ts';
 import type { Command } from '../model/command.ts';
 import { type NodeId, nodeId } from '../model/ids.ts';
@@ -32,7 +31,7 @@ async function recover(options: RecoverOptions): Promise<RecoverReport> {
     refuseNeedless(found, file.node, lost.map(nodeId));
     if (options.dryRun) return report;
     const backup = `${directory}.before-recover-${new Date().toISOString().replaceAll(':', '')}`;
-    cpSync(directory, backup, { recursive: true, errorOnExist: true });
+    await store.copyTo(backup);
     const snapshot = recovered(found, file.node, lost.map(nodeId), options.by);
     const { term, index: commit } = snapshot;
     store.write(1, {

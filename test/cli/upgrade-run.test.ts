@@ -3,6 +3,7 @@ import type { HostCheckUp } from '../../src/api/host-check-up.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
 import { LeaseLosses } from '../../src/cli/commands/cluster/upgrade.ts';
 import { otherBuilds } from '../../src/cli/installed-package.ts';
+import { refuseFormerLog } from '../../src/cli/package-version.ts';
 import { upgradeNode, watchAfter } from '../../src/cli/upgrade-run.ts';
 import { ClusterError } from '../../src/client/cluster-error.ts';
 import type { ControlClient } from '../../src/client/control-client.ts';
@@ -127,4 +128,9 @@ test('a node that was away before, or leaves in good order, has not lost its lea
   with3({ incarnation: 50, presence: 'lost' });
   losses.look(await hosts.status());
   expect(told).toEqual(['charlie']);
+});
+
+test('a package that cannot read the log is refused, and any later one is not', () => {
+  expect(() => refuseFormerLog(rebuilt)).toThrow('version 0.1.0 cannot read the log');
+  for (const version of ['0.2.1100', '0.10.0']) refuseFormerLog({ ...rebuilt, version });
 });

@@ -164,7 +164,8 @@ describe('a node whose disk is full', () => {
         'create',
         'nap',
         'process',
-        'command=sleep 9',
+        // The log has reserved space for half a megabyte.
+        `command=sleep 9.${'0'.repeat(30_000)}`,
       );
       await command(alpha, 'resource', 'delete', 'nap', '--yes');
       expect(answer).not.toContain('no answer');

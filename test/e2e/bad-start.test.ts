@@ -113,22 +113,22 @@ describe('an agent that cannot work here says why in one line, and ends for good
     [
       'its log is missing',
       'rm -r /var/lib/holdfast/log',
-      /agent: \/var\/lib\/holdfast\/log\/log.db: there is no log/,
+      /agent: \/var\/lib\/holdfast\/log: there is no log/,
     ],
     [
       'its log is that of another cluster',
       'rm -r /var/lib/holdfast/log; cp -r /var/foreign/var/lib/holdfast/log /var/lib/holdfast/',
-      /agent: .*log.db: belongs to cluster .*, not to .*; move it away if this node should join again/,
+      /agent: .*log-\d+: it belongs to node beta of cluster .*, not to .*; move it away if this node should join again/,
     ],
     [
       'its log is of a newer version',
       `${quotedWord(nodePath)} -e 'new (require("node:sqlite").DatabaseSync)("/var/lib/holdfast/log/log.db").exec("PRAGMA user_version = 99")'`,
-      /agent: .*log.db: it has format 99, but this version reads only formats up to 1; install the version/,
+      /agent: .*log.db: it has format 99, but this version reads only formats up to 2; install the version/,
     ],
     [
       'its log is damaged',
-      'dd if=/dev/urandom of=/var/lib/holdfast/log/log.db bs=4096 seek=1 count=2 conv=notrunc 2>&1',
-      /agent: .*log.db: .*(?:damaged|malformed).*; the disk has lost or changed data/,
+      'dd if=/dev/zero of=/var/lib/holdfast/log/segments/log-00000001 bs=16 seek=1 count=2 conv=notrunc 2>&1',
+      /agent: .*log-\d+: .*damaged.*; the disk has lost or changed data/,
     ],
     [
       'its directory for sockets cannot be made',
@@ -217,11 +217,11 @@ describe('an agent that can work does so', () => {
     await alpha.startUnit(unit);
     await alpha.execOrThrow(['timeout', '15', 'sh', '-c', untilMember]);
     await shell(alpha, 'pkill -KILL -f [h]eart.js; pkill -KILL -f [a]gent.js');
-    const torn = await shell(
-      alpha,
-      'cd /var/lib/holdfast/log && truncate -s -100 log.db-wal; ls -l',
-    );
-    expect(torn.stdout).toContain('log.db-wal');
+    // Each record begins with the first 8 bytes of its segment.
+    const tear = `const file = fs.globSync('/var/lib/holdfast/log/segments/log-*').sort().at(-1);
+      const data = fs.readFileSync(file);
+      fs.truncateSync(file, data.lastIndexOf(data.subarray(0, 8)) + 20);`;
+    await alpha.execOrThrow([nodePath, '-e', tear]);
     await alpha.stopUnit(unit.name);
     await expectItStarts();
   });

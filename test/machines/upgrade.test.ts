@@ -20,10 +20,12 @@ describe('the upgrade of a whole cluster by one command', { timeout: 600_000 }, 
 
   beforeAll(async () => {
     former = await packages.former();
-    newer = await packages.withVersion((await packages.current()).deb, newVersion);
+    const { deb: current } = await packages.current();
+    newer = await packages.withVersion(current, newVersion);
     cluster = await MachineCluster.up('test-upgrade', former);
     for (const host of cluster.lab.hosts) await host.copyIn(newer, '/srv/newer.deb');
     await cluster.lab.hosts[0]?.copyIn(former, '/srv/former.deb');
+    await cluster.lab.hosts[0]?.copyIn(current, '/srv/current.deb');
   });
   afterAll(async () => {
     await cluster?.down();
@@ -79,15 +81,50 @@ describe('the upgrade of a whole cluster by one command', { timeout: 600_000 }, 
     expect(installed.every((line) => line.includes(newVersion))).toBe(true);
   });
 
+  test('refuses a version that cannot read the log, and so does apt', async () => {
+    const [host] = cluster.lab.hosts;
+    if (host === undefined) throw new Error('no host');
+    for (const argv of [
+      ['holdfast', 'cluster', 'upgrade', '--package', '/srv/former.deb', '--yes'],
+      [
+        'apt-get',
+        'install',
+        '-y',
+        '--allow-downgrades',
+        '--no-install-recommends',
+        '/srv/former.deb',
+      ],
+    ]) {
+      const { exitCode, stderr } = await host.exec(argv);
+      expect(stderr).toMatch(/0\.1\.0\S* cannot read the log/);
+      expect(exitCode).not.toBe(0);
+    }
+    expect(await host.execOrThrow(['dpkg-query', '-W', 'holdfast'])).toContain(newVersion);
+  });
+
+  test('a version that dpkg installs all the same does not start, and the newer one continues', async () => {
+    const [host] = cluster.lab.hosts;
+    if (host === undefined) throw new Error('no host');
+    const { stderr } = await host.exec(['dpkg', '-i', '/srv/former.deb']);
+    expect(stderr).toContain('Install the newer package again, then: systemctl start holdfast');
+    const journal = ['journalctl', '-u', 'holdfast', '--grep=it has format 2, but this version'];
+    await until('it refuses the log', async () => (await host.exec(journal)).exitCode === 0);
+    const failed = ['systemctl', 'is-failed', 'holdfast'];
+    await until('it has ended', async () => (await host.exec(failed)).exitCode === 0);
+    await host.execOrThrow(['sh', '-c', 'dpkg -i /srv/newer.deb && systemctl start holdfast']);
+    await cluster.settled();
+    expect(await versions()).toEqual([newVersion, newVersion, newVersion]);
+  });
+
   test('goes back while the feature level was not raised, and changes nothing the second time', async () => {
     const [host] = cluster.lab.hosts;
     if (host === undefined) throw new Error('no host');
     const [ran, complained] = [await services(), await complaints()];
-    const back = await upgrade(host, '/srv/former.deb', '--keep-level');
+    const back = await upgrade(host, '/srv/current.deb', '--keep-level');
     expect(back.upgraded).toHaveLength(3);
     expect(await services()).toEqual(ran);
     expect(await complaints()).toEqual(complained);
-    const again = await upgrade(host, '/srv/former.deb');
+    const again = await upgrade(host, '/srv/current.deb', '--keep-level');
     expect(again.upgraded).toEqual([]);
   });
 

@@ -66,7 +66,6 @@ describe('a new cluster', () => {
     const store = await LogStore.open({
       directory: join(options.directories.state, 'log'),
       identity: { clusterUuid: file.clusterId, node: nodeId('alpha') },
-      create: false,
       onWritten: () => {},
       onTrouble: () => {},
       onRecovered: () => {},

@@ -46,7 +46,6 @@ function open(): Promise<LogStore> {
   return LogStore.open({
     directory: join(options.directories.state, 'log'),
     identity: { clusterUuid: loadNodeFile(options.directories).clusterId, node: alpha },
-    create: false,
     lockWaitMs: 0,
     onWritten: () => {},
     onTrouble: (error) => {

@@ -7,7 +7,8 @@ import { linkId, type NodeId, nodeId } from '../../src/model/ids.ts';
 import type { NodeDirectories } from '../../src/model/node-directories.ts';
 import type { MemberAddress } from '../../src/model/status.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
-import { FileLog } from '../../src/runtime/disk/file-log.ts';
+import { witnessLog } from '../../src/runtime/disk/log-kinds.ts';
+import { LogStore } from '../../src/runtime/disk/log-store.ts';
 import { logDirectory, storeNodeFile } from '../../src/runtime/identity/node-file.ts';
 import {
   createAuthority,
@@ -125,5 +126,5 @@ async function createLog(
   const configuration = { voters: names, learners: [] };
   const snapshot = { index: 4, term: 1, configuration, configurationIndex: 1, data };
   const first = { raft: { term: 1, commit: 4, snapshot } };
-  await FileLog.create(logDirectory(place), { clusterUuid, node }, first);
+  await LogStore.create(logDirectory(place), { clusterUuid, node }, first, witnessLog);
 }

@@ -1,8 +1,4 @@
-import { rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-
-/** More than one transaction needs. */
-const probeBytes = 1 << 16;
+import type { LogIdentity } from './log-contract.ts';
 
 /** Problems with the state directory; each has a message with its fix. */
 export type DiskErrorKind =
@@ -79,34 +75,21 @@ export function diskError(cause: unknown, path: string): DiskError {
   return explained(kind, path, message ?? String(cause));
 }
 
-/** SQLITE_IOERR_WRITE. */
-const writeFailed = 778;
-
-/**
- * The same for a write. SQLite takes a quota that is used up (EDQUOT) for a broken device: only ENOSPC is a full disk to it
- * (`unixWrite` in os_unix.c). So the file system is asked.
- */
-export function writeError(
-  cause: unknown,
-  path: string,
-  lacksRoom: (directory: string) => boolean = isOutOfRoom,
-): DiskError {
-  const { errcode } = cause as { errcode?: number };
-  return errcode === writeFailed && lacksRoom(dirname(path))
-    ? explained('full', path, 'the quota is used up')
-    : diskError(cause, path);
+/** The error for a file that a later version wrote. */
+export function newerFormat(path: string, format: number, known: number): DiskError {
+  const detail = `it has format ${format}, but this version reads only formats up to ${known}`;
+  return explained('newer-format', path, detail);
 }
 
-function isOutOfRoom(directory: string): boolean {
-  const probe = join(directory, 'room');
-  try {
-    writeFileSync(probe, Buffer.alloc(probeBytes));
-    return false;
-  } catch (error) {
-    return kindOfErrno.get((error as NodeJS.ErrnoException).code ?? '') === 'full';
-  } finally {
-    rmSync(probe, { force: true });
-  }
+/** Throws a `DiskError` if a file belongs to another node or cluster. */
+export function refuseForeign(
+  path: string,
+  found: LogIdentity,
+  { clusterUuid, node }: LogIdentity,
+): void {
+  if (found.clusterUuid === clusterUuid && found.node === node) return;
+  const owner = `node ${found.node} of cluster ${found.clusterUuid}`;
+  throw explained('foreign', path, `it belongs to ${owner}, not to ${node} of ${clusterUuid}`);
 }
 
 /** `PATH: problem; remedy`. */

@@ -20,7 +20,7 @@ export function noteFailedSync(mark: string | undefined): void {
 /** Before the log is opened: makes sure that it is read from the disk. Throws a `DiskError` where that is impossible. */
 export function distrustCache(directory: string, mark: string | undefined): void {
   if (mark === undefined || !existsSync(mark)) return;
-  const files = readdirSync(directory)
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .map((name) => join(directory, name))
     .filter((path) => statSync(path).isFile());
   for (const path of files) dropCache(path);

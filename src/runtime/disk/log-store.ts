@@ -1,189 +1,229 @@
-import { Worker } from 'node:worker_threads';
-import { assert } from '../../base/assert.ts';
-import { threadProgram } from '../thread-program.ts';
-import { DiskError } from './disk-error.ts';
-import type {
-  FromLogWorker,
-  LogIdentity,
-  LogWrite,
-  PreparedWrite,
-  StoredState,
-  ToLogWorker,
-} from './log-contract.ts';
+import { existsSync } from 'node:fs';
+import { access, constants, cp, mkdir, rename, rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { assert, defined } from '../../base/assert.ts';
+import { DirectoryLock, LOCK_WAIT_MS } from './directory-lock.ts';
+import { type DiskError, diskError, explained } from './disk-error.ts';
+import { distrustCache, noteFailedSync } from './failed-sync.ts';
+import type { FormerLog, LogIdentity, LogKind, LogWrite, StoredState } from './log-contract.ts';
+import { nodeLog } from './log-kinds.ts';
+import { readState, recordWrite, writesOf } from './log-records.ts';
+import { RecordLog } from './record-log.ts';
+import { Damage, type RecordLogSettings } from './record-log-contract.ts';
+import { type Checkpoint, checkpointAfter } from './record-log-replay.ts';
+import { syncDirectory } from './sync-directory.ts';
 
-export interface LogSettings {
+/** A node writes little, and a shared witness has many logs. */
+const SEGMENT_BYTES = 256 * 1024;
+const SEGMENTS = 'segments';
+/** The segments have this name until the log of format 1 is retired. */
+const UNFINISHED = 'segments.new';
+
+export interface LogSettings
+  extends Pick<RecordLogSettings, 'onTrouble' | 'onRecovered' | 'failedSyncMark' | 'lockWaitMs'> {
   readonly directory: string;
   readonly identity: LogIdentity;
-  /** Whether a missing log is made: only when a cluster is created or joined. */
-  readonly create: boolean;
+  /** The default is the log of a node. */
+  readonly kind?: LogKind;
   /** All of this write is on disk. Called once per write, in the order of the writes. */
   readonly onWritten: (ticket: number) => void;
-  /**
-   * Writes do not get to the disk. Not final: they are tried again twice a second, and `onRecovered` follows.
-   * Final: nothing will be written any more, and no `onWritten` follows; the process has to restart.
-   */
-  readonly onTrouble: (error: DiskError, final: boolean) => void;
-  readonly onRecovered: () => void;
-  /** Where a failed sync is remembered until the host boots again. */
-  readonly failedSyncMark?: string;
-  readonly bytesMax?: number;
-  readonly lockWaitMs?: number;
 }
 
-/** Since the log was opened. */
-export interface LogFigures {
-  writes: number;
-  /** Transactions, each with one sync. */
-  commits: number;
-  lastCommitMs: number;
-  longestCommitMs: number;
-}
-
-const bytesMaxDefault = 4 * 1024 ** 3;
-const lockWaitMsDefault = 2000;
-
-/** The data that a node must not forget: its log, vote, snapshot, promises and floor. */
+/**
+ * The data that a node or a shared witness must not forget: its log, vote, snapshot, promises and floor. The directory has a
+ * `RecordLog` in `segments`, and a marker with the name of the file of format 1 (ADR 74).
+ */
 export class LogStore {
   /** The data on the disk when it was opened. */
   readonly state: StoredState;
-  readonly #worker: Worker;
   readonly #settings: LogSettings;
-  /** Of the writes that are not durable yet, oldest first. */
+  readonly #records: RecordLog;
+  /** The tickets of the writes that are not durable yet, oldest first. */
   readonly #tickets: number[] = [];
-  readonly #figures: LogFigures = { writes: 0, commits: 0, lastCommitMs: 0, longestCommitMs: 0 };
-  #over = false;
-  #closed: (() => void) | undefined;
+  #writes = 0;
+  /** The state of the log after all queued writes. */
+  #queued: Checkpoint;
+  #lock: DirectoryLock | undefined;
+  #closed: Promise<void> | undefined;
 
-  private constructor(worker: Worker, settings: LogSettings, state: StoredState) {
-    this.#worker = worker;
+  private constructor(settings: LogSettings, records: RecordLog, state: StoredState) {
     this.#settings = settings;
+    this.#records = records;
+    this.#queued = records.checkpoint;
     this.state = state;
-    worker.on('message', (message: FromLogWorker) => this.#take(message));
-    worker.on('error', (error) => this.#ended(error.message));
-    worker.on('exit', () => this.#ended('its thread ended'));
   }
 
-  /** Opens and reads the log. Rejects with a `DiskError` whose message contains the remedy. */
+  /** Creates a directory with a log and its first write. Rejects with a `DiskError`. */
+  static async create(
+    directory: string,
+    identity: LogIdentity,
+    first: LogWrite,
+    kind: LogKind = nodeLog,
+  ): Promise<void> {
+    try {
+      await mkdir(directory, { mode: 0o700 });
+      await LogStore.#fill(join(directory, SEGMENTS), identity, [first]);
+      await kind.writeMarker(directory, identity);
+      await syncDirectory(directory);
+    } catch (error) {
+      throw storeError(error, directory);
+    }
+  }
+
+  /** Opens and reads a log, which is converted if it has format 1. Rejects with a `DiskError` that says what to do. */
   static async open(settings: LogSettings): Promise<LogStore> {
-    const workerData = {
-      directory: settings.directory,
-      identity: settings.identity,
-      create: settings.create,
-      failedSyncMark: settings.failedSyncMark,
-      bytesMax: settings.bytesMax ?? bytesMaxDefault,
-      lockWaitMs: settings.lockWaitMs ?? lockWaitMsDefault,
-    };
-    const program = threadProgram('./log-worker.ts', import.meta.url);
-    const worker = new Worker(program, { workerData, name: 'log' });
-    const first = await firstMessage(worker);
-    if (first.kind === 'opened') return new LogStore(worker, settings, first.state);
-    assert(first.kind === 'not-opened', `log thread said ${first.kind}`);
-    throw new DiskError(first.problem.kind, first.problem.message);
+    const { directory, kind = nodeLog, lockWaitMs = LOCK_WAIT_MS, failedSyncMark } = settings;
+    let lock: DirectoryLock | undefined;
+    try {
+      await access(directory, constants.W_OK | constants.X_OK);
+      if (kind.needsLock) lock = new DirectoryLock(directory, lockWaitMs);
+      distrustCache(directory, failedSyncMark);
+      await LogStore.#convert(
+        settings,
+        await kind.openFormer(directory, settings.identity, lockWaitMs),
+      );
+      const store = await LogStore.#openSegments(join(directory, SEGMENTS), settings, false);
+      store.#lock = lock;
+      return store;
+    } catch (cause) {
+      lock?.close();
+      const error = storeError(cause, directory);
+      if (error.kind === 'device') noteFailedSync(failedSyncMark);
+      throw error;
+    }
   }
 
   /** Queues a write. `onWritten` gets its ticket when it is durable. */
   write(ticket: number, write: LogWrite): void {
-    if (this.#over) return;
+    const before = this.#queued;
+    const record = recordWrite(write, before.hardState);
+    const next = checkpointAfter(before, record);
+    assert(next !== undefined, `a gap in the log after entry ${before.end.lastIndex}`);
+    this.#queued = next;
     this.#tickets.push(ticket);
-    this.#figures.writes += 1;
-    this.#post({ kind: 'write', write: prepare(write) });
+    this.#writes += 1;
+    this.#records.write(this.#writes, record);
+    if (record.snapshot !== undefined && before.snapshot !== undefined) {
+      this.#records.release(before.snapshot.data.name);
+    }
   }
 
-  figures(): Readonly<LogFigures> {
-    return { ...this.#figures };
+  /** Copies the log to a new directory. No write may be queued. */
+  async copyTo(directory: string): Promise<void> {
+    // A process loses its lock when it closes any descriptor of that file (fcntl(2)).
+    const filter = (path: string): boolean => !/^(?:lock|spare-\d+)$/.test(basename(path));
+    const options = { recursive: true, force: false, errorOnExist: true, filter };
+    await cp(this.#settings.directory, directory, options);
   }
 
   /** Writes what is queued, as far as the disk takes it, and ends. */
-  async close(): Promise<void> {
-    if (this.#over) return;
-    await new Promise<void>((resolve) => {
-      this.#closed = resolve;
-      this.#post({ kind: 'close' });
+  close(): Promise<void> {
+    this.#closed ??= this.#records.close().finally(() => this.#lock?.close());
+    return this.#closed;
+  }
+
+  /** The first `count` writes are on disk. */
+  #written(count: number): void {
+    const done = this.#tickets.splice(0, this.#tickets.length - (this.#writes - count));
+    for (const ticket of done) this.#settings.onWritten(ticket);
+  }
+
+  /**
+   * The marker decides which of the two logs counts. Before it is written the former one does, and unfinished segments are
+   * made again: a former version may have run in between. After it only the segments do.
+   */
+  static async #convert(
+    { directory, identity }: LogSettings,
+    former: FormerLog | 'marker' | 'missing',
+  ): Promise<void> {
+    const [segments, unfinished] = [join(directory, SEGMENTS), join(directory, UNFINISHED)];
+    if (typeof former === 'object') {
+      try {
+        if (existsSync(segments)) {
+          throw explained(
+            'foreign',
+            directory,
+            `it has two logs: ${basename(former.path)} and ${SEGMENTS}`,
+          );
+        }
+        await rm(unfinished, { recursive: true, force: true });
+        const copy = await LogStore.#fill(unfinished, identity, writesOf(former.state));
+        if (!isDeepStrictEqual(withoutUndefined(copy), withoutUndefined(former.state))) {
+          throw explained(
+            'device',
+            unfinished,
+            `it differs from ${former.path}, which is unchanged`,
+          );
+        }
+        await former.retire();
+      } finally {
+        former.close();
+      }
+    }
+    if (former !== 'missing' && !existsSync(segments)) {
+      await syncDirectory(directory); // The process that wrote the marker may have been killed before its sync.
+      await rename(unfinished, segments);
+    }
+  }
+
+  /** Creates segments with these writes, and returns what the next process reads from them. */
+  static async #fill(
+    directory: string,
+    identity: LogIdentity,
+    writes: readonly LogWrite[],
+  ): Promise<StoredState> {
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const onWritten = (ticket: number): void => {
+      if (ticket === writes.length - 1) resolve();
+    };
+    const settings = { directory, identity, onWritten, onTrouble: reject, onRecovered: () => {} };
+    const store = await LogStore.#openSegments(directory, settings, true);
+    try {
+      for (const [ticket, write] of writes.entries()) store.write(ticket, write);
+      await promise;
+    } finally {
+      await store.close();
+    }
+    const again = await LogStore.#openSegments(directory, settings, false);
+    await again.close();
+    return again.state;
+  }
+
+  static async #openSegments(
+    directory: string,
+    settings: LogSettings,
+    isNew: boolean,
+  ): Promise<LogStore> {
+    let store: LogStore | undefined;
+    const [records, stored = { term: 0, commit: 0, entries: [] }] = await RecordLog.open({
+      ...settings,
+      ...{ directory, identity: { ...settings.identity, group: 0 } },
+      ...{ mustExist: !isNew, needsLock: false },
+      ...{ segmentBytes: SEGMENT_BYTES, bytesMax: (settings.kind ?? nodeLog).bytesMax },
+      onWritten: (count) => defined(store, 'the store that has written').#written(count),
     });
-  }
-
-  #post(message: ToLogWorker): void {
-    this.#worker.postMessage(message);
-  }
-
-  #take(message: FromLogWorker): void {
-    switch (message.kind) {
-      case 'written':
-        this.#written(message.count, message.tookMs);
-        break;
-      case 'trouble':
-        this.#trouble(new DiskError(message.problem.kind, message.problem.message), message.final);
-        break;
-      case 'recovered':
-        this.#settings.onRecovered();
-        break;
-      default:
-        break; // 'closed' is followed by the thread's end.
+    try {
+      store = new LogStore(settings, records, await readState(records, stored));
+      return store;
+    } catch (error) {
+      await records.close();
+      throw error;
     }
   }
-
-  #written(count: number, tookMs: number): void {
-    const figures = this.#figures;
-    figures.commits += 1;
-    figures.lastCommitMs = tookMs;
-    figures.longestCommitMs = Math.max(figures.longestCommitMs, tookMs);
-    for (const ticket of this.#tickets.splice(0, count)) this.#settings.onWritten(ticket);
-  }
-
-  #trouble(error: DiskError, final: boolean): void {
-    if (final) this.#over = true;
-    this.#settings.onTrouble(error, final);
-  }
-
-  #ended(reason: string): void {
-    const expected = this.#over || this.#closed !== undefined;
-    this.#over = true;
-    if (!expected) {
-      const message = `the log can no longer be written: ${reason}`;
-      this.#settings.onTrouble(new DiskError('device', message), true);
-    }
-    this.#closed?.();
-  }
 }
 
-/** The thread's first word. Its listeners are removed one by one: removing all together would detach the port. */
-function firstMessage(worker: Worker): Promise<FromLogWorker> {
-  return new Promise((resolve, reject) => {
-    const settle = (): void => {
-      worker.off('message', take).off('error', fail).off('exit', end);
-    };
-    const take = (message: FromLogWorker): void => {
-      settle();
-      resolve(message);
-    };
-    const fail = (error: Error): void => {
-      settle();
-      reject(new DiskError('device', `the thread of the log failed: ${error.message}`));
-    };
-    const end = (): void => fail(new Error('it ended'));
-    worker.on('message', take).on('error', fail).on('exit', end);
-  });
+/** The same state without the keys whose values are undefined. */
+function withoutUndefined(state: StoredState): object {
+  return Object.fromEntries(Object.entries(state).filter(([, value]) => value !== undefined));
 }
 
-function prepare(write: LogWrite): PreparedWrite {
-  const { raft } = write;
-  return {
-    hardState: raft && hardStateText(raft),
-    snapshot: raft?.snapshot,
-    discardBefore: raft?.discardBefore,
-    truncateFrom: raft?.truncateFrom,
-    append: (raft?.append ?? []).map((entry) => ({
-      index: entry.index,
-      term: entry.term,
-      body: JSON.stringify(entry),
-    })),
-    promises: write.promises,
-    floor: write.floor,
-    detectMaxMs: write.detectMaxMs,
-    unreported: write.unreported,
-  };
-}
-
-function hardStateText({ term, votedFor, commit }: NonNullable<LogWrite['raft']>): string {
-  return JSON.stringify({ term, votedFor, commit });
+/** A node has another remedy for damage than a server of the coordination service. */
+function storeError(cause: unknown, directory: string): DiskError {
+  if (cause instanceof Damage) return explained('corrupt', cause.path, cause.detail);
+  const { code } = cause as NodeJS.ErrnoException;
+  const isMissing = code === 'ENOENT' || code === 'ENOTDIR';
+  return isMissing
+    ? explained('missing', directory, 'there is no log')
+    : diskError(cause, directory);
 }

@@ -1,25 +1,29 @@
 import type { RaftWrite } from '../../core/raft/contract.ts';
-import type { Entry, RaftSnapshot, SnapshotFile } from '../../core/raft/entry.ts';
-import type { NodeId } from '../../model/ids.ts';
+import type { Entry, RaftSnapshot, SnapshotData, SnapshotFile } from '../../core/raft/entry.ts';
 import { DiskError } from './disk-error.ts';
+import type { LogIdentity } from './log-contract.ts';
 
 /** The owner of a record log. */
-export interface RecordLogIdentity {
-  readonly clusterUuid: string;
-  readonly node: NodeId;
+export interface RecordLogIdentity extends LogIdentity {
   /** A log of another group is void. */
   readonly group: number;
 }
 
+/** JSON values by their names, which the owner of a log stores atomically with the writes of Raft. */
+export type Facts = Readonly<Record<string, unknown>>;
+
+export type HardState = Pick<RaftWrite, 'term' | 'votedFor' | 'commit'>;
+
 /** One atomic change of a log whose commands are bytes and whose snapshots are files. */
-export type RecordWrite = RaftWrite<SnapshotFile>;
+export interface RecordWrite<Data extends SnapshotData = SnapshotFile> extends RaftWrite<Data> {
+  /** Each replaces the one of the same name. */
+  readonly facts?: Facts;
+}
 
 /** The content of the log, as `RaftStart` needs it. */
-export interface StoredRecords {
-  readonly term: number;
-  readonly votedFor?: NodeId;
-  readonly commit: number;
-  readonly snapshot?: RaftSnapshot<SnapshotFile>;
+export interface StoredRecords<Data extends SnapshotData = SnapshotFile> extends HardState {
+  readonly snapshot?: RaftSnapshot<Data>;
+  readonly facts?: Facts;
   readonly entries: readonly Entry[];
 }
 
@@ -37,6 +41,12 @@ export interface RecordLogSettings {
   readonly onRecovered: () => void;
   /** Where a failed write is remembered until the host boots again (`failed-sync.ts`). */
   readonly failedSyncMark?: string;
+  /** True if a missing log is an error, and no new one begins. */
+  readonly mustExist?: boolean;
+  /** False if the caller keeps other processes out of the directory. */
+  readonly needsLock?: boolean;
+  /** Beyond this size of segments and snapshots, the disk counts as full. */
+  readonly bytesMax?: number;
   /** The size of one file of the log. */
   readonly segmentBytes?: number;
   /** How long another process may still hold the log: a predecessor that is about to end. */
@@ -44,9 +54,16 @@ export interface RecordLogSettings {
 }
 
 /** The data of a file is not what was written. Only this server has lost it. */
-export function damaged(path: string, detail: string): DiskError {
-  const remedy =
-    'the disk has lost or changed data. Stop the service, empty its data directory and start it again: the ' +
-    'other servers have the data';
-  return new DiskError('corrupt', `${path}: ${detail}; ${remedy}`);
+export class Damage extends DiskError {
+  readonly path: string;
+  readonly detail: string;
+
+  constructor(path: string, detail: string) {
+    const remedy =
+      'the disk has lost or changed data. Stop the service, empty its data directory and start it again: the ' +
+      'other servers have the data';
+    super('corrupt', `${path}: ${detail}; ${remedy}`);
+    this.path = path;
+    this.detail = detail;
+  }
 }

@@ -1,8 +1,8 @@
 import { readdir, rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { ByteWriter } from '../bytes.ts';
-import type { DirectoryLock } from './directory-lock.ts';
-import { damaged, type RecordLogSettings, type StoredRecords } from './record-log-contract.ts';
+import { explained } from './disk-error.ts';
+import { Damage, type RecordLogSettings, type StoredRecords } from './record-log-contract.ts';
 import { type KeptSegment, readLog, segmentHead, segmentPath } from './record-log-reader.ts';
 import { type Checkpoint, emptyCheckpoint } from './record-log-replay.ts';
 import { RECORD_HEAD_BYTES, Segment } from './record-log-segment.ts';
@@ -14,7 +14,6 @@ export const SEGMENT_BYTES: number = 16 * 1024 * 1024;
 
 /** What a `RecordLog` works with. */
 export interface OpenedLog {
-  readonly lock: DirectoryLock;
   readonly spares: SpareFiles;
   readonly snapshots: SnapshotFiles;
   readonly segment: Segment;
@@ -38,9 +37,15 @@ export async function beginSegment(
   const record = newRecord();
   const head = segmentHead(identity, number, previousBytes, checkpoint);
   record.raw(Buffer.from(JSON.stringify(head)));
-  await segment.append(record);
-  await rename(path, segmentPath(directory, number));
-  await syncDirectory(directory);
+  try {
+    await segment.append(record);
+    await rename(path, segmentPath(directory, number));
+    await syncDirectory(directory);
+  } catch (error) {
+    await segment.close();
+    await rm(path, { force: true });
+    throw error;
+  }
   return segment;
 }
 
@@ -53,32 +58,38 @@ export function newRecord(): ByteWriter {
 /** Reads the log in a directory that no other process uses, and removes what a former process left behind. */
 export async function openFiles(
   settings: RecordLogSettings,
-  lock: DirectoryLock,
 ): Promise<readonly [OpenedLog, StoredRecords | undefined]> {
   const { directory, identity } = settings;
   const snapshots = new SnapshotFiles(directory);
   const spares = new SpareFiles(directory, settings.segmentBytes ?? SEGMENT_BYTES);
   const found = await readLog(directory, identity);
+  if (found === undefined && settings.mustExist)
+    throw explained('missing', directory, 'there is no log');
   const stored = found?.replay.stored();
   const file = stored?.snapshot?.data;
   if (found !== undefined && stored === undefined) {
-    throw damaged(directory, 'entries after the snapshot are missing');
+    throw new Damage(directory, 'entries after the snapshot are missing');
   }
   if (file !== undefined && !(await snapshots.has(file))) {
-    throw damaged(snapshots.path(file.name), `it does not have its ${file.bytes} bytes`);
+    throw new Damage(snapshots.path(file.name), `it does not have its ${file.bytes} bytes`);
   }
-  await snapshots.removeAllBut(file?.name);
-  await removeFiles(directory, found === undefined ? /^(?:log|spare)-/ : /^spare-/);
-  const common = { lock, spares, snapshots };
+  // A process that was killed may have left names that a power failure would still take back.
+  await syncDirectory(dirname(directory));
+  await syncDirectory(directory);
+  await removeFiles(directory, /^spare-/);
+  const common = { spares, snapshots };
   if (found === undefined) {
+    await snapshots.removeAllBut(undefined);
+    await removeFiles(directory, /^log-/);
     const place = { directory, identity, number: 1, previousBytes: 0 };
     const segment = await beginSegment(spares, place, emptyCheckpoint);
-    const segments = [{ number: 1, lastIndex: 0 }];
+    const segments = [{ number: 1, lastIndex: 0, bytes: segment.bytes }];
     const opened = { ...common, segment, segments, checkpoint: emptyCheckpoint };
     return [opened, undefined];
   }
   const { segments, last, replay } = found;
   const segment = await Segment.resume(segmentPath(directory, segments.at(-1)?.number ?? 0), last);
+  await snapshots.removeAllBut(file?.name); // The record that replaces them is on the disk only now.
   const opened = { ...common, segment, segments, checkpoint: replay.checkpoint };
   return [opened, stored];
 }

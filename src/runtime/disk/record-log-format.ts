@@ -2,20 +2,28 @@ import type { Entry, RaftSnapshot, SnapshotFile } from '../../core/raft/entry.ts
 import { nodeId } from '../../model/ids.ts';
 import type { ByteReader, ByteWriter } from '../bytes.ts';
 import { readEntry, writeEntry } from '../entry-bytes.ts';
-import type { RecordWrite } from './record-log-contract.ts';
+import type { Facts, RecordWrite } from './record-log-contract.ts';
 
 /** Which optional fields follow. */
-const FLAGS = { votedFor: 1, snapshot: 2, discardBefore: 4, truncateFrom: 8, append: 16 } as const;
+const FLAGS = {
+  votedFor: 1,
+  snapshot: 2,
+  discardBefore: 4,
+  truncateFrom: 8,
+  append: 16,
+  facts: 32,
+} as const;
 
 /** Adds a write, without its piece of a snapshot, which has its own file. */
 export function writeRecord(writer: ByteWriter, write: RecordWrite): void {
-  const { votedFor, snapshot, discardBefore, truncateFrom, append } = write;
+  const { votedFor, snapshot, discardBefore, truncateFrom, append, facts } = write;
   let flags = 0;
   if (votedFor !== undefined) flags |= FLAGS.votedFor;
   if (snapshot !== undefined) flags |= FLAGS.snapshot;
   if (discardBefore !== undefined) flags |= FLAGS.discardBefore;
   if (truncateFrom !== undefined) flags |= FLAGS.truncateFrom;
   if (append !== undefined) flags |= FLAGS.append;
+  if (facts !== undefined) flags |= FLAGS.facts;
   writer.byte(flags);
   writer.integer(write.term);
   writer.integer(write.commit);
@@ -23,6 +31,7 @@ export function writeRecord(writer: ByteWriter, write: RecordWrite): void {
   if (snapshot !== undefined) writer.text(JSON.stringify(snapshot));
   if (discardBefore !== undefined) writer.integer(discardBefore);
   if (truncateFrom !== undefined) writer.integer(truncateFrom);
+  if (facts !== undefined) writer.text(JSON.stringify(facts));
   if (append === undefined) return;
   writer.uint32(append.length);
   for (const entry of append) writeEntry(writer, entry);
@@ -41,6 +50,7 @@ export function readRecord(reader: ByteReader): RecordWrite {
       : {}),
     ...(has('discardBefore') ? { discardBefore: reader.integer() } : {}),
     ...(has('truncateFrom') ? { truncateFrom: reader.integer() } : {}),
+    ...(has('facts') ? { facts: JSON.parse(reader.text()) as Facts } : {}),
     ...(has('append') ? { append: readEntries(reader) } : {}),
   };
 }

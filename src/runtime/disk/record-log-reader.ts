@@ -1,8 +1,8 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ByteReader } from '../bytes.ts';
-import { explained } from './disk-error.ts';
-import { damaged, type RecordLogIdentity } from './record-log-contract.ts';
+import { newerFormat, refuseForeign } from './disk-error.ts';
+import { Damage, type RecordLogIdentity } from './record-log-contract.ts';
 import { readRecord } from './record-log-format.ts';
 import { type Checkpoint, RecordReplay } from './record-log-replay.ts';
 import { readSegment, type SegmentContent } from './record-log-segment.ts';
@@ -35,6 +35,8 @@ export interface KeptSegment {
   readonly number: number;
   /** Greatest index of its entries. */
   lastIndex: number;
+  /** Size of its records. */
+  bytes: number;
 }
 
 export interface FoundLog {
@@ -71,13 +73,18 @@ export async function readLog(
     if (!isOwn(path, head, identity)) return undefined;
     const expected = segments.at(-1)?.number ?? number - 1;
     if (number !== expected + 1 || head.number !== number) {
-      throw damaged(path, `the file after number ${expected} is missing`);
+      throw new Damage(path, `the file after number ${expected} is missing`);
     }
     if (last !== undefined && last.bytes !== head.previousBytes) {
-      throw damaged(segmentPath(directory, expected), 'its end is missing');
+      throw new Damage(segmentPath(directory, expected), 'its end is missing');
     }
     replay ??= new RecordReplay(head.checkpoint);
-    segments.push({ number, lastIndex: replayRecords(path, content, replay) });
+    replay.beginSegment(head.checkpoint);
+    segments.push({
+      number,
+      lastIndex: replayRecords(path, content, replay),
+      bytes: content.bytes,
+    });
     last = content;
   }
   return replay === undefined || last === undefined ? undefined : { replay, segments, last };
@@ -91,7 +98,7 @@ function replayRecords(path: string, { records }: SegmentContent, replay: Record
     while (!reader.isAtEnd) {
       const write = readRecord(reader);
       if (!replay.apply(write)) {
-        throw damaged(path, `entries after ${replay.checkpoint.end.lastIndex} are missing`);
+        throw new Damage(path, `entries after ${replay.checkpoint.end.lastIndex} are missing`);
       }
       lastIndex = Math.max(lastIndex, write.append?.at(-1)?.index ?? 0);
     }
@@ -100,14 +107,7 @@ function replayRecords(path: string, { records }: SegmentContent, replay: Record
 }
 
 function isOwn(path: string, head: SegmentHead, identity: RecordLogIdentity): boolean {
-  if (head.format > FORMAT) {
-    const detail = `it has format ${head.format}, but this version reads only formats up to ${FORMAT}`;
-    throw explained('newer-format', path, detail);
-  }
-  const { clusterUuid, node, group } = identity;
-  if (head.clusterUuid !== clusterUuid || head.node !== node) {
-    const owner = `node ${head.node} of cluster ${head.clusterUuid}`;
-    throw explained('foreign', path, `it belongs to ${owner}, not to ${node} of ${clusterUuid}`);
-  }
-  return head.group === group;
+  if (head.format > FORMAT) throw newerFormat(path, head.format, FORMAT);
+  refuseForeign(path, head, identity);
+  return head.group === identity.group;
 }

@@ -1,50 +1,83 @@
-import type { Entry } from '../../core/raft/entry.ts';
-import { emptyLog, endAfter, type LogEnd } from './log-replay.ts';
-import type { RecordWrite, StoredRecords } from './record-log-contract.ts';
+import type { Entry, RaftSnapshot, SnapshotData, SnapshotFile } from '../../core/raft/entry.ts';
+import type { Facts, HardState, RecordWrite, StoredRecords } from './record-log-contract.ts';
+
+/** Where a log ends, and where its snapshot does. */
+interface LogEnd {
+  readonly lastIndex: number;
+  readonly snapshotIndex: number;
+}
+
+/** The end of a log after one more write; undefined if its entries would not follow the last one. */
+function endAfter(end: LogEnd, raft: RecordWrite<SnapshotData>): LogEnd | undefined {
+  const { snapshot, discardBefore = 0, truncateFrom = Number.POSITIVE_INFINITY } = raft;
+  const snapshotIndex = snapshot?.index ?? end.snapshotIndex;
+  const kept = Math.min(Math.max(end.lastIndex, discardBefore - 1), truncateFrom - 1);
+  let lastIndex = Math.max(kept, snapshotIndex);
+  for (const { index } of raft.append ?? []) {
+    if (index !== lastIndex + 1) return undefined;
+    lastIndex = index;
+  }
+  return { lastIndex, snapshotIndex };
+}
 
 /** What the beginning of a segment repeats of the earlier ones, so that they can be removed. */
-export interface Checkpoint {
-  readonly hardState: Pick<RecordWrite, 'term' | 'votedFor' | 'commit'>;
-  readonly snapshot?: RecordWrite['snapshot'];
+export interface Checkpoint<Data extends SnapshotData = SnapshotFile> {
+  readonly hardState: HardState;
+  readonly snapshot?: RaftSnapshot<Data>;
+  readonly facts?: Facts;
   readonly end: LogEnd;
   /** Entries with a smaller index are of no use. */
   readonly discardBefore: number;
 }
 
-export const emptyCheckpoint: Checkpoint = {
+export const emptyCheckpoint: Checkpoint<never> = {
   hardState: { term: 0, commit: 0 },
-  end: emptyLog,
+  end: { lastIndex: 0, snapshotIndex: 0 },
   discardBefore: 0,
 };
 
 /** The checkpoint after one more write; undefined if its entries would not follow the last one. */
-export function checkpointAfter(before: Checkpoint, write: RecordWrite): Checkpoint | undefined {
+export function checkpointAfter<Data extends SnapshotData>(
+  before: Checkpoint<Data>,
+  write: RecordWrite<Data>,
+): Checkpoint<Data> | undefined {
   const end = endAfter(before.end, write);
   if (end === undefined) return undefined;
   const { term, votedFor, commit, snapshot = before.snapshot } = write;
+  const facts = write.facts === undefined ? before.facts : { ...before.facts, ...write.facts };
   return {
     hardState: { term, commit, ...(votedFor === undefined ? {} : { votedFor }) },
     ...(snapshot === undefined ? {} : { snapshot }),
+    ...(facts === undefined ? {} : { facts }),
     end,
-    discardBefore: write.discardBefore ?? before.discardBefore,
+    discardBefore: Math.max(write.discardBefore ?? 0, before.discardBefore),
   };
 }
 
 /** The content of a log, computed from the writes in its segments. */
-export class RecordReplay {
-  #checkpoint: Checkpoint;
+export class RecordReplay<Data extends SnapshotData = SnapshotFile> {
+  #checkpoint: Checkpoint<Data>;
   #entries: Entry[] = [];
 
-  constructor(first: Checkpoint) {
+  constructor(first: Checkpoint<Data>) {
     this.#checkpoint = first;
   }
 
-  get checkpoint(): Checkpoint {
+  get checkpoint(): Checkpoint<Data> {
     return this.#checkpoint;
   }
 
+  /** The beginning of a segment also has the values of the segment that it has replaced. */
+  beginSegment({ hardState, facts }: Checkpoint<Data>): void {
+    this.#checkpoint = {
+      ...this.#checkpoint,
+      hardState,
+      ...(facts === undefined ? {} : { facts }),
+    };
+  }
+
   /** False if entries are missing before this write. */
-  apply(write: RecordWrite): boolean {
+  apply(write: RecordWrite<Data>): boolean {
     const next = checkpointAfter(this.#checkpoint, write);
     if (next === undefined) return false;
     this.#checkpoint = next;
@@ -57,12 +90,12 @@ export class RecordReplay {
   }
 
   /** Undefined if entries after the snapshot are missing. */
-  stored(): StoredRecords | undefined {
-    const { hardState, snapshot, end, discardBefore } = this.#checkpoint;
+  stored(): StoredRecords<Data> | undefined {
+    const { hardState, end, discardBefore, ...rest } = this.#checkpoint;
     const first = this.#entries.findIndex(({ index }) => index >= discardBefore);
     const entries = first < 0 ? [] : this.#entries.slice(first);
     const begin = entries[0]?.index ?? end.lastIndex + 1;
-    if (begin > (snapshot?.index ?? 0) + 1) return undefined;
-    return { ...hardState, ...(snapshot === undefined ? {} : { snapshot }), entries };
+    if (begin > end.snapshotIndex + 1) return undefined;
+    return { ...hardState, ...rest, entries };
   }
 }

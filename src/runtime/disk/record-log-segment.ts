@@ -1,13 +1,14 @@
 import { randomBytes } from 'node:crypto';
-import { close, constants, open, write } from 'node:fs';
+import { close, constants, fdatasync, open, write } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { crc32 } from 'node:zlib';
 import type { ByteWriter } from '../bytes.ts';
-import { damaged } from './record-log-contract.ts';
+import { Damage } from './record-log-contract.ts';
 
 const openFile = promisify(open);
 const closeFile = promisify(close);
+const syncFile = promisify(fdatasync);
 
 const MARK_BYTES = 8;
 /** Mark of the segment, length of the body, checksum of the body. */
@@ -49,9 +50,16 @@ export class Segment {
     return new Segment(await openToWrite(path), empty);
   }
 
-  /** Goes on after the last complete record. */
+  /** Goes on after the last complete record, whose writer may have been killed before it was on the disk. */
   static async resume(path: string, content: SegmentContent): Promise<Segment> {
-    return new Segment(await openToWrite(path), content);
+    const file = await openToWrite(path);
+    try {
+      await syncFile(file);
+    } catch (error) {
+      await closeFile(file);
+      throw error;
+    }
+    return new Segment(file, content);
   }
 
   /**
@@ -91,10 +99,10 @@ export async function readSegment(path: string): Promise<SegmentContent> {
     records.push(body);
     bytes += RECORD_HEAD_BYTES + body.length;
   }
-  if (records.length === 0) throw damaged(path, 'its first record is damaged');
+  if (records.length === 0) throw new Damage(path, 'its first record is damaged');
   for (let at = data.indexOf(mark, bytes + 1); at >= 0; at = data.indexOf(mark, at + 1)) {
     if (recordAt(data, mark, at) === undefined) continue;
-    throw damaged(path, `the record at byte ${bytes} is damaged, but not the one at ${at}`);
+    throw new Damage(path, `the record at byte ${bytes} is damaged, but not the one at ${at}`);
   }
   return { mark: Buffer.from(mark), records, bytes };
 }

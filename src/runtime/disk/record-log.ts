@@ -1,9 +1,10 @@
+import { existsSync } from 'node:fs';
 import { access, constants, mkdir } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { AssertionError, assert } from '../../base/assert.ts';
+import { AssertionError, assert, defined } from '../../base/assert.ts';
 import type { SnapshotFile } from '../../core/raft/entry.ts';
-import { DirectoryLock } from './directory-lock.ts';
-import { type DiskError, diskError } from './disk-error.ts';
+import { DirectoryLock, LOCK_WAIT_MS } from './directory-lock.ts';
+import { type DiskError, diskError, explained } from './disk-error.ts';
 import { distrustCache, noteFailedSync } from './failed-sync.ts';
 import type { RecordLogSettings, RecordWrite, StoredRecords } from './record-log-contract.ts';
 import {
@@ -12,6 +13,7 @@ import {
   type OpenedLog,
   openFiles,
   SEGMENT_BYTES,
+  type SegmentPlace,
 } from './record-log-files.ts';
 import { writeRecord } from './record-log-format.ts';
 import { type KeptSegment, segmentPath } from './record-log-reader.ts';
@@ -20,7 +22,6 @@ import type { Segment } from './record-log-segment.ts';
 import type { SnapshotFiles, SnapshotWriter } from './snapshot-files.ts';
 import type { SpareFiles } from './spare-files.ts';
 
-const LOCK_WAIT_MS = 2000;
 const RETRY_MS = 500;
 
 /** To be done in order: a write, or the removal of a snapshot's file. */
@@ -29,7 +30,7 @@ type Work =
   | { readonly kind: 'release'; readonly file: string };
 
 /**
- * A log of Raft for many writes a second, whose commands are bytes and whose snapshots are files. The threads of libuv
+ * The one log of Raft on disk, whose commands are bytes and whose snapshots are files. The threads of libuv
  * write it. All writes that come while the disk works are one record, so they share the next sync.
  *
  * The directory contains `log-N` (segments, removed when a snapshot replaces them), `snapshot-NAME`, `spare-N` (space for
@@ -38,11 +39,13 @@ type Work =
 export class RecordLog {
   readonly #settings: RecordLogSettings;
   readonly #segmentBytes: number;
-  readonly #lock: DirectoryLock;
+  readonly #lock: DirectoryLock | undefined;
   readonly #spares: SpareFiles;
   readonly #snapshots: SnapshotFiles;
   #segment: Segment;
   #segments: KeptSegment[];
+  /** The place of the last segment, as long as its writes have changed neither entries nor the snapshot. */
+  #replaceable: SegmentPlace | undefined;
   /** After the writes that are on disk. */
   #checkpoint: Checkpoint;
   #queue: Work[] = [];
@@ -53,10 +56,14 @@ export class RecordLog {
   /** Nothing is written any more. */
   #isOver = false;
 
-  private constructor(settings: RecordLogSettings, opened: OpenedLog) {
+  private constructor(
+    settings: RecordLogSettings,
+    opened: OpenedLog,
+    lock: DirectoryLock | undefined,
+  ) {
     this.#settings = settings;
     this.#segmentBytes = settings.segmentBytes ?? SEGMENT_BYTES;
-    this.#lock = opened.lock;
+    this.#lock = lock;
     this.#spares = opened.spares;
     this.#snapshots = opened.snapshots;
     this.#segment = opened.segment;
@@ -72,19 +79,25 @@ export class RecordLog {
   static async open(
     settings: RecordLogSettings,
   ): Promise<readonly [RecordLog, StoredRecords | undefined]> {
-    const { directory } = settings;
+    const { directory, needsLock = true, lockWaitMs = LOCK_WAIT_MS } = settings;
     let lock: DirectoryLock | undefined;
     try {
-      await mkdir(directory, { recursive: true, mode: 0o700 });
+      if (!settings.mustExist) await mkdir(directory, { recursive: true, mode: 0o700 });
+      else if (!existsSync(directory)) throw explained('missing', directory, 'there is no log');
       await access(directory, constants.W_OK | constants.X_OK);
-      lock = new DirectoryLock(directory, settings.lockWaitMs ?? LOCK_WAIT_MS);
+      if (needsLock) lock = new DirectoryLock(directory, lockWaitMs);
       distrustCache(directory, settings.failedSyncMark);
-      const [opened, stored] = await openFiles(settings, lock);
-      return [new RecordLog(settings, opened), stored];
+      const [opened, stored] = await openFiles(settings);
+      return [new RecordLog(settings, opened, lock), stored];
     } catch (error) {
       lock?.close();
       throw diskError(error, directory);
     }
+  }
+
+  /** The state of the log after the writes that are on disk. */
+  get checkpoint(): Checkpoint {
+    return this.#checkpoint;
   }
 
   /** Queues a write. `onWritten` is called with this ticket, or a later one, when it is durable. */
@@ -121,7 +134,7 @@ export class RecordLog {
     await this.#spares.close();
     await this.#snapshots.close();
     await this.#segment.close();
-    this.#lock.close();
+    this.#lock?.close();
   }
 
   #add(work: Work): void {
@@ -176,7 +189,10 @@ export class RecordLog {
   async #perform(batch: readonly Work[]): Promise<void> {
     const writes = batch.flatMap((work) => (work.kind === 'write' ? [work.write] : []));
     for (const { piece, snapshot } of writes) {
-      if (piece !== undefined) await this.#snapshots.writePart(piece);
+      if (piece !== undefined) {
+        this.#refuseBeyondLimit(piece.offset + piece.bytes.length);
+        await this.#snapshots.writePart(piece);
+      }
       if (snapshot !== undefined) await this.#snapshots.complete(snapshot.data);
     }
     if (writes.length > 0) await this.#append(writes);
@@ -197,13 +213,25 @@ export class RecordLog {
       lastIndex = Math.max(lastIndex, write.append?.at(-1)?.index ?? 0);
       writeRecord(record, write);
     }
+    this.#refuseBeyondLimit(record.length);
     if (this.#hasNoSpaceFor(record.length)) await this.#beginSegment();
     await this.#segment.append(record);
     const isShorter = checkpoint.discardBefore > this.#checkpoint.discardBefore;
     this.#checkpoint = checkpoint;
-    const current = this.#segments.at(-1);
-    if (current !== undefined) current.lastIndex = Math.max(current.lastIndex, lastIndex);
+    const current = defined(this.#segments.at(-1), 'a segment');
+    current.lastIndex = Math.max(current.lastIndex, lastIndex);
+    current.bytes = this.#segment.bytes;
+    if (writes.some(changesEntries)) this.#replaceable = undefined;
     if (isShorter) this.#removeSegments();
+  }
+
+  #refuseBeyondLimit(addedBytes: number): void {
+    const { directory, bytesMax } = this.#settings;
+    if (bytesMax === undefined) return;
+    const snapshotBytes = this.#checkpoint.snapshot?.data.bytes ?? 0;
+    const used = this.#segments.reduce((sum, { bytes }) => sum + bytes, snapshotBytes);
+    if (used + addedBytes <= bytesMax) return;
+    throw explained('full', directory, `it may not be larger than ${bytesMax} bytes`);
   }
 
   /**
@@ -215,13 +243,20 @@ export class RecordLog {
     return records > 1 && bytes + recordBytes > this.#segmentBytes;
   }
 
+  /**
+   * A node without a quorum may write facts for days, and no snapshot shortens its log. So a segment that has nothing else
+   * is replaced by the next one, whose first record repeats them. A log without facts stays as former versions read it.
+   */
   async #beginSegment(): Promise<void> {
     const { directory, identity } = this.#settings;
     const number = (this.#segments.at(-1)?.number ?? 0) + 1;
     const previous = this.#segment;
-    const place = { directory, identity, number, previousBytes: previous.bytes };
+    const replaced = this.#checkpoint.facts === undefined ? undefined : this.#replaceable;
+    const place = replaced ?? { directory, identity, number, previousBytes: previous.bytes };
     this.#segment = await beginSegment(this.#spares, place, this.#checkpoint);
-    this.#segments.push({ number, lastIndex: 0 });
+    this.#replaceable = place;
+    if (replaced !== undefined) this.#segments.pop();
+    this.#segments.push({ number: place.number, lastIndex: 0, bytes: this.#segment.bytes });
     this.#spares.prepare();
     await previous.close();
   }
@@ -235,4 +270,8 @@ export class RecordLog {
     const { directory } = this.#settings;
     this.#spares.recycle(removed.map(({ number }) => segmentPath(directory, number)));
   }
+}
+
+function changesEntries({ append, snapshot, discardBefore, truncateFrom }: RecordWrite): boolean {
+  return (append ?? snapshot ?? discardBefore ?? truncateFrom) !== undefined;
 }

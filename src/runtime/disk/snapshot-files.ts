@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import type { SnapshotPiece } from '../../core/raft/contract.ts';
 import type { SnapshotFile } from '../../core/raft/entry.ts';
-import { damaged } from './record-log-contract.ts';
+import { Damage } from './record-log-contract.ts';
 import { syncDirectory } from './sync-directory.ts';
 
 const PREFIX = 'snapshot-';
@@ -34,7 +34,7 @@ export class SnapshotFiles {
 
   /** Begins a file with a new name. */
   async create(): Promise<SnapshotWriter> {
-    const name = `own-${randomBytes(6).toString('hex')}`;
+    const name = newName();
     const file = await open(this.#partial(name), WRITE_FLAGS | constants.O_EXCL, 0o600);
     return new SnapshotWriter(name, file, {
       complete: (written) => this.#moveIntoPlace(written),
@@ -53,9 +53,10 @@ export class SnapshotFiles {
 
   /** The last part of a received file was written. May be repeated. */
   async complete(file: SnapshotFile): Promise<void> {
-    if (await this.has(file)) return;
     await this.#close(file.name);
-    await this.#moveIntoPlace(file);
+    if (!(await this.has(file))) return this.#moveIntoPlace(file);
+    await rm(this.#partial(file.name), { force: true });
+    await syncDirectory(this.#directory);
   }
 
   /** Whether a file is there with all of its bytes. */
@@ -78,9 +79,9 @@ export class SnapshotFiles {
       for (let at = 0; at < bytes; ) {
         const head = await readExactly(handle, path, at, HEAD_BYTES);
         const length = head.readUInt32BE(0);
-        if (at + HEAD_BYTES + length > bytes) throw damaged(path, `wrong length at byte ${at}`);
+        if (at + HEAD_BYTES + length > bytes) throw new Damage(path, `wrong length at byte ${at}`);
         const piece = await readExactly(handle, path, at + HEAD_BYTES, length);
-        if (crc32(piece) !== head.readUInt32BE(4)) throw damaged(path, `changed at byte ${at}`);
+        if (crc32(piece) !== head.readUInt32BE(4)) throw new Damage(path, `changed at byte ${at}`);
         yield piece;
         at += HEAD_BYTES + length;
       }
@@ -132,7 +133,7 @@ export class SnapshotFiles {
 
   async #moveIntoPlace({ name, bytes }: SnapshotFile): Promise<void> {
     const { size } = await stat(this.#partial(name));
-    if (size !== bytes) throw damaged(this.#partial(name), `${size} bytes instead of ${bytes}`);
+    if (size !== bytes) throw new Damage(this.#partial(name), `${size} bytes instead of ${bytes}`);
     await rename(this.#partial(name), this.path(name));
     await syncDirectory(this.#directory);
   }
@@ -162,9 +163,7 @@ export class SnapshotWriter {
 
   /** Wait for it before the next piece is made: the pauses are for both. */
   async write(piece: Uint8Array): Promise<void> {
-    const head = Buffer.allocUnsafe(HEAD_BYTES);
-    head.writeUInt32BE(piece.length, 0);
-    head.writeUInt32BE(crc32(piece), 4);
+    const head = headOf(piece);
     this.#chunk.push(head, piece);
     this.#chunkBytes += head.length + piece.length;
     if (this.#chunkBytes < CHUNK_BYTES) return;
@@ -201,6 +200,26 @@ export class SnapshotWriter {
   }
 }
 
+/** A new file that has one piece, for a write that brings the whole snapshot with it. */
+export function wholeSnapshot(data: Uint8Array): {
+  readonly piece: SnapshotPiece;
+  readonly file: SnapshotFile;
+} {
+  const [name, bytes] = [newName(), Buffer.concat([headOf(data), data])];
+  return { piece: { file: name, offset: 0, bytes }, file: { name, bytes: bytes.length } };
+}
+
+function newName(): string {
+  return `own-${randomBytes(6).toString('hex')}`;
+}
+
+function headOf(piece: Uint8Array): Buffer {
+  const head = Buffer.allocUnsafe(HEAD_BYTES);
+  head.writeUInt32BE(piece.length, 0);
+  head.writeUInt32BE(crc32(piece), 4);
+  return head;
+}
+
 async function readExactly(
   handle: FileHandle,
   path: string,
@@ -210,7 +229,7 @@ async function readExactly(
   const buffer = Buffer.allocUnsafeSlow(length);
   for (let at = 0; at < length; ) {
     const { bytesRead } = await handle.read(buffer, at, length - at, offset + at);
-    if (bytesRead === 0) throw damaged(path, `it ends at byte ${offset + at}`);
+    if (bytesRead === 0) throw new Damage(path, `it ends at byte ${offset + at}`);
     at += bytesRead;
   }
   return buffer;

@@ -1,5 +1,6 @@
 import { open, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { syncDirectory } from './sync-directory.ts';
 
 /** Files of removed segments that are kept: about as many as are removed after a snapshot. */
 const KEPT_MAX = 4;
@@ -13,6 +14,8 @@ export class SpareFiles {
   readonly #directory: string;
   readonly #bytes: number;
   #ready: string[] = [];
+  /** Segments that are not needed any more and still have their names, oldest first. */
+  readonly #obsolete: string[] = [];
   #created = 0;
   /** One change after the other. */
   #working: Promise<void> = Promise.resolve();
@@ -24,9 +27,8 @@ export class SpareFiles {
 
   /** The path of a file that the caller owns from now on. Rejects if there is no space for one. */
   async take(): Promise<string> {
-    await this.#working;
-    const path = this.#ready.pop() ?? (await this.#create());
-    return path;
+    if (this.#ready.length === 0) await this.#working;
+    return this.#ready.pop() ?? (await this.#create());
   }
 
   /** Creates a file in the background if there is none. A failure shows when it is needed. */
@@ -36,17 +38,20 @@ export class SpareFiles {
     });
   }
 
-  /** Takes files that are not needed any more, to use or to remove them. */
+  /**
+   * Takes segments that are not needed any more, oldest first, to use or to remove them. Each loses its name on the disk
+   * before the next one does and before it is written again: otherwise a power failure could leave a log with a gap.
+   */
   recycle(paths: readonly string[]): void {
-    for (const path of paths) {
-      this.#then(async () => {
-        const isFit = this.#ready.length < KEPT_MAX && (await stat(path)).size === this.#bytes;
-        if (!isFit) return rm(path);
-        const spare = this.#nextPath();
-        await rename(path, spare);
-        this.#ready.push(spare);
-      });
-    }
+    this.#obsolete.push(...paths);
+    this.#then(async () => {
+      for (let path = this.#obsolete[0]; path !== undefined; path = this.#obsolete[0]) {
+        const spare = await this.#takeName(path);
+        await syncDirectory(this.#directory);
+        this.#obsolete.shift();
+        if (spare !== undefined) this.#ready.push(spare);
+      }
+    });
   }
 
   async close(): Promise<void> {
@@ -55,6 +60,15 @@ export class SpareFiles {
 
   #then(work: () => Promise<void>): void {
     this.#working = this.#working.then(work).catch(() => undefined);
+  }
+
+  /** Returns the new path of the file, or undefined if it is removed. May be repeated. */
+  async #takeName(path: string): Promise<string | undefined> {
+    const found = await stat(path).catch(() => undefined);
+    const spare =
+      this.#ready.length < KEPT_MAX && found?.size === this.#bytes ? this.#nextPath() : undefined;
+    await (spare === undefined ? rm(path, { force: true }) : rename(path, spare));
+    return spare;
   }
 
   #nextPath(): string {

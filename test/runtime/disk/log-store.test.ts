@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
-  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
+  readFileSync,
   rmSync,
   statSync,
-  truncateSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,15 +17,16 @@ import type { Entry, RaftSnapshot } from '../../../src/core/raft/entry.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import type { DiskError } from '../../../src/runtime/disk/disk-error.ts';
 import type { LogWrite } from '../../../src/runtime/disk/log-contract.ts';
+import { nodeLog } from '../../../src/runtime/disk/log-kinds.ts';
 import { type LogSettings, LogStore } from '../../../src/runtime/disk/log-store.ts';
 import { until } from '../net/until.ts';
-
-const identity = { clusterUuid: 'c1b8b6a2-0000-4000-8000-000000000001', node: nodeId('alpha') };
+import { identity } from './stored-state.ts';
 
 let directory = '';
 const stores: LogStore[] = [];
-beforeEach(() => {
+beforeEach(async () => {
   directory = join(mkdtempSync(join(tmpdir(), 'holdfast-log-')), 'state');
+  await LogStore.create(directory, identity, { floor: 0 });
 });
 afterEach(async () => {
   for (const store of stores.splice(0)) await store.close();
@@ -48,7 +49,6 @@ async function open(settings: Partial<LogSettings> = {}): Promise<Opened> {
   const store = await LogStore.open({
     directory,
     identity,
-    create: true,
     lockWaitMs: 0,
     onWritten: (ticket) => written.push(ticket),
     onTrouble: (error, final) => troubles.push([error, final]),
@@ -116,7 +116,6 @@ describe('log store', () => {
   it('is empty when it was just made', async () => {
     const { store } = await open();
     expect(store.state).toEqual({
-      fresh: true,
       term: 0,
       votedFor: undefined,
       commit: 0,
@@ -143,7 +142,6 @@ describe('log store', () => {
       { promises: [{ ...promise, round: 2 }] },
     );
     expect(store.state).toMatchObject({
-      fresh: false,
       term: 3,
       votedFor: 'alpha',
       commit: 2,
@@ -210,12 +208,11 @@ describe('log store', () => {
     expect(store.state.entries.map(({ index }) => index)).toEqual([4, 5, 6, 7, 8]);
   });
 
-  it('tells many outstanding writes in order, and joins them', async () => {
+  it('reports many outstanding writes in order', async () => {
     const { store, written, done } = await open();
     for (let i = 1; i <= 2000; i += 1) store.write(i, appending(command(i)));
     await done(2000);
     expect(written).toEqual(Array.from({ length: 2000 }, (_, i) => i + 1));
-    expect(store.figures().commits).toBeLessThan(1000);
   });
 
   it('writes what is queued before it closes', async () => {
@@ -229,22 +226,64 @@ describe('log store', () => {
     const { store, done } = await open();
     store.write(1, appending(command(1)));
     await done(1);
-    const modes = ['', 'log.db', 'log.db-wal'].map(
+    const modes = ['', 'log.db', 'segments', 'segments/log-00000001'].map(
       (n) => statSync(join(directory, n)).mode & 0o777,
     );
-    expect(modes).toEqual([0o700, 0o600, 0o600]);
+    expect(modes).toEqual([0o700, 0o600, 0o700, 0o600]);
   });
 
-  it('ends rather than leave a gap in the log', async () => {
-    const { store, written, troubles } = await open();
+  it('refuses an entry that would leave a gap', async () => {
+    const { store } = await open();
     store.write(1, appending(command(1)));
-    store.write(2, appending(command(3)));
-    const [error, final] = await until(() => troubles[0]);
-    expect([final, error.message]).toEqual([true, expect.stringContaining('entry 3 after 1')]);
-    store.write(3, appending(command(2)));
-    expect(written).not.toContain(3);
+    expect(() => store.write(2, appending(command(3)))).toThrow('a gap in the log after entry 1');
+  });
+
+  it('keeps a value that a write leaves undefined, also in later segments', async () => {
+    const large = 'x'.repeat(200_000);
+    const { store, done } = await open();
+    const unreported = [
+      { report: 1, follows: 0, wallMs: 5, what: { kind: 'lease-ended' } },
+    ] as never;
+    store.write(0, { unreported });
+    for (const index of [1, 2, 3]) {
+      store.write(index, { ...appending(command(index, large)), unreported: undefined });
+      await done(index);
+    }
+    store.write(4, { raft: { term: 2, commit: 7, snapshot, discardBefore: 8 } });
+    await store.close();
+    expect(segments()).toEqual(['log-00000003']);
+    expect((await open()).store.state.unreported).toEqual(unreported);
+  });
+
+  it('stays small while it writes no entries, as without a quorum', async () => {
+    const { store, done } = await open();
+    store.write(0, appending(command(1)));
+    const promise = { node: nodeId('b'.repeat(100_000)), incarnation: 4, term: 2 };
+    for (let round = 1; round <= 20; round += 1) {
+      store.write(round, { promises: [{ ...promise, round }] });
+      await done(round);
+    }
+    await store.close();
+    expect(segments()).toHaveLength(2);
+    expect((await open()).store.state).toMatchObject({
+      entries: [command(1)],
+      promises: [{ round: 20 }],
+    });
+  });
+
+  it('is copied with its content', async () => {
+    const { store } = await reopened(appending(command(1)), {
+      raft: { term: 2, commit: 7, snapshot, discardBefore: 8 },
+    });
+    const copy = join(directory, '..', 'copy');
+    await store.copyTo(copy);
+    expect((await open({ directory: copy })).store.state).toEqual(store.state);
   });
 });
+
+function segments(): readonly string[] {
+  return readdirSync(join(directory, 'segments')).filter((name) => name.startsWith('log-'));
+}
 
 describe('log store, after a crash', () => {
   it('has everything that was acknowledged when its process is killed amid writes', async () => {
@@ -261,54 +300,47 @@ describe('log store, after a crash', () => {
       const ended = once(writer, 'close');
       await ended;
       const lines = printed.slice(0, printed.lastIndexOf('\n')).split('\n').map(Number);
-      const { store } = await open({ create: false });
+      const { store } = await open();
       const acknowledged = lines.at(-1) ?? 0;
       expect(acknowledged).toBeGreaterThan(100);
       expect(store.state.entries.length).toBeGreaterThanOrEqual(acknowledged);
       await store.close();
     }
   });
-
-  it('loses only the last transactions when the end of its journal is torn', async () => {
-    const { store, done } = await open();
-    for (let i = 1; i <= 30; i += 1) {
-      store.write(i, appending(command(i, 'y'.repeat(300))));
-      await done(i);
-    }
-    // What a power failure would leave: a copy of the files as they are now, cut anywhere.
-    const lengths: number[] = [];
-    const full = statSync(join(directory, 'log.db-wal')).size;
-    for (const length of [full, full - 1, full - 5000, Math.floor(full / 2), 5000, 32, 1, 0]) {
-      const torn = join(directory, '..', `torn-${length}`);
-      cpSync(directory, torn, { recursive: true });
-      truncateSync(join(torn, 'log.db-wal'), length);
-      const again = await open({ directory: torn });
-      const { entries } = again.store.state;
-      expect(entries.map(({ index }) => index)).toEqual(entries.map((_, i) => i + 1));
-      lengths.push(entries.length);
-      await again.store.close();
-    }
-    expect(lengths[0]).toBe(30);
-    expect(lengths[1]).toBe(29);
-    expect(lengths).toEqual([...lengths].sort((a, b) => b - a));
-  });
-
-  it('starts again when it was killed before anything was written', async () => {
-    const { store } = await open();
-    await store.close();
-    writeFileSync(join(directory, 'log.db'), '');
-    const again = await open();
-    expect(again.store.state.entries).toEqual([]);
-  });
 });
 
 describe('log store, bad state directory', () => {
-  it('is told with what to do', async () => {
-    await expect(open({ create: false })).rejects.toMatchObject({
-      kind: 'missing',
-      message: `${join(directory, 'log.db')}: there is no log; nothing is stored here`,
+  it.each(['', 'segments', 'segments/log-00000001'])(
+    'that has lost "%s" does not pass for a new one',
+    async (name) => {
+      rmSync(join(directory, name), { recursive: true });
+      await expect(open()).rejects.toMatchObject({
+        kind: 'missing',
+        message: expect.stringContaining('there is no log'),
+      });
+    },
+  );
+
+  it('of another node is refused', async () => {
+    await expect(open({ identity: { ...identity, node: nodeId('beta') } })).rejects.toMatchObject({
+      kind: 'foreign',
     });
   });
+
+  it.each(['log-', 'snapshot-'])(
+    'with a changed byte in %sN is refused, with the remedy for a node',
+    async (prefix) => {
+      const { store } = await reopened({ raft: { term: 2, commit: 7, snapshot } });
+      await store.close();
+      const name = readdirSync(join(directory, 'segments')).find((it) => it.startsWith(prefix));
+      const path = join(directory, 'segments', name ?? '');
+      writeFileSync(path, readFileSync(path).fill(1, 30, 31));
+      await expect(open()).rejects.toMatchObject({
+        kind: 'corrupt',
+        message: expect.stringContaining('Remove this node from the cluster'),
+      });
+    },
+  );
 
   it('that is open already is refused', async () => {
     await open();
@@ -318,13 +350,18 @@ describe('log store, bad state directory', () => {
 
 describe('log store, full disk', () => {
   it('acknowledges nothing that is not on disk, and says so once', async () => {
-    const { store, written, troubles, recoveries } = await open({ bytesMax: 400_000 });
+    const { store, written, troubles, recoveries } = await open({
+      kind: { ...nodeLog, bytesMax: 400_000 },
+    });
     const big = 'z'.repeat(50_000);
-    for (let i = 1; i <= 20; i += 1) store.write(i, appending(command(i, big)));
+    for (let i = 1; i <= 20; i += 1) {
+      store.write(i, appending(command(i, big)));
+      await until(() => written.includes(i) || troubles.length > 0);
+    }
     const [error, final] = await until(() => troubles[0]);
     expect([error.kind, final]).toEqual(['full', false]);
     const before = written.length;
-    expect(before).toBeLessThan(20);
+    expect(before).toBe(7);
     expect(recoveries).toEqual([]);
     await store.close();
     const again = await open();

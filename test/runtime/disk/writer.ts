@@ -10,7 +10,6 @@ let next = 0;
 const store = await LogStore.open({
   directory,
   identity: { clusterUuid, node: nodeId(node) },
-  create: true,
   onWritten: (ticket) => {
     process.stdout.write(`${ticket}\n`);
     writeOne();

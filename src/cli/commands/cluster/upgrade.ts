@@ -7,7 +7,7 @@ import { ClusterCommand } from '../../cluster-command.ts';
 import { confirm } from '../../confirm.ts';
 import { dryRunFlag, durationFlag, switchFlag, yesFlag } from '../../flags.ts';
 import { otherBuilds } from '../../installed-package.ts';
-import { type PackageFile, readPackageFile } from '../../package-version.ts';
+import { type PackageFile, readPackageFile, refuseFormerLog } from '../../package-version.ts';
 import { sharedWitnesses } from '../../shared-witness.ts';
 import { upgradeObstacle, upgradeOrder } from '../../upgrade-plan.ts';
 import { upgradeNode, watchAfter } from '../../upgrade-run.ts';
@@ -61,6 +61,7 @@ export default class ClusterUpgrade extends ClusterCommand {
     }
     if (flags.package === undefined) return this.#finish([], undefined);
     const found = await readPackageFile(flags.package);
+    refuseFormerLog(found);
     const status = await this.client.status();
     const rebuilt = await otherBuilds(this.client, status, found);
     const outdated = upgradeOrder(status, found.version, rebuilt);

@@ -21,8 +21,8 @@ import { linkNumber } from '../../../model/member-links.ts';
 import type { NodeDirectories } from '../../../model/node-directories.ts';
 import type { MemberAddress } from '../../../model/status.ts';
 import { FEATURE_LEVEL, VERSION } from '../../../model/version.ts';
-import { FileLog } from '../../../runtime/disk/file-log.ts';
-import type { StoredState } from '../../../runtime/disk/log-contract.ts';
+import { witnessLog } from '../../../runtime/disk/log-kinds.ts';
+import { LogStore } from '../../../runtime/disk/log-store.ts';
 import {
   failedSyncMark,
   loadNodeFile,
@@ -48,8 +48,6 @@ const REMOVED_AFTER_MS = 30_000;
 const streamLimits = { pingAfterMs: 10_000, silenceMaxMs: 15_000, strangersMax: 32 } as const;
 /** The entries of many clusters are in memory. A node that is further behind gets a snapshot, which is small. */
 const logLimits: LogLimits = { snapshotEvery: 200, tailEntries: 50 };
-/** The log of a cluster may not grow beyond this: the others need room too. */
-const LOG_BYTES_MAX = 256 * 1024 ** 2;
 
 type Message = PeerMessage | SnapshotLine;
 
@@ -80,7 +78,7 @@ export class ClusterVoter {
   readonly #options: ClusterVoterOptions;
   readonly #run: number;
   readonly #memory: HeartMemoryFile;
-  readonly #log: FileLog;
+  readonly #log: LogStore;
   readonly #clock = new AlarmClock();
   readonly #wall = new WallWatch(this.#clock.clock);
   readonly #datagrams: Datagrams;
@@ -107,7 +105,7 @@ export class ClusterVoter {
     options: ClusterVoterOptions,
     node: NodeFile,
     credentials: LoadedCredentials,
-    [log, disk]: readonly [FileLog, StoredState],
+    log: LogStore,
   ) {
     const { directories } = options;
     this.#options = options;
@@ -163,7 +161,7 @@ export class ClusterVoter {
       level: FEATURE_LEVEL,
       addresses: node.links,
       linksAt: node.linksAt,
-      disk,
+      disk: log.state,
       seeds: node.seeds,
       secrets: node.secrets,
       admittedAt: node.admittedAt,
@@ -196,10 +194,10 @@ export class ClusterVoter {
     const credentials = loadCredentials(directories.etc);
     let voter: ClusterVoter | undefined;
     const feed = (input: NodeInput): void => voter?.feed(input);
-    const log = await FileLog.open({
+    const log = await LogStore.open({
       directory: logDirectory(directories),
       identity: { clusterUuid: node.clusterId, node: node.node },
-      bytesMax: LOG_BYTES_MAX,
+      kind: witnessLog,
       failedSyncMark: failedSyncMark(directories),
       onWritten: (ticket) => feed({ kind: 'persisted', ticket }),
       onTrouble: (error, isFinal) => {
@@ -213,7 +211,7 @@ export class ClusterVoter {
       await voter.#begin();
       return voter;
     } catch (error) {
-      await (voter?.close() ?? log[0].close());
+      await (voter?.close() ?? log.close());
       throw error;
     }
   }

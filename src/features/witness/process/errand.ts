@@ -3,7 +3,6 @@ import { setNode } from '../../../model/config-file/edit-config.ts';
 import { readConfig } from '../../../model/config-file/read-config.ts';
 import { writeConfig } from '../../../model/config-file/write-config.ts';
 import type { NodeDirectories } from '../../../model/node-directories.ts';
-import { FileLog } from '../../../runtime/disk/file-log.ts';
 import { loadNodeFile } from '../../../runtime/identity/node-file.ts';
 import { fingerprint } from '../../../runtime/pki/authority.ts';
 import { parseJoinToken } from '../../../runtime/pki/join-token.ts';
@@ -47,12 +46,7 @@ async function join(errand: Errand & { readonly kind: 'join' }): Promise<JoinedR
     throw new WitnessError('exists', message, hint);
   }
   const { joinCluster } = await import('../../../provision/join.ts');
-  return joinCluster({
-    ...errand,
-    isSharedWitness: true,
-    timeoutMs: JOIN_MS,
-    fillLog: FileLog.create,
-  });
+  return joinCluster({ ...errand, isSharedWitness: true, timeoutMs: JOIN_MS });
 }
 
 /** Undefined if its files are damaged, which concerns only that cluster. */

@@ -11,10 +11,11 @@ const directory = process.argv[2] ?? '';
 const ballast = join(directory, 'ballast');
 const count = 60;
 const events: string[] = [];
+const identity = { clusterUuid: 'c', node: nodeId('alpha') };
+await LogStore.create(join(directory, 'state'), identity, { floor: 0 });
 const store = await LogStore.open({
   directory: join(directory, 'state'),
-  identity: { clusterUuid: 'c', node: nodeId('alpha') },
-  create: true,
+  identity,
   onWritten: (ticket) => {
     if (ticket === count) void finish();
   },

@@ -39,6 +39,13 @@ describe('log store', () => {
     expect(JSON.parse(events)).toEqual(['trouble full for now', 'recovered', '60 entries']);
   });
 
+  it('opens on a full file system', () => {
+    const state = join(directory, 'state');
+    const mounts = `mount -t tmpfs -o size=2m none "$DIRECTORY"
+      "$1" "$2" "$3" create >/dev/null; rm "$3"/segments/spare-*; cat /dev/zero 2>/dev/null >"$DIRECTORY/full" || true`;
+    expect(withMounts(mounts, program('open-log.ts'), state)).toBe('opened');
+  });
+
   it('says that its file system is read-only', () => {
     const mounts = 'mount -t tmpfs -o ro none "$DIRECTORY"';
     const said = withMounts(mounts, program('open-log.ts'), join(directory, 'state'), 'create');

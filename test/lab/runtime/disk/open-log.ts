@@ -5,11 +5,12 @@ import { LogStore } from '../../../../src/runtime/disk/log-store.ts';
 /* Opens a log and prints `opened`, or the kind of the error and its words. `open-log.ts DIRECTORY [create]` */
 
 const [directory = '', create] = process.argv.slice(2);
+const identity = { clusterUuid: 'c', node: nodeId('alpha') };
 try {
+  if (create === 'create') await LogStore.create(directory, identity, { floor: 0 });
   const store = await LogStore.open({
     directory,
-    identity: { clusterUuid: 'c', node: nodeId('alpha') },
-    create: create === 'create',
+    identity,
     onWritten: () => {},
     onTrouble: () => {},
     onRecovered: () => {},
