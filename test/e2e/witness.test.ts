@@ -59,6 +59,25 @@ describe('a witness of two clusters', { timeout: 240_000 }, () => {
     }
   });
 
+  it('stores the members, and neither a command line nor a key of the nodes', async () => {
+    const witness = lab.host('witness');
+    const directory = '/var/lib/holdfast-witness';
+    const has = async (text: string): Promise<boolean> =>
+      (await witness.exec(['grep', '-rqF', text, directory])).exitCode === 0;
+    // Only a snapshot has this field, so the witness has fetched one.
+    await expect.poll(() => has('nextNumber'), { timeout: 60_000 }).toBe(true);
+    expect(await has('sleep infinity')).toBe(false);
+    const names = await witness.execOrThrow([
+      'find',
+      directory,
+      '-name',
+      '*.key',
+      '-printf',
+      '%f ',
+    ]);
+    expect(names).toBe('node.key node.key ');
+  });
+
   it('changes nothing in either when it restarts', async () => {
     const before = await lastEvents();
     await lab.host('witness').stopUnit('holdfast-witness');
