@@ -219,11 +219,11 @@ describe('keys of the heartbeats', { timeout: 4 * waitMs }, () => {
     await until('the witness is back', () => again.state.level >= 11 && again.isVoting);
     await until('they hear each other again', hearing([a, b, again], 2));
     for (const to of [a, again]) await sendAsCopy(b.node, to.node, 2);
-    // The datagrams arrived before this change was asked for.
-    await until('a change is committed', async () => {
-      const answer = await again.ask({ kind: 'raise-level', by: 'test' });
-      return answer.kind === 'done';
-    });
+    // Heartbeats that follow the forged ones show that those were read.
+    for (const member of [a, again]) {
+      const arrived = member.arrivals;
+      await until('more has arrived', () => member.arrivals > arrived + 1 || ends.length > 1);
+    }
     expect(ends).toHaveLength(1);
     expect(incarnations()).toEqual(before);
   });
