@@ -34,7 +34,7 @@ export const otherExitCodes = {
   incomplete: 112,
   /** The write was made and everything has settled, but what was asked for is not so. */
   unsatisfied: 113,
-  /** By a signal, such as that of Ctrl-C. */
+  /** The command was ended by a signal, such as that of Ctrl-C. */
   interrupted: 130,
 } as const;
 

@@ -10,13 +10,13 @@ import type { ProblemCode, StatusProblem } from './status-problem.ts';
  * fills the fields (`FeatureNode.report`), so `holdfast status` does not load the code of the replicated state.
  */
 export interface FeatureStatus<Code extends ProblemCode = never> extends Ranked {
-  /** Its problems in a report, which may come from an older agent. */
+  /** The feature's problems in a report, which may come from an older agent. */
   problems(status: StatusReport): readonly StatusProblem[];
   /** The meaning of each of its codes, for `holdfast help CODE`. */
   readonly meanings: Readonly<Record<Code, string>>;
   /** The codes of problems that usually end once the resources run; they are listed after their causes. */
   readonly consequences?: readonly ProblemCode[];
-  /** Its line at the end of the status screen; undefined: it has none. */
+  /** The feature's line at the end of the status screen; undefined: it has none. */
   line?(status: StatusReport): string | undefined;
   /** The names that shells complete for an argument of commands. */
   readonly names?: { readonly argument: string } & (

@@ -21,7 +21,7 @@ export interface HostCheckUp {
   /** Where the log is. */
   readonly disk: {
     readonly directory: string;
-    /** Until a write is on the disk; undefined: who asked may not write there. */
+    /** The time until a write is on the disk; undefined: who asked may not write there. */
     readonly fsyncMedianMs: number | undefined;
     readonly fsyncMaxMs: number | undefined;
     readonly freeMb: number;

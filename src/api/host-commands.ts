@@ -25,8 +25,8 @@ export type HostCommandEnd =
   | { readonly kind: 'signalled'; readonly signal: string }
   | { readonly kind: 'not-run'; readonly reason: string }
   /**
-   * These were ended with all processes that they had started. `abandoned`: the caller was gone. `agent-restarted`: the
-   * result is lost.
+   * These commands were ended with all processes that they had started. `abandoned`: the caller was gone. `agent-restarted`:
+   * the result is lost.
    */
   | { readonly kind: 'timed-out' | 'interrupted' | 'abandoned' | 'agent-restarted' };
 

@@ -12,7 +12,7 @@ export type HostQuestion =
       readonly kind: 'task-output';
       readonly task: ResourceId;
       readonly run: number;
-      /** Of a task with `instances`. */
+      /** The part of a task with `instances`. */
       readonly part?: number | undefined;
     }
   /** The parts of a run that failed on that node. */
@@ -64,7 +64,7 @@ type CoreAnswer =
   | { readonly kind: 'command'; readonly state: HostCommandState }
   /** The newest entry that the node has applied. */
   | { readonly kind: 'applied'; readonly index: number }
-  /** It has begun. */
+  /** The change of power has begun. */
   | { readonly kind: 'power' }
   | ({ readonly kind: 'journal' } & JournalPage)
   | { readonly kind: 'lacks'; readonly lacks: readonly Lack[] }
@@ -89,11 +89,11 @@ export type ReportPart = (typeof reportParts)[number];
 export interface JournalQuery {
   /** Only entries from then on, oldest first (ms since 1970); undefined, as `after` is: the newest ones. */
   readonly sinceMs: number | undefined;
-  /** Only entries behind that place, as a page before it gave it. */
+  /** The answer has only entries behind that place, as a page before it gave it. */
   readonly after: string | undefined;
-  /** As urgent as this number of syslog, or more: 0 to 7. */
+  /** The answer has entries as urgent as this number of syslog, or more: 0 to 7. */
   readonly priority: number;
-  /** Only what is about a resource, group or clone. */
+  /** The answer has only what is about a resource, group or clone. */
   readonly resource: ResourceId | undefined;
   readonly limit: number;
   /** How long the request waits for a first entry if there is none. */
@@ -102,7 +102,7 @@ export interface JournalQuery {
 
 export interface JournalLine {
   readonly atMs: number;
-  /** As syslog numbers it: 3 is an error, 4 a warning, 6 ordinary. */
+  /** The priority as syslog numbers it: 3 is an error, 4 a warning, 6 ordinary. */
   readonly priority: number;
   /** The program that said it, such as `holdfast` or `nginx`. */
   readonly source: string;

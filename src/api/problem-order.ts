@@ -5,7 +5,7 @@ import type { ProblemCode, Severity, StatusProblem } from './status-problem.ts';
 
 const severities: readonly Severity[] = ['critical', 'warning', 'note'];
 
-/** These usually end by themselves once the resources run. */
+/** These problems usually end by themselves once the resources run. */
 const consequences: readonly ProblemCode[] = featureStatuses.flatMap(
   (feature) => feature.consequences ?? [],
 );

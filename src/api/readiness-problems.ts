@@ -10,7 +10,7 @@ export function readinessProblems(status: StatusReport): readonly StatusProblem[
   );
 }
 
-/** Without resources that are stopped on purpose, and without those that have started on that node after all. */
+/** The lacks, without resources that are stopped on purpose, and without those that have started on that node after all. */
 export function lacksThatMatter({ facts, assignments }: StatusReport): readonly NodeLack[] {
   const lacks = lacksOf(facts.members);
   if (lacks.length === 0) return [];

@@ -32,7 +32,7 @@ export type ApiRequest =
       readonly by: string;
       readonly what: string;
       readonly dryRun: boolean;
-      /** It applies a file: see `ConfigRevision`. */
+      /** The request applies a file: see `ConfigRevision`. */
       readonly kept?: readonly string[] | undefined;
     }
   /** Checks and uses up a join token, and makes the node known. From the join handshake only. */
@@ -87,7 +87,7 @@ export type SectionChange =
       readonly section: string;
       readonly request: string;
       readonly body: Readonly<Record<string, unknown>>;
-      /** For the audit. */
+      /** The text for the audit. */
       readonly what: string;
       readonly by: string;
     }
@@ -104,7 +104,7 @@ export function isSectionChange(request: ApiRequest): request is SectionChange {
   return sectionChanges.includes(request.kind);
 }
 
-/** For resource agents on a node: answered from its own applied state, without the leader. */
+/** A report for resource agents on a node: answered from its own applied state, without the leader. */
 export interface LocalReport {
   readonly self: NodeId;
   readonly cluster: string;
@@ -148,7 +148,7 @@ type CoreResponse =
   | { readonly kind: 'agent-check'; readonly doubts: readonly string[] }
   | {
       readonly kind: 'debug';
-      /** It was ordered by the cluster some time ago, and not run for this answer. */
+      /** The operation was ordered by the cluster some time ago, and not run for this answer. */
       readonly isLast: boolean;
       readonly instance: InstanceId;
       readonly action: string;
@@ -161,7 +161,7 @@ type CoreResponse =
   | { readonly kind: 'status'; readonly status: StatusReport }
   | {
       readonly kind: 'config';
-      /** It shows every change that was acknowledged before the question; false where no leader can be asked. */
+      /** The answer shows every change that was acknowledged before the question; false where no leader can be asked. */
       readonly isCurrent: boolean;
       readonly version: number;
       readonly config: ClusterConfig;
@@ -211,7 +211,7 @@ type CoreResponse =
   | { readonly kind: 'links'; readonly nodes: readonly NodeLinks[] }
   /** `version` grows with each change of the section; `value` is missing if the client has this version already. */
   | { readonly kind: 'section'; readonly version: number; readonly value?: unknown }
-  /** By name: the items of each section that a backup takes along. */
+  /** The sections by name: the items of each section that a backup takes along. */
   | { readonly kind: 'sections'; readonly sections: Readonly<Record<string, readonly unknown[]>> }
   /** A write that was committed and applied, or that changed nothing. Wait for `index` to see its effects. */
   | {

@@ -13,18 +13,18 @@ export interface TwoNodeReport {
 export type TwoNodeWhy =
   /** Something is missing for the mode. */
   | { readonly kind: 'lack'; readonly lack: TwoNodeLack }
-  /** It is the only voter: nothing is left to be decided. */
+  /** This node is the only voter: nothing is left to be decided. */
   | { readonly kind: 'alone' }
   /** The other one is the only voter, or becomes a voter only now. */
   | { readonly kind: 'no-vote' }
-  /** It holds the other's pledge. */
+  /** This node holds the other's pledge. */
   | { readonly kind: 'pledged' }
-  /** It has not heard the other one's pledge since it started. */
+  /** This node has not heard the other one's pledge since it started. */
   | { readonly kind: 'no-pledge' }
-  /** It lets the other one fence first. */
+  /** This node lets the other one fence first. */
   | { readonly kind: 'delays' }
   | { readonly kind: 'fencing'; readonly said: string | undefined }
-  /** It was alone before it started, and waits until it hears that the other one is not. */
+  /** This node was alone before it started, and waits until it hears that the other one is not. */
   | { readonly kind: 'waits' }
   /** The other one has gone on alone without this node's history. */
   | { readonly kind: 'other-history' };

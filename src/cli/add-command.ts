@@ -29,7 +29,7 @@ interface AddFlags extends SshFlags {
   'dry-run': boolean;
 }
 
-/** For commands that talk to a cluster, also from a machine that is none of its nodes. */
+/** A flag for commands that talk to a cluster, also from a machine that is none of its nodes. */
 export function viaFlag(): OptionFlag<string | undefined> {
   return string({
     description: 'a node of the cluster to connect to; by default this machine is one',

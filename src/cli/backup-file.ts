@@ -24,9 +24,9 @@ export interface BackupContent {
     readonly ticket: string;
     readonly state: 'granted' | 'standby' | 'revoked';
   }[];
-  /** By name: the items of sections of the replicated state. Absent: none had any. */
+  /** The sections by name: the items of sections of the replicated state. Absent: none had any. */
   readonly sections?: Readonly<Record<string, readonly unknown[]>>;
-  /** To make the nodes again by; not restored. */
+  /** The nodes, from which they can be made again; they are not restored. */
   readonly nodes: readonly {
     readonly node: string;
     readonly vote: 'voter' | 'learner';
@@ -37,7 +37,7 @@ export interface BackupContent {
 interface BackupFile {
   readonly kind: 'holdfast-backup';
   readonly format: number;
-  /** Of the canonical JSON of `content`. */
+  /** The hash of the canonical JSON of `content`. */
   readonly sha256: string;
   readonly content: BackupContent;
 }

@@ -20,7 +20,7 @@ export interface ChangeReport {
   readonly index: number;
   readonly settled: boolean | undefined;
   readonly plan: readonly string[];
-  /** Of a dry run: what should run and would not, with the reason; absent: nothing. */
+  /** The result of a dry run: what should run and would not, with the reason; absent: nothing. */
   readonly notRunning?: readonly string[];
 }
 

@@ -35,7 +35,7 @@ export class ChangeEffects {
   /** Primitives that are named, new, or part of a resource whose definition has changed. */
   readonly #changed: ReadonlySet<string>;
   readonly #oldFailures: ReadonlySet<string>;
-  /** As `placeOf` gives them: where a resource had failed before and did not run, as long as that counts. */
+  /** The places, as `placeOf` gives them: where a resource had failed before and did not run, as long as that counts. */
   readonly #brokenPlaces: ReadonlySet<string>;
 
   /** `mustRun`: the resource that the command is to start. */
@@ -86,7 +86,7 @@ export class ChangeEffects {
     );
   }
 
-  /** For a cluster that has settled; the worst first. */
+  /** The shortfalls of a cluster that has settled; the worst first. */
   get shortfalls(): readonly Shortfall[] {
     return [...this.#blocked(), ...this.#notRunning(), ...this.#notPromoted(), ...this.#copies()];
   }

@@ -12,7 +12,7 @@ export interface ChangeOptions {
   readonly check?: (text: string) => Promise<void>;
   /** With --wait: a resource that must run afterwards, also if it was broken before. */
   readonly mustRun?: string;
-  /** It applies a whole file. */
+  /** The change applies a whole file. */
   readonly isFile?: boolean;
 }
 
@@ -87,9 +87,9 @@ export function writeText(
 /** The result of a request, or of a simulated one, which has no entry in the log. */
 export interface Done extends Partial<Pick<DoneAnswer, 'index'>> {
   readonly changed: boolean;
-  /** Of a simulation. */
+  /** The steps of a simulation. */
   readonly steps?: readonly string[];
-  /** Of a simulation: the resources that should run and would not, each with the reason. */
+  /** The result of a simulation: the resources that should run and would not, each with the reason. */
   readonly notRunning?: readonly string[];
 }
 

@@ -18,7 +18,7 @@ export function checkedText(text: string, trouble: string, before?: ClusterConfi
   return text;
 }
 
-/** Without lines and columns, because the user has not seen this text. */
+/** The error without lines and columns, because the user has not seen this text. */
 export function refusedText(problems: readonly ConfigProblem[], trouble: string): Error {
   const [only, second] = problems;
   if (only !== undefined && second === undefined) {

@@ -15,7 +15,7 @@ export type Candidates =
   | `${string}s`;
 
 export interface CompletedFlag {
-  /** With its dashes. */
+  /** The name with its dashes. */
   readonly name: string;
   /** `-f`, where there is one. */
   readonly short?: string;
@@ -28,7 +28,7 @@ export interface CompletedFlag {
 
 export interface CompletedCommand {
   readonly summary: string;
-  /** Of each argument, in order; undefined: any text. */
+  /** The candidates of each argument, in order; undefined: any text. */
   readonly arguments: readonly (Candidates | undefined)[];
   readonly flags: readonly CompletedFlag[];
   /** Settings that can follow the arguments, as `KEY=VALUE`. */
@@ -41,7 +41,7 @@ export interface CompletionTable {
   readonly topics: readonly string[];
 }
 
-/** By the names that commands give their arguments and flags. */
+/** The candidates, by the names that commands give their arguments and flags. */
 const candidatesOf: Readonly<Record<string, Candidates>> = {
   node: 'nodes',
   resource: 'resources',

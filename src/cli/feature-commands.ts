@@ -14,7 +14,7 @@ import type { LoadCommand } from './load-verbs.ts';
 export interface FeatureCommands extends Ranked {
   /** The first word of its commands. */
   readonly noun: string;
-  /** Its commands by their words. */
+  /** The feature's commands by their words. */
   readonly commands: Readonly<Record<string, LoadCommand>>;
   /** Help lists the noun under this subject. */
   readonly subject: HelpSubject;
@@ -28,7 +28,7 @@ export interface FeatureCommands extends Ranked {
   readonly topics?: Readonly<Record<string, readonly string[]>>;
   /** Answers `holdfast why` for a name that is no resource; undefined: the feature has nothing of that name. */
   why?(client: ControlClient, status: StatusReport, name: string): Promise<FeatureWhy | undefined>;
-  /** Its doubts about a change of the configuration. */
+  /** The feature's doubts about a change of the configuration. */
   doubts?(before: ClusterConfig | undefined, after: ClusterConfig): Promise<FeatureDoubts>;
   /** Waits until the feature works after a change with `--wait`. Rejects with `timeout`. */
   waitAfterChange?(client: Pick<ControlClient, 'status'>, wait: SettledChange): Promise<void>;

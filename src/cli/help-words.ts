@@ -148,7 +148,7 @@ export const wordSections: readonly (readonly [subject: string, words: Words])[]
 
 type Words = Readonly<Record<string, string>>;
 
-/** As a topic of help: a word a line. */
+/** The words as a topic of help: a word a line. */
 export const wordsTopic: readonly string[] = [
   ...wordSections.flatMap(([subject, words]) => [
     `${subject}:`,

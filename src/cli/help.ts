@@ -111,11 +111,11 @@ async function summaries(names: readonly string[], width: number): Promise<reado
 export interface CommandDescription {
   readonly summary: string;
   readonly description: string | undefined;
-  /** Without the name of the program. */
+  /** The usage, without the name of the program. */
   readonly usage: string;
   readonly arguments: readonly (readonly [string, string])[];
   readonly flags: readonly (readonly [string, string])[];
-  /** Without the name of the program. */
+  /** The examples, without the name of the program. */
   readonly examples: readonly string[];
 }
 

@@ -1,7 +1,7 @@
 import type { Note } from '../import/notes.ts';
 import { safeText } from '../screen/safe-text.ts';
 
-/** Of each file. */
+/** The lines that are shown of each file. */
 const linesShown = 12;
 
 /** A summary of the changes and omissions of an import. The comments in the text have the details. */

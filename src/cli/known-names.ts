@@ -14,7 +14,7 @@ export function resourceNames(resources: readonly ResourceConfig[]): readonly st
   });
 }
 
-/** Also resources that were deleted from the configuration but could not be stopped: they may need a cleanup. */
+/** The names include resources that were deleted from the configuration but could not be stopped: they may need a cleanup. */
 export function cleanableNames({ resources, facts }: StatusReport): readonly string[] {
   const left = facts.instances.map(({ instance }) => primitiveOf(instance));
   return [...new Set([...resourceNames(resources), ...left])];

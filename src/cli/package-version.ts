@@ -7,7 +7,7 @@ export interface PackageFile {
   readonly file: string;
   /** Version of the program in it, without Debian's revision. */
   readonly version: string;
-  /** Of a .deb: its version as dpkg names it, with the revision. */
+  /** For a .deb: its version as dpkg names it, with the revision. */
   readonly debian: string | undefined;
 }
 

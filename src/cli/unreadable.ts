@@ -19,13 +19,13 @@ const writing: Words = {
   EROFS: 'the disk is read-only',
 };
 
-/** That an input cannot be read, and why. */
+/** The error that an input cannot be read, and why. */
 export function unreadable(name: string, cause: unknown): UserError {
   const message = `${name} cannot be read: ${reasonOf(cause, reading)}`;
   return new UserError('no-input', message, undefined, cause);
 }
 
-/** That a file cannot be written, and why. */
+/** The message that a file cannot be written, and why. */
 export function notWritten(name: string, cause: unknown): string {
   return `${name} cannot be written: ${reasonOf(cause, writing)}`;
 }

@@ -21,7 +21,7 @@ export interface UpgradeStep {
   readonly look: (status: StatusReport) => void;
   /** Gets a line about the node when it has to wait, and when its upgrade begins. */
   readonly say?: (text: string) => void;
-  /** For one node. */
+  /** The time for one node. */
   readonly timeoutMs: number;
 }
 

@@ -17,13 +17,13 @@ import { pendingError, poll } from './wait-until-settled.ts';
 export interface Written {
   /** The cluster before it. */
   readonly before: StatusReport;
-  /** Of its entry in the log; 0: there is none. */
+  /** The index of its entry in the log; 0: there is none. */
   readonly index: number;
   readonly changed: boolean;
   readonly waitMs: number;
   /** The resource that the command is to start. */
   readonly mustRun?: string | undefined;
-  /** It applies a whole file, so it also waits for services that an earlier command has only just switched on. */
+  /** The change applies a whole file, so it also waits for services that an earlier command has only just switched on. */
   readonly isFile?: boolean | undefined;
 }
 

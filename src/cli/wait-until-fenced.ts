@@ -3,7 +3,7 @@ import type { ControlClient } from '../client/control-client.ts';
 import { UserError } from './user-error.ts';
 import { poll } from './wait-until-settled.ts';
 
-/** Until the newest request about the node has been proven; throws where it failed or takes longer. */
+/** Waits until the newest request about the node has been proven; throws where it failed or takes longer. */
 export async function waitUntilFenced(
   client: Pick<ControlClient, 'status'>,
   node: string,

@@ -113,7 +113,7 @@ function presenceOf({ facts, self }: StatusReport): string | undefined {
   return facts.members.find(({ node }) => node === self)?.presence;
 }
 
-/** For a question that is repeated: an error that passes by itself is no answer yet. */
+/** A handler for a question that is repeated: an error that passes by itself is no answer yet. */
 export function ignorePassing(error: unknown): undefined {
   if (error instanceof ClusterError && passing.has(error.code)) return undefined;
   throw error;

@@ -38,7 +38,7 @@ export class AdminCommands {
   readonly #options: AdminCommandsOptions;
   /** Loaded with the first command: a node that only runs never needs it. */
   #commands: HostCommands | undefined;
-  /** From far apart places in each process, as the ids of questions are. */
+  /** The numbers begin at far apart places in each process, as the ids of questions are. */
   #next = Math.floor(Math.random() * 2 ** 40);
 
   constructor(options: AdminCommandsOptions) {
@@ -73,7 +73,7 @@ export class AdminCommands {
     return { kind: 'command', command, nodes };
   }
 
-  /** For this node alone. Rejects with the reason if it cannot begin. */
+  /** Answers for this node alone. Rejects with the reason if it cannot begin. */
   async answer(question: HostCommandQuestion): Promise<HostAnswer> {
     const { self, gate, audit } = this.#options;
     if (this.#commands === undefined) {

@@ -196,7 +196,7 @@ function takeFile(path: string): string | undefined {
   return text;
 }
 
-/** Without the values of secret parameters, which an environment holds in clear. */
+/** The trace without the values of secret parameters, which an environment holds in clear. */
 function shown(trace: OperationTrace): OperationTrace {
   const { parameters: environment } = maskSecrets(
     { parameters: trace.environment },

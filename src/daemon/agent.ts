@@ -381,7 +381,7 @@ export class Agent {
     });
   }
 
-  /** Those of the applied log: a set that is not committed may never come into force. */
+  /** The voters of the applied log: a set that is not committed may never come into force. */
   #voters(): readonly NodeId[] {
     const status = this.#machine.raft.status(this.#clock.now());
     return status.configurationIndex > status.commit ? [] : status.configuration.voters;
@@ -526,7 +526,7 @@ export class Agent {
     this.#driver.feed({ kind: 'request', id, request: withFreshKey(request) });
   }
 
-  /** So that no start has to wait until systemd has read its files again. */
+  /** Prepares the units, so that no start has to wait until systemd has read its files again. */
   #prepareUnits(): void {
     const incarnation = this.#openIncarnation;
     if (incarnation === undefined) return;

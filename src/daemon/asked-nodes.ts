@@ -62,7 +62,7 @@ export class AskedNodes {
     this.#options = options;
   }
 
-  /** To be called when something has happened. */
+  /** Call it when something has happened. */
   async look(state: AskedState): Promise<void> {
     const { self, agents, configure, now = () => performance.now() } = this.#options;
     const { config, configSource: source, configVersion: ifVersion } = state;
@@ -119,7 +119,7 @@ function plugFor({ plug, aliases }: ListedPlug, node: NodeId, members: readonly 
   return (isOfAnother ? aliases.find((alias) => isCalled(alias, node)) : undefined) ?? plug;
 }
 
-/** By its name or the first part of it, as machines are often listed with their domain. */
+/** A node is meant by its name or the first part of it, as machines are often listed with their domain. */
 function isMeant({ plug, aliases }: ListedPlug, node: NodeId): boolean {
   return [plug, ...aliases].some((name) => isCalled(name, node));
 }

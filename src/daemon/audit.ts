@@ -14,12 +14,12 @@ import type { Attempt } from './control-server.ts';
 /** Refusals that are written down within a minute; more are counted. */
 const REFUSALS_PER_MINUTE = 30;
 const MINUTE_MS = 60_000;
-/** Of all lines of the audit: `journalctl MESSAGE_ID=…`. */
+/** The id of all lines of the audit: `journalctl MESSAGE_ID=…`. */
 const MESSAGE_ID = '6a2f0d5e3b7c4e9c8d1f5b0a7e42c913';
 
 /** A machine that is not a member has tried to join, or to connect as a member. */
 export interface JoinAttempt {
-  /** Its address. */
+  /** The newcomer's address. */
   readonly host: string;
   /** The name that it requests; undefined: none. */
   readonly node: NodeId | undefined;
@@ -44,7 +44,7 @@ export class Audit {
     this.#book = book;
   }
 
-  /** To be called while the connection is open. */
+  /** Call it while the connection is open. */
   attempt(attempt: Attempt): void {
     const outcome = outcomeOf(attempt);
     if (outcome === undefined) return;

@@ -34,7 +34,7 @@ export async function callerOf(connection: Socket): Promise<Caller | undefined> 
   return /^\d+$/.test(uid) && user !== '' ? { uid: Number(uid), user } : undefined;
 }
 
-/** Of an open connection. Node keeps it in its handle, where its own `child_process` takes it from as well. */
+/** The descriptor of an open connection. Node keeps it in its handle, where its own `child_process` takes it from as well. */
 function descriptorOf(connection: Socket): number | undefined {
   if (connection.destroyed) return undefined;
   const { _handle: handle } = connection as unknown as {

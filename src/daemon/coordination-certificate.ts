@@ -63,7 +63,7 @@ export class CoordinationCertificate {
     return !this.#isThere && this.#looks > PATIENT_LOOKS && this.#options.isNeeded();
   }
 
-  /** To be called every second. */
+  /** Call it every second. */
   look(): void {
     const { self, directory, isNeeded, signers } = this.#options;
     if (this.#isThere || !isNeeded()) return;

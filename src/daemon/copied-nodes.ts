@@ -19,7 +19,7 @@ export class CopiedNodes {
     this.#seenAt.set(node, this.#now());
   }
 
-  /** For `status`. */
+  /** The problems for `status`. */
   get trouble(): readonly string[] {
     return [...this.#seenAt]
       .filter(([, at]) => this.#now() - at < freshMs)

@@ -7,7 +7,7 @@ import { journal } from '../runtime/journal.ts';
 
 type Guard = AgentToHeart & { readonly kind: 'guard' };
 
-/** As the node's machine names a systemd unit among control groups. */
+/** The prefix with which the node's machine names a systemd unit among control groups. */
 const unitPrefix = 'unit:';
 /** … and what runs of an instance outside the gate. */
 const cellsPrefix = 'cells:';

@@ -53,7 +53,7 @@ export class LogKeyShare {
     return this.#known === undefined && this.#looks > PATIENT_LOOKS;
   }
 
-  /** To be called every second. */
+  /** Call it every second. */
   look(): void {
     if (this.#known === undefined && this.#options.holders().length > 0) this.#search();
   }

@@ -32,7 +32,7 @@ export interface TakenState {
 const LOG_BYTES = 2000;
 
 export interface PackageStoreOptions {
-  /** Of this node alone, on a disk. */
+  /** A directory of this node alone, on a disk. */
   readonly directory: string;
   /** Begins to install a file; leaves `install.log` and `install.code` in the directory. Returns what is wrong. */
   readonly install: (file: string, directory: string) => string | undefined;

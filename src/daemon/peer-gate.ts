@@ -50,7 +50,7 @@ export class PeerGate {
     this.#snapshots = new SealedSnapshots(options.node, options.nowMs);
   }
 
-  /** To be called every second. */
+  /** Call it every second. */
   look(): void {
     this.#snapshots.look();
   }

@@ -56,7 +56,7 @@ export class PeerQuestions {
   readonly #options: PeerQuestionsOptions;
   readonly #asked = new Map<number, Asked>();
   readonly #working = new Map<string, number>();
-  /** From far apart places in each process: a late answer must not meet another question. */
+  /** The numbers begin at far apart places in each process: a late answer must not meet another question. */
   #next = Math.floor(Math.random() * 2 ** 40);
 
   constructor(options: PeerQuestionsOptions) {

@@ -68,12 +68,12 @@ export interface PeerRequestsOptions {
 const NEWS_MS = 5000;
 /** How long an agent waits for what other nodes have written down, in ms. */
 const PEER_ANSWER_MS = 3000;
-/** And for what they see of each other, which they need not look up. */
+/** The time for nodes to say what they see of each other, which they need not look up. */
 const LINKS_ANSWER_MS = 2000;
-/** And for what a host has to look up, beyond what the question itself may take. */
+/** The time for what a host has to look up, beyond what the question itself may take. */
 const HOST_ANSWER_MS = 20_000;
 
-/** For systemd to begin it. */
+/** The time for systemd to begin it. */
 const BEGIN_MS = 10_000;
 
 /** Another installation that is under way is waited for, and a configuration file stays as it is. */
@@ -255,7 +255,7 @@ export class PeerRequests {
     return mergedTests(await this.#peers.askAll(voters(), request, waitMs));
   }
 
-  /** For this node alone. */
+  /** Answers for this node alone. */
   async #answer(request: NodeQuestion): Promise<ApiResponse> {
     if (request.kind === 'audit') {
       return { kind: 'audit', records: await this.audit.newest(request.limit), silent: [] };

@@ -9,7 +9,7 @@ export interface ConfigReading {
   readonly present: PresentCluster;
 }
 
-/** In UTF-16 units. A shorter text is read before a thread has started. */
+/** The length in UTF-16 units. A shorter text is read before a thread has started. */
 const LONG_TEXT = 50_000;
 
 /**

@@ -64,7 +64,7 @@ export class Refusals {
     this.#byPeer.delete(peer);
   }
 
-  /** For `status`, one sentence for each kind. */
+  /** The problems for `status`, one sentence for each kind. */
   get trouble(): readonly string[] {
     const peersOf = new Map<StreamRefusal, NodeId[]>();
     for (const [peer, refusal] of this.#byPeer) {

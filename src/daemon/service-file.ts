@@ -18,7 +18,7 @@ export interface Owner {
 
 export interface ServiceFileOptions {
   readonly path: string;
-  /** For messages: `the coordination service`. */
+  /** The name for messages: `the coordination service`. */
   readonly service: string;
   /** The user of the process, who gets the file. */
   readonly user: string;
@@ -33,7 +33,7 @@ const FIRST_LOOKS = 10;
  */
 export class ServiceFile {
   readonly #options: ServiceFileOptions;
-  /** Its text; undefined: there is none. */
+  /** The file's text; undefined: there is none. */
   #written: string | undefined;
   /** An earlier run of the agent wrote it, perhaps with a newer state than this one has. */
   #isInherited: boolean;
@@ -57,8 +57,8 @@ export class ServiceFile {
   }
 
   /**
-   * To be called every second with the text that the file should have; undefined: it should not exist. `prepare` runs
-   * before a new text is there, and may throw. Returns whether the file was changed.
+   * Call it every second with the text that the file should have; undefined: it should not exist. `prepare` runs before a
+   * new text is there, and may throw. Returns whether the file was changed.
    */
   follow(text: string | undefined, prepare: (owner?: Owner) => void = () => {}): boolean {
     this.#looks += 1;

@@ -27,9 +27,9 @@ export const standInNames: readonly string[] = [
 export interface StandInPlace {
   /** Where programs may lie: `/run` forbids that on many hosts. */
   readonly stateDirectory: string;
-  /** Of the control API. */
+  /** The socket of the control API. */
   readonly socket: string;
-  /** Of the `CommandServer`. */
+  /** The socket of the `CommandServer`. */
   readonly commandSocket: string;
   readonly perl?: string;
 }

@@ -26,7 +26,7 @@ export interface Forecast {
   readonly after: InstancePlaces;
   /** One for each instance with another place or role, or that is stopped in between. */
   readonly changes: readonly Change[];
-  /** In an order in which they would be done; those of one round run side by side. */
+  /** The steps, in an order in which they would be done; those of one round run side by side. */
   readonly steps: readonly ForecastStep[];
   /** Resources that should run and actions that should be done, but cannot. */
   readonly unfulfilled: readonly Unfulfilled[];

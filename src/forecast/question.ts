@@ -9,7 +9,7 @@ import { QuestionError } from './question-error.ts';
 
 /** What is assumed before the cluster decides; all of it happens at the same time. */
 export interface Question {
-  /** In place of the present configuration. */
+  /** A configuration in place of the present one. */
   readonly config: ClusterConfig | undefined;
   /** Nodes that lose their power. */
   readonly fail: readonly NodeId[];

@@ -4,7 +4,7 @@ import type { Reason } from '../model/reason.ts';
 import type { DownProof } from './down-proof.ts';
 
 export interface ForecastStep {
-  /** From 1. */
+  /** The number counts from 1. */
   readonly number: number;
   /** Steps of one round wait for nothing but steps of earlier rounds. */
   readonly round: number;
@@ -14,9 +14,9 @@ export interface ForecastStep {
   readonly instance: InstanceId | undefined;
   /** Numbers of the steps that it waited for, without those that these waited for. */
   readonly after: readonly number[];
-  /** It was ordered before the time of the question. */
+  /** The step was ordered before the time of the question. */
   readonly underWay: boolean;
-  /** Of `node-down`: its lease has ended, or a fence device says that it is off. */
+  /** For `node-down`: its lease has ended, or a fence device says that it is off. */
   readonly proof: DownProof | undefined;
   readonly reason: Reason;
 }

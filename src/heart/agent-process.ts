@@ -9,13 +9,13 @@ import type { ChannelFromAgent, ChannelToAgent } from './channel-messages.ts';
 const lookMs = 500;
 /** Shorter waits are usual. */
 const leastWaitMs = 50;
-/** From the end of its channel to its own end. */
+/** The time from the end of its channel to its own end. */
 const endMs = 500;
 
 export interface AgentProcessCallbacks {
-  /** Its process id; undefined where it could not be made. */
+  /** The agent's process id; undefined where it could not be made. */
   readonly onStart: (pid: number | undefined) => void;
-  /** It was ready to run for `ms` and got no processor. */
+  /** The agent was ready to run for `ms` and got no processor. */
   readonly onWaited: (ms: number) => void;
   readonly onUp: () => void;
   readonly onMessage: (message: ChannelFromAgent) => void;

@@ -409,7 +409,7 @@ function seconds(ms: number): string {
   return (ms / 1000).toFixed(1);
 }
 
-/** With the number by which datagrams name each path. */
+/** The links with the number by which datagrams name each path. */
 function numbered(links: readonly MemberAddress[]): readonly LocalLink[] {
   return links.map((link, at) => ({ ...link, number: linkNumber(links, at) }));
 }

@@ -22,7 +22,7 @@ const script = `
 '
 while read -r words; do systemd-notify "$words"; done
 `;
-/** So often within the time that systemd allows. */
+/** The signs of life within the time that systemd allows. */
 const beatsPerTimeout = 5;
 const againMs = 500;
 

@@ -16,7 +16,7 @@ const patterns: Readonly<Record<AmountUnit, string>> = {
 };
 const examples: Readonly<Record<AmountUnit, string>> = { share: '5%', size: '16MB', time: '10s' };
 
-/** As PostgreSQL counts them: 1 MB is 1024 kB. */
+/** The factor as PostgreSQL counts them: 1 MB is 1024 kB. */
 const KILO = 1024;
 const sizes: readonly string[] = ['kB', 'MB', 'GB', 'TB'];
 
@@ -38,7 +38,7 @@ export function parseAmount(text: string): Amount {
   return { unit: 'time', ms: parseDuration(text) ?? 0 };
 }
 
-/** For people: `24 MB`, `1.5 GB`. */
+/** An amount for people: `24 MB`, `1.5 GB`. */
 export function bytesText(bytes: number): string {
   let amount = bytes / KILO;
   let size = 0;

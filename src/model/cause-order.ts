@@ -11,7 +11,7 @@ export const causeKinds = [
   'dependency',
   'capacity',
   'agent',
-  /** It excludes nothing: it explains the present place, or an operation in progress. */
+  /** This reason excludes nothing: it explains the present place, or an operation in progress. */
   'none',
 ] as const;
 

@@ -129,7 +129,7 @@ export type Command = (
       readonly kind: 'alone';
       readonly node: NodeId;
       readonly peer: NodeId;
-      /** Of the peer; 0 where it was no member. */
+      /** The incarnation of the peer; 0 where it was no member. */
       readonly incarnation: number;
       readonly proof: 'fencing' | 'confirmed';
       readonly tries: readonly FenceTry[];
@@ -193,7 +193,7 @@ export type Command = (
       readonly source: string | undefined;
       readonly by: string;
       readonly what: string;
-      /** It applies a file: see `ConfigRevision`. Since feature level 11. */
+      /** The command applies a file: see `ConfigRevision`. Since feature level 11. */
       readonly kept?: readonly string[];
     }
   | {
@@ -225,7 +225,7 @@ export type Command = (
       readonly action: AgentAction | 'exit';
       readonly exitCode: number;
       readonly reason: string;
-      /** Its node had lost the lease, and stopped it. */
+      /** The instance's node had lost the lease, and stopped it. */
       readonly byLease?: true;
       /** For the history: it was last known to work this long before the failure was found. Since feature level 11. */
       readonly uncheckedMs?: number;
@@ -325,7 +325,7 @@ export type Command = (
 ) & {
   /** Leader's wall clock when it was proposed, for display and windows; ms since 1970. */
   readonly atMs: number;
-  /** Of a request that a node passed on to the leader: its mark, by which that node knows it again in the log. */
+  /** For a request that a node passed on to the leader: its mark, by which that node knows it again in the log. */
   readonly passedOn?: PassedOn | undefined;
 };
 

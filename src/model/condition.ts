@@ -23,7 +23,7 @@ export interface Comparison {
   readonly as?: ComparedAs;
 }
 
-/** From and until inclusively, ms since 1970. */
+/** A range of times, from and until inclusively, ms since 1970. */
 export interface DateRange {
   readonly kind: 'range';
   readonly fromMs?: number;

@@ -60,7 +60,7 @@ export interface PrimitiveConfig {
   readonly uses?: Readonly<Record<string, number>>;
   /** Settings that apply under a condition; the first match wins. */
   readonly variants?: readonly VariantConfig[];
-  /** It is a machine that becomes a node of the cluster. */
+  /** The resource is a machine that becomes a node of the cluster. */
   readonly guest?: GuestConfig;
   /** The resource inside which it lives. */
   readonly inside?: ResourceId;
@@ -205,7 +205,7 @@ export type Rule =
 interface PlaceRule {
   readonly id: string;
   readonly resource: ResourceId;
-  /** Only in that role; not there: in any. */
+  /** The rule holds only in that role; not there: in any. */
   readonly role?: RoleWord;
   /** never: the resource is not probed there. exclusive: it is probed only there, and runs nowhere else. */
   readonly probe?: 'never' | 'exclusive';

@@ -27,9 +27,9 @@ export const UNREPORTED = 0;
 export interface SilentPeer {
   readonly node: NodeId;
   readonly incarnation: number;
-  /** It was last heard this long before the event, in ms. */
+  /** The peer was last heard this long before the event, in ms. */
   readonly silentMs: number;
-  /** It was heard again as the same member: it had not failed. */
+  /** The peer was heard again as the same member: it had not failed. */
   readonly hasContinued?: true;
 }
 
@@ -55,7 +55,7 @@ export type LocalHappening = { readonly node: NodeId } & (
     }
   | { readonly kind: 'alone-stopped'; readonly instance: InstanceId }
   | ({ readonly kind: 'alone-failed' } & Failed)
-  /** It had more to report than it keeps. */
+  /** The node had more to report than it keeps. */
   | { readonly kind: 'events-dropped'; readonly count: number }
 );
 
@@ -64,7 +64,7 @@ interface Failed {
   readonly action: AgentAction | 'exit';
   readonly exitCode: number;
   readonly text: string;
-  /** It was last known to work this long before the event, in ms; undefined: until the event. */
+  /** The instance was last known to work this long before the event, in ms; undefined: until the event. */
   readonly uncheckedMs?: number;
 }
 
@@ -79,7 +79,7 @@ export type Happening =
       readonly kind: 'node-joined';
       readonly node: NodeId;
       readonly incarnation: number;
-      /** Its previous incarnation, if that ended with its host while no quorum could declare it lost. */
+      /** The node's previous incarnation, if that ended with its host while no quorum could declare it lost. */
       readonly unnoticed?: number;
     }
   | {
@@ -141,7 +141,7 @@ export type Happening =
   | {
       readonly kind: 'links-changed';
       readonly node: NodeId;
-      /** As people write them: `net0=192.0.2.1`. */
+      /** The links as people write them: `net0=192.0.2.1`. */
       readonly links: readonly string[];
     }
   | { readonly kind: 'level-raised'; readonly level: number; readonly by: string }

@@ -4,7 +4,7 @@ import { type Complete, complete } from './settings/setting.ts';
 
 /** What people wrote about fencing: the devices and how they are used. */
 export interface FencingConfig extends Complete<typeof fencingSettings> {
-  /** In the order in which they were written. */
+  /** The devices, in the order in which they were written. */
   readonly devices: readonly FenceDevice[];
   /**
    * For a node: levels, tried in this order; all devices of one level must succeed. A node without an entry: each
@@ -99,7 +99,7 @@ export type FenceCause =
 
 /** Facts about fencing in the replicated state, the same on every node. */
 export interface FencingStatus {
-  /** Those that are not over, and the newest that are; oldest first. */
+  /** The requests that are not over, and the newest that are; oldest first. */
   readonly requests: readonly FenceRequest[];
   /** The newest look of each node at each device. */
   readonly checks: readonly FenceCheck[];
@@ -198,7 +198,7 @@ export interface FenceRunResult {
   readonly exitCode: number;
   /** One line for people, without secrets. */
   readonly reason: string;
-  /** Of `status`: the power as the agent printed it (`Status: OFF`); undefined: it printed none. */
+  /** For `status`: the power as the agent printed it (`Status: OFF`); undefined: it printed none. */
   readonly power?: 'on' | 'off' | undefined;
 }
 

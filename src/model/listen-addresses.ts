@@ -8,7 +8,7 @@ export interface HostAddress {
 }
 
 const loopback = ['127.0.0.1', '::1'];
-/** Of one link only (RFC 4291): clients could use them only with the name of their own device. */
+/** Addresses of one link only (RFC 4291): clients could use them only with the name of their own device. */
 const linkLocal = /^fe[89ab]/i;
 
 /**

@@ -15,7 +15,7 @@ export interface NodeLoad {
 
 export type LoadKind = keyof NodeLoad;
 
-/** In the order in which they are shown. */
+/** The kinds, in the order in which they are shown. */
 export const loadKinds: readonly LoadKind[] = ['cpu', 'memory', 'disk', 'io'];
 
 const names: Readonly<Record<LoadKind, string>> = {

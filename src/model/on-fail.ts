@@ -20,7 +20,7 @@ export function onFailOf(
   return monitor.onFail ?? onFailByDefault(config, primitive, operation);
 }
 
-/** Of an operation that is done once. */
+/** What follows the failure of an operation that is done once. */
 export function onFailOfOperation(
   config: ClusterConfig,
   primitive: PrimitiveConfig,

@@ -36,15 +36,15 @@ export interface Operation {
   readonly exclusive: boolean;
   /** Goes on without a lease: inside the incarnation's other gate. */
   readonly keeps?: true;
-  /** Its resource may run on two nodes for a moment. */
+  /** The operation's resource may run on two nodes for a moment. */
   readonly mayOverlap?: boolean;
   /**
-   * Of a copy that a lost lease only demotes: outside the gate, where the heart can end it by itself all the same; inside,
+   * For a copy that a lost lease only demotes: outside the gate, where the heart can end it by itself all the same; inside,
    * where it cannot.
    */
   readonly demotable?: true;
   /**
-   * Of a recurring monitor: other nodes start the resource as soon as the lease has ended, so its processes must run where
+   * For a recurring monitor: other nodes start the resource as soon as the lease has ended, so its processes must run where
    * the end of the lease stops them.
    */
   readonly endsWithLease?: true;
@@ -66,7 +66,7 @@ export interface OperationResult {
   readonly stdout: string;
   readonly stderr: string;
   readonly durationMs: number;
-  /** Of what began or reloaded a resource: the parameters that its agent takes over without a restart, if any. */
+  /** For what began or reloaded a resource: the parameters that its agent takes over without a restart, if any. */
   readonly reloadable?: readonly string[];
   /** Why a stop had to be forced: what the first try answered. */
   readonly forced?: string;

@@ -37,7 +37,7 @@ function valueDoubts({ name, type, values }: AgentParameter, value: string): rea
   return [`${name} is '${value}', and should be ${wanted}`];
 }
 
-/** As ocf_is_true of the resource-agents package reads them. */
+/** The words as ocf_is_true of the resource-agents package reads them. */
 const booleans: readonly string[] = [
   ...['1', 'true', 'yes', 'on', 'ja', 'y'],
   ...['0', 'false', 'no', 'off', 'nein', 'n'],

@@ -17,7 +17,7 @@ export interface PgsqlCopy {
   readonly primaryHost: string;
   /** A connection string of libpq, without the password. */
   readonly connection: string;
-  /** For programs that use `connection`: a password must not be in the list of processes. */
+  /** The variables for programs that use `connection`: a password must not be in the list of processes. */
   readonly environment: Readonly<Record<string, string>>;
 }
 
@@ -30,7 +30,7 @@ export function isPgsql(agent: AgentSpec): boolean {
   return agent.kind === 'ocf' && agent.type === 'pgsql';
 }
 
-/** With the defaults of the agent; undefined: another agent, or no replication with promotion. */
+/** The copy with the defaults of the agent; undefined: another agent, or no replication with promotion. */
 export function pgsqlCopy(
   agent: AgentSpec,
   parameters: Readonly<Record<string, string>>,

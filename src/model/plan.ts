@@ -38,7 +38,7 @@ export type Wish =
 /** The decision of the scheduler. */
 export interface Plan {
   readonly assignments: readonly Assignment[];
-  /** In an order in which they could be done one after the other. */
+  /** The actions, in an order in which they could be done one after the other. */
   readonly actions: readonly PlannedAction[];
   /** Wishes that are fulfilled or hopeless, to be forgotten. */
   readonly wishesDone: readonly {
@@ -104,7 +104,7 @@ export interface PlannedAction {
   readonly action: OrderAction;
   readonly instance: InstanceId;
   readonly node: NodeId;
-  /** Of a live migration: the other node. */
+  /** For a live migration: the other node. */
   readonly peer?: NodeId;
   /** Already ordered and not yet answered: not to be ordered again; what depends on it waits. */
   readonly inFlight: boolean;

@@ -56,7 +56,7 @@ export type Reason =
       /** The newest of them, in the agent's own words. */
       readonly last?: { readonly action: string; readonly text: string } | undefined;
     }
-  /** It failed recently, and each further start on that node waits longer. */
+  /** The instance failed recently, and each further start on that node waits longer. */
   | {
       readonly rule: 'backs-off';
       readonly resource: ResourceId;
@@ -80,7 +80,7 @@ export type Reason =
       readonly score: number;
       /** The rule speaks of instances in this role only. */
       readonly role?: 'started' | 'promoted' | 'unpromoted' | undefined;
-      /** In words, where the rule names its nodes by a condition. */
+      /** The condition in words, where the rule names its nodes by a condition. */
       readonly condition?: string | undefined;
     }
   | { readonly rule: 'not-allowed'; readonly resource: ResourceId; readonly node: NodeId }
@@ -104,7 +104,7 @@ export type Reason =
       readonly id: string;
       readonly first: ResourceId;
       readonly then: ResourceId;
-      /** By default `start`. */
+      /** The default is `start`. */
       readonly firstAction?: OrderedAction | undefined;
       readonly thenAction?: OrderedAction | undefined;
     }
@@ -168,7 +168,7 @@ export type Reason =
       /** Wall-clock time at which that is over. */
       readonly untilMs?: number;
     }
-  /** It is a new copy, because the one on that node has been missing for too long. */
+  /** The instance is a new copy, because the one on that node has been missing for too long. */
   | { readonly rule: 'copy-replaced'; readonly resource: ResourceId; readonly node: NodeId }
   | { readonly rule: 'clone-limit'; readonly resource: ResourceId; readonly max: number }
   /** This part of the cluster has no majority, and the configured policy for that. */
@@ -190,7 +190,7 @@ export type Reason =
   | ({ readonly rule: 'failure-standby' } & FailedOperation)
   /** An option of the cluster stops everything. */
   | { readonly rule: 'stop-all' }
-  /** It may run, and is not meant to be promoted. */
+  /** The instance may run, and is not meant to be promoted. */
   | { readonly rule: 'intended-role'; readonly resource: ResourceId; readonly role: 'unpromoted' }
   | {
       readonly rule: 'ticket';
@@ -210,7 +210,7 @@ export type Reason =
   | {
       readonly rule: 'not-connected';
       readonly node: NodeId;
-      /** Without a carrier; undefined: the addresses of the option `reach` do not answer. */
+      /** The device without a carrier; undefined: the addresses of the option `reach` do not answer. */
       readonly device: string | undefined;
       readonly score: number;
     }
@@ -268,7 +268,7 @@ export type Reason =
       /** Undefined: its agent has not given any. */
       readonly score: number | undefined;
     }
-  /** It does not meet its conditions (`fit`). */
+  /** The copy does not meet its conditions (`fit`). */
   | {
       readonly rule: 'unfit';
       readonly instance: InstanceId;

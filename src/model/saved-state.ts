@@ -18,7 +18,7 @@ export interface SavedState {
   readonly version: string;
   readonly cluster: string;
   readonly node: NodeId;
-  /** Its wall clock, ms since 1970. */
+  /** The node's wall clock, ms since 1970. */
   readonly wallMs: number;
   /** Whether that node knew of a leader whom a majority follows: the state may be old otherwise. */
   readonly quorate: boolean;

@@ -15,14 +15,14 @@ const quoted = /\\[\s\S]|'[^']*'|"(?:[^"\\]|\\[\s\S])*"|`[^`]*`|\$\(\([^()]*\)\)
 const comment = /(?<=^|[\s;&|(])#.*/;
 const noSyntax = new RegExp(`${quoted.source}|${comment.source}`, 'g');
 
-/** Not a part of `&&`, `>&`, `<&`, `|&`, `;&` or `&>`. */
+/** An ampersand that is not a part of `&&`, `>&`, `<&`, `|&`, `;&` or `&>`. */
 const ampersand = /(?<![&<>|;])&(?![&>])/g;
 const bothOutputs = /(?<![&<>|])&(>>?[ \t]*[^\s;&|()<>]+)/g;
 
 /** A command line, and what it starts in the background. It knows the quotes of the shell, not its whole grammar. */
 export class ShellLine {
   readonly #text: string;
-  /** Of the same length: `_` for quoted characters, spaces for comments. */
+  /** A text of the same length: `_` for quoted characters, spaces for comments. */
   readonly #syntax: string;
   readonly #shell: string;
 
@@ -34,7 +34,7 @@ export class ShellLine {
     );
   }
 
-  /** Without a comment at its end, so that more can follow. */
+  /** The line without a comment at its end, so that more can follow. */
   get code(): string {
     return this.#text.slice(0, this.#syntax.trimEnd().length);
   }
@@ -72,7 +72,7 @@ export class ShellLine {
     return `${this.#text}\ncode=$?; [ -z "$!" ] || wait $! || code=$?; wait; exit $code`;
   }
 
-  /** With `>FILE 2>&1` in place of each `&>FILE`. */
+  /** The line with `>FILE 2>&1` in place of each `&>FILE`. */
   get withPortableRedirections(): string {
     const parts: string[] = [];
     let from = 0;

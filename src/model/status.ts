@@ -94,7 +94,7 @@ export interface MemberStatus {
   readonly lossesMs?: readonly number[];
   /** Why its disk takes no writes at present: it does not vote then. */
   readonly diskTrouble?: string | undefined;
-  /** Its program only votes, also for other clusters, so its role is always `witness`. Since feature level 11. */
+  /** The member's program only votes, also for other clusters, so its role is always `witness`. Since feature level 11. */
   readonly isSharedWitness?: true;
   /** Version of its program. */
   readonly version: string;
@@ -112,7 +112,7 @@ export interface MemberAddress {
   readonly host: string;
   /** Datagrams (UDP) and streams (TLS) both use this port number. */
   readonly port: number;
-  /** Of the path in datagrams, the same on all nodes; undefined: its place in the list. */
+  /** The number of the path in datagrams, the same on all nodes; undefined: its place in the list. */
   readonly number?: number;
 }
 
@@ -123,7 +123,7 @@ export type InstanceRole = 'stopped' | 'started' | 'promoted';
 export interface InstanceStatus {
   readonly instance: InstanceId;
   readonly node: NodeId;
-  /** As the last operation or report left it. */
+  /** The role as the last operation or report left it. */
   readonly role: InstanceRole;
   /** The order that gave it to this node, while the node owns it (R11, R13); undefined otherwise. */
   readonly assignment: number | undefined;
@@ -136,9 +136,9 @@ export interface InstanceStatus {
   readonly reloadable?: readonly string[];
   /** The newest stop that ended it here, and why: what is active nowhere goes back to its last place. */
   readonly lastStop?: { readonly order: number; readonly reason: Reason };
-  /** It runs, and its agent reports a problem (OCF 190, 191): the message. Reported, but not recovered. */
+  /** The instance runs, and its agent reports a problem (OCF 190, 191): the message. Reported, but not recovered. */
   readonly degraded?: { readonly reason: string; readonly sinceMs: number } | undefined;
-  /** It runs, and does not meet its conditions (`fit`). Undefined: it is fit, or has no conditions. */
+  /** The instance runs, and does not meet its conditions (`fit`). Undefined: it is fit, or has no conditions. */
   readonly unfit?: Unfit | undefined;
   /** A probe was requested; the instance stays owned by this node until its result. */
   readonly lookAgain?: true;
@@ -152,7 +152,7 @@ export interface InstanceStatus {
 export interface Unfit {
   /** Undefined: it has not been checked since its start. */
   readonly reason?: string;
-  /** Its data is old: clients would see the past, and a promotion would lose what it lacks. */
+  /** The copy's data is old: clients would see the past, and a promotion would lose what it lacks. */
   readonly isBehind?: true;
   readonly sinceMs: number;
   /** Index of the log entry: of several copies, the one that was fit until last has the highest. */
@@ -215,7 +215,7 @@ export interface Order {
   readonly node: NodeId;
   readonly incarnation: number;
   readonly action: OrderAction;
-  /** Of a live migration: the other node. */
+  /** For a live migration: the other node. */
   readonly peer?: NodeId;
   /** A start after the loss of the former owner: an address may linger in a frozen kernel for a moment. */
   readonly takeover: boolean;
@@ -225,11 +225,11 @@ export interface Order {
    */
   readonly after?: readonly number[];
   /**
-   * Of a clone with notify: nodes with copies that were not notified of it yet. Before its answer it
-   * waits for them, after that its effect does. Absent if no copy is notified.
+   * For a clone with notify: nodes with copies that were not notified of it yet. Before its answer it waits for them, after
+   * that its effect does. Absent if no copy is notified.
    */
   readonly untold?: readonly NodeId[];
-  /** It has succeeded; what follows from that waits for those that are untold. */
+  /** The order has succeeded; what follows from that waits for those that are untold. */
   readonly answer?: OrderAnswer & { readonly atMs: number };
   /** The decision it belongs to, for timelines. */
   readonly decision: number;
@@ -249,7 +249,7 @@ export interface OrderAnswer {
   readonly forced?: string;
   /** For a start: parameters that the agent can change without a restart. */
   readonly reloadable?: readonly string[];
-  /** Of a probe: this node had started it itself while it was alone, so it stays where it runs. */
+  /** For a probe: this node had started it itself while it was alone, so it stays where it runs. */
   readonly isOwn?: true;
   readonly durationMs: number;
   /** For the history: how long the node had to wait for a leader, in ms. Since feature level 11. */

@@ -143,7 +143,7 @@ function isCopied(resource: ResourceConfig): boolean {
   return resource.kind === 'clone' && resource.promotable === undefined && resource.unique !== true;
 }
 
-/** It writes no shared data, by its configuration: two nodes may run it for a moment. */
+/** The resource writes no shared data, by its configuration: two nodes may run it for a moment. */
 export function isStateless(
   resource: ResourceConfig,
   config: Pick<ClusterConfig, 'resources' | 'defaults'>,

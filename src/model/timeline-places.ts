@@ -8,16 +8,16 @@ export interface Place {
 }
 
 export interface RunningPlace extends Place {
-  /** Its node has started it without a quorum, whatever the log says of that node. */
+  /** The instance's node has started it without a quorum, whatever the log says of that node. */
   readonly isAlone: boolean;
 }
 
 /** Where instances run as the events go by, and the tracks that this leaves. */
 export class Places {
   readonly instances: Map<InstanceId, Track> = new Map();
-  /** Of each resource: any of its copies runs. */
+  /** For each resource: any of its copies runs. */
   readonly #anyCopy = new Map<ResourceId, Track>();
-  /** Of each resource that was ever promoted: a copy is. */
+  /** For each resource that was ever promoted: a copy is. */
   readonly #promoted = new Map<ResourceId, Track>();
   readonly #running = new Map<string, RunningPlace>();
 

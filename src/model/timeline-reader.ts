@@ -13,7 +13,7 @@ type OfInstance = Extract<Happening, { readonly instance: InstanceId }>;
 const EXACT_MS = 200;
 /** Nodes that boot together have joined, or are declared lost, within this time after their election. */
 const AFTER_ELECTION_MS = 60_000;
-/** These also happen while nothing works. */
+/** These events also happen while nothing works. */
 const noSignsOfWork: readonly Happening['kind'][] = [
   'leader-elected',
   'voters-changed',

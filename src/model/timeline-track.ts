@@ -11,7 +11,7 @@ export interface Stretch {
   readonly why: string | undefined;
   /** Where it ran as well, because it may overlap. */
   readonly also?: readonly NodeId[];
-  /** It was last known to work at `fromMs`, and may have worked for much longer. */
+  /** The resource was last known to work at `fromMs`, and may have worked for much longer. */
   readonly isAtMost?: true;
   /** The asked node has no contact with the node that ran it: it may be running. */
   readonly isUnknown?: true;
@@ -23,7 +23,7 @@ export type End = Pick<Stretch, 'fromMs' | 'why' | 'isAtMost' | 'isUnknown'>;
 /** The stretches of one thing that may run in several places: it is away while it runs in none. */
 export class Track {
   readonly #stretches: Stretch[] = [];
-  /** By the name of the place. */
+  /** The nodes by the name of the place. */
   readonly #places = new Map<string, NodeId>();
   /** The latest end since the last beginning: ends may become known in another order than they happened. */
   #end: End | undefined;

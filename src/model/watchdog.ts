@@ -5,7 +5,7 @@ export const watchdogVariable = 'HOLDFAST_WATCHDOG';
 
 export interface WatchdogSetting {
   readonly device: string;
-  /** It resets the host when it has not been fed for this time. */
+  /** The watchdog resets the host when it has not been fed for this time. */
   readonly timeoutMs: number;
 }
 

@@ -15,7 +15,7 @@ export interface InitOptions {
   readonly directories: NodeDirectories;
   readonly name: string;
   readonly node: string;
-  /** At least one; two or more protect against the loss of a path. */
+  /** The links: at least one; two or more protect against the loss of a path. */
   readonly links: readonly LocalLink[];
   /** Text of a configuration file for the new cluster; already checked. */
   readonly config: string | undefined;
@@ -89,7 +89,10 @@ export interface RecoverOptions {
 export interface RecoverReport {
   readonly cluster: string;
   readonly node: string;
-  /** Of the last entry in this node's log: of several survivors the one with the greater term, then index, knows most. */
+  /**
+   * The term of the last entry in this node's log: of several survivors the one with the greater term, then index, knows
+   * most.
+   */
   readonly lastTerm: number;
   readonly lastIndex: number;
   readonly members: readonly {

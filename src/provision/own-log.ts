@@ -46,7 +46,7 @@ export interface Replayed {
   readonly lastTerm: number;
 }
 
-/** With all entries of the log, because a lost voter may have committed any of them. */
+/** The state with all entries of the log, because a lost voter may have committed any of them. */
 export function replayed(disk: StoredState): Replayed {
   const { snapshot } = disk;
   const state = snapshot === undefined ? new ClusterState() : ClusterState.restore(snapshot.data);

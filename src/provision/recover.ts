@@ -7,8 +7,8 @@ import { LocalError, type RecoverOptions, type RecoverReport } from './local-typ
 import { openOwnLog, type Replayed, replayed } from './own-log.ts';
 
 /**
- * So far the log jumps: a survivor that knows a little more than this node is given the whole state then, and nothing
- * of what it had counts any more.
+ * The log jumps this far: a survivor that knows a little more than this node is given the whole state then, and nothing of
+ * what it had counts any more.
  */
 const JUMP = 1000;
 

@@ -29,20 +29,20 @@ export class ByteWriter {
     this.#buffer.writeUInt32BE(value >>> 0, at + 4);
   }
 
-  /** Without its length. */
+  /** Writes bytes without their length. */
   raw(value: Uint8Array): void {
     const at = this.#grow(value.length);
     this.#buffer.set(value, at);
   }
 
-  /** With its length before it. */
+  /** Writes bytes with their length before them. */
   bytes(value: Uint8Array): void {
     const at = this.#grow(4 + value.length);
     this.#buffer.writeUInt32BE(value.length, at);
     this.#buffer.set(value, at + 4);
   }
 
-  /** With its length before it. */
+  /** Writes a text with its length before it. */
   text(value: string): void {
     this.bytes(Buffer.from(value));
   }

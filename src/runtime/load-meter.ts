@@ -8,7 +8,7 @@ export interface LoadMeterOptions {
   /** Directories whose file systems count; those that this host lacks are left out. */
   readonly disks: () => readonly string[];
   readonly onLoad: (load: NodeLoad) => void;
-  /** For tests. */
+  /** Another place of /proc, for tests. */
   readonly proc?: string;
 }
 
@@ -87,7 +87,7 @@ function stalledShare(text: string): number | undefined {
   return share === undefined ? undefined : Number(share);
 }
 
-/** As df(1) counts: space that is reserved for root is neither used nor free. */
+/** The share as df(1) counts: space that is reserved for root is neither used nor free. */
 async function fullestDisk(directories: readonly string[]): Promise<number> {
   let fullest = 0;
   for (const directory of new Set(directories)) {

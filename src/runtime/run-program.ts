@@ -19,7 +19,7 @@ export interface ProgramOptions {
  * verbose.
  */
 const outputMax = 4 << 20;
-/** From the end of a program until all that it has written is read. */
+/** The time from the end of a program until all that it has written is read. */
 const lastWordsMs = 100;
 /** Between SIGTERM and SIGKILL. */
 const graceMs = 500;

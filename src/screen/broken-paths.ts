@@ -15,7 +15,7 @@ export interface BrokenPath {
 }
 
 export interface OtherPaths {
-  /** Without those that this node has itself. */
+  /** The broken paths, without those that this node has itself. */
   readonly broken: readonly BrokenPath[];
   /** Number of known paths between other nodes. */
   readonly known: number;
@@ -63,7 +63,7 @@ export function otherPaths(
   };
 }
 
-/** For a table with these columns: between, path, for, heard. */
+/** A row for a table with these columns: between, path, for, heard. */
 export function brokenRow({ between, link, forMs, heard }: BrokenPath): Row {
   return [{ text: between, mood: 'bad' }, link, spanText(forMs), heard];
 }

@@ -28,7 +28,7 @@ export interface NodeView {
   readonly sinceMs: number;
   /** Links to it that are up, of all; undefined for this node itself. */
   readonly links: { readonly up: number; readonly all: number } | undefined;
-  /** In percent; without what the node has not reported yet. */
+  /** The load in percent; without what the node has not reported yet. */
   readonly load: Partial<NodeLoad>;
   readonly version: string;
   readonly addresses: readonly string[];

@@ -28,11 +28,11 @@ export interface ResourceView {
   readonly state: ResourceState;
   /** Where it runs, or is about to. */
   readonly nodes: readonly string[];
-  /** Those of them where it is known to run without a failure; of a group, with all its members. */
+  /** The nodes where it is known to run without a failure; of a group, with all its members. */
   readonly runningOn: readonly string[];
-  /** Those of them where it is promoted. */
+  /** The nodes where it is promoted. */
   readonly promoted: readonly string[];
-  /** Of a promotable clone and its parts: copies run, and the promoted one is missing. */
+  /** For a promotable clone and its parts: copies run, and the promoted one is missing. */
   readonly lacksPrimary?: true;
   /** Wall clock, ms since 1970; undefined where it has no single answer. */
   readonly sinceMs: number | undefined;
@@ -157,7 +157,7 @@ function stateOf(
   return facts.some(({ failed }) => failed !== undefined) ? 'failed' : 'stopped';
 }
 
-/** From worst to best: a group or clone is as bad as its worst part. */
+/** The states from worst to best: a group or clone is as bad as its worst part. */
 const worst: readonly ResourceState[] = [
   'blocked',
   'failed',

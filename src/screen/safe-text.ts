@@ -18,7 +18,7 @@ function escaped(sign: string, i: number): string {
   return `\\u${sign.charCodeAt(i).toString(16).padStart(4, '0')}`;
 }
 
-/** At most `width` columns; what is cut off shows as `…`. */
+/** The text in at most `width` columns; what is cut off shows as `…`. */
 export function cut(text: string, width: number): string {
   return text.length <= width ? text : `${text.slice(0, Math.max(0, width - 1))}…`;
 }

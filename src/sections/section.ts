@@ -31,7 +31,7 @@ export interface Section<
   readonly commandLines?: readonly SectionCommandLine[];
   /** Present if `backup create` saves the section. Not for secrets and temporary state. */
   readonly backup?: SectionBackup;
-  /** For the sections of the first release alone. */
+  /** This is for the sections of the first release alone. */
   readonly released?: ReleasedForm;
 
   empty(): State;
@@ -50,7 +50,7 @@ export interface Section<
   removed?(state: State, node: NodeId): void;
   /** Memory and deadlines of the leader: made when a node begins to lead, dropped when it stops leading. */
   lead?(start: LeaderStart): Leader;
-  /** For `holdfast metrics`. */
+  /** The gauges for `holdfast metrics`. */
   metrics?(state: State): readonly SectionMetric[];
   /** Clients and a checker for the simulator. */
   workload?(prng: Prng): SectionWorkload;
@@ -58,7 +58,7 @@ export interface Section<
 
 /** The form of a section of the first release in the log and in snapshots. It never changes. */
 export interface ReleasedForm {
-  /** Its commands are entries of these kinds, as a whole. */
+  /** The section's commands are entries of these kinds, as a whole. */
   readonly kinds: readonly SectionKind[];
   readonly key: string;
   /** Whether the scheduler decides by it: then each change makes a new plan. */

@@ -55,7 +55,7 @@ export const crmNode: StandIn = async (argv, context) => {
   }
 };
 
-/** As Pacemaker sorts nodes: `node2` before `node10`. */
+/** Compares as Pacemaker sorts nodes: `node2` before `node10`. */
 function compareNames(a: string, b: string): number {
   return a.localeCompare(b, 'en', { numeric: true, sensitivity: 'base' });
 }

@@ -9,7 +9,7 @@ export interface OptionSpec {
 export type Options = ReadonlyMap<string, string>;
 
 export interface ParsedOptions {
-  /** By letter, in the order of their last use; without a value: the empty text. The last one counts. */
+  /** The options by letter, in the order of their last use; without a value: the empty text. The last one counts. */
   readonly options: Options;
   readonly rest: readonly string[];
 }

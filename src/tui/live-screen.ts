@@ -21,7 +21,7 @@ export interface KeyResult<State> {
 /** A full screen whose content is a pure function of a state that changes by itself and by keys. */
 export interface LiveScreen<State> {
   readonly initial: State;
-  /** At most `rows` lines, none longer than `columns`. */
+  /** The screen has at most `rows` lines, none longer than `columns`. */
   readonly draw: (state: State, size: Size) => readonly string[];
   readonly key: (state: State, key: Key) => KeyResult<State>;
   /** Begins to hand over changes; gives how to end that. */

@@ -18,7 +18,7 @@ export interface Declaration {
   readonly text?: (args: Values) => string | undefined;
   /** The request as agents know it, if that is not `{ kind: NAME, …ARGUMENTS, by }`. Only changes have `by`. */
   readonly request?: (args: never, by: string) => { readonly kind: string };
-  /** It is answered again after each change of this topic until there is news or the time in `wait` is over. */
+  /** The request is answered again after each change of this topic until there is news or the time in `wait` is over. */
   readonly watch?: Topic;
   /** The kind of the answer; without it: `done`. */
   readonly answer?: ApiResponse['kind'] | 'screen';

@@ -42,7 +42,7 @@ export const declared: Declared = {
   ...featureRequests,
 };
 
-/** Those that are answered in JSON. */
+/** The requests that are answered in JSON. */
 export type RequestName = Exclude<keyof Declared, 'screen'>;
 export type DeclaredRequest = RequestOf<Declared>;
 

@@ -69,7 +69,7 @@ class DecisionExport extends ClusterCommand {
   static override args = {
     decision: string({ description: 'number of the decision', required: true }),
   };
-  /** Its output is JSON already. */
+  /** The command's output is JSON already. */
   static override enableJsonFlag: boolean = false;
 
   async run(): Promise<void> {

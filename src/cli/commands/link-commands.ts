@@ -20,7 +20,7 @@ import { UserError } from '../user-error.ts';
 
 interface LinkResult {
   readonly self: string;
-  /** Of this node. */
+  /** The links of this node. */
   readonly links: readonly LinkReport[];
   readonly nodes: readonly NodeLinks[];
 }

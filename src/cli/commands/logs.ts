@@ -16,7 +16,7 @@ interface LogsResult {
   readonly missing: Readonly<Record<string, string>>;
 }
 
-/** As syslog calls them, and journalctl. */
+/** The priorities as syslog calls them, and journalctl. */
 const priorities = ['emerg', 'alert', 'crit', 'err', 'warning', 'notice', 'info', 'debug'] as const;
 const otherNames: Readonly<Record<string, string>> = { error: 'err', warn: 'warning' };
 

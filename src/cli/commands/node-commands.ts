@@ -40,7 +40,7 @@ const sentences: Readonly<Record<Role, string>> = {
 
 const example = 'capacity.memory=32000, probes=false';
 
-/** For its resources to move away; a stop may take long. A longer `--wait` extends it. */
+/** The time for its resources to move away; a stop may take long. A longer `--wait` extends it. */
 const LEAVE_MS = 300_000;
 
 class NodeList extends ClusterCommand {

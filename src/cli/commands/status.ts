@@ -55,7 +55,7 @@ export default class Status extends ClusterCommand {
     return { status, problems, quorate, ...(survival === undefined ? {} : { survival }) };
   }
 
-  /** As in `systemctl status`; empty if the user may not read logs, or a node does not answer. */
+  /** The last lines, as in `systemctl status`; empty if the user may not read logs, or a node does not answer. */
   async #lastLines(status: StatusReport, resource: string): Promise<readonly string[]> {
     if (!mayAsk('GET', `/v1/nodes/${status.self}/journal`)) return [];
     const { lastLogLines } = await import('../logs/last-lines.ts');

@@ -17,7 +17,7 @@ import { switchFlag } from '../flags.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
 
 interface WhyResult extends Pick<WhyAnswer, 'resource' | 'explanation' | 'placements'> {
-  /** By instance: each node, whether it could run it, and what keeps it from there. */
+  /** The verdicts by instance: each node, whether it could run it, and what keeps it from there. */
   readonly nodes: Readonly<Record<string, readonly NodeVerdict[]>>;
   /** What nodes lack for it; absent: nothing. */
   readonly lacks?: readonly NodeLack[];

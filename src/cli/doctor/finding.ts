@@ -52,7 +52,7 @@ export interface Examination {
   readonly missing: readonly {
     readonly node: string;
     readonly reason: string;
-    /** It is a shared witness, so that is no fault. */
+    /** The node is a shared witness, so that is no fault. */
     readonly isShared?: boolean;
   }[];
   readonly wallMs: number;

@@ -9,7 +9,7 @@ export interface WatchTarget {
 /** How long a target was away in a span of time. */
 export interface ClientGap {
   readonly target: string;
-  /** From the last answer before to the first one after; undefined: it has not answered since, or never did. */
+  /** The time from the last answer before to the first one after; undefined: it has not answered since, or never did. */
   readonly awayMs: number | undefined;
   /** Failed connections. */
   readonly lost: number;

@@ -11,14 +11,14 @@ import { type ClientGap, ClientWatch, type WatchTarget } from './client-watch.ts
 
 export interface DrillPlan {
   readonly node: string;
-  /** By its fence device, as a failure would come; else in good order. */
+  /** The node is switched off by its fence device, as a failure would come; else in good order. */
   readonly powerOff: boolean;
   /** Resources that run there only, at the top of the configuration: they move away, and come back. */
   readonly resources: readonly string[];
   readonly targets: readonly WatchTarget[];
   /** Resources stay on their new nodes. */
   readonly stay: boolean;
-  /** For each part of it. */
+  /** The time for each part of the drill. */
   readonly waitMs: number;
 }
 
@@ -26,7 +26,7 @@ export interface DrillReport {
   readonly node: string;
   readonly powerOff: boolean;
   readonly resources: readonly { readonly name: string; readonly went: readonly string[] }[];
-  /** Until all ran elsewhere. */
+  /** The time until all ran elsewhere. */
   readonly tookMs: number;
   readonly away: readonly ClientGap[];
   /** The downtime while resources moved back; undefined: they stay. */

@@ -29,7 +29,7 @@ export interface GraphItem {
   readonly state: ResourceState;
 }
 
-/** From the dependent resource to the other one. */
+/** An arrow from the dependent resource to the other one. */
 export interface GraphArrow {
   readonly from: string;
   readonly to: string;

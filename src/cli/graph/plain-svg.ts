@@ -4,7 +4,7 @@ import { arrowColours, boxColours, stateColours } from './graph-colours.ts';
 const box = { width: 210, gap: 30, head: 48 } as const;
 const item = { height: 42, gap: 22, margin: 14 } as const;
 const pageMargin = 20;
-/** Of a wide font at 12 px: the one that shows the picture is not known. */
+/** The width of a letter of a wide font at 12 px: the one that shows the picture is not known. */
 const letterWidth = 7;
 
 interface Place {

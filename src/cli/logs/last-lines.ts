@@ -6,7 +6,7 @@ import type { NodeLine } from './line-source.ts';
 import { type JournalClient, NodeJournal } from './node-journal.ts';
 
 const LINES_MAX = 5;
-/** As urgent as ordinary messages. */
+/** The lines are at least as urgent as ordinary messages. */
 const PRIORITY = 6;
 /** The status must not wait for a busy host. */
 const ANSWER_MS = 1500;

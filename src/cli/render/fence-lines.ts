@@ -117,7 +117,7 @@ export function fenceHistoryLines(
 
 const timeWidth = 20;
 
-/** To the second. */
+/** The time, exact to the second. */
 function timeText(atMs: number): string {
   return utcText(Math.floor(atMs / 1000) * 1000);
 }

@@ -12,7 +12,7 @@ export interface RelationBranch {
   /** The reasons for its place in the tree, one sentence each; empty for the roots. */
   readonly because: readonly string[];
   readonly branches: readonly RelationBranch[];
-  /** It stands above with all that hangs on it. */
+  /** The branch stands above with all that hangs on it. */
   readonly isAbove: boolean;
 }
 

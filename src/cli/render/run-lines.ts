@@ -15,7 +15,7 @@ export function runLines(groups: readonly ResultGroup[], paint: Paint): readonly
   });
 }
 
-/** Without characters that a terminal interprets; of a line that was redrawn, only its last state. */
+/** The text without characters that a terminal interprets; of a line that was redrawn, only its last state. */
 export function printable(text: string): string {
   return text
     .replaceAll('\r\n', '\n')

@@ -9,7 +9,7 @@ export interface NodeChoice {
   readonly all: boolean;
   /** Each text may have several names, separated by commas. */
   readonly nodes: readonly string[];
-  /** On attributes of nodes, as in rules. */
+  /** A condition on attributes of nodes, as in rules. */
   readonly where: string | undefined;
 }
 

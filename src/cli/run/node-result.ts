@@ -8,9 +8,9 @@ export interface NodeResult {
   readonly node: string;
   readonly end:
     | HostCommandEnd
-    /** It could not be begun there, or its result is unknown. */
+    /** The command could not be begun there, or its result is unknown. */
     | { readonly kind: 'no-answer'; readonly reason: string }
-    /** It was interrupted before its turn came. */
+    /** The command was interrupted before its turn came. */
     | { readonly kind: 'not-begun' };
   readonly output: KeptOutput;
   readonly durationMs: number;
@@ -23,7 +23,7 @@ export interface ResultGroup {
   readonly text: string;
 }
 
-/** In the order of the first node of each. */
+/** The groups are in the order of the first node of each. */
 export function groupResults(results: readonly NodeResult[]): readonly ResultGroup[] {
   const groups = new Map<string, ResultGroup>();
   for (const { node, end, output } of results) {
@@ -37,7 +37,7 @@ export function groupResults(results: readonly NodeResult[]): readonly ResultGro
 
 const SIGNALLED = 128;
 
-/** As a shell has it; what did not run to its end has the codes of `holdfast`. */
+/** The exit code as a shell has it; what did not run to its end has the codes of `holdfast`. */
 function exitCodeOf({ end }: NodeResult): number {
   switch (end.kind) {
     case 'exited':

@@ -15,7 +15,7 @@ import { askText, type Item, isSame, itemsOf, type TopState } from './top-state.
 
 /** Minimum number of lines for events, if there is room. */
 const EVENTS_MIN = 4;
-/** Its text and, last, the command that helps. */
+/** The lines of a problem: its text and, last, the command that helps. */
 const PROBLEM_LINES_MAX = 3;
 
 /** The whole screen: problems, nodes, resources, events, and keys. */

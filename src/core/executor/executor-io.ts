@@ -13,11 +13,11 @@ export interface Work {
   readonly copies?: CloneView | undefined;
   /** Set for a copy of a clone that continues to run without a lease, but must not be promoted then. */
   readonly isOnlyDemoted: boolean;
-  /** It continues to run without a lease. */
+  /** The instance continues to run without a lease. */
   readonly isKept: boolean;
-  /** It may run on two nodes for a moment. */
+  /** The instance may run on two nodes for a moment. */
   readonly mayOverlap?: boolean;
-  /** Its processes must end with the lease. */
+  /** The instance's processes must end with the lease. */
   readonly endsWithLease?: boolean;
 }
 
@@ -25,7 +25,7 @@ export interface Work {
 export interface OrderedWork {
   readonly order: Order;
   readonly work: Work | undefined;
-  /** It begins this long after it has arrived, because clients of the instance need the time to leave; undefined: 0. */
+  /** The order begins this long after it has arrived, because clients of the instance need the time to leave; undefined: 0. */
   readonly delayMs?: number;
 }
 
@@ -55,7 +55,7 @@ export interface CloneView {
   readonly stopped: readonly CopyPlace[];
   /** All members. */
   readonly nodes: readonly NodeId[];
-  /** Those that may run a copy. */
+  /** The nodes that may run a copy. */
   readonly available: readonly NodeId[];
 }
 
@@ -143,7 +143,7 @@ export type ExecutorEffect =
       readonly assignment: number;
       readonly reason: string | undefined;
     }
-  /** It runs on this node although the cluster has not started it here. */
+  /** The instance runs on this node although the cluster has not started it here. */
   | { readonly kind: 'found'; readonly instance: InstanceId }
   | {
       readonly kind: 'failure';
@@ -152,8 +152,8 @@ export type ExecutorEffect =
       readonly action: 'monitor' | 'exit';
       readonly exitCode: number;
       readonly reason: string;
-      /** It was stopped because the lease ended. */
+      /** The instance was stopped because the lease ended. */
       readonly byLease?: true;
-      /** Of a monitor: when the instance was last known to work. */
+      /** For a monitor: when the instance was last known to work. */
       readonly workedAt?: Instant;
     };

@@ -8,7 +8,7 @@ import type { DueNotice, ExecutorEffect, Work } from './executor-io.ts';
 export interface Notice {
   readonly instance: InstanceId;
   readonly work: Work;
-  /** As meta attributes (OCF: OCF_RESKEY_CRM_meta_notify_…). */
+  /** The notice as meta attributes (OCF: OCF_RESKEY_CRM_meta_notify_…). */
   readonly meta: Readonly<Record<string, string>>;
   readonly round: Round;
 }

@@ -7,7 +7,7 @@ import { copyLists } from './copy-lists.ts';
 import type { Work } from './executor-io.ts';
 import type { StopStep } from './forced-stop.ts';
 
-/** For resources without a monitor in the configuration. */
+/** The timeout for resources without a monitor in the configuration. */
 const PROBE_TIMEOUT_MS = 20_000;
 /** A process that a signal does not end within this time waits for a device. */
 const KILL_TIMEOUT_MS = 5000;

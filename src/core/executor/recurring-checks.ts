@@ -2,7 +2,7 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import { addMs, earliest, type Instant } from '../../base/instant.ts';
 import type { MonitorConfig } from '../../model/config.ts';
 
-/** For a single check of an instance without recurring monitors. */
+/** The monitor for a single check of an instance without recurring monitors. */
 const doubtMonitor: MonitorConfig = { intervalMs: 0, timeoutMs: 20_000, depth: 0 };
 
 interface Recurring {
@@ -13,9 +13,9 @@ interface Recurring {
 /** When the next monitor of an instance is due, and why its monitors call it degraded at present. */
 export class RecurringChecks {
   #recurring: Recurring[] = [];
-  /** It may have ended unnoticed, and a further monitor must find out. */
+  /** The instance may have ended unnoticed, and a further monitor must find out. */
   #isDoubtful = false;
-  /** By `checkKey`. */
+  /** The complaints by `checkKey`. */
   readonly #complaints = new Map<string, string>();
   #workedAt: Instant | undefined;
   /** The runtime has reported a possible end since then. */
@@ -64,7 +64,10 @@ export class RecurringChecks {
     for (const key of this.#complaints.keys()) if (!wanted.has(key)) this.#complaints.delete(key);
   }
 
-  /** It may have ended unnoticed: a monitor is due now. `isUnderWay`: an operation runs that may have looked before. */
+  /**
+   * The instance may have ended unnoticed: a monitor is due now. `isUnderWay`: an operation runs that may have looked
+   * before.
+   */
   doubt(isUnderWay: boolean, now: Instant): void {
     const [first] = this.#recurring;
     if (first === undefined || isUnderWay) this.#isDoubtful = true;

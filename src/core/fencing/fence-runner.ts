@@ -91,7 +91,7 @@ interface Look {
   readonly left: NodeId[];
   about: NodeId | undefined;
   run: number;
-  /** Its agent ended with the exit code for "off" already in the check of the device itself. */
+  /** The device's agent ended with the exit code for "off" already in the check of the device itself. */
   isOff: boolean;
 }
 

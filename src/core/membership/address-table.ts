@@ -55,7 +55,7 @@ export class AddressTable {
     return { kind: 'set-address', request, held };
   }
 
-  /** Also for an address that is not in the table: it may have been set earlier. */
+  /** Works also for an address that is not in the table: it may have been set earlier. */
   remove(agentRequest: number, connection: number, held: HeldAddress): HeartEffect {
     this.#drop(held);
     const request = this.#note({ agentRequest, connection, held, action: 'remove' });

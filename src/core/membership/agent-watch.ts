@@ -22,7 +22,7 @@ export type AgentAction =
 type State =
   | { readonly kind: 'gone'; readonly startAt: Instant }
   | { readonly kind: 'started'; readonly since: Instant }
-  /** Its channel is open; `working` from its first message on. */
+  /** The agent's channel is open; `working` from its first message on. */
   | { readonly kind: 'up'; readonly since: Instant; readonly working: boolean }
   | { readonly kind: 'killed'; readonly againAt: Instant };
 
@@ -36,7 +36,7 @@ export class AgentWatch {
   #idleSince: Instant | undefined;
   #crashes = 0;
   #leaving = false;
-  /** Its last sign of life, or the first ping since then. */
+  /** The agent's last sign of life, or the first ping since then. */
   #signAt: Instant;
   #pingedAt: Instant = never;
   #pingAt: Instant = never;

@@ -33,7 +33,7 @@ export type DrainEffect =
  */
 export class DrainReport implements Machine<DrainInput, DrainEffect> {
   #applied: ConfigurationIndex = 0;
-  /** On disk. */
+  /** The floor that is on disk. */
   #floor: ConfigurationIndex;
   /** The leader that asked. It gets the report as soon as it is true. */
   #asked: { readonly from: NodeId; readonly configuration: ConfigurationIndex } | undefined;

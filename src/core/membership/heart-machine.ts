@@ -63,8 +63,8 @@ export type HeartEffect =
       readonly signal: 'term' | 'kill';
       readonly controlGroups: readonly string[];
       /**
-       * Not to be signalled yet, because the agent demotes what runs in them.
-       * Spared until the plan no longer names them.
+       * These groups are not to be signalled yet, because the agent demotes what runs in them. Spared until the plan no
+       * longer names them.
        */
       readonly spared: readonly string[];
       readonly addresses: readonly HeldAddress[];

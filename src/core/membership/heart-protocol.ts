@@ -44,7 +44,7 @@ export interface HeldPromise {
 /** What the applied log says of one node; the newest fact replaces earlier ones. */
 export interface MemberFact {
   readonly node: NodeId;
-  /** Its newest incarnation. */
+  /** The member's newest incarnation. */
   readonly incarnation: Incarnation;
   /** Whether that incarnation is lost (or has left). */
   readonly lost: boolean;
@@ -56,7 +56,7 @@ export interface HeldAddress {
   readonly address: string;
   readonly prefix: number;
   readonly device: string;
-  /** It stays when the lease ends. */
+  /** The address stays when the lease ends. */
   readonly keeps?: true | undefined;
 }
 
@@ -70,7 +70,7 @@ export interface GuardEntry {
    * plan. The heart kills it only if that is late.
    */
   readonly demotes?: true;
-  /** It continues without a lease, and ends when the incarnation is over. */
+  /** The resource continues without a lease, and ends when the incarnation is over. */
   readonly keeps?: true;
   /** This node cannot stop it (a virtual machine of libvirt, a mount), so it must not be reported as stopped. */
   readonly outlives?: true;
@@ -143,7 +143,7 @@ export type HeartToAgent =
   | {
       readonly kind: 'hello';
       readonly run: number;
-      /** Also 0 if an earlier agent has asked to stop it permanently: then this one has to join again (R12). */
+      /** This is also 0 if an earlier agent has asked to stop it permanently: then this one has to join again (R12). */
       readonly incarnation: Incarnation;
       readonly leaseUntil: Instant | undefined;
       /** Promises that this run of the heart made, on disk or not. */

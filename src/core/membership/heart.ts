@@ -21,7 +21,7 @@ import { Voter } from './voter.ts';
 const viewMs = 1000;
 /** The same for an agent in this process, which serves a witness. Changes are reported immediately. */
 const embeddedViewMs = 10_000;
-/** Before the first configuration. */
+/** The interval before the first configuration. */
 const defaultIntervalMs = 100;
 const unheard: AckRefusal = { kind: 'unheard' };
 const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);

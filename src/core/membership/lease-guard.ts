@@ -45,7 +45,7 @@ export class LeaseGuard {
   readonly lease: Lease;
   readonly #out: HeartOutbox;
   readonly #gate: Gate;
-  /** For resources that continue without a lease: others start them only when this node is proven to be off. */
+  /** The gate for resources that continue without a lease: others start them only when this node is proven to be off. */
   readonly #keptGate: Gate;
   /** The number of the kept gate while it belongs to no membership (`openAlone`). */
   #alone: Incarnation | undefined;
@@ -365,7 +365,7 @@ export class LeaseGuard {
   /** The lifetime of an address is not renewed while its gate is closing. */
   readonly #isHeld = ({ keeps }: HeldAddress): boolean => this.#gateOf(keeps === true).isOpen;
 
-  /** At every renewal, because after a crash the next run has no more of the lease than was saved. */
+  /** The lease is saved at every renewal, because after a crash the next run has no more of the lease than was saved. */
   #rememberLease(): void {
     const { incarnation, until } = this.lease;
     if (until <= this.#remembered) return;

@@ -52,7 +52,7 @@ export class PeerWatch {
   #heardSelfAt: Instant | undefined;
   #agent = false;
   #incarnation: Incarnation = 0;
-  /** Its newest incarnation. Unlike the one above, it is kept while the peer is no member. */
+  /** The peer's newest incarnation. Unlike the one above, it is kept while the peer is no member. */
   #admission: Incarnation = 0;
   #hears: readonly NodeId[] = [];
 

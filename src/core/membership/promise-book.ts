@@ -254,7 +254,7 @@ function newLine(promise: HeldPromise, now: Instant): Line {
   return { promise, ticket: undefined, endedAt: undefined, repeatAt: now };
 }
 
-/** On disk, and not ended: such promises are reported to the leader. */
+/** Whether a promise is on disk, and not ended: such promises are reported to the leader. */
 function isSaid(line: Line): boolean {
   return line.ticket === undefined && line.endedAt === undefined;
 }
@@ -263,7 +263,7 @@ function named({ node, incarnation, term, round }: HeldPromise): HeldPromise {
   return { node, incarnation, term, round };
 }
 
-/** By term, then round. */
+/** Compares by term, then round. */
 function isOlder(a: HeldPromise, b: HeldPromise): boolean {
   return a.term < b.term || (a.term === b.term && a.round < b.round);
 }

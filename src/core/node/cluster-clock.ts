@@ -11,7 +11,7 @@ const SEND_EVERY_MS = 10_000;
 /** The wall clocks of a node, as it reports them to its peers. */
 export interface ClockMessage {
   readonly kind: 'clock';
-  /** Its own. */
+  /** The sender's wall clock. */
   readonly wallMs: number;
   /** The clock of the times in its state. */
   readonly stateMs: number;
@@ -29,7 +29,7 @@ export interface ClockMessage {
  */
 export class ClusterClock implements NodePart {
   #ownMs: number;
-  /** Of the times in the state. */
+  /** The clock of the times in the state. */
   #stateMs: number;
   /** Steps up to this entry are in `#stateMs`. Undefined: not known before this node leads or hears the leader. */
   #asOf: number | undefined;

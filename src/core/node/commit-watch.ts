@@ -14,7 +14,7 @@ export class CommitWatch {
   /** Since its start this node has once had a leader, and nothing that waited for its commit. */
   #wasCurrent = false;
 
-  /** To be called after every step. */
+  /** Call it after every step. */
   look(raft: Pick<Raft, 'leader' | 'configurationStatus'>, now: Instant): void {
     const { commit, lastIndex } = raft.configurationStatus();
     const isWaiting = raft.leader === undefined || lastIndex > commit;

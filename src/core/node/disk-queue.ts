@@ -4,7 +4,7 @@ import type { DiskWrite, NodeEffect } from './node-io.ts';
 export class DiskQueue {
   readonly #emit: (effect: NodeEffect) => void;
   #nextTicket = 1;
-  /** Not yet on disk, oldest first. */
+  /** The writes that are not yet on disk, oldest first. */
   readonly #writes: { readonly ticket: number; readonly done: () => void }[] = [];
 
   constructor(emit: (effect: NodeEffect) => void) {

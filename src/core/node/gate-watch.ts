@@ -57,7 +57,7 @@ export class GateWatch {
     return incarnation !== 0 && this.#open === incarnation;
   }
 
-  /** Also false for a gate that was shut before this agent started. */
+  /** The result is also false for a gate that was shut before this agent started. */
   isShut(incarnation: number): boolean {
     return incarnation !== 0 && this.#shut === incarnation;
   }

@@ -162,7 +162,7 @@ function dependsOnOldVoter({ raft, state, self }: NodeContext): boolean {
  * lower value replaces it only when one old Dmax has passed, so that a voter is silent for long enough after a start.
  */
 export class DetectionMemory {
-  /** In ms; 0: nothing was ever granted. */
+  /** The longest grant that is on disk, in ms; 0: nothing was ever granted. */
   #onDiskMs: number;
   #writingMs: number | undefined;
   /** When the lower value may be written; set exactly while the heart grants by a lower one. */

@@ -55,7 +55,7 @@ interface Interim {
   /** Index of the log after which the assumption was made. */
   readonly basis: number;
   readonly state: ClusterState;
-  /** That of this node in the assumed state. */
+  /** The incarnation of this node in the assumed state. */
   readonly incarnation: number;
   /** This node was no member when it began. */
   readonly isOutside: boolean;

@@ -5,7 +5,7 @@ import type { MemberAddress } from '../../model/status.ts';
 /** Addresses of another node that an operator has set on this machine while the cluster could not announce them. */
 export interface MovedPeer {
   readonly node: NodeId;
-  /** Only the changed ones; other paths stay as they are. */
+  /** The addresses: only the changed ones; other paths stay as they are. */
   readonly addresses: readonly MemberAddress[];
 }
 

@@ -201,11 +201,11 @@ export type NodeNote =
   | { readonly kind: 'raft'; readonly note: RaftNote }
   | { readonly kind: 'join-asked'; readonly previous: number }
   | { readonly kind: 'member'; readonly incarnation: number }
-  /** It has left because the whole cluster is stopped, and joins again when that ends. */
+  /** The node has left because the whole cluster is stopped, and joins again when that ends. */
   | { readonly kind: 'halted' }
-  /** It continues without a quorum: the peer is silent, and some resources may overlap. */
+  /** The node continues without a quorum: the peer is silent, and some resources may overlap. */
   | { readonly kind: 'interim'; readonly peer: NodeId }
-  /** It has learned that it is about to be fenced, and stops its resources. */
+  /** The node has learned that it is about to be fenced, and stops its resources. */
   | { readonly kind: 'being-fenced' }
   | { readonly kind: 'loss'; readonly note: LossNote }
   | {

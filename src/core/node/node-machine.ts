@@ -103,7 +103,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   readonly #fencing: FenceController;
   readonly #pair: PairController;
   readonly #sections: SectionController;
-  /** In the order in which they act. */
+  /** The parts, in the order in which they act. */
   readonly #parts: readonly NodePart[];
   readonly #clients: ClientRequests;
   readonly #context: NodeContext;
@@ -229,7 +229,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     return answer;
   }
 
-  /** For tests and the simulator. */
+  /** The state, for tests and the simulator. */
   get state(): ClusterState {
     return this.#log.state;
   }

@@ -37,6 +37,6 @@ export interface Role {
 
 export interface Applied {
   readonly entry: Entry;
-  /** With its outcome; undefined for an entry of Raft's own. */
+  /** The command with its outcome; undefined for an entry of Raft's own. */
   readonly done: { readonly command: Command; readonly outcome: Outcome } | undefined;
 }

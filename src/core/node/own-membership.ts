@@ -28,7 +28,7 @@ type Phase =
   /** R12: before a join everything of the former incarnation is stopped. */
   | { readonly kind: 'putting-down'; readonly then: 'join' | 'leave'; readonly former: number }
   | { readonly kind: 'down'; readonly since: Instant }
-  /** It continues alone with what may overlap, which must stop before a join. */
+  /** The node continues alone with what may overlap, which must stop before a join. */
   | { readonly kind: 'alone' }
   | { readonly kind: 'joining'; readonly previous: number }
   | { readonly kind: 'member'; readonly incarnation: number }
@@ -49,7 +49,7 @@ export class OwnMembership {
   readonly #watchdogMs: number | undefined;
   readonly #disk = new DiskReport();
   #phase: Phase = { kind: 'waiting-for-heart' };
-  /** It leaves or has left because the whole cluster is stopped. */
+  /** The node leaves or has left because the whole cluster is stopped. */
   #isHalting = false;
   /** The cluster was seen to stop since this host booted, so the start of this host is not meant to end that. */
   #sawHalt: boolean;
@@ -84,7 +84,7 @@ export class OwnMembership {
     this.#disk.changed(reason, now);
   }
 
-  /** It has asked the heart to stop everything, and has no answer yet. */
+  /** The node has asked the heart to stop everything, and has no answer yet. */
   get isPuttingDown(): boolean {
     return this.#phase.kind === 'putting-down';
   }

@@ -75,7 +75,7 @@ export class OwnWork implements NodePart {
     this.take({ kind: 'duties', duties: this.#withoutInterim(duties, context) }, context);
   }
 
-  /** Without the instances for which the interim part is responsible at present. The log may still ask what runs. */
+  /** The duties without the instances for which the interim part is responsible at present. The log may still ask what runs. */
   #withoutInterim(duties: Duties, context: NodeContext): Duties {
     if (this.#interim.state === undefined) return duties;
     const isOwn = ({ instance }: { readonly instance: InstanceId }): boolean =>

@@ -98,7 +98,7 @@ export class PendingProposals implements NodePart {
   }
 }
 
-/** With the time that it has waited, so that the history shows when it happened. */
+/** The command with the time that it has waited, so that the history shows when it happened. */
 function aged({ command, addedAt }: Proposal, now: Instant): Command {
   const waitedMs = Math.round(msBetween(addedAt, now));
   if (waitedMs === 0) return command;

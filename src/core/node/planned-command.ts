@@ -190,7 +190,7 @@ function configureCommand(
   });
 }
 
-/** Also a resource that is no longer configured but still on a node, because it could not be stopped. */
+/** This includes a resource that is no longer configured but still on a node, because it could not be stopped. */
 function isKnown(state: ClusterState, resource: ResourceId): boolean {
   const { config } = state;
   if (config !== undefined && resourceById(config, resource) !== undefined) return true;

@@ -29,7 +29,7 @@ interface Question {
   readonly dueAt: Instant;
 }
 
-/** On its way into the log, through this node or through the leader of that term. */
+/** A write on its way into the log, through this node or through the leader of that term. */
 interface UnderWay {
   readonly question: Question;
   readonly term: number;
@@ -52,9 +52,9 @@ interface Parked {
  * 5.4 of the paper), and the node asks the new leader.
  */
 export class Requests implements NodePart {
-  /** By index in the log. */
+  /** The writes by index in the log. */
   readonly #appended = new Map<number, UnderWay>();
-  /** By the id that this node has given it. */
+  /** The writes by the id that this node has given it. */
   readonly #passedOn = new Map<number, UnderWay>();
   #parked: Parked[] = [];
   readonly #sections: SectionController;

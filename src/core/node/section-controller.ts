@@ -27,7 +27,7 @@ interface Leading {
 
 /** Requests for sections of the replicated state, and their memory and deadlines on the leader. */
 export class SectionController implements NodePart {
-  /** By section; empty on a node that does not lead. */
+  /** The leader's memory by section; empty on a node that does not lead. */
   readonly #leading = new Map<string, Leading>();
   #nextId: number;
 

@@ -20,7 +20,7 @@ export interface VoterFacts {
   readonly isInStep: (node: NodeId) => boolean;
   /** Nodes that no longer want a vote: they leave, have left, or cannot write. */
   readonly going: readonly NodeId[];
-  /** By the clock of the state, so that a new leader continues the waits of the former one. */
+  /** The time by the clock of the state, so that a new leader continues the waits of the former one. */
   readonly wallMs: number;
 }
 

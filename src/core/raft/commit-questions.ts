@@ -13,7 +13,9 @@ interface Question {
 export class CommitQuestions {
   readonly #prng: Prng;
   #questions: Question[] = [];
-  /** Of the last request. It begins at random: a late reply to a former run of this node must not answer a new one. */
+  /**
+   * The round of the last request. It begins at random: a late reply to a former run of this node must not answer a new one.
+   */
   #round: number | undefined;
 
   constructor(prng: Prng) {

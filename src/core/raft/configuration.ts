@@ -3,7 +3,7 @@ import { sortedTexts } from '../../base/order.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { RaftConfiguration } from './entry.ts';
 
-/** For a node that waits to be added: it never campaigns. */
+/** The configuration for a node that waits to be added: it never campaigns. */
 export const noConfiguration: RaftConfiguration = { voters: [], learners: [] };
 
 /** A configuration and the index of its entry; the index serves as its identity. */
@@ -53,7 +53,7 @@ function sameNodes(a: readonly NodeId[], b: readonly NodeId[]): boolean {
 
 /** The configurations in a log since its snapshot: finds the one in force now, or at an index. */
 export class ConfigurationHistory {
-  /** By ascending index, never empty; the first one was in force where the log begins. */
+  /** The records by ascending index, never empty; the first one was in force where the log begins. */
   #records: ConfigurationRecord[];
 
   constructor(first: ConfigurationRecord) {

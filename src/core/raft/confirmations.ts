@@ -18,9 +18,9 @@ export interface Confirmed<Question> {
  * readers share the heartbeats.
  */
 export class Confirmations<Question> {
-  /** Not in a round yet. */
+  /** The questions that are not in a round yet. */
   #waiting: Question[] = [];
-  /** In the present round, or confirmed and waiting to be applied; by ascending round and index. */
+  /** The questions that are in the present round, or confirmed and waiting to be applied; by ascending round and index. */
   #asked: Pending<Question>[] = [];
   /** The latest round that began. Heartbeats carry it. */
   #round = 0;

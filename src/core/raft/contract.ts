@@ -24,7 +24,7 @@ export interface RaftStart<Data extends SnapshotData = string> {
   /** All entries on disk, in order. They may begin before the snapshot's index (the tail). */
   readonly entries: readonly Entry[];
   /**
-   * In force until a snapshot or an entry brings another. The first voters of a new cluster all
+   * The configuration that is in force until a snapshot or an entry brings another. The first voters of a new cluster all
    * start with the same one; a node that will be added later starts with `noConfiguration`.
    */
   readonly configuration: RaftConfiguration;

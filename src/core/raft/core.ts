@@ -42,7 +42,7 @@ export class RaftCore {
     assert(this.log.lastTerm <= this.#term, 'raft: the disk has lost the term of its entries');
   }
 
-  /** Only grows. */
+  /** The term only grows. */
   get term(): number {
     return this.#term;
   }

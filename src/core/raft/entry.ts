@@ -4,7 +4,7 @@ import type { NodeId } from '../../model/ids.ts';
 export interface RaftConfiguration {
   /** Their votes and acknowledgements count. For Raft a witness is a voter like any other. */
   readonly voters: readonly NodeId[];
-  /** They receive the log and never vote, campaign or count. */
+  /** Learners receive the log and never vote, campaign or count. */
   readonly learners: readonly NodeId[];
   /** The wall clock of the leader that made the change, for the history. Raft does not read it. */
   readonly atMs?: number;
@@ -47,7 +47,7 @@ export interface RaftSnapshot<Data extends SnapshotData = string> {
   readonly configuration: RaftConfiguration;
   /** The index of the entry that brought the configuration; 0 for the one a node was started with. */
   readonly configurationIndex: number;
-  /** It is cut into pieces when it is sent. */
+  /** The data is cut into pieces when it is sent. */
   readonly data: Data;
 }
 

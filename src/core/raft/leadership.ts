@@ -200,7 +200,7 @@ export class Leadership {
     this.#advanceCommit();
   }
 
-  /** To be called when entries were applied: reads may have waited for them. */
+  /** Call it when entries were applied: reads may have waited for them. */
   answerReads(): void {
     const { log, outbox } = this.#core;
     for (const { question, index } of this.#confirmations.takeConfirmed(log.applied)) {

@@ -123,7 +123,7 @@ export interface SnapshotMessage {
   /** Where this piece begins, in characters of the data, or in bytes of its file. */
   readonly offset: number;
   readonly text: string;
-  /** Of a snapshot in a file, in place of `text`. */
+  /** A piece of a snapshot in a file, in place of `text`. */
   readonly bytes?: Uint8Array;
   readonly last: boolean;
 }

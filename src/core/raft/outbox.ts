@@ -41,7 +41,7 @@ export class Outbox {
   #snapshot:
     | { readonly snapshot: RaftSnapshot<SnapshotData>; readonly discardBefore: number }
     | undefined;
-  /** In the order of their tickets. */
+  /** The writes, in the order of their tickets. */
   #pending: PendingWrite[] = [];
   #nextTicket = 1;
 

@@ -48,7 +48,7 @@ export class Progress {
   round = 0;
   /** How long the follower waits for a heartbeat while it is not needed, in ms; 0: as long as all others. */
   patienceMs = 0;
-  /** It is not needed at present: no heartbeat goes to it before this time. */
+  /** The follower is not needed at present: no heartbeat goes to it before this time. */
   sparedUntil: Instant | undefined;
 
   constructor(next: number, heardAt: Instant) {
@@ -85,7 +85,7 @@ export class Progress {
     return this.#state.kind === 'replicate' && this.#state.inflight.length === 0;
   }
 
-  /** Its disk accepts no writes: entries are sent as if it had written them. Undefined: it writes. */
+  /** The follower's disk accepts no writes: entries are sent as if it had written them. Undefined: it writes. */
   hasReceived(index: number | undefined): void {
     this.#received = index ?? 0;
     const state = this.#state;

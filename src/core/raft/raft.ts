@@ -58,7 +58,7 @@ export class Raft<Data extends SnapshotData = string>
   #role: RoleState = { kind: 'follower', leader: undefined };
   /** T6: a lone voter waits for permission to lead. */
   #isHeld = false;
-  /** As last reported by a `role` effect. */
+  /** The state as last reported by a `role` effect. */
   #reported: {
     readonly role: RaftRole;
     readonly term: number;
@@ -346,8 +346,8 @@ export class Raft<Data extends SnapshotData = string>
   }
 
   /**
-   * At most one vote in a term, on disk before it is sent, and only for a
-   * log that is as up to date as this one (3.6.1).
+   * A node gives at most one vote in a term, on disk before it is sent, and only for a log that is as up to date as this one
+   * (3.6.1).
    */
   #onVote(from: NodeId, message: VoteMessage, now: Instant): void {
     const { log, outbox, term, votedFor } = this.#core;
@@ -475,7 +475,7 @@ export class Raft<Data extends SnapshotData = string>
     }
   }
 
-  /** From an earlier term: its leader or candidate must learn the present one (3.3). */
+  /** Takes a message from an earlier term: its leader or candidate must learn the present one (3.3). */
   #onStale(from: NodeId, message: Exclude<RaftMessage, { kind: 'pre-vote' }>, now: Instant): void {
     const { outbox, term } = this.#core;
     if (message.kind === 'vote') {

@@ -11,7 +11,7 @@ export interface PeerStatus {
   readonly peer: NodeId;
   readonly match: number;
   readonly state: ProgressState['kind'];
-  /** Since its last answer. */
+  /** The time since the peer's last answer. */
   readonly silentMs: number;
 }
 

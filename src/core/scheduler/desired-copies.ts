@@ -44,7 +44,7 @@ type ReplacingClone = CloneConfig & { readonly max: number; readonly replaceAfte
 /** A node, and its copy of one clone. */
 interface Holder {
   readonly node: NodeId;
-  /** It may run the copy now, or keeps it in maintenance. */
+  /** The node may run the copy now, or keeps it in maintenance. */
   readonly isOpen: boolean;
   readonly runs: boolean;
   readonly isFit: boolean;

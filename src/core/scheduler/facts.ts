@@ -14,7 +14,7 @@ export interface Local {
   readonly order: Order | undefined;
   readonly lastStop: LastStop | undefined;
   readonly isPromoted: boolean;
-  /** It must be probed here again. */
+  /** The instance must be probed here again. */
   readonly lookAgain: boolean;
   /** The node to which a live migration has taken it. */
   readonly migratedTo: NodeId | undefined;
@@ -28,7 +28,7 @@ export interface LastStop {
   readonly atMs: number;
 }
 
-/** By instance: what is known on each node, in the order of the nodes. */
+/** The facts by instance: what is known on each node, in the order of the nodes. */
 export type Facts = ReadonlyMap<InstanceId, readonly Local[]>;
 
 const unknown: Local = {
@@ -79,12 +79,12 @@ export function localAt(locals: readonly Local[], node: number): Local {
   return locals[node] ?? unknown;
 }
 
-/** It runs, or has failed and must be stopped before it counts as stopped. */
+/** The instance runs, or has failed and must be stopped before it counts as stopped. */
 export function isActive(local: Local): boolean {
   return local.state === 'started' || local.state === 'failed';
 }
 
-/** It runs without a failure, and no order is in progress. */
+/** The instance runs without a failure, and no order is in progress. */
 export function isUp(local: Local): boolean {
   return local.state === 'started' && local.order === undefined;
 }

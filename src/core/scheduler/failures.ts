@@ -26,8 +26,8 @@ export function limitsOf(situation: Situation): readonly FailureLimit[] {
 }
 
 /**
- * Those since the newest join of their node. A node that joins again has ended everything, and mostly been booted: what was
- * missing then may be there. Only failed stops still count, because they lead to the next reboot by fencing.
+ * The failures since the newest join of their node. A node that joins again has ended everything, and mostly been booted:
+ * what was missing then may be there. Only failed stops still count, because they lead to the next reboot by fencing.
  */
 function standingFailures({ failures, members }: Situation['facts']): readonly Failure[] {
   const joinedMs = new Map(

@@ -20,7 +20,7 @@ export interface NodeView {
   readonly worker: boolean;
   /** Why it accepts no resources; undefined: it does. */
   readonly refusal: Reason | undefined;
-  /** It leaves the cluster, and stops everything that it runs, including resources in maintenance. */
+  /** The node leaves the cluster, and stops everything that it runs, including resources in maintenance. */
   readonly leaving: boolean;
   /** Why the cluster must not touch its resources. */
   readonly handsOff: Reason | undefined;

@@ -17,7 +17,7 @@ export interface Ties {
   readonly ofPrimary: ReadonlyMap<number, readonly Tie[]>;
 }
 
-/** Only rules that require the same node. Those about an attribute of the nodes are left to the policy. */
+/** Reads only rules that require the same node. Those about an attribute of the nodes are left to the policy. */
 export function readTies(situation: Situation): Ties {
   const all = situation.rules.flatMap((rule): readonly Tie[] => {
     if (rule.kind !== 'colocation' || rule.score === 0 || rule.by !== undefined) return [];

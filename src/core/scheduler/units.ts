@@ -25,7 +25,7 @@ export interface Unit {
   /** Undefined: it is exclusive, and runs only once in the cluster. */
   readonly clone: CloneConfig | undefined;
   readonly priority: number;
-  /** In the order in which they start. */
+  /** The parts, in the order in which they start. */
   readonly parts: readonly Part[];
   /** The copies of a clone; for other units a single undefined entry. */
   readonly copies: readonly (UnitCopy | undefined)[];

@@ -14,7 +14,7 @@ export interface HeldSection {
   readonly changed: number;
 }
 
-/** Its form in snapshots. */
+/** A section's form in snapshots. */
 export interface SavedSection {
   readonly changed: number;
   readonly items: readonly unknown[];
@@ -155,7 +155,7 @@ export class SectionStates {
   }
 }
 
-/** Without the keys of sections of the first release. */
+/** The data without the keys of sections of the first release. */
 function withoutReleased<T extends object>(data: T): T {
   const keys = new Set(registry.map(({ released }) => released?.key));
   return Object.fromEntries(Object.entries(data).filter(([key]) => !keys.has(key))) as T;

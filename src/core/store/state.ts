@@ -32,11 +32,11 @@ export interface State {
   secrets: ClusterSecrets;
   readonly members: Map<NodeId, MemberStatus>;
   readonly leaving: Set<NodeId>;
-  /** By `instance@node`. */
+  /** The instances by `instance@node`. */
   readonly instances: Map<string, InstanceStatus>;
-  /** By `instance@node`: the resource as it was when its start was ordered; its stop uses this definition. */
+  /** The definitions by `instance@node`: the resource as it was when its start was ordered; its stop uses this definition. */
   readonly definitions: Map<string, PrimitiveConfig>;
-  /** By id, oldest first. */
+  /** The orders by id, oldest first. */
   readonly orders: Map<number, Order>;
   failures: readonly Failure[];
   locks: readonly ShutdownLock[];

@@ -29,9 +29,9 @@ export type AlertChannel =
   | {
       readonly kind: 'script';
       readonly file: string;
-      /** It is run for each of them; once without any. */
+      /** The script is run for each of them; once without any. */
       readonly to: readonly string[];
-      /** Of `CRM_alert_timestamp`, as date(1) has it. */
+      /** The format of `CRM_alert_timestamp`, as date(1) has it. */
       readonly timeFormat: string;
     }
   | { readonly kind: 'mail'; readonly to: readonly string[] }
@@ -165,7 +165,7 @@ export function channelText(channel: AlertChannel): string {
   }
 }
 
-/** Its host, or the file that holds it. */
+/** The webhook's host, or the file that holds it. */
 export function webhookPlace(webhook: string): string {
   return /^https?:\/\/(?:[^/@]*@)?([^/?#]+)/.exec(webhook)?.[1] ?? webhook;
 }

@@ -19,7 +19,7 @@ declare module '../../api/status-problem.ts' {
 
 /** An alert as status shows it: without its secrets. */
 export interface AlertReport extends Pick<AlertConfig, 'id' | 'on' | 'nodes' | 'resources'> {
-  /** Its recipients. */
+  /** The alert's recipients. */
   readonly where: string;
   readonly status: AlertStatus | undefined;
 }

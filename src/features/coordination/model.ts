@@ -90,9 +90,9 @@ export interface CoordinationGroup {
 
 export interface CoordinationMember {
   readonly node: NodeId;
-  /** From 1 on; never used again for another node of the cluster. */
+  /** The number counts from 1 on; never used again for another node of the cluster. */
   readonly number: number;
-  /** Its IP addresses, one for each link, in the order in which they are preferred. */
+  /** The member's IP addresses, one for each link, in the order in which they are preferred. */
   readonly hosts: readonly string[];
   /** SHA-256 of its certificate, hexadecimal; undefined: each certificate of the authority with its name counts. */
   readonly fingerprint?: string | undefined;
@@ -127,7 +127,7 @@ export interface CoordinationClients {
 export interface CoordinationLimits {
   /** Connections of clients to this server. */
   readonly connections: number;
-  /** Those of one other machine; undefined: the default. */
+  /** The connections of one other machine; undefined: the default. */
   readonly connectionsPerAddress?: number | undefined;
   /** Sessions of the whole service. */
   readonly sessions: number;

@@ -29,7 +29,7 @@ export interface CoordinationPlan {
   readonly group: CoordinationGroupStatus | undefined;
   /** Undefined below feature level 11: then the servers follow the voters of the cluster directly. */
   readonly list: CoordinationServerList | undefined;
-  /** In the order of their numbers. A node that was removed from the cluster is not among them. */
+  /** The servers, in the order of their numbers. A node that was removed from the cluster is not among them. */
   readonly servers: readonly PlannedServer[];
 }
 

@@ -30,7 +30,7 @@ export interface CoordinationKeeperOptions {
   readonly self: NodeId;
   readonly clusterId: string;
   readonly state: () => ClusterState;
-  /** Of the cluster; none while they are being changed. */
+  /** The voters of the cluster; none while they are being changed. */
   readonly voters: () => readonly NodeId[];
   /** Puts the state of this node's server into the log, or the members of the group that it leads. `what`: for people. */
   readonly report: (
@@ -100,7 +100,7 @@ export class CoordinationKeeper implements Port {
     return exists ? [...failures, ...(this.#secrets?.trouble ?? [])] : failures;
   }
 
-  /** To be called every second. */
+  /** Call it every second. */
   look(): void {
     const isConfigured = this.#options.state().config?.coordination !== undefined;
     if (!isConfigured && !this.#file.exists) return;

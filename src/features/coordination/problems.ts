@@ -28,7 +28,7 @@ declare module '../../api/status-problem.ts' {
 export interface CoordinationServerReport extends Partial<CoordinationServer> {
   readonly node: NodeId;
   readonly votes: boolean;
-  /** It runs only until the others have taken it out of their group. */
+  /** The server runs only until the others have taken it out of their group. */
   readonly leaves?: boolean;
 }
 

@@ -19,7 +19,7 @@ export interface FarmConfig extends Complete<typeof farmSettings> {
 
 /** A floating address of a farm, and the port at which clients reach it. */
 export interface FarmListener {
-  /** With the prefix length of its network, if that was written: `192.0.2.101/24`. */
+  /** The address with the prefix length of its network, if that was written: `192.0.2.101/24`. */
   readonly address: string;
   /** The address alone. */
   readonly host: string;

@@ -7,7 +7,7 @@ import { readRequest, writeRequest } from '../../sections/section-request.ts';
 import { type BackEnd, type BalancerStatus, backEndStates } from './model/farm-status.ts';
 import type { FarmConfig } from './model.ts';
 
-/** By farm and node. */
+/** The balancers by farm and node. */
 type Balancers = Map<string, BalancerStatus>;
 type Report = { readonly kind: 'report' } & Omit<BalancerStatus, 'sinceMs'>;
 

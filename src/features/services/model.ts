@@ -43,7 +43,7 @@ export function isDnsLabel(name: string): boolean {
   return /^[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?$/.test(name);
 }
 
-/** As it is written: `promoted postgres`. */
+/** The text as it is written: `promoted postgres`. */
 export function servedText({ resource, role }: ServedResource): string {
   return role === undefined ? resource : `${role} ${resource}`;
 }

@@ -60,7 +60,7 @@ export class DiscoveryKeeper implements Port {
     return [this.#file.failure, tokens].filter((text) => text !== undefined);
   }
 
-  /** To be called every second. */
+  /** Call it every second. */
   look(): void {
     const wanted = this.#wantedFile();
     if (wanted === undefined && !this.#file.exists) return;

@@ -120,7 +120,7 @@ function opennessProblems({
   ];
 }
 
-/** It is stopped on request, or is being started or stopped at this moment. */
+/** The resource is stopped on request, or is being started or stopped at this moment. */
 function isMeant(
   { resources, defaults, facts, actions }: StatusReport,
   resource: ResourceId | undefined,

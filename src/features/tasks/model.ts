@@ -45,14 +45,14 @@ export interface TaskDue {
   readonly dueMs: number;
   /** Who requested it; undefined: its schedule. */
   readonly by?: string;
-  /** Of the next or present run for this due time, from 1. */
+  /** The attempt of the next or present run for this due time, from 1. */
   readonly attempt: number;
   readonly failures: number;
   /** Number of attempts whose node was lost or shut down. */
   readonly interruptions: number;
-  /** It waits until then: after a failure, and before the first attempt for a due time that was missed. */
+  /** The due time waits until then: after a failure, and before the first attempt for a due time that was missed. */
   readonly notBeforeMs?: number;
-  /** Of a task with `instances`: only these parts, of that number; undefined: all. */
+  /** For a task with `instances`: only these parts, of that number; undefined: all. */
   readonly parts?: { readonly count: number; readonly only: PartSet };
 }
 
@@ -68,7 +68,7 @@ interface Run extends TaskDue {
 /** A run that has begun on a node, and is not proven to be over. */
 export interface TaskRun extends Run {
   readonly node: NodeId;
-  /** Of the node: the run ends with it. */
+  /** The incarnation of the node: the run ends with it. */
   readonly incarnation: number;
   readonly spread?: undefined;
 }
@@ -88,14 +88,14 @@ export interface Spread {
   readonly nodes: readonly SpreadNode[];
   /** Parts whose nodes were lost or shut down: once or more, twice or more, and so on. */
   readonly interrupted: readonly PartSet[];
-  /** Of the first failure: the part and its last line. */
+  /** The reason of the first failure: the part and its last line. */
   readonly reason?: string;
 }
 
 export interface SpreadNode {
   readonly node: NodeId;
   readonly incarnation: number;
-  /** It may take further parts. */
+  /** The node may take further parts. */
   readonly isOpen: boolean;
   /** Number of its reports in the log. */
   readonly reports: number;
@@ -121,7 +121,7 @@ export interface PartId {
 /** How a node saw a run end. */
 export interface TaskRunEnd {
   readonly outcome: 'done' | 'failed' | 'timed-out' | 'stopped' | 'interrupted';
-  /** Of a command that ended by itself. */
+  /** The exit code of a command that ended by itself. */
   readonly exitCode?: number;
   /** The last line that it printed, or what happened. */
   readonly reason: string;
@@ -138,24 +138,24 @@ export interface TaskEnd extends Pick<TaskDue, 'dueMs' | 'by' | 'attempt'> {
   readonly outcome: TaskRunEnd['outcome'] | 'skipped';
   readonly atMs: number;
   readonly reason: string;
-  /** Of the run; undefined if there was none. */
+  /** The number of the run; undefined if there was none. */
   readonly run?: number;
   readonly node?: NodeId;
   readonly exitCode?: number;
   readonly durationMs?: number;
   /** Another attempt follows. */
   readonly isRepeated?: true;
-  /** Of a task with `instances`. */
+  /** The parts of a task with `instances`. */
   readonly parts?: EndedParts;
 }
 
 export interface EndedParts {
-  /** Of the task. */
+  /** The number of parts of the task. */
   readonly count: number;
   /** Parts of this run, and how many of them succeeded. */
   readonly run: number;
   readonly done: number;
-  /** Those that failed or did not finish; only in the newest end with parts. */
+  /** The parts that failed or did not finish; only in the newest end with parts. */
   readonly left?: PartSet;
 }
 
@@ -179,7 +179,7 @@ export interface TaskStatus {
   readonly ends: readonly TaskEnd[];
   /** End of the last successful run. */
   readonly successMs?: number;
-  /** Its last due time was not carried out; since then. */
+  /** The task's last due time was not carried out; since then. */
   readonly failedSinceMs?: number;
 }
 
@@ -208,7 +208,7 @@ export interface DueQuestion {
   readonly task: ResourceId;
   readonly schedule: string;
   readonly timeZone: string;
-  /** Only later ones. */
+  /** Only due times after this one are asked for. */
   readonly afterMs: number;
   /** The present time. */
   readonly nowMs: number;
@@ -219,7 +219,7 @@ export interface DueQuestion {
 }
 
 export interface DueAnswer extends Pick<DueQuestion, 'task' | 'schedule' | 'afterMs' | 'nowMs'> {
-  /** Those up to `nowMs`, oldest first. */
+  /** The due times up to `nowMs`, oldest first. */
   readonly past: readonly number[];
   /** The first one after that; undefined: there is none. */
   readonly nextMs: number | undefined;
@@ -232,7 +232,7 @@ export type TaskWish =
       /** Undefined: a run that this host knows is followed, and none begins. */
       readonly config: TaskConfig | undefined;
       readonly run: TaskRun;
-      /** Of a task with `instances`. */
+      /** The part of a task with `instances`. */
       readonly part?: PartId;
     }
   | {

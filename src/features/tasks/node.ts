@@ -31,7 +31,7 @@ interface Begun {
 class TaskWork implements NodePart {
   readonly #proposals: PendingProposals;
   readonly #mayStart: PartAround['mayStart'];
-  /** By the number of the run. */
+  /** The runs that have begun, by the number of the run. */
   readonly #begun = new Map<number, Begun>();
   readonly #parts: PartWork;
   #seen: readonly unknown[] = [];
@@ -74,7 +74,7 @@ class TaskWork implements NodePart {
     this.#parts.advance(arrays, { isOpen, isLeaving }, context);
   }
 
-  /** Its host may forget what it knows of others. */
+  /** The host may forget what it knows of others. */
   #reportOpen(runs: readonly { readonly number: number }[], context: NodeContext): void {
     const numbers = runs.map(({ number }) => number);
     const isOver = (number: number): boolean => !numbers.includes(number);

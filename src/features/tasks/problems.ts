@@ -29,7 +29,7 @@ export interface TaskReport {
     readonly reason: string;
     readonly node?: NodeId;
   }[];
-  /** They are due, and no node can run them. */
+  /** These tasks are due, and no node can run them. */
   readonly late: readonly { readonly task: ResourceId; readonly dueMs: number }[];
 }
 

@@ -18,7 +18,7 @@ export interface HostCommandOptions {
 /** Characters of the output that are kept. */
 const HEAD_MAX = 64_000;
 const TAIL_MAX = 192_000;
-/** From the end of the command until all that it has written is read. */
+/** The time from the end of the command until all that it has written is read. */
 const LAST_WORDS_MS = 100;
 /** Between SIGTERM and SIGKILL. */
 const GRACE_MS = 2000;
@@ -71,7 +71,7 @@ export class HostCommand {
     return this.#state ?? { kind: 'running', lastLine: this.#output.lastLine };
   }
 
-  /** Its state, once it has ended or this time is over. */
+  /** The command's state, once it has ended or this time is over. */
   async stateAfter(waitMs: number): Promise<HostCommandState> {
     const { promise: late, resolve } = Promise.withResolvers<void>();
     const timer = setTimeout(resolve, waitMs);

@@ -11,7 +11,7 @@ const PAGE_MAX_CHARS = 1_000_000;
 const TEXT_MAX_CHARS = 4000;
 /** A search for something rare ends here, with the lines found so far. */
 const SEARCH_MAX_MS = 8000;
-/** After the first line that was waited for, those that come with it. */
+/** The time for lines that come with the first one that was waited for. */
 const TOGETHER_MS = 100;
 
 /** Agents run commands as the user of their service many times a minute, and PAM logs each of them. */
@@ -23,7 +23,7 @@ const timePrefix = 'time:';
 interface Entry {
   readonly cursor: string;
   readonly line: JournalLine;
-  /** It is from the unit of the node, and not the output of a process of a resource. */
+  /** The entry is from the unit of the node, and not the output of a process of a resource. */
   readonly isOwn: boolean;
   /** The instance whose process has written it, inside the unit of the node. */
   readonly instance: InstanceId | undefined;
@@ -70,13 +70,13 @@ function placeOf({ after, sinceMs }: JournalQuery): readonly string[] {
 interface Search {
   readonly argv: readonly string[];
   readonly forMs: number;
-  /** It follows, and is over soon after its first line. */
+  /** The search follows, and is over soon after its first line. */
   readonly stopsSoon?: boolean;
 }
 
 interface Found {
   readonly found: readonly Entry[];
-  /** Of the first and the last entry that was read, whether it was wanted or not. */
+  /** The cursors of the first and the last entry that was read, whether it was wanted or not. */
   readonly first: string | undefined;
   readonly cursor: string | undefined;
   /** The journal had no more. */

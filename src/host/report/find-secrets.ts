@@ -77,7 +77,7 @@ export function secretValues(
   });
 }
 
-/** Of processes: `DB_PASSWORD=x LANG=C`. */
+/** The secrets of processes: `DB_PASSWORD=x LANG=C`. */
 function environmentSecrets(text: string): readonly string[] {
   const pairs = [...text.matchAll(/([A-Za-z_]\w*)=("[^"]*"|'[^']*'|\S*)/g)];
   return pairs.flatMap(([, name = '', value = '']) =>

@@ -137,7 +137,7 @@ async function configuration({ ask }: HostView): Promise<Piece> {
   return whole(`# revision ${answer.version}\n${text}\n${lines.join('')}`);
 }
 
-/** Those that this node has taken, whole, so that they can be replayed; one a piece. */
+/** The decisions that this node has taken, whole, so that they can be replayed; one a piece. */
 async function decisions(
   sinceMs: number,
   after: string | undefined,

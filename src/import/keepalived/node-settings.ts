@@ -76,7 +76,7 @@ export interface SyncGroup extends Tracking {
 }
 
 export interface Address {
-  /** With its prefix length. */
+  /** The address with its prefix length. */
   readonly ip: string;
   readonly device: string | undefined;
 }

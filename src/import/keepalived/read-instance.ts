@@ -6,7 +6,7 @@ import { reasonFor } from './reasons.ts';
 import type { Remarks } from './remarks.ts';
 
 const PRIORITY_DEFAULT = 100;
-/** Of the node that owns the address. */
+/** The priority of the node that owns the address. */
 export const PRIORITY_OWNER = 255;
 
 /** A `vrrp_instance`. */

@@ -10,7 +10,7 @@ const FIRST_PREFERENCE = 16_384;
 /** Reads the routes and rules of one file. The words are those of ip(8), with a few of keepalived's own. */
 export class NetworkReader {
   readonly #remarks: Remarks;
-  /** By the object: each family has its own. */
+  /** The preferences by the object: each family has its own. */
   readonly #preferences = new Map<string, number>();
 
   constructor(remarks: Remarks) {

@@ -35,7 +35,7 @@ export class TrackingReader {
     return this.#owner.values[0] ?? 'unnamed';
   }
 
-  /** For remarks. */
+  /** The path for remarks. */
   get path(): readonly string[] {
     return [this.#owner.name, this.name];
   }

@@ -17,7 +17,7 @@ export class Counts {
     return this.#place.line(this.#lines.get(name));
   }
 
-  /** From 0 to `max`; undefined where none is written, or no number. */
+  /** A number from 0 to `max`; undefined where none is written, or no number. */
   of(name: string, max: number = 10_000): number | undefined {
     const text = this.#texts[name];
     if (text === undefined) return undefined;

@@ -56,7 +56,7 @@ export function withFenceDelays(
   return twoNode ? { ...config, options: { ...config.options, twoNodeDelayMs } } : config;
 }
 
-/** Of one time for all nodes, or of `node1:0s;node2:5s`. */
+/** The longest delay in one time for all nodes, or in `node1:0s;node2:5s`. */
 function longestMs(text: string): number {
   const times = text.split(/[;\s]+/).map((part) => part.slice(part.indexOf(':') + 1));
   return Math.max(...times.map((time) => readDuration(time) ?? 0));

@@ -51,7 +51,7 @@ export function targetsFrom(
   return nodes.map((node) => ({ node: nodeId(node), plug: undefined }));
 }
 
-/** With bounds around each word, so that `node1` is not found in `fence-node10`. */
+/** The text with bounds around each word, so that `node1` is not found in `fence-node10`. */
 function words(text: string): string {
   return ` ${text.toLowerCase().replaceAll(/[^a-z0-9]+/g, ' ')} `;
 }

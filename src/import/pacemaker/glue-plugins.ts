@@ -5,7 +5,7 @@ import { table } from './table.ts';
 /** How a fence plugin of cluster-glue is written with an agent of the fence-agents packages. */
 interface Successor {
   readonly agent: string;
-  /** Its parameters, by the names of the plugin; `list` and `map` say which nodes it can fence. */
+  /** The agent's parameters, by the names of the plugin; `list` and `map` say which nodes it can fence. */
   readonly names: Readonly<Record<string, string>>;
   /** Steps that must be done by hand. */
   readonly rest?: string;
@@ -14,7 +14,7 @@ interface Successor {
 const list = 'pcmk_host_list';
 const map = 'pcmk_host_map';
 
-/** From the plugins of cluster-glue 1.0 and the metadata of fence-agents 4. */
+/** The successors, from the plugins of cluster-glue 1.0 and the metadata of fence-agents 4. */
 const successors: ReadonlyMap<string, Successor> = table({
   'external/sbd': { agent: 'fence_sbd', names: { sbd_device: 'devices' } },
   'external/ipmi': {

@@ -8,7 +8,7 @@ export interface Source {
   /** The present time in seconds since 1970, for settings that depend on the time and can be converted only once. */
   readonly nowS: number;
   readonly notes: Notes;
-  /** Of resources, templates and tags. */
+  /** The names of resources, templates and tags. */
   readonly names: Names;
   readonly nodeNames: Names;
   /** Whether the configuration is to be written into a file; a simulation takes every name and value as it is. */

@@ -13,14 +13,14 @@ export class ArgumentFault extends Error {}
 export type Values = Readonly<Record<string, unknown>>;
 
 export type Argument = ArgumentType & {
-  /** Its key in the query or body, if that is not its name. */
+  /** The argument's key in the query or body, if that is not its name. */
   readonly key?: string;
   /** Where it is, if not in the usual place. `text`: it is the whole body. */
   readonly in?: 'query' | 'if-match' | 'text';
-  /** It may be missing, and has no default. */
+  /** The argument may be missing, and has no default. */
   readonly optional?: true;
   readonly default?: unknown;
-  /** For docs/api.md, in Markdown. */
+  /** A description for docs/api.md, in Markdown. */
   readonly means?: string;
 };
 

@@ -63,14 +63,14 @@ function textOf({ path, message }: LateProblem): string {
   return `${path.join('.')} ${message}`;
 }
 
-/** Those that are on a network, by resources of each class that knows them. */
+/** The addresses that are on a network, by resources of each class that knows them. */
 export function floatingAddresses(
   config: Pick<ClusterConfig, 'resources'>,
 ): readonly FloatingAddress[] {
   return allPrimitives(config).flatMap(floatingOf);
 }
 
-/** By address: the node that listens there, as the file says or else the cluster. */
+/** The owners by address: the node that listens there, as the file says or else the cluster. */
 function ownersOf({ nodes }: ClusterConfig, members: NodeAddresses): ReadonlyMap<string, string> {
   const listed = Object.entries(nodes).map(([node, { links = [] }]) => ({ node, links }));
   const known = members.map(({ node, addresses }) => ({

@@ -11,7 +11,7 @@ import { readConfig } from './read-config.ts';
 /** What `resource create` writes. Times as in the file, such as `40s`. */
 export interface NewResource {
   readonly name: string;
-  /** Or `@TEMPLATE`, from which it is made. */
+  /** The agent, or `@TEMPLATE`, from which it is made. */
   readonly agent: string;
   readonly parameters: Readonly<Record<string, string>>;
   readonly startTimeout?: string | undefined;

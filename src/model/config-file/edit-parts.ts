@@ -27,7 +27,7 @@ const textMaps: ReadonlySet<string> = new Set(['with', 'attributes', 'meta', 'se
 
 /** What becomes of a key of some part of the file. */
 export interface Setting {
-  /** As it is typed: `start.timeout`, `with.port`. */
+  /** The key as it is typed: `start.timeout`, `with.port`. */
   readonly key: string;
   readonly path: readonly string[];
   /** Undefined: it is taken away. */

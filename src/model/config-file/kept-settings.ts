@@ -7,9 +7,9 @@ import { isRecord } from './fields.ts';
 
 /** A setting that `apply` keeps if a command has made it and the file does not mention it (docs/dev/adr/0060). */
 export interface KeptSetting {
-  /** Its place in the file, as one word without commas. The history of the configuration stores it. */
+  /** The setting's place in the file, as one word without commas. The history of the configuration stores it. */
   readonly id: string;
-  /** In words, for people. */
+  /** The setting in words, for people. */
   readonly text: string;
   /** The command that ends it. */
   readonly end: string;
@@ -26,7 +26,7 @@ export interface Keys {
   readonly values: FilePart;
   /** Parts of the file without which it means nothing, such as its resource. */
   readonly needs: readonly (readonly string[])[];
-  /** Its values are whole parts, which remain the same setting when their keys change. */
+  /** The key's values are whole parts, which remain the same setting when their keys change. */
   readonly isWhole?: true;
 }
 

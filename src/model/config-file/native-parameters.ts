@@ -13,7 +13,7 @@ export const nativeParameters: Readonly<
   Record<
     'address' | 'check' | 'process',
     {
-      /** With an example of each. */
+      /** The required parameters, with an example of each. */
       readonly required: Readonly<Record<string, string>>;
       readonly known: readonly string[];
     }

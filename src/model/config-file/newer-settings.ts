@@ -45,7 +45,7 @@ export function newerSettings(
     }));
 }
 
-/** Of a key that is too new, the keys below it are not listed. */
+/** The keys below a key that is too new are not listed. */
 function needsAbove(level: number, text: string): readonly NewerValue[] {
   const file: unknown = parseDocument(text, { logLevel: 'silent', uniqueKeys: false }).toJS();
   const keys = keysAbove(level, configJsonSchema() as Schema, file, []);

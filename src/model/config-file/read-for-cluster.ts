@@ -14,11 +14,11 @@ export interface PresentCluster {
   readonly config?: ClusterConfig | undefined;
   /** The text of that; undefined: it was never written as a text. */
   readonly source?: string | undefined;
-  /** Its feature level; undefined: 1. */
+  /** The cluster's feature level; undefined: 1. */
   readonly level?: number | undefined;
   /** Number of its nodes; undefined: 1. */
   readonly size?: number;
-  /** Its members that are shared witnesses. */
+  /** The cluster's members that are shared witnesses. */
   readonly sharedWitnesses?: readonly NodeId[];
 }
 

@@ -103,7 +103,7 @@ function usualOptions(config: ClusterConfig): ClusterConfig['options'] {
 
 /** An option of the cluster as it is written. */
 export interface OptionValue {
-  /** Its path: `detect.min`. */
+  /** The option's path: `detect.min`. */
   readonly key: string;
   readonly value: string;
   readonly isDefault: boolean;

@@ -28,9 +28,9 @@ export interface Need {
   readonly resource: ResourceId;
   readonly kind: (typeof needKinds)[number];
   readonly what: string;
-  /** Of a port: resources and units whose hold on it is no obstacle. */
+  /** For a port: resources and units whose hold on it is no obstacle. */
   readonly sharedWith?: readonly string[];
-  /** Of an address: the parameters of these names. */
+  /** For an address: the parameters of these names. */
   readonly device?: string | undefined;
   readonly prefix?: string | undefined;
 }

@@ -15,7 +15,7 @@ export interface NodeFacts {
   readonly attributes: Readonly<Record<string, string>>;
   /** The ports that resources were seen to use, on any node. */
   readonly listening: readonly Listening[];
-  /** For rules with dates. */
+  /** The time for rules with dates. */
   readonly wallMs: number;
 }
 

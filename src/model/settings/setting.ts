@@ -7,9 +7,9 @@ import type { MemberAddress } from '../status.ts';
  * writer, the types of the configuration, completion and the tables of docs/configuration.md follow from the declaration.
  */
 export type Setting = SettingType & {
-  /** Its key in the file, where that differs from its name in the code. `detect.min` is `min` in the map `detect`. */
+  /** The setting's key in the file, where that differs from its name in the code. `detect.min` is `min` in the map `detect`. */
   readonly key?: string;
-  /** As it is written in the file. */
+  /** The default as it is written in the file. */
   readonly default?: unknown;
   /** The configuration contains the value only where it is not the default. */
   readonly omitted?: true;

@@ -178,7 +178,7 @@ async function neededOn(name: string, cluster: ClusterSide): Promise<ReturnType<
   );
 }
 
-/** Its own address on each path of the cluster: the one in whose network the others have theirs. */
+/** The new node's own address on each path of the cluster: the one in whose network the others have theirs. */
 function linksTo(
   host: string,
   facts: HostFacts,

@@ -7,7 +7,7 @@ import type { HostAddress, HostFacts } from './host-facts.ts';
 export interface WantedLink {
   /** `net0` … by default. */
   readonly link: string;
-  /** In the spelling of `networkOf`. */
+  /** The network in the spelling of `networkOf`. */
   readonly network: string;
 }
 
@@ -67,7 +67,10 @@ function noAddress(
   };
 }
 
-/** In the order in which the hosts list their addresses. A network in which two hosts have one address is inside each of them. */
+/**
+ * The networks, in the order in which the hosts list their addresses. A network in which two hosts have one address is
+ * inside each of them.
+ */
 function sharedNetworks(hosts: ReadonlyMap<string, HostFacts>): readonly WantedLink[] {
   const found = new Map<string, HostAddress[]>();
   for (const facts of hosts.values()) {

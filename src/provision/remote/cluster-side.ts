@@ -16,7 +16,7 @@ export interface ClusterSide {
   config(): Promise<ClusterConfig | undefined>;
   /** A token with which one node may join once. */
   token(): Promise<string>;
-  /** Its certificate and keys are worthless from then on. What the configuration says of it stays. */
+  /** The node's certificate and keys are worthless from then on. What the configuration says of it stays. */
   removeNode(node: string): Promise<void>;
   renameNode(from: string, to: string): Promise<void>;
 }

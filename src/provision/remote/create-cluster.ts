@@ -22,7 +22,10 @@ export interface CreateOptions {
   readonly config: {
     readonly text: string;
     readonly parsed: ClusterConfig;
-    /** It is from a file, and is applied when all nodes are members. Otherwise it is the initial configuration. */
+    /**
+     * The configuration is from a file, and is applied when all nodes are members. Otherwise it is the initial
+     * configuration.
+     */
     readonly isWritten: boolean;
     /** Ids of its settings that are from flags, and not from the file. */
     readonly byFlags: readonly string[];

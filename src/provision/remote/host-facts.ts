@@ -11,7 +11,7 @@ export interface HostFacts {
   /** The same twice: one host under two names. */
   readonly bootId: string;
   readonly distribution: { readonly id: string; readonly like: string; readonly version: string };
-  /** As Debian calls it: `amd64`. */
+  /** The architecture as Debian calls it: `amd64`. */
   readonly architecture: string;
   /** Version of systemd, if that booted it. */
   readonly systemd: number | undefined;

@@ -10,7 +10,7 @@ export interface PackageFile {
   readonly file: string;
   /** For a package: as dpkg names it. */
   readonly version: string;
-  /** As Debian names it. */
+  /** The architecture as Debian names it. */
   readonly architecture: string;
   readonly sha256: string;
 }

@@ -16,7 +16,7 @@ export interface ProbeQuestion {
   readonly programs?: readonly string[];
 }
 
-/** In front of a program among the missing things of a host. */
+/** The prefix in front of a program among the missing things of a host. */
 export const programPrefix = 'program:';
 
 /** What to look for on a host that is to run these resources of a configuration. */

@@ -13,7 +13,7 @@ export interface Reach {
   readonly port: number;
   /** Largest datagram that its device would send in one piece. */
   readonly mtu: number;
-  /** That of the other end. */
+  /** The MTU of the other end. */
   readonly peerMtu: number;
 }
 

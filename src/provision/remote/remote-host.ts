@@ -25,7 +25,7 @@ export class RemoteCommandError extends Error {
 /** A server on which one may do what root may. */
 export class RemoteHost {
   readonly host: string;
-  /** Its own name, without a domain. */
+  /** The host's own name, without a domain. */
   readonly hostname: string;
   readonly user: string;
   readonly #connection: SshConnection;

@@ -19,7 +19,7 @@ import { type Login, loginOf } from './ssh-login.ts';
 import { readSshSettings, type SshSettings, type SshTarget } from './ssh-settings.ts';
 
 export interface SshOptions {
-  /** In place of the user's, as `ssh -F`. */
+  /** A file in place of the user's, as `ssh -F`. */
   readonly configFile: string | undefined;
   /** Unknown hosts are accepted and remembered; a changed key is still refused. */
   readonly acceptNewHostKeys: boolean;
@@ -242,7 +242,7 @@ class HostKeyCheck {
     return this.#trouble;
   }
 
-  /** Those of the known keys first: a host has several, and shows one that it was asked for. */
+  /** The algorithms of the known keys first: a host has several, and shows one that it was asked for. */
   algorithms(): readonly string[] {
     const known = knownKeyTypes(this.#entries, this.#name);
     const first = keyTypes.filter((type) => known.includes(type));

@@ -16,7 +16,7 @@ export interface SegmentHead extends RecordLogIdentity {
   readonly number: number;
   /** Size of the records in the segment before it; 0 for the first one of a log. */
   readonly previousBytes: number;
-  /** After all earlier segments. */
+  /** The checkpoint after all earlier segments. */
   readonly checkpoint: Checkpoint;
 }
 
@@ -41,7 +41,7 @@ export interface KeptSegment {
 
 export interface FoundLog {
   readonly replay: RecordReplay;
-  /** In order, at least one. */
+  /** The segments in order, at least one. */
   readonly segments: readonly KeptSegment[];
   /** The content of the last segment. */
   readonly last: SegmentContent;

@@ -34,7 +34,7 @@ export class Segment {
     this.#records = records.length;
   }
 
-  /** Of all records. */
+  /** The size of all records. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -85,7 +85,7 @@ export interface SegmentContent {
   readonly mark: Buffer;
   /** The bodies of all complete records. */
   readonly records: readonly Buffer[];
-  /** Of all complete records. */
+  /** The size of all complete records. */
   readonly bytes: number;
 }
 
@@ -122,7 +122,7 @@ async function openToWrite(path: string): Promise<number> {
   return openFile(path, constants.O_WRONLY | constants.O_DSYNC);
 }
 
-/** By callbacks: each write of the service waits for this, and a `FileHandle` would take longer. */
+/** Writes by callbacks: each write of the service waits for this, and a `FileHandle` would take longer. */
 function writeAll(file: number, data: Buffer, position: number): Promise<void> {
   return new Promise((resolve, reject) => {
     const writeFrom = (at: number): void => {

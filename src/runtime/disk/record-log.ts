@@ -24,7 +24,7 @@ import type { SpareFiles } from './spare-files.ts';
 
 const RETRY_MS = 500;
 
-/** To be done in order: a write, or the removal of a snapshot's file. */
+/** Work to be done in order: a write, or the removal of a snapshot's file. */
 type Work =
   | { readonly kind: 'write'; readonly ticket: number; readonly write: RecordWrite }
   | { readonly kind: 'release'; readonly file: string };
@@ -46,7 +46,7 @@ export class RecordLog {
   #segments: KeptSegment[];
   /** The place of the last segment, as long as its writes have changed neither entries nor the snapshot. */
   #replaceable: SegmentPlace | undefined;
-  /** After the writes that are on disk. */
+  /** The checkpoint after the writes that are on disk. */
   #checkpoint: Checkpoint;
   #queue: Work[] = [];
   #isWorking = false;

@@ -10,7 +10,7 @@ import { Damage } from './record-log-contract.ts';
 import { syncDirectory } from './sync-directory.ts';
 
 const PREFIX = 'snapshot-';
-/** Of a file that is not complete. */
+/** The suffix of a file that is not complete. */
 const PARTIAL = '.partial';
 /** Length and checksum before each piece. */
 const HEAD_BYTES = 8;

@@ -3,7 +3,7 @@ import { type AgentElement, agentElement, children, isSet, summaryOf } from '../
 /** The metadata of a fence agent (`action=metadata`). */
 export interface FenceMetadata {
   readonly parameters: readonly FenceParameter[];
-  /** It cuts off storage, and only the node itself can have itself let in again. */
+  /** The agent cuts off storage, and only the node itself can have itself let in again. */
   readonly unfences: boolean;
 }
 

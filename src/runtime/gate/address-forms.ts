@@ -23,8 +23,8 @@ export interface Holding {
   /** One for each address, in order. */
   readonly commands: readonly string[];
   /**
-   * By network, as ip-route(8) names it: the route of ours without which floating addresses that are alone there would
-   * reach no neighbour.
+   * The routes by network, as ip-route(8) names it: the route of ours without which floating addresses that are alone there
+   * would reach no neighbour.
    */
   readonly routes: ReadonlyMap<string, string>;
 }

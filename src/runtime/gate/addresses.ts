@@ -32,7 +32,7 @@ export type AddressDone = (error: string | undefined) => void;
 interface Setting {
   readonly held: HeldAddress;
   readonly done: AddressDone;
-  /** It was tried before, by another `ip` process. */
+  /** The address was tried before, by another `ip` process. */
   readonly isRetry: boolean;
 }
 
@@ -59,7 +59,7 @@ export class Addresses {
   #renewed: readonly HeldAddress[] = [];
   /** The devices that this renewal went by. */
   #renewedFor: readonly Device[] = [];
-  /** As they were at the last look. */
+  /** The devices as they were at the last look. */
   #devices: readonly Device[] = [];
   #isAtWork = false;
   /** Addresses that were set here and not removed since. */

@@ -16,7 +16,7 @@ export interface Trace {
   readonly session: string;
 }
 
-/** In the environment of the operation's processes: its trace, without the session, and the way to its gate. */
+/** The variable in the environment of the operation's processes: its trace, without the session, and the way to its gate. */
 const traceVariable = 'HOLDFAST_OPERATION';
 const gateVariable = 'HOLDFAST_GATE';
 

@@ -7,9 +7,9 @@ export interface DeviceAddress {
   readonly isSecondary: boolean;
   /** IPv6: the kernel still checks that no other host has it. */
   readonly isTentative: boolean;
-  /** Until the kernel removes it; undefined: never. */
+  /** The time until the kernel removes it; undefined: never. */
   readonly lifetimeS: number | undefined;
-  /** Until it is deprecated; undefined: never. */
+  /** The time until it is deprecated; undefined: never. */
   readonly preferredS: number | undefined;
   readonly broadcast: string | undefined;
   readonly scope: string;
@@ -23,13 +23,13 @@ export interface Device {
   /** Alternative names (`altname` of ip(8)). */
   readonly otherNames: readonly string[];
   readonly isLoopback: boolean;
-  /** It is switched on. */
+  /** The device is switched on. */
   readonly isUp: boolean;
   readonly hasCarrier: boolean;
   readonly addresses: readonly DeviceAddress[];
 }
 
-/** As `ip -json address show` prints a device; the empty objects are addresses that were not asked for. */
+/** The form in which `ip -json address show` prints a device; the empty objects are addresses that were not asked for. */
 interface Printed {
   readonly ifname?: string;
   readonly altnames?: readonly string[];

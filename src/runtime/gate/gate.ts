@@ -90,7 +90,7 @@ export interface Cell {
 
 /** Exit code of a command that was not let in. */
 export const gateShutCode = 97;
-/** Its output then, because an agent might use the same code. */
+/** The launcher's output then, because an agent might use the same code. */
 export const gateShutText = 'holdfast: the gate is shut';
 
 /**

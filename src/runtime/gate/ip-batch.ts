@@ -37,7 +37,7 @@ const controlCharacters = /\p{Cc}/gu;
 export class IpBatch {
   readonly #command: readonly string[];
   #session: IpSession | undefined;
-  /** For the next process: commands keep their order, so the one before has to end first. */
+  /** The commands for the next process: commands keep their order, so the one before has to end first. */
   #waiting: ((session: IpSession) => void)[] = [];
   #isClosed = false;
 

@@ -9,7 +9,7 @@ export interface ProcessStat {
   readonly state: string;
   readonly parent: number;
   readonly session: number;
-  /** In clock ticks since boot: with the pid it names one process for ever. */
+  /** The start in clock ticks since boot: with the pid it names one process for ever. */
   readonly startTime: number;
 }
 

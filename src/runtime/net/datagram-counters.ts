@@ -21,7 +21,7 @@ export interface DatagramCounters {
   dropWrongLink: number;
   /** No member has the sender's number, or it is this node's own. */
   dropUnknownSender: number;
-  /** From an earlier run of the sender. */
+  /** Datagrams from an earlier run of the sender. */
   dropOldRun: number;
   /** Seen before, or too far behind. */
   dropReplayed: number;

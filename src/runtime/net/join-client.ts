@@ -9,7 +9,7 @@ export type JoinProblem =
   | 'unreachable'
   /** The host that answers is not a member of the cluster that the token is for. */
   | 'wrong-authority'
-  /** It closed the connection or sent something else before its reply. */
+  /** The node closed the connection or sent something else before its reply. */
   | 'no-reply';
 
 /** A member could not be asked. */

@@ -11,13 +11,13 @@ const queuedBytesMax = 1 << 20;
 export type ChannelEnd =
   /** The other process ended, or closed the channel. */
   | 'closed'
-  /** It does not read: more than 1 MiB waits for it. */
+  /** The other end does not read: more than 1 MiB waits for it. */
   | 'stuck'
   /** The received bytes were not a message: another version, or a bug. */
   | 'malformed';
 
 export interface ChannelCallbacks<In> {
-  /** In the order in which they were sent. The two processes are one program and trust each other's types. */
+  /** Messages come in the order in which they were sent. The two processes are one program and trust each other's types. */
   readonly onMessage: (message: In) => void;
   /** Called once, unless `close` was called here. */
   readonly onClose: (end: ChannelEnd) => void;

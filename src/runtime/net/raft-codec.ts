@@ -150,7 +150,7 @@ function readMessage(reader: ByteReader): RaftMessage | undefined {
   }
 }
 
-/** So that the memory need not grow while the message is written. */
+/** The size is computed so that the memory need not grow while the message is written. */
 function sizeOf({ entries }: AppendMessage): number {
   let bytes = BYTES;
   for (const entry of entries) {

@@ -24,7 +24,7 @@ export interface ConnectionCallbacks {
 export class StreamConnection {
   readonly peer: NodeId;
   readonly link: LinkId;
-  /** Of the certificate at the other end. */
+  /** The fingerprint of the certificate at the other end. */
   readonly fingerprint: string;
   readonly #socket: TLSSocket;
   readonly #limits: StreamLimits;
@@ -92,7 +92,7 @@ export class StreamConnection {
     this.#socket.end();
   }
 
-  /** To be called about once a second: pings a quiet connection, cuts a silent one. */
+  /** Call it about once a second: pings a quiet connection, cuts a silent one. */
   check(nowMs: number): void {
     const quietMs = nowMs - this.#heardAtMs;
     if (quietMs > this.#limits.silenceMaxMs) {

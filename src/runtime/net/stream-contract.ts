@@ -18,7 +18,7 @@ export interface StreamMember {
    * the same name must not be reached with its old one. Absent: each that the authority signed.
    */
   readonly fingerprints?: readonly string[];
-  /** In the order in which links are preferred. */
+  /** The addresses, in the order in which links are preferred. */
   readonly addresses: readonly StreamLink[];
 }
 
@@ -27,23 +27,23 @@ export type StreamRefusal = (typeof streamRefusals)[number];
 
 export const streamRefusals = [
   'no-certificate',
-  /** Not signed by this cluster's authority, or not for this use. */
+  /** The certificate is not signed by this cluster's authority, or not for this use. */
   'foreign-authority',
   'certificate-expired',
-  /** Its validity begins in the future: a clock is wrong. */
+  /** The certificate's validity begins in the future: a clock is wrong. */
   'certificate-not-yet-valid',
-  /** It names no node. */
+  /** The certificate names no node. */
   'no-identity',
   'other-cluster',
-  /** It names a node that is no member (any more). */
+  /** The certificate names a node that is no member (any more). */
   'not-a-member',
-  /** It names a member that has got another certificate since. */
+  /** The certificate names a member that has got another certificate since. */
   'certificate-replaced',
-  /** It names this node itself: a copy of this machine, or a wrong address. */
+  /** The certificate names this node itself: a copy of this machine, or a wrong address. */
   'own-identity',
-  /** It names another member than the one that was called. */
+  /** The certificate names another member than the one that was called. */
   'wrong-peer',
-  /** It speaks another protocol, or another version. */
+  /** The peer speaks another protocol, or another version. */
   'wrong-protocol',
 ] as const;
 
@@ -84,7 +84,7 @@ export interface StreamCounters {
   accepted: number;
   messagesSent: number;
   messagesReceived: number;
-  /** To a peer without a stream, or too large. */
+  /** Messages to a peer without a stream, or too large. */
   messagesDropped: number;
   joinRequests: number;
   handshakeFailed: number;
@@ -98,12 +98,12 @@ export interface StreamCounters {
 export interface StreamLimits {
   /** TCP and TLS together. */
   readonly dialMs: number;
-  /** For the TLS handshake of who calls. */
+  /** The time for the TLS handshake of who calls. */
   readonly handshakeMs: number;
   /** Between two attempts: doubles from the first to the second, each shortened by chance by up to a half. */
   readonly retryMinMs: number;
   readonly retryMaxMs: number;
-  /** After the peer refused this node: nothing will change soon. */
+  /** The pause after the peer refused this node: nothing will change soon. */
   readonly refusedRetryMs: number;
   /** How long the node with the greater name leaves the first attempt to the other. */
   readonly yieldMs: number;
@@ -161,7 +161,7 @@ export interface StreamCallbacks {
 export interface StreamsSettings extends StreamCallbacks {
   readonly self: NodeId;
   readonly clusterUuid: string;
-  /** For ALPN: both ends must have the same. By default that of agents. */
+  /** The protocol for ALPN: both ends must have the same. By default that of agents. */
   readonly protocol?: string;
   /** The certificates of coordination processes count too. Never on the port of agents. */
   readonly isForCoordination?: boolean;

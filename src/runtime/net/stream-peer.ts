@@ -20,7 +20,7 @@ export interface StreamPeerCallbacks {
 /** The state of one link to a peer, in the order in which links are preferred. */
 interface LinkCandidate {
   readonly link: LinkId;
-  /** From the heart; undefined: no report yet. */
+  /** The state from the heart; undefined: no report yet. */
   readonly up: boolean | undefined;
   readonly rttMs: number | undefined;
 }

@@ -27,7 +27,7 @@ import { StreamPlaces } from './stream-places.ts';
 const checkMs = 1000;
 /** Other nodes learn of new addresses a moment later: for this time they may call the former ones. */
 const formerLinksMs = 5000;
-/** For what waits to be sent when this node ends. */
+/** The time for what waits to be sent when this node ends. */
 const farewellMs = 500;
 
 /** A connection whose peer is not known yet, while its fate is open. */
@@ -45,14 +45,14 @@ export class Streams {
   readonly #counters = noStreams();
   readonly #places: StreamPlaces;
   #listeners: readonly StreamListener[];
-  /** Of former addresses. */
+  /** The listeners of former addresses. */
   readonly #former = new Map<StreamListener, NodeJS.Timeout>();
   readonly #peers = new Map<NodeId, StreamPeer>();
   /** Sockets of which nothing is proven yet. */
   readonly #strangers = new Set<TLSSocket>();
   #members: ReadonlyMap<NodeId, StreamMember> = new Map();
   #credentials: NodeCredentials;
-  /** For all calls, because it takes time and memory to create. */
+  /** One context for all calls, because it takes time and memory to create. */
   #callContext: SecureContext | undefined;
   #timer: NodeJS.Timeout | undefined;
   #checkedAtMs = 0;

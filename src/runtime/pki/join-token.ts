@@ -21,9 +21,9 @@ export interface JoinAddress {
 }
 
 export type JoinTokenProblem =
-  /** It does not begin like a token. */
+  /** The text does not begin like a token. */
   | 'not-a-token'
-  /** It begins like the token of another version. */
+  /** The text begins like the token of another version. */
   | 'other-version'
   /** A character is wrong or missing: the checksum does not fit. */
   | 'mistyped'

@@ -13,7 +13,7 @@ export interface Listener {
 
 /** The listening sockets of this host. The kernel is asked for these only, so connections cost nothing. */
 export class HostListeners {
-  /** By inode. */
+  /** The listeners by inode. */
   #known: ReadonlyMap<string, Listener> = new Map();
 
   /** Undefined: ss(8) does not work. */

@@ -43,7 +43,7 @@ export interface AddressAgentOptions {
   readonly onRestored: (instance: InstanceId, detail: string) => void;
   /** Something about it is worth a look: a monitor reports what. */
   readonly onDoubt?: (instance: InstanceId, detail: string) => void;
-  /** It could not start because this host lacked a network, which is there now. */
+  /** The address could not start because this host lacked a network, which is there now. */
   readonly onPossible?: (instance: InstanceId, detail: string) => void;
   /** This host has gained or lost a connection that floating addresses need. */
   readonly onConnections?: (facts: ConnectionFacts) => void;
@@ -413,7 +413,7 @@ function isInstalled(program: string): boolean {
   return directories.some((directory) => existsSync(join(directory, program)));
 }
 
-/** As the kernel prints them. */
+/** The addresses as the kernel prints them. */
 function addressesOf(parameters: Readonly<Record<string, string>>): readonly string[] | string {
   const list = readAddressList(parameters.ip ?? '');
   if (typeof list === 'string') return list;

@@ -48,7 +48,7 @@ export function readAddressParameters(
   return { held, announceMs };
 }
 
-/** At most once a second: more often has no use. */
+/** The interval is at most once a second: more often has no use. */
 export function readAnnounce(text: string | undefined): number | undefined | string {
   if (text === undefined) return undefined;
   const ms = parseDuration(text);
@@ -119,7 +119,10 @@ export function readAddress(
   return { address: normalize(address), prefix };
 }
 
-/** Also another name of a device (`altname`, up to 127 characters), and the label of an address (`eth0:1`). */
+/**
+ * The pattern allows also another name of a device (`altname`, up to 127 characters), and the label of an address
+ * (`eth0:1`).
+ */
 const devicePattern = /^[^\s/;]{1,127}$/;
 
 function readPrefix(text: string, bits: number): number | undefined {
@@ -137,7 +140,7 @@ function isHostAddress(address: string): boolean {
 interface Network {
   readonly device: string;
   readonly prefix: number;
-  /** As `networkOf` spells it. */
+  /** The name as `networkOf` spells it. */
   readonly name: string;
 }
 

@@ -15,7 +15,7 @@ export interface AddressWatchOptions {
   readonly announcements: Announcements;
   /** The program ip(8) with its first arguments. */
   readonly ip: readonly string[];
-  /** It was removed and cannot be set again. */
+  /** The address was removed and cannot be set again. */
   readonly onGone: (held: HeldAddress, detail: string) => void;
   readonly onRestored: (instance: InstanceId, detail: string) => void;
   /** Something about it is worth a look: a monitor reports what. */

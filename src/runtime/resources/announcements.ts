@@ -46,7 +46,7 @@ export interface AnnouncementsOptions {
 export class Announcements {
   readonly #options: AnnouncementsOptions;
   readonly #nowhere: number = openSync('/dev/null', 'w');
-  /** By instance and address: those of one moment, which are announced together and again together. */
+  /** The addresses by instance and address: those of one moment, which are announced together and again together. */
   readonly #together = new Map<string, readonly HeldAddress[]>();
   readonly #troubles = new Map<string, string>();
   /** Since when an address cannot be announced; without those that can. */

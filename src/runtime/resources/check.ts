@@ -19,7 +19,7 @@ export interface CheckOptions {
   readonly gate: Gate;
   readonly launcher: Launcher;
   readonly outputDirectory: string;
-  /** In memory, cleared at boot: the verdicts of the checks that are on. */
+  /** A directory in memory, cleared at boot: the verdicts of the checks that are on. */
   readonly stateDirectory: string;
   readonly places?: AgentPlaces;
   /** Called after each run of a check with the parameter `attribute`. */

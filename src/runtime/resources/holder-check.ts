@@ -21,7 +21,7 @@ interface Neighbour {
   readonly state?: readonly string[];
 }
 
-/** Of a neighbour that has answered; one that an administrator wrote down (`PERMANENT`) has not. */
+/** The states of a neighbour that has answered; one that an administrator wrote down (`PERMANENT`) has not. */
 const answeredStates: readonly string[] = ['REACHABLE', 'STALE', 'DELAY', 'PROBE'];
 
 /** Hardware addresses of the hosts that answer, by address. */

@@ -6,7 +6,7 @@ export type KernelEvent =
       readonly kind: 'address-gone';
       readonly device: string;
       readonly address: string;
-      /** It is on the device with no other prefix length either. */
+      /** The address is on the device with no other prefix length either. */
       readonly isCertain: boolean;
     }
   /** The device did not have it before. */
@@ -123,7 +123,7 @@ export class KernelEvents {
   }
 }
 
-/** As `ip -o monitor` prints an address. */
+/** The form in which `ip -o monitor` prints an address. */
 const addressPattern =
   /^(?<deleted>Deleted )?\d+: (?<device>\S+)\s+inet6? (?<address>[^\s/]+)(?: peer [^\s/]+)?\/(?<prefix>\d+)/;
 

@@ -16,8 +16,8 @@ export type LifeEvent =
   /** All its processes have ended. */
   | { readonly kind: 'exited'; readonly instance: InstanceId; readonly detail: string }
   /**
-   * Its main process has ended and others remain. This is a certain failure if all of them were started by that process
-   * and none has taken its place. Otherwise a monitor decides.
+   * The instance's main process has ended and others remain. This is a certain failure if all of them were started by that
+   * process and none has taken its place. Otherwise a monitor decides.
    */
   | {
       readonly kind: 'main-exited';

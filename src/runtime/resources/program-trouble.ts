@@ -9,7 +9,7 @@ const firstLineBytes = 256;
 
 /** Where a program is looked for. */
 export interface ProgramSearch {
-  /** As the variable `PATH`. */
+  /** The directories, as in the variable `PATH`. */
   readonly path: string | undefined;
   /** The working directory. */
   readonly directory?: string | undefined;

@@ -14,7 +14,7 @@ const LOOK_MS = 250;
 /** Asks one target again and again. */
 interface Probe {
   readonly silentMs: number;
-  /** On the monotonic clock; at first the time of its start. */
+  /** The time on the monotonic clock; at first the time of its start. */
   readonly answeredAt: number;
   readonly hasAnswered: boolean;
   /** This host cannot send pings, which shows nothing about its network. */

@@ -35,7 +35,7 @@ export type ResourceEvent =
   | { readonly kind: 'address-restored'; readonly instance: InstanceId; readonly detail: string }
   /** Another host seems to have the address too, or no longer: a monitor must check it. */
   | { readonly kind: 'address-doubt'; readonly instance: InstanceId; readonly detail: string }
-  /** It could not start because this host lacked a network, which is there now. */
+  /** The address could not start because this host lacked a network, which is there now. */
   | { readonly kind: 'address-possible'; readonly instance: InstanceId; readonly detail: string }
   /** This host has gained or lost a connection that floating addresses need. */
   | { readonly kind: 'connections'; readonly facts: ConnectionFacts }
@@ -256,8 +256,8 @@ export class Resources {
   }
 
   /**
-   * To be called when the gates of an incarnation have opened, and when the configuration changes after that, with all
-   * units that the configuration knows.
+   * Call it when the gates of an incarnation have opened, and when the configuration changes after that, with all units that
+   * the configuration knows.
    */
   async prepareUnits(units: readonly GatedUnit[]): Promise<void> {
     await this.#systemd.prepare(units);
@@ -386,7 +386,7 @@ export class Resources {
   }
 }
 
-/** Also with something to complain of. */
+/** The codes of an instance that works, also with something to complain of. */
 const working: readonly number[] = [ocf.ok, ocf.promoted, ocf.degraded, ocf.degradedPromoted];
 
 const outOfReach =

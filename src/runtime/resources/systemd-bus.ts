@@ -25,13 +25,13 @@ export const ownUnit = 'holdfast.service';
 export type JobResult = string;
 
 export interface UnitState {
-  /** Its real name, whatever alias was asked for. */
+  /** The unit's real name, whatever alias was asked for. */
   readonly id: string;
   /** Units that are part of it (`PartOf=`): systemd stops them with it. */
   readonly parts: readonly string[];
   /** Timers, sockets and paths that start it. */
   readonly triggers: readonly string[];
-  /** It counts as active when its command has ended (`RemainAfterExit=`). */
+  /** The unit counts as active when its command has ended (`RemainAfterExit=`). */
   readonly remains: boolean;
   /** `loaded`, `not-found`, `masked`, `error`… */
   readonly loadState: string;

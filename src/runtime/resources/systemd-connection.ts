@@ -16,7 +16,7 @@ export const propertiesInterface = 'org.freedesktop.DBus.Properties';
 
 /** How long an answer is waited for, and asked for again. */
 export interface Patience {
-  /** On the clock of `performance.now()`. */
+  /** The time on the clock of `performance.now()`. */
   readonly untilMs: number;
   readonly signal?: AbortSignal | undefined;
 }

@@ -21,7 +21,7 @@ export interface SystemdOptions {
   readonly onExited: (instance: InstanceId, detail: string) => void;
   /** A unit of the configuration runs, and this node has not started it. */
   readonly onAppeared: (unit: string) => void;
-  /** In memory, cleared at boot: for the permits of units. */
+  /** A directory in memory, cleared at boot: for the permits of units. */
   readonly permitDirectory: string;
   readonly places?: AgentPlaces;
   /** Ways to systemd, the best first. */

@@ -18,7 +18,7 @@ const pollMs = 20;
 export class UnitGroups {
   /** Where the second version of control groups is mounted. */
   readonly #mount: string | undefined;
-  /** Those in which something ran when systemd was asked last, by unit. */
+  /** The control groups in which something ran when systemd was asked last, by unit. */
   readonly #known = new Map<string, string>();
 
   constructor(mount: string | undefined = findUnifiedMount()) {

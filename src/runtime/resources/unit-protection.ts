@@ -22,7 +22,7 @@ export interface UnitProtectionOptions {
 
 const answerMs = 20_000;
 const retryMs = 1_000;
-/** As long as systemctl(1) waits: generators may take 90 s, and systemd as long again. */
+/** The time is as long as systemctl(1) waits: generators may take 90 s, and systemd as long again. */
 const reloadMs = 180_000;
 
 /**

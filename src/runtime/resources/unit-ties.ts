@@ -139,7 +139,7 @@ export class UnitTies {
   }
 }
 
-/** With the mark by which the heart finds processes that leave the unit's control group. */
+/** The lines with the mark by which the heart finds processes that leave the unit's control group. */
 function serviceLines(
   gate: GateNumber | undefined,
   others: readonly string[] = [],

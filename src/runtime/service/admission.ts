@@ -40,7 +40,7 @@ const BARRED_MS = 1000;
 
 /** A connection that has a place. */
 export class Guest implements Holder {
-  /** Its IP address, or `THIS_HOST`. */
+  /** The client's IP address, or `THIS_HOST`. */
   readonly client: string;
   readonly socket: Socket;
   /** The user of a program on this host, once that was looked up. */

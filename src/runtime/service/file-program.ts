@@ -13,7 +13,7 @@ const LOOK_EVERY_MS = 1000;
 
 /** A service whose settings the agent writes into a file. It runs for as long as the file exists. */
 export interface FileProgram<File extends object> {
-  /** For messages: `coordination`. */
+  /** The name for messages: `coordination`. */
   readonly name: string;
   /** A text is the reason why this is impossible. */
   readonly read: (text: string) => File | string;
@@ -21,9 +21,9 @@ export interface FileProgram<File extends object> {
 }
 
 export interface Around {
-  /** Its start is over. `status`: for `systemctl status`; a later call replaces it. */
+  /** The service's start is over. `status`: for `systemctl status`; a later call replaces it. */
   readonly onReady: (status?: string) => void;
-  /** It cannot work any more: the process ends with this code. */
+  /** The service cannot work any more: the process ends with this code. */
   readonly onBroken: (exitCode: number) => void;
 }
 

@@ -7,7 +7,7 @@ import { journal } from '../journal.ts';
 export type MakeServer = () => Server;
 
 export interface Service {
-  /** For messages. */
+  /** The name for messages. */
   readonly name: string;
   readonly port: number;
   readonly make: MakeServer;
@@ -30,7 +30,7 @@ export function hostAddresses(): readonly HostAddress[] {
 export class Listeners {
   readonly #listeners = new Map<string, Listener>();
 
-  /** To be called again from time to time, and when the settings change. */
+  /** Call it again from time to time, and when the settings change. */
   follow(listen: readonly string[], services: readonly Service[]): void {
     const present = hostAddresses();
     const wanted = new Map<string, { readonly host: string; readonly service: Service }>(

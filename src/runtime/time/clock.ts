@@ -30,7 +30,7 @@ export class Clock {
   #offsetMs = 0;
   /** Wall clock minus monotonic clock at the last check. */
   #wallOffsetMs = 0;
-  /** By the monotonic clock. */
+  /** The time by the monotonic clock. */
   #checkedAtMs: number;
 
   constructor(sources: TimeSources = systemSources) {

@@ -5,7 +5,7 @@ import type { TicketStatus } from '../../model/status.ts';
 import type { Section, SectionEntry } from '../section.ts';
 import { type SectionWrite, type WriteAround, writeRequest } from '../section-request.ts';
 
-/** By name: all that were ever granted or revoked. */
+/** The tickets by name: all that were ever granted or revoked. */
 type Tickets = Map<string, TicketStatus>;
 
 /** The log entry that grants a ticket to this cluster, or takes it back. */
@@ -42,7 +42,7 @@ export const tickets: Section<Tickets, SetTicket, readonly [string, TicketStatus
   },
 };
 
-/** Only a ticket that a rule names, or that was set before: a mistyped one would silently do nothing. */
+/** Sets only a ticket that a rule names, or that was set before: a mistyped one would silently do nothing. */
 function set(
   state: Tickets,
   { ticket, state: wanted }: { readonly ticket: string; readonly state: (typeof states)[number] },

@@ -158,7 +158,7 @@ export default class ClusterUpgrade extends ClusterCommand {
   }
 }
 
-/** As dpkg names it, where it does. */
+/** The version as dpkg names it, where it does. */
 function nameOf({ version, debian }: PackageFile): string {
   return debian ?? version;
 }
@@ -175,7 +175,7 @@ function batchSize(pauseAfter: string | undefined, nodes: readonly string[]): nu
 
 /** Notices nodes that lose their lease while something else is being done. */
 export class LeaseLosses {
-  /** Of the nodes that were members when last seen. */
+  /** The incarnations of the nodes that were members when last seen. */
   readonly #incarnations = new Map<string, number>();
   readonly #lost = new Set<string>();
   readonly #report: (node: string) => void;
@@ -188,7 +188,7 @@ export class LeaseLosses {
     }
   }
 
-  /** To be called with every status on the way: a node that lost its lease joins again with another incarnation. */
+  /** Call it with every status on the way: a node that lost its lease joins again with another incarnation. */
   look({ facts }: StatusReport): void {
     for (const { node, incarnation, presence } of facts.members) {
       const before = this.#incarnations.get(node);

@@ -12,7 +12,7 @@ export interface Considered extends JudgeInput {
   readonly situation: Situation;
   readonly answer: Answer;
   readonly ties: Ties;
-  /** By instance. */
+  /** The verdicts by instance. */
   readonly verdicts: readonly Verdict[];
 }
 

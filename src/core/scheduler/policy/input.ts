@@ -94,7 +94,7 @@ export interface ResourceInput {
   readonly kind: 'primitive' | 'group' | 'clone' | 'bundle';
   readonly agent: AgentInput;
   readonly meta: MetaInput;
-  /** For settings that neither the resource nor its parents have. */
+  /** The values for settings that neither the resource nor its parents have. */
   readonly defaults: MetaInput;
   readonly parameters: Readonly<Record<string, string>>;
   readonly operations: readonly OperationInput[];
@@ -249,9 +249,9 @@ export interface InstanceInput {
   readonly migratesTo?: string | undefined;
   /** The operation that failed last; a monitor is identified by its interval. */
   readonly failed?: FailedInput | undefined;
-  /** It must be stopped, whatever the configuration says about failures. */
+  /** The instance must be stopped, whatever the configuration says about failures. */
   readonly mustStop?: boolean;
-  /** Its parameters have changed, and a reload is enough to apply them. */
+  /** The instance's parameters have changed, and a reload is enough to apply them. */
   readonly mustReload?: boolean;
   /** Seconds since 1970 at which a shutdown locked it to this node. */
   readonly lockedAtS?: number;

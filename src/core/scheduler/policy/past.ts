@@ -20,7 +20,7 @@ export interface PastInput {
   readonly changes: readonly ('reload' | 'restart')[];
   /** A probe found it running, although the cluster had not started it. */
   readonly wasUnexpected: boolean;
-  /** Its failure count on this node is out of date, and this transition clears it. */
+  /** The instance's failure count on this node is out of date, and this transition clears it. */
   readonly clearsFailures: boolean;
 }
 
@@ -51,9 +51,9 @@ export interface Failure extends Outcome {
   readonly cause: 'node' | 'no-agent' | 'parameters' | 'no-connection' | undefined;
   /** The failure is that it was found stopped, which is none for an unmanaged resource. */
   readonly wasFoundStopped: boolean;
-  /** It cannot be stopped on this node, except by fencing. */
+  /** The instance cannot be stopped on this node, except by fencing. */
   readonly isStuck: boolean;
-  /** It does not run after this failure. */
+  /** The instance does not run after this failure. */
   readonly leavesStopped: boolean;
   readonly migration: Migration | undefined;
   /** The effect of the operation if `on-fail` ignores the failure. */
@@ -71,11 +71,11 @@ export interface Effect {
 
 /** What a live migration has left behind, seen from one of its two nodes. */
 export type Migration =
-  /** It has left this node, and must still be stopped here. */
+  /** The instance has left this node, and must still be stopped here. */
   | { readonly kind: 'dangling' }
-  /** It may run on the other node as well. */
+  /** The instance may run on the other node as well. */
   | { readonly kind: 'also-there'; readonly node: string | undefined }
-  /** It has failed to arrive; `target` is undefined if that node has a newer state. */
+  /** The instance has failed to arrive; `target` is undefined if that node has a newer state. */
   | { readonly kind: 'not-arrived'; readonly target: string | undefined }
   | {
       readonly kind: 'under-way';

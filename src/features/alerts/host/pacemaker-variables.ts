@@ -9,7 +9,7 @@ const PACEMAKER_VERSION = '2.1.6';
 const statuses = { done: '0', timedOut: '2', failed: '4' } as const;
 /** OCF: it does not run. */
 const NOT_RUNNING = '7';
-/** Of a recurring monitor; 0 would be a probe. The exact one is unknown. */
+/** The interval of a recurring monitor; 0 would be a probe. The exact one is unknown. */
 const MONITOR_INTERVAL_MS = '10000';
 
 /** The environment in which Pacemaker runs its alert agents, made from an event of ours. */

@@ -17,7 +17,7 @@ import {
 } from '../model.ts';
 
 export interface AlertStates {
-  /** By name; one for each configured alert, except those of the first configuration. */
+  /** The statuses by name; one for each configured alert, except those of the first configuration. */
   statuses: readonly AlertStatus[];
 }
 

@@ -23,7 +23,7 @@ export default class TreeWatch extends TreeCommand {
     recursive: switchFlag('report changes of all nodes below it as well, each with its path'),
   };
 
-  /** To continue after a lost connection. */
+  /** The nodes that were seen, to continue after a lost connection. */
   readonly #seen: SeenNodes = new Map();
 
   async run(): Promise<void> {

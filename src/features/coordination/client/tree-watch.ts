@@ -7,7 +7,7 @@ export interface TreeChange {
   /** `present` and `missing`: how the node is at the beginning. */
   readonly kind: 'present' | 'missing' | 'created' | 'changed' | 'deleted' | 'children';
   readonly data: Buffer | undefined;
-  /** Of the data; undefined: there is no node. */
+  /** The version of the data; undefined: there is no node. */
   readonly version: number | undefined;
 }
 

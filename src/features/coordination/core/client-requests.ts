@@ -107,7 +107,7 @@ export class ClientRequests {
     if (client.stage === 'open' && client.queue.length === 1) this.#advance(client, now);
   }
 
-  /** Its session stands: what it sent behind its connect request can begin. */
+  /** The client's session stands: what it sent behind its connect request can begin. */
   opened(client: Client, now: Instant): void {
     this.#beginQueue(client);
     this.#advance(client, now);

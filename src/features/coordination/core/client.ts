@@ -16,16 +16,16 @@ export interface ClientRequest {
   stage: 'waiting' | 'logged' | 'asked' | 'fresh';
   /** The whole frame; empty once it is logged. */
   frame: Buffer;
-  /** It is not done, and this error is its answer: it was too large, or needs a leader. */
+  /** The request is not done, and this error is its answer: it was too large, or needs a leader. */
   readonly refusal: number | undefined;
   /** The record of its answer, where the log does not give it. */
   record?: WireWriter | undefined;
 }
 
 export type ClientStage =
-  /** Its connect request has not come yet. */
+  /** The client's connect request has not come yet. */
   | 'new'
-  /** Its session is on the way through the log. */
+  /** The client's session is on the way through the log. */
   | 'connecting'
   | 'open'
   /** No request counts any more: it is closed once the last answer is written. */
@@ -45,17 +45,17 @@ export class Client {
   /** What it has proved so far. Once it has a session, the session has them as well. */
   identities: readonly Identity[];
   stage: ClientStage = 'new';
-  /** It came while there was no leader: it can only read, and is closed once there is one. */
+  /** The client came while there was no leader: it can only read, and is closed once there is one. */
   isReader = false;
-  /** From its connect request. */
+  /** The client's connect request. */
   asked: ConnectRequest | undefined;
-  /** Its watches; undefined until it is open. */
+  /** The client's watches; undefined until it is open. */
   tree: TreeClient | undefined;
   session = 0;
   /** The one of this connection: the session has another one once it is at another connection. */
   attachment = 0;
   heardAt: Instant;
-  /** In the order in which they came. */
+  /** The requests, in the order in which they came. */
   readonly queue: ClientRequest[] = [];
   /** Number of requests in the queue before which no later write may begin. */
   barriers = 0;
@@ -83,7 +83,7 @@ export class Client {
     this.heardAt = now;
   }
 
-  /** Its oldest request ends its session. */
+  /** The client's oldest request ends its session. */
   get isLeaving(): boolean {
     const [request] = this.queue;
     return request?.operation === op.closeSession && request.stage === 'logged';

@@ -28,7 +28,7 @@ export class Clients {
   readonly #requests: ClientRequests;
   readonly #byConnection = new Map<number, Client>();
   readonly #byAttachment = new Map<number, Client>();
-  /** Those that have something to send, or are to be closed. */
+  /** The clients that have something to send, or are to be closed. */
   #touched: Client[] = [];
   readonly #reader = new WireReader();
   #tree: ReplicatedTree;

@@ -107,13 +107,13 @@ export type CoordinationInput =
 
 /** What happens to a client, for the journal. */
 export type ClientNote =
-  /** Its first frame is no connect request. */
+  /** The client's first frame is no connect request. */
   | 'other-protocol'
   | 'sessions-full'
-  /** It asks for SASL, which is not configured. */
+  /** The client asks for SASL, which is not configured. */
   | 'sasl-off'
   | 'sasl-failed'
-  /** It has seen changes that a majority of the servers does not know. */
+  /** The client has seen changes that a majority of the servers does not know. */
   | 'ahead';
 
 export type CoordinationNote =
@@ -147,7 +147,7 @@ export type CoordinationEffect =
   | { readonly kind: 'send'; readonly to: NodeId; readonly message: PeerMessage }
   /** Whole frames with their lengths. */
   | { readonly kind: 'answer'; readonly connection: number; readonly bytes: Buffer }
-  /** After all answers were sent. No input of this connection is expected any more. */
+  /** Closes a connection after all answers were sent. No input of this connection is expected any more. */
   | { readonly kind: 'close'; readonly connection: number }
   /** Stop reading from this client, or continue: too many of its requests wait. */
   | { readonly kind: 'intake'; readonly connection: number; readonly isOpen: boolean }

@@ -11,7 +11,7 @@ const responseMax = 4095;
 /** The parts of an exchange that both sides put into their hashes. */
 export interface DigestExchange {
   readonly nonce: string;
-  /** That of the client. */
+  /** The nonce of the client. */
   readonly cnonce: string;
   readonly uri: string;
   readonly authzid?: string | undefined;

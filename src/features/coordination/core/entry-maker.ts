@@ -3,7 +3,7 @@ import { entryOf } from '../tree/entry.ts';
 
 /** An entry with more groups would make a slow follower wait too long for its first byte. */
 const entryBytesMax = 8 << 20;
-/** After a refusal, which lasts as long as a transfer of the leadership. */
+/** The pause after a refusal, which lasts as long as a transfer of the leadership. */
 const retryMs = 20;
 
 /** Entries under way at the same time. */

@@ -44,7 +44,7 @@ export class FreshReads {
     this.#asked = [];
   }
 
-  /** Those that have seen enough, now that everything up to `applied` is in the tree. */
+  /** The reads that have seen enough, now that everything up to `applied` is in the tree. */
   takeFresh(applied: number): readonly FreshRead[] {
     if (this.#index === undefined || applied < this.#index) return [];
     const reads = this.#asked;

@@ -52,7 +52,7 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
   /** The members of the group may have to change. */
   #isMemberChangeDue = false;
   #endBy: Instant | undefined;
-  /** It ends, and another server is about to lead. */
+  /** This server ends, and another server is about to lead. */
   #isHandingOver = false;
   #effects: CoordinationEffect[] = [];
   #now: Instant;
@@ -111,7 +111,7 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
     return effects;
   }
 
-  /** For people and monitoring. */
+  /** A report for people and monitoring. */
   report(now: Instant): ServerReport {
     const outstanding = this.#batches.outstanding;
     const report = serverReport(this.#self, this.#state, this.#clients, outstanding, now);
@@ -126,7 +126,7 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
     return isSettled && configurationIndex <= commit ? configuration : undefined;
   }
 
-  /** For tests and backups. */
+  /** The state, for tests and backups. */
   get state(): ReplicatedState {
     return this.#state;
   }

@@ -10,7 +10,7 @@ export type Waiter = Client | Housekeeping;
 interface SealedBatch {
   readonly number: number;
   readonly group: Buffer;
-  /** By position. */
+  /** The waiters by position. */
   readonly waiters: readonly Waiter[];
 }
 

@@ -18,7 +18,7 @@ export interface ClientReport {
   readonly timeoutMs: number;
   readonly lastOperation: number;
   readonly lastXid: number;
-  /** Of the last answer. */
+  /** The zxid of the last answer. */
   readonly lastZxid: number;
   readonly lastLatencyMs: number;
   readonly latency: LatencyReport;

@@ -7,7 +7,7 @@ export const COORDINATION_USER = 'holdfast-coordination';
 export interface CoordinationPlace {
   /** The settings that the agent writes. The service runs while this file exists. */
   readonly file: string;
-  /** Not in the directory of the agent, where the user of the service must not write. */
+  /** This is outside the directory of the agent, where the user of the service must not write. */
   readonly adminSocket: string;
   /** Unless the configuration names another one. */
   readonly dataDirectory: string;

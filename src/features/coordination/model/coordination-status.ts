@@ -48,7 +48,7 @@ export interface ReleasedServer {
 
 /** The members of the group, as the server that leads it has them committed. */
 export interface CoordinationMembers {
-  /** Of the list that this server follows. */
+  /** The version of the list that this server follows. */
   readonly version: number;
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];

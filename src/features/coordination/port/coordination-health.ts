@@ -7,7 +7,7 @@ export interface CoordinationHealth {
   readonly reason: string | undefined;
   /** Its program is older than the certificates of coordination processes. */
   readonly isOutdated?: boolean;
-  /** Only of a leader. */
+  /** Only a leader reports them. */
   readonly members?: CoordinationMembers | undefined;
 }
 

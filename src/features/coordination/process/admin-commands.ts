@@ -16,7 +16,7 @@ type Answer = Readonly<Record<string, unknown>>;
 interface Command {
   /** The first one is shown in the answer. */
   readonly names: readonly string[];
-  /** It shows paths: only for programs on this host. */
+  /** The command shows paths: only for programs on this host. */
   readonly local?: boolean;
   readonly answer: (view: ServerView) => Answer;
 }

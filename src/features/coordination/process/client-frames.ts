@@ -18,7 +18,7 @@ export class ClientFrames {
   #bytes = 0;
   /** How many bytes must be there before it is worth to look again. */
   #wanted = lengthBytes;
-  /** Of a frame that is too large: these come, and are not kept. */
+  /** The rest of a frame that is too large: these come, and are not kept. */
   #skipped = 0;
 
   constructor(callbacks: FrameCallbacks) {

@@ -18,7 +18,7 @@ const notServing = 'This ZooKeeper instance is not currently serving requests\n'
 interface Word {
   /** Answered also while the server has no leader. */
   readonly always?: boolean;
-  /** It shows paths, and costs time with many nodes: only for programs on this host. */
+  /** The answer shows paths, and costs time with many nodes: only for programs on this host. */
   readonly local?: boolean;
   readonly text: (view: ServerView) => string;
 }
@@ -122,7 +122,7 @@ function details(client: ClientReport): string {
   return `,${parts.join(',')}`;
 }
 
-/** As ZooKeeper shortens them. */
+/** The names of operations, as ZooKeeper shortens them. */
 const operationNames: ReadonlyMap<number, string> = new Map([
   [1, 'CREA'],
   [2, 'DELE'],

@@ -40,7 +40,7 @@ export interface PeerStreamsSettings {
   readonly onMessage: (peer: NodeId, message: PeerMessage) => void;
   /** There is a stream to it. Messages that were sent before may be lost. */
   readonly onUp: (peer: NodeId) => void;
-  /** Its process has ended, or cannot be reached. */
+  /** The peer's process has ended, or cannot be reached. */
   readonly onDown: (peer: NodeId) => void;
   /** A program that must not connect tried it, or this server called one. */
   readonly onRefused: (refused: StreamRefused) => void;

@@ -6,7 +6,7 @@ import type { ReplicatedTree } from '../tree/contract.ts';
 
 /** Tools read the level of the protocol here, so it is the version of ZooKeeper that this service matches. */
 export const zooKeeperVersion = '3.9.3-holdfast';
-/** With the date of that version, in the form that tools expect. */
+/** The version with its date, in the form that tools expect. */
 export const fullVersion: string = `${zooKeeperVersion}, built on 2024-10-17 23:21 UTC`;
 
 /** What the four-letter words and the admin commands show. */

@@ -26,7 +26,7 @@ export class StartWatch {
     return this.#hasNoData ? NO_DATA : undefined;
   }
 
-  /** To be called every second. */
+  /** Call it every second. */
   look({ mode, raft }: ServerReport): void {
     const isOverdue =
       raft.leader === undefined && performance.now() - this.#beganAtMs >= LEADER_WITHIN_MS;

@@ -19,7 +19,7 @@ export class Acl {
   readonly #everyone: number;
   /** Number of nodes that have it. */
   uses = 0;
-  /** Its number in the snapshot that is being taken. */
+  /** The list's number in the snapshot that is being taken. */
   number = 0;
 
   constructor(entries: readonly AclEntry[]) {

@@ -32,7 +32,7 @@ interface Waiting {
 export class DueNodes {
   readonly #view: DueView;
   readonly #rests = new Map<number, Rest>();
-  /** By time, then by path. */
+  /** The nodes by time, then by path. */
   readonly #queue = new Heap<Waiting>(isBefore);
 
   constructor(view: DueView) {
@@ -57,7 +57,7 @@ export class DueNodes {
     return this.#rests.get(node);
   }
 
-  /** It rests from now on. Returns since when it had rested. */
+  /** The node rests from now on. Returns since when it had rested. */
   touch(node: number, since: number | undefined): number | undefined {
     const rest = this.#rests.get(node);
     if (rest === undefined) return undefined;

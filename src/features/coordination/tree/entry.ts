@@ -145,19 +145,19 @@ export class BatchWriter {
     return this.#next();
   }
 
-  /** Without effect if the session was attached again in the meantime. */
+  /** The step has no effect if the session was attached again in the meantime. */
   addExpire(session: number, attachment: number): number {
     this.#session(operationKind.expire, session, attachment);
     return this.#next();
   }
 
-  /** By the leader, when `Tree.tidyInMs` says so. */
+  /** The leader adds this when `Tree.tidyInMs` says so. */
   addTidy(): number {
     this.#out.byte(operationKind.tidy);
     return this.#next();
   }
 
-  /** By the leader, when its settings are not those of the tree. */
+  /** The leader adds this when its settings are not those of the tree. */
   addSettings(settings: TreeSettings): number {
     this.#out.byte(operationKind.settings);
     writeSettings(this.#out, settings);

@@ -29,7 +29,7 @@ export function performEffect(
   }
 }
 
-/** Also makes the directory of the sockets, which each boot removes. */
+/** This also makes the directory of the sockets, which each boot removes. */
 export function saveStates({ socketDirectory, serverStates }: FarmPlace, text: string): void {
   try {
     mkdirSync(socketDirectory, { recursive: true, mode: 0o700 });

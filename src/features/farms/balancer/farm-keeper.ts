@@ -49,7 +49,7 @@ export class FarmKeeper {
     for (const farm of farms) void this.#follow(farm);
   }
 
-  /** To be called every second. */
+  /** Call it every second. */
   look(): void {
     this.#looks += 1;
     if (this.#looks % FILES_EVERY_LOOKS === 0) this.changed();

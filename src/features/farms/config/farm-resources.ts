@@ -11,7 +11,7 @@ import {
   farmRuleId,
 } from '../model.ts';
 
-/** So that two addresses are on one node only when no other is left. */
+/** The score is so high that two addresses are on one node only when no other is left. */
 const APART_SCORE = 1000;
 /** The command must answer, not only run. */
 const monitor = { every: '5s', timeout: '10s', depth: 10 };

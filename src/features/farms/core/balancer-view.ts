@@ -1,8 +1,8 @@
 /** What a running HAProxy says of itself and its back ends. */
 export interface BalancerView {
-  /** Of HAProxy: 206 for 2.6.12. */
+  /** The version of HAProxy: 206 for 2.6.12. */
   readonly release: number;
-  /** Of the process that has answered: each reload starts another one. */
+  /** The id of the process that has answered: each reload starts another one. */
   readonly pid: number;
   /** The back ends that fail their checks, in the form of HAProxy's `server-state-file`. */
   readonly downStates: string;
@@ -16,7 +16,7 @@ export interface SeenServer {
   readonly name: string;
   /** A command has taken it out of service. */
   readonly isOut: boolean;
-  /** Its checks succeed, or it has none. */
+  /** The server's checks succeed, or it has none. */
   readonly works: boolean;
   readonly share: number;
   /** Clients that it serves now. */
@@ -36,7 +36,7 @@ export const viewCommands: readonly string[] = ['show info', 'show servers state
 
 const STATE_HEADER = '# be_id be_name ';
 const STAT_HEADER = '# pxname,svname,';
-/** Of the column `srv_admin_state`: by command, by another server that it follows, by the file. */
+/** The bits of the column `srv_admin_state`: by command, by another server that it follows, by the file. */
 const OUT_BITS = 0x07;
 
 /** Reads the answer to `viewCommands`; undefined: it is not complete. */

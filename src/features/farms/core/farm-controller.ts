@@ -70,7 +70,7 @@ export class FarmController implements Machine<FarmInput, FarmEffect> {
   #lookAt: Instant | undefined;
   /** The last commands. If they are due again they had no effect, and are not repeated immediately. */
   #former = '';
-  /** By server: when it was first seen although it is no longer wanted. */
+  /** The times by server: when it was first seen although it is no longer wanted. */
   readonly #leavingSince = new Map<string, Instant>();
   /** The settings that HAProxy was to read, and does not have yet. */
   #reload: { readonly what: string; readonly since: Instant; readonly again: Instant } | undefined;

@@ -9,7 +9,7 @@ export interface FarmServer {
   readonly name: string;
   /** Share of the clients, 1 to 256; 0: it gets no new ones. */
   readonly share: number;
-  /** For people who read the file: `web on alpha`. */
+  /** A note for people who read the file: `web on alpha`. */
   readonly note: string | undefined;
 }
 

@@ -80,7 +80,7 @@ export class FitChecker {
   }
 }
 
-/** As df(1) counts: without what only root may use. */
+/** The space as df(1) counts: without what only root may use. */
 async function spaceAt(path: string): Promise<Space | string> {
   try {
     const { blocks, bfree, bavail, bsize } = await limitedFileCall(() => statfs(path));

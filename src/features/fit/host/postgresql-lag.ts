@@ -61,7 +61,7 @@ export class PostgresqlLag {
   }
 }
 
-/** From `postmaster.pid`: process, directory, start time, port and directory of the socket, one in each line. */
+/** The server, from `postmaster.pid`: process, directory, start time, port and directory of the socket, one in each line. */
 async function findServer(directory: string): Promise<Server | string> {
   const path = join(directory, 'postmaster.pid');
   try {

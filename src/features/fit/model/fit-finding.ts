@@ -12,7 +12,7 @@ export interface FitSample {
 
 /** How far a database is behind its primary; a primary is not. */
 export interface ReplicaLag {
-  /** From the end of the primary's log to what clients see here. */
+  /** The distance from the end of the primary's log to what clients see here. */
   readonly bytes: number;
   readonly ms: number;
   /** The part of it that has not arrived: a promotion would lose it. */

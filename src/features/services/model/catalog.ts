@@ -10,9 +10,9 @@ export interface Catalog {
   readonly cluster: string;
   /** Index of the log entry that changed it last. */
   readonly version: number;
-  /** In the order of their names. */
+  /** The nodes, in the order of their names. */
   readonly nodes: readonly CatalogNode[];
-  /** In the order of their services, nodes and ids. */
+  /** The instances, in the order of their services, nodes and ids. */
   readonly instances: readonly ServiceInstance[];
   /** The names in `services:`, also those without an instance; absent: none. */
   readonly configured?: readonly ConfiguredService[];

@@ -56,7 +56,7 @@ export interface TokenRole {
 export interface DiscoveryPlace {
   /** The settings that the agent writes. The service runs while this file exists. */
   readonly file: string;
-  /** Not in the directory of the agent, where the user of the service must not write. */
+  /** This is outside the directory of the agent, where the user of the service must not write. */
   readonly ownDirectory: string;
 }
 

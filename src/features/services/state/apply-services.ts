@@ -20,7 +20,7 @@ export type ServicesCommand =
   | { readonly kind: 'register'; readonly registration: Registration }
   | ({ readonly kind: 'deregister' } & Place)
   | ({ readonly kind: 'status'; readonly check: string } & Place & CheckNews)
-  /** They were critical for as long as each of them may be. */
+  /** The instances were critical for as long as each of them may be. */
   | { readonly kind: 'remove-overdue'; readonly instances: readonly OverdueInstance[] }
   | {
       readonly kind: 'verdict';

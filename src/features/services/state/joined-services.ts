@@ -32,7 +32,7 @@ export function closedText(
   return `the service ${name} is declared in the configuration, so programs cannot register instances of it: use another name, or give it \`open: true\` there`;
 }
 
-/** To be called before a registration of a service may end: the service stays open while its programs restart. */
+/** Call it before a registration of a service may end: the service stays open while its programs restart. */
 export function noteJoined(state: ServicesState, name: string, { config, level }: Entry): void {
   const service = config?.services?.find((item) => item.name === name);
   if (level < CLOSED_LEVEL || service === undefined || !isKeptOpen(state, service)) return;

@@ -4,13 +4,13 @@ import type { Registration } from '../model/registration.ts';
 
 /** What the catalog of services contains beside the resources of the cluster. */
 export interface ServicesState {
-  /** By node and id, in the order in which they came. */
+  /** The registrations by node and id, in the order in which they came. */
   readonly registrations: Map<string, HeldRegistration>;
-  /** By what it is for. */
+  /** Each maintenance by what it is for. */
   readonly maintenance: Map<string, Maintenance>;
-  /** By service and address. */
+  /** The addresses by service and address. */
   readonly addresses: Map<string, AddressState>;
-  /** By service. */
+  /** The joined services, by service. */
   readonly joined: Map<string, JoinedService>;
   /** Grows with each change in this process, so that the leader need not search for changes. */
   changes: number;
@@ -36,7 +36,7 @@ export interface Maintenance extends MaintenanceOf {
 export interface MaintenanceOf {
   readonly service?: string | undefined;
   readonly node?: NodeId | undefined;
-  /** Of an instance on that node. */
+  /** The id of an instance on that node. */
   readonly id?: string | undefined;
 }
 
@@ -44,7 +44,7 @@ export interface MaintenanceOf {
 export interface AddressState {
   readonly kind: 'address';
   readonly service: string;
-  /** With its port: `192.0.2.31:389`. */
+  /** The address with its port: `192.0.2.31:389`. */
   readonly address: string;
   readonly verdicts: readonly AddressVerdict[];
   /** The last one on which all nodes agreed that had to. */

@@ -8,7 +8,7 @@ import { UserError } from '../../../cli/user-error.ts';
 import { counted } from '../../../model/reason-text.ts';
 import type { ImportedCrontab } from '../import/import-crontab.ts';
 
-/** Of a crontab of which nothing is imported. */
+/** The reasons that are shown of a crontab of which nothing is imported. */
 const REASONS_SHOWN = 4;
 
 /** Crontabs with a column for the user. */

@@ -11,7 +11,7 @@ export interface PartCounts {
   readonly done: number;
   readonly failed: number;
   readonly running: number;
-  /** That have parts. */
+  /** The nodes that have parts. */
   readonly nodes: number;
 }
 

@@ -11,7 +11,7 @@ export interface FailedPart extends PartEnd {
 interface Asked {
   readonly task: string;
   readonly run: number;
-  /** Those that can be asked. */
+  /** The nodes that can be asked. */
   readonly nodes: readonly NodeId[];
 }
 
@@ -62,7 +62,10 @@ export class RunOutputs {
     return failed.toSorted((one, other) => one.part - other.part);
   }
 
-  /** Of the whole run, or of one part. A part that was interrupted may have run on several nodes: the last one counts. */
+  /**
+   * The output of the whole run, or of one part. A part that was interrupted may have run on several nodes: the last one
+   * counts.
+   */
   async output(part: number | undefined): Promise<string> {
     const { run } = this.#asked;
     if (!this.hasParts && part !== undefined) {

@@ -10,7 +10,7 @@ export interface TaskView {
   readonly task: TaskConfig;
   /** Undefined: the cluster has not seen it yet. */
   readonly status: TaskStatus | undefined;
-  /** Its next due time that is not left out; undefined: there is none. */
+  /** The task's next due time that is not left out; undefined: there is none. */
   readonly nextMs: number | undefined;
 }
 

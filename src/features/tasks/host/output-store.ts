@@ -5,7 +5,7 @@ import type { PartEnd } from '../model.ts';
 
 /** Runs of each task whose outputs a node keeps. */
 const KEPT = 10;
-/** In the directory of a run with parts: a line for each one that failed. */
+/** A file in the directory of a run with parts: a line for each one that failed. */
 const FAILURES = 'failures';
 
 /**

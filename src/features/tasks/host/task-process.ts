@@ -9,7 +9,7 @@ import { unitScript } from './unit-script.ts';
 export interface TaskProcess {
   readonly argv: readonly string[];
   readonly directory: string;
-  /** Those of its user, and those of the configuration. */
+  /** The variables of its user, and those of the configuration. */
   readonly environment: Readonly<Record<string, string>>;
 }
 

@@ -33,7 +33,7 @@ export interface TaskRunnerOptions {
   readonly node: NodeId;
   readonly gate: Gate;
   readonly launcher: Launcher;
-  /** In memory, cleared at boot. */
+  /** A directory in memory, cleared at boot. */
   readonly runDirectory: string;
   readonly stateDirectory: string;
   /** Commands that resource agents find first in their PATH, such as a `systemctl` that ties units to the gate. */
@@ -52,7 +52,7 @@ interface Followed {
   /** Why it was ended from outside. */
   cause: TaskRunEnd['outcome'] | undefined;
   killAtMs: number | undefined;
-  /** Its command has got SIGTERM. */
+  /** The run's command has got SIGTERM. */
   isSignalled: boolean;
   /** Whether the shell above the command has ended; undefined: another process of the agent has started it. */
   hasEnded: boolean | undefined;
@@ -88,7 +88,7 @@ export class TaskRunner {
   readonly #directory: string;
   readonly #outputs: OutputStore;
   readonly #clock = new Clock();
-  /** By `nameOf`. */
+  /** The runs by `nameOf`. */
   readonly #followed = new Map<string, Followed>();
   /** The parts that are over, by the number of their run. */
   readonly #memories = new Map<number, PartMemory>();

@@ -9,7 +9,7 @@ import { type CrontabLine, readCrontab, seemsToHaveUsers } from './read-crontab.
 export interface CrontabOptions {
   /** Whether there is a column for the user; undefined: the lines show it. */
   readonly hasUsers: boolean | undefined;
-  /** Of the host that had the crontab. */
+  /** The time zone of the host that had the crontab. */
   readonly timeZone: string;
   /** The user of a crontab without such a column; undefined: root. */
   readonly owner?: string | undefined;

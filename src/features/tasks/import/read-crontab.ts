@@ -4,9 +4,9 @@ export type CrontabLine =
       readonly kind: 'job';
       readonly line: number;
       readonly schedule: string;
-      /** Of a system crontab. */
+      /** The user, in a system crontab. */
       readonly user: string | undefined;
-      /** As it is written, with its `%`. */
+      /** The command as it is written, with its `%`. */
       readonly command: string;
       /** The comment directly above it. */
       readonly comment: string | undefined;

@@ -10,7 +10,7 @@ type OpenRuns = Extract<TaskWish, { readonly kind: 'open' }>;
  * runs that are over by them. However old such a run is, it must not begin a second time.
  */
 export class EndedRuns {
-  /** By run: up to where the log was known when it was first over. */
+  /** The indexes by run: up to where the log was known when it was first over. */
   readonly #overAt = new Map<number, number>();
 
   /** Those of the `known` runs that may be forgotten now. */

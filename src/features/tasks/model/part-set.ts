@@ -36,7 +36,7 @@ export function unitedParts(...sets: readonly PartSet[]): PartSet {
   return textOf(merged(sets.flatMap(rangesOf)));
 }
 
-/** Those of the first set that are not in the second one. */
+/** The parts of the first set that are not in the second one. */
 export function withoutParts(set: PartSet, others: PartSet): PartSet {
   const cut = rangesOf(others).reduce<readonly Range[]>(
     (left, [from, to]) =>
@@ -86,7 +86,7 @@ function merged(ranges: readonly Range[]): readonly Range[] {
   return result;
 }
 
-/** Without empty ranges. */
+/** The ranges that are not empty. */
 function existing(ranges: readonly Range[]): readonly Range[] {
   return ranges.filter(([from, to]) => from <= to);
 }

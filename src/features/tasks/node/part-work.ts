@@ -38,7 +38,7 @@ interface HeldPart {
 }
 
 interface Work {
-  /** By `keyOf`. */
+  /** The parts by `keyOf`. */
   readonly parts: Map<string, HeldPart>;
   /** How long the last part took; undefined: none has ended, or some have waited for too long. */
   paceMs: number | undefined;
@@ -49,7 +49,7 @@ interface Work {
 
 /** What a node must know of itself for its parts. */
 export interface PartSituation {
-  /** Its gate is open. */
+  /** The node's gate is open. */
   readonly isOpen: boolean;
   readonly isLeaving: boolean;
 }
@@ -61,7 +61,7 @@ export interface PartSituation {
 export class PartWork {
   readonly #proposals: PendingProposals;
   readonly #processors: number;
-  /** By the number of the run. */
+  /** The work by the number of the run. */
   readonly #works = new Map<number, Work>();
   #wakeAt: Instant | undefined;
   /** A part has ended since the last look. */
@@ -138,7 +138,7 @@ export class PartWork {
     return running + more;
   }
 
-  /** Of a part none of whose processes is left. */
+  /** Takes the end of a part none of whose processes is left. */
   ended(run: number, id: PartId, { outcome, reason }: TaskRunEnd, { now }: NodeContext): void {
     const work = this.#works.get(run);
     const part = work?.parts.get(keyOf(id));

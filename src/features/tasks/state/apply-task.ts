@@ -24,7 +24,7 @@ import type { TaskCommand } from './task-command.ts';
 
 /** Ends that are kept of each task. */
 const ENDS_KEPT = 10;
-/** Before the first retry after a failure; the next ones wait twice as long. */
+/** The pause before the first retry after a failure; the next ones wait twice as long. */
 const RETRY_MS = 10_000;
 const RETRY_MAX_MS = 3_600_000;
 /** A smaller step of the wall clock is waited for, so that nothing runs twice. */
@@ -350,7 +350,7 @@ function failed(status: TaskStatus, end: TaskEnd, { atMs, record }: SectionEntry
   return { ...status, failedSinceMs: status.failedSinceMs ?? atMs };
 }
 
-/** Without the due time that waits, which was left out for a reason. */
+/** The status without the due time that waits, which was left out for a reason. */
 function withoutWaiting(status: TaskStatus, reason: string, entry: SectionEntry): TaskStatus {
   const { waiting, ...rest } = status;
   return waiting === undefined ? rest : withSkipped(rest, waiting, reason, entry);

@@ -19,7 +19,7 @@ export class TaskBook {
     return this.#statuses.get(task);
   }
 
-  /** In the order in which they were added. */
+  /** The tasks, in the order in which they were added. */
   all(): readonly TaskStatus[] {
     return [...this.#statuses.values()];
   }

@@ -12,7 +12,7 @@ export type TaskCommand =
       readonly task: ResourceId;
       readonly dueMs: number;
       readonly isMissed: boolean;
-      /** Its run begins that much later. Since feature level 11. */
+      /** The task's run begins that much later. Since feature level 11. */
       readonly delayMs?: number;
     }
   /** A user wants it to run now. */
@@ -62,11 +62,11 @@ export interface PartsCommand {
   readonly node: NodeId;
   readonly incarnation: number;
   readonly ended: readonly PartsEnd[];
-  /** It takes parts until it has this number. */
+  /** The node takes parts until it has this number. */
   readonly want: number;
   /** Parts that may run there at the same time; it takes the others in advance. */
   readonly slots?: number;
-  /** Of the first part that failed. */
+  /** The reason of the first part that failed. */
   readonly reason?: string;
 }
 

@@ -123,7 +123,7 @@ class WitnessLeave extends ClusterCommand {
   }
 }
 
-/** For a firewall. */
+/** The ports, for a firewall. */
 function portsText(links: ClusterReport['links']): string {
   return `${links.map(({ host, port }) => `${host}:${port}`).join(', ')} (UDP and TCP)`;
 }

@@ -53,9 +53,9 @@ type Message = PeerMessage | SnapshotLine;
 
 /** Why a voter has ended. */
 export type VoterEnd =
-  /** Its cluster has removed it. */
+  /** The voter's cluster has removed it. */
   | { readonly kind: 'removed' }
-  /** Its program or its disk failed: it starts again after a while. */
+  /** The voter's program or its disk failed: it starts again after a while. */
   | { readonly kind: 'failed'; readonly reason: string };
 
 export interface ClusterVoterOptions {
@@ -467,7 +467,7 @@ export class ClusterVoter {
   }
 }
 
-/** With the number by which datagrams name each path. */
+/** The links with the number by which datagrams name each path. */
 function numbered(links: readonly MemberAddress[]): readonly LocalLink[] {
   return links.map((link, at) => ({ ...link, number: linkNumber(links, at) }));
 }

@@ -7,7 +7,7 @@ export type Errand =
   | ({
       readonly kind: 'join';
       readonly directories: NodeDirectories;
-      /** Of the clusters that the witness has already. */
+      /** The directories of the clusters that the witness has already. */
       readonly present: readonly NodeDirectories[];
     } & JoinWish)
   /** Gives a node the role `witness` in a configuration. */

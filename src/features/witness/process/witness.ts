@@ -82,7 +82,7 @@ export class Witness {
     }
   }
 
-  /** By name of the cluster. */
+  /** The reports, by name of the cluster. */
   list(): readonly ClusterReport[] {
     return [...this.#places.values()]
       .map(({ id, voter, trouble }) => ({

@@ -9,7 +9,7 @@ export interface Word {
 /** One command of crmsh, with the comments before it. */
 export interface Statement {
   readonly words: readonly Word[];
-  /** As it is written, without the backslashes. */
+  /** The statement as it is written, without the backslashes. */
   readonly text: string;
   readonly comments: readonly string[];
   readonly line: number;

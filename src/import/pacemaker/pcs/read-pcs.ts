@@ -61,7 +61,7 @@ function lacksOf(text: string): string {
 }
 
 interface Section {
-  /** Of the configuration in XML. */
+  /** The name in the configuration in XML. */
   readonly name: string;
   readonly elements: readonly Element[];
 }

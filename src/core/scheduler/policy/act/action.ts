@@ -10,7 +10,7 @@ export interface Action {
   node: Node | undefined;
   isOptional: boolean;
   isRunnable: boolean;
-  /** It would be required if it were possible. */
+  /** The action would be required if it were possible. */
   isWanted: boolean;
   isPseudo: boolean;
   isMigration: boolean;

@@ -161,7 +161,7 @@ export class Board implements View {
     if (node === undefined && score <= -INFINITE) this.of(resource).nextNode = undefined;
   }
 
-  /** As `addToScores`, noted with its reason. */
+  /** Works like `addToScores`, noted with its reason. */
   addForReason(resource: Resource, node: Node | undefined, score: number, reason: Reason): void {
     const state = this.of(resource);
     const before = state.row;

@@ -4,7 +4,7 @@ import type { Role } from '../roles.ts';
 
 /** The rules, applied to the resources and nodes of the cluster. It contains no decisions yet. */
 export interface Constraints {
-  /** In the order in which they are added up. */
+  /** The preferences, in the order in which they are added up. */
   readonly wishes: readonly Wish[];
   readonly discovery: Discoveries;
   /** Location rules that count for promotion. */

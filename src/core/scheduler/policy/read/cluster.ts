@@ -9,7 +9,7 @@ export interface Cluster {
   readonly input: PolicyInput;
   readonly options: PolicyOptions;
   readonly isQuorate: boolean;
-  /** In the order of their names. */
+  /** The nodes, in the order of their names. */
   readonly nodes: readonly Node[];
   readonly nodesByIndex: readonly Node[];
   readonly nodeByName: ReadonlyMap<string, Node>;
@@ -44,7 +44,7 @@ export interface Node {
   readonly attributes: ReadonlyMap<string, string>;
   readonly capacity: ReadonlyMap<string, number>;
   readonly isOnline: boolean;
-  /** Its resources may still be running: it must be fenced. */
+  /** The node's resources may still be running: it must be fenced. */
   readonly isUnclean: boolean;
   readonly isUnseen: boolean;
   readonly isPending: boolean;
@@ -153,7 +153,7 @@ export interface Wish {
   readonly score: number;
   /** In an opt-in cluster it does not allow a node; it counts only where a rule allows it. */
   readonly isConditional?: true;
-  /** Only for itself, not for its parts. */
+  /** The preference is only for itself, not for its parts. */
   readonly isOwn?: true;
   /** Undefined: it follows from the structure (the resource inside a bundle runs on the nodes of the bundle). */
   readonly reason: Reason | undefined;
@@ -169,7 +169,7 @@ export interface Demand {
 export interface Suspect {
   readonly node: Node;
   readonly resource: Resource;
-  /** Its name in the status of the node. */
+  /** The instance's name in the status of the node. */
   readonly name: string;
   readonly hasOtherAgent: boolean;
   /** For each operation that led to its present state: the effect of changed parameters. */

@@ -59,9 +59,9 @@ export interface Draft {
   readonly input: PolicyInput;
   readonly options: PolicyOptions;
   readonly isQuorate: boolean;
-  /** By index. */
+  /** The nodes by index. */
   readonly nodes: DraftNode[];
-  /** In the order of their names. */
+  /** The nodes, in the order of their names. */
   sorted: DraftNode[];
   readonly nodeById: Map<string, DraftNode>;
   readonly nodeByName: Map<string, DraftNode>;
@@ -152,7 +152,7 @@ export function demand(
   markForFencing(node, reason ?? { rule: 'node-lost', node: nodeId(node.name) });
 }
 
-/** It turned out to be stopped there. */
+/** The resource turned out to be stopped there. */
 export function withdrawDemand(draft: Draft, resource: DraftResource, node: DraftNode): void {
   if (draft.demands.length === 0) return;
   const at = draft.demands.findIndex(

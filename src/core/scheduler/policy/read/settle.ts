@@ -23,7 +23,7 @@ export interface Finding {
   readonly draft: Draft;
   readonly node: DraftNode;
   readonly resource: DraftResource;
-  /** Its highest role on the nodes that were read before. */
+  /** The resource's highest role on the nodes that were read before. */
   readonly before: Role;
   response: Response;
   /** That failure. */

@@ -52,7 +52,7 @@ export class CatalogCopy implements CatalogView {
     return this.#index;
   }
 
-  /** In the order of their names. */
+  /** The services, in the order of their names. */
   get names(): readonly string[] {
     return [...this.#services.keys()];
   }

@@ -11,7 +11,7 @@ export interface SavedDiscovery {
 /** Format of the file; another number is another version of the program. */
 const FORMAT = 1;
 
-/** In a directory that is empty after a boot: an older catalog would say nothing about the present. */
+/** The file is in a directory that is empty after a boot: an older catalog would say nothing about the present. */
 function pathIn(directory: string): string {
   return `${directory}/catalog.json`;
 }

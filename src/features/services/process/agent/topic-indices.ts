@@ -1,7 +1,7 @@
 export interface SavedIndices {
-  /** Of everything that has not changed since this process had its first catalog. */
+  /** The index of everything that has not changed since this process had its first catalog. */
   readonly first: number;
-  /** Of removed topics whose index was forgotten. */
+  /** The index of removed topics whose index was forgotten. */
   readonly removed: number;
   readonly changed: readonly (readonly [topic: string, index: number])[];
 }

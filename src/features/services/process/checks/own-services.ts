@@ -36,7 +36,7 @@ export class OwnServices {
   readonly #driver: Driver<ChecksInput, ChecksEffect>;
   readonly #probes = new BoundedWork(PROBES_MAX);
   #registrations: ReadonlyMap<string, Registration> = new Map();
-  /** By the ids of their checks, which clients of Consul expect to be unique on the node. */
+  /** The registrations by the ids of their checks, which clients of Consul expect to be unique on the node. */
   #holders: ReadonlyMap<string, Registration> = new Map();
   #checks: ReadonlyMap<string, OwnCheck> = new Map();
   /** The parts of the catalog from which the present checks follow: addresses outside, and programs of this node. */

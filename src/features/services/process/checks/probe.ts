@@ -106,7 +106,7 @@ function askHttp(
   });
 }
 
-/** As Consul judges: 429 is a warning. */
+/** The status as Consul judges: 429 is a warning. */
 function statusOf(code: number): CheckResult['status'] {
   if (code >= 200 && code < 300) return 'passing';
   return code === 429 ? 'warning' : 'critical';

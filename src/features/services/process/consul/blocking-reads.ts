@@ -33,7 +33,7 @@ const notYet =
 export class BlockingReads {
   readonly #copy: CatalogCopy;
   readonly #waiting = new Set<Waiting>();
-  /** By question. */
+  /** The answers by question. */
   readonly #written = new Map<string, Written>();
   #timer: NodeJS.Timeout | undefined;
 
@@ -85,7 +85,7 @@ export class BlockingReads {
     };
   }
 
-  /** For queries that did not begin their connection. */
+  /** Waits for queries that did not begin their connection. */
   #wait({ path, query, signal }: HttpCall): Promise<void> {
     return new Promise((resolve) => {
       const end = this.begin(path, query, resume);

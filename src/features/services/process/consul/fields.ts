@@ -5,7 +5,7 @@ type Data = Readonly<Record<string, unknown>>;
 /** A JSON object of a client. Its keys are compared without case and underscores, because clients write them differently. */
 export class Fields {
   readonly #values: ReadonlyMap<string, unknown>;
-  /** For messages. */
+  /** The name for messages. */
   readonly #name: string;
 
   constructor(value: unknown, name: string) {

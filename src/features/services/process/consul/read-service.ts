@@ -21,7 +21,7 @@ export interface GivenService extends Omit<Registration, 'node' | 'checks'> {
 }
 
 const statuses: readonly ServiceStatus[] = ['passing', 'warning', 'critical'];
-/** As Consul has them. */
+/** The times as Consul has them. */
 const TIMEOUT_MS = 10_000;
 const REMOVE_MIN_MS = 60_000;
 /** What runs a program, or code inside a container. */

@@ -11,7 +11,7 @@ import type { GivenCheck, GivenService } from './read-service.ts';
 /** Longer than a restart of the agent and an election. */
 const PATIENCE_MS = 10_000;
 const AGAIN_MS = 250;
-/** Until this copy shows a change that the cluster has made. */
+/** The wait until this copy shows a change that the cluster has made. */
 const SEEN_MS = 1000;
 /** A check that is critical until the maintenance ends. Nothing reports it, so its time must be long. */
 const maintenanceKind = { kind: 'heartbeat', ttlMs: 30 * 86_400_000 } as const;

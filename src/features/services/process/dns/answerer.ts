@@ -24,7 +24,7 @@ export interface Packet {
   readonly from: string;
 }
 
-/** From packets to answers, with the catalog of the moment. */
+/** Turns packets into answers, with the catalog of the moment. */
 export class Answerer {
   readonly #view: CatalogView;
   readonly #roundTrip: RoundTrip;
@@ -47,7 +47,7 @@ export class Answerer {
     this.refresh();
   }
 
-  /** To be called when the round trips have changed. */
+  /** Call it when the round trips have changed. */
   refresh(): void {
     this.#zone = undefined;
     if (this.#view.catalog === undefined) return;

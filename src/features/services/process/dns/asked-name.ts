@@ -8,15 +8,15 @@ export type AskedName =
   | { readonly kind: 'address' | 'reverse'; readonly hex: string }
   /** The domain itself. */
   | { readonly kind: 'domain' }
-  /** It has no records, but there are names below it: resolvers that ask for one part after the other go on. */
+  /** The name has no records, but there are names below it: resolvers that ask for one part after the other go on. */
   | { readonly kind: 'between' }
   | { readonly kind: 'unknown' }
-  /** Not in the domain: other servers know it. */
+  /** The name is not in the domain: other servers know it. */
   | { readonly kind: 'foreign' };
 
 /** The domain of all names, and the second one that may stand before it, as Consul has for its data centers. */
 export interface Domain {
-  /** Its parts in lower case. */
+  /** The domain's parts in lower case. */
   readonly labels: readonly string[];
   readonly datacenter: string;
 }

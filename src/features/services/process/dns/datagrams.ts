@@ -20,7 +20,7 @@ export class Datagrams {
     this.#answerer = answerer;
   }
 
-  /** To be called again from time to time: floating addresses come and go. */
+  /** Call it again from time to time: floating addresses come and go. */
   follow(listen: readonly string[], port: number): void {
     const wanted = new Map(
       ownAddresses(listen).map((address) => [`${address} port ${port}`, address]),

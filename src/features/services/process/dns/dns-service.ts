@@ -12,7 +12,7 @@ export interface DnsSettings extends ZoneSettings {
 }
 
 export interface DnsService {
-  /** To be called from time to time with the present settings: addresses of this host come and go. */
+  /** Call it from time to time with the present settings: addresses of this host come and go. */
   follow(settings: DnsSettings): void;
   /** The distances between nodes have changed. */
   refresh(): void;

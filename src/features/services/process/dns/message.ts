@@ -51,7 +51,7 @@ export type RecordData =
   | { readonly kind: 'alias' | 'name-server' | 'pointer'; readonly target: string }
   | {
       readonly kind: 'service';
-      /** Its share of the clients. */
+      /** The instance's share of the clients. */
       readonly share: number;
       readonly port: number;
       readonly target: string;

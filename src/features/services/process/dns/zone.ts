@@ -12,7 +12,7 @@ export interface Endpoint {
   readonly target: string;
   readonly port: number;
   readonly share: number;
-  /** In lower case. */
+  /** The tags in lower case. */
   readonly tags: readonly string[];
 }
 

@@ -43,7 +43,7 @@ export function isPythonClient(headers: IncomingHttpHeaders): boolean {
   return /^(?:python|tornado)/i.test(headers['user-agent'] ?? '');
 }
 
-/** As clients of Consul send it. */
+/** The token as clients of Consul send it. */
 function tokenOf(headers: IncomingHttpHeaders): string | undefined {
   const own = headers['x-consul-token'];
   if (typeof own === 'string') return own;

@@ -10,7 +10,7 @@ export interface HttpCall {
   readonly body: Buffer;
   /** What the client may do: from this host as a program of the node, from elsewhere by its token. */
   readonly role: AccessRole;
-  /** It cannot come from a web page, so it may change something with GET, as old clients do. */
+  /** The request cannot come from a web page, so it may change something with GET, as old clients do. */
   readonly mayWriteByGet?: boolean;
   /** Aborted when the client is gone: its request need not be answered. */
   readonly signal: AbortSignal;

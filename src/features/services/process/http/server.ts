@@ -20,11 +20,11 @@ import { type BeginWait, WaitingRoom } from './waiting-room.ts';
 
 export interface DiscoveryHttpOptions {
   readonly parts: readonly HttpPart[];
-  /** Those that are valid now. */
+  /** The tokens that are valid now. */
   readonly tokens: () => readonly TokenRole[];
   readonly names: () => Omit<OwnNames, 'read'>;
   readonly journal: RareJournal;
-  /** For requests that wait for news. */
+  /** Begins the wait for requests that wait for news. */
   readonly begin?: BeginWait;
   /** Why other machines may not ask for a path at an address of this host without a token. */
   readonly closedText?: (path: string, address: string) => string | undefined;
@@ -35,7 +35,7 @@ export interface DiscoveryHttpOptions {
 /** Where a request comes from. */
 interface Origin {
   readonly guest: Guest;
-  /** It came by the Unix socket. */
+  /** The request came by the Unix socket. */
   readonly isSocket: boolean;
 }
 

@@ -87,7 +87,7 @@ export function indexHeaders({ index }: Pick<Found<unknown>, 'index'>): Record<s
   };
 }
 
-/** As JSON: the flags may be larger than the numbers of JavaScript. */
+/** The row as JSON: the flags may be larger than the numbers of JavaScript. */
 function rowOf({ key, value, flags, locks, session, createdAt, changedAt }: StoredValue): string {
   const fields: readonly (readonly [name: string, json: string])[] = [
     ['LockIndex', String(locks)],

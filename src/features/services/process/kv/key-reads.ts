@@ -138,7 +138,7 @@ class Walk<T> {
     return folder;
   }
 
-  /** Only what can begin with the prefix, or begins with it. */
+  /** Visits only what can begin with the prefix, or begins with it. */
   async #each(names: readonly string[], read: (name: string) => Promise<void>): Promise<void> {
     const wanted = names.filter((name) => name.startsWith(this.#prefix));
     for (let from = 0; from < wanted.length; from += batch) {

@@ -20,7 +20,7 @@ export interface KeyState {
 
 export interface SessionState {
   readonly id: string;
-  /** It has not ended. */
+  /** The session has not ended. */
   readonly isAlive: boolean;
   /** The key is on its list. */
   readonly isListed: boolean;

@@ -32,7 +32,7 @@ export async function releaseLocks(tree: TreeClient, session: string): Promise<v
   await unless(['no-node', 'has-children'], tree.delete(sessionPath(session)));
 }
 
-/** To be called after a connection was opened, because sessions may have ended while no process looked. */
+/** Call it after a connection was opened, because sessions may have ended while no process looked. */
 export async function releaseForgottenLocks(tree: TreeClient): Promise<void> {
   const [sessions, alive] = await Promise.all([
     tree.children(place.sessions),

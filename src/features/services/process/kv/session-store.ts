@@ -59,7 +59,7 @@ export class SessionStore {
   }
 }
 
-/** Without those that have ended meanwhile. */
+/** The sessions, without those that have ended meanwhile. */
 async function readSessions(
   tree: TreeClient,
   ids: readonly string[],

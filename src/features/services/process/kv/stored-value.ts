@@ -16,7 +16,7 @@ export interface StoredValue extends ValueHead {
   readonly value: Buffer;
   readonly createdAt: number;
   readonly changedAt: number;
-  /** Of the node: counts its changes. */
+  /** The version of the node: counts its changes. */
   readonly version: number;
 }
 

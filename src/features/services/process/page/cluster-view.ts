@@ -7,14 +7,14 @@ import { knownEvents } from '../../../../model/timeline.ts';
 export interface ClusterAnswer {
   readonly status: StatusReport;
   readonly links: readonly NodeLinks[];
-  /** By their numbers, then those that only this node knows. */
+  /** The events by their numbers, then those that only this node knows. */
   readonly events: readonly ClusterEvent[];
 }
 
 export interface ClusterView {
   /** Undefined: the agent has never answered. */
   readonly answer: ClusterAnswer | undefined;
-  /** Since that answer, in ms. */
+  /** The time since that answer, in ms. */
   readonly ageMs: number;
   /** Why there is no newer one; undefined: there is. */
   readonly failure: string | undefined;

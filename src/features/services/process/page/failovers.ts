@@ -12,7 +12,7 @@ export interface Failover {
   /** The longest time that one of them was away; undefined: it lasts. */
   readonly awayMs: number | undefined;
   readonly why: string | undefined;
-  /** They may have worked for long after `atMs`. */
+  /** The resources may have worked for long after `atMs`. */
   readonly isAtMost?: true;
 }
 

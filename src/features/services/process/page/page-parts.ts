@@ -22,7 +22,7 @@ function command(text: string): Html {
   return html`<p><code>${text}</code></p>`;
 }
 
-/** In the words of `holdfast status`, worst first. */
+/** The problems, in the words of `holdfast status`, worst first. */
 export function problemSection(status: StatusReport): Html | undefined {
   const urgent = problemsOf(status).filter(({ severity }) => severity !== 'note');
   return urgent.length === 0 ? undefined : section('problems', 'Problems', problemList(urgent));

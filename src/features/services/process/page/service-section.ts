@@ -8,7 +8,7 @@ import { type Html, html } from './html.ts';
 import { section } from './page-parts.ts';
 
 const SERVICES_MAX = 100;
-/** Of one service, those in trouble first. */
+/** The instances that are shown of one service, those in trouble first. */
 const INSTANCES_MAX = 8;
 const OLD_MS = 5000;
 /** A check may print a lot. */
