@@ -39,7 +39,7 @@ async function measure(
     options.report(measurement(title, samples, { medianMost: most }));
   };
   const megabytes = after.map((processes) => sum(processes, ({ pssKb }) => pssKb) / 1024);
-  report('memory of a node', 'MB', megabytes, 130);
+  report('memory of a node', 'MB', megabytes, 80);
   const used = after.map((processes, at) => {
     const ticks = sum(processes, (found) => found.ticks) - sum(before[at] ?? [], (p) => p.ticks);
     return (ticks * tickMs) / percents;

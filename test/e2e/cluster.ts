@@ -370,12 +370,12 @@ export async function agentUnit(): Promise<Unit> {
   const heart = join(await builtPrograms(), 'heart.js');
   return {
     name: 'holdfast',
-    // In real time from the first instruction on, as bin/holdfast does it.
-    argv: inRealTime([nodePath, '--max-semi-space-size=4', heart]),
+    // In real time from the first instruction on, and with little memory, as bin/holdfast does it.
+    argv: inRealTime([nodePath, '--max-semi-space-size=2', heart]),
     restart: 'always',
     restartDelayMs: 10,
     // What the cluster runs outlives its agent.
     killMode: 'process',
-    env: { HOLDFAST_RESET: '/run/lab/sysrq' },
+    env: { HOLDFAST_RESET: '/run/lab/sysrq', MALLOC_ARENA_MAX: '1' },
   };
 }
