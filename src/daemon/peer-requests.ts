@@ -19,7 +19,7 @@ import type { StreamRefused } from '../runtime/net/stream-contract.ts';
 import { COORDINATION_CERTIFICATE_LEVEL } from '../runtime/pki/coordination-credentials.ts';
 import type { Resources } from '../runtime/resources/resources.ts';
 import { runProgramSync } from '../runtime/run-program.ts';
-import { unpackTarball } from '../runtime/unpack-tarball.ts';
+import { upgradeByTarball } from '../runtime/unpack-tarball.ts';
 import { AdminCommands } from './admin-commands.ts';
 import { AgentQuestions } from './agent-questions.ts';
 import { Audit, mergedAudit } from './audit.ts';
@@ -314,7 +314,7 @@ function installPackage(file: string, directory: string): string | undefined {
   if (!hasSystemd()) return 'this host does not run systemd';
   const work = file.endsWith('.deb')
     ? `${aptEnvironment} apt-get ${aptOptions} install '${file}'`
-    : `${unpackTarball(`'${file}'`)} && systemctl daemon-reload && systemctl restart holdfast`;
+    : `${upgradeByTarball(`'${file}'`)} && systemctl daemon-reload && systemctl restart holdfast`;
   const [log, code] = [join(directory, installLog), join(directory, installCode)];
   // In a file: systemd complains when it reads the settings of this unit again and the command has `$` in it.
   const script = join(directory, 'install.sh');

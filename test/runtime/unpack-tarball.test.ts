@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { outputOf } from '../../src/base/program-end.ts';
 import { runProgram } from '../../src/programs/run-program.ts';
-import { unpackTarball } from '../../src/runtime/unpack-tarball.ts';
+import { unpackTarball, upgradeByTarball } from '../../src/runtime/unpack-tarball.ts';
 
 let directory: string;
 beforeEach(() => {
@@ -40,3 +40,25 @@ test('an upgrade by the tarball keeps a state directory that is a link to anothe
   expect(readFileSync(`${host}/var/lib/holdfast/log`, 'utf8')).toBe('what the node has promised');
   expect(statSync(`${host}/usr/bin`).mode & 0o777).toBe(0o711);
 });
+
+test.each([
+  ['0.1.0', 1, /^error: holdfast 0\.1\.0 cannot read the log.*\nhint: /, 'present'],
+  ['0.2.1100', 0, /^$/, 'offered'],
+  ['0.10.0', 0, /^$/, 'offered'],
+])(
+  'an agent unpacks a tarball only if that version can read its log: %s',
+  async (version, exitCode, stderr, program) => {
+    const [name, host] = [`holdfast-${version}`, join(directory, 'host')];
+    for (const path of [join(directory, name), host]) mkdirSync(path);
+    writeFileSync(join(directory, name, 'program'), 'offered');
+    writeFileSync(join(host, 'program'), 'present');
+    const file = join(directory, 'package.tar.gz');
+    outputOf(await runProgram(['tar', '-czf', file, '-C', directory, name]));
+
+    const end = await runProgram(['sh', '-c', upgradeByTarball(`'${file}'`, `'${host}'`)]);
+
+    expect(end.exitCode).toBe(exitCode);
+    expect(end.stderr).toMatch(stderr);
+    expect(readFileSync(join(host, 'program'), 'utf8')).toBe(program);
+  },
+);
