@@ -1,3 +1,4 @@
+import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient } from '../client/control-client.ts';
@@ -60,7 +61,8 @@ export async function poll<T>(
 /**
  * Waits until this node has stopped everything, is no longer a member, and its program may end: the others have a
  * quorum without its vote. If all nodes leave together, the last one may find no quorum to report to; then it is enough
- * that nothing runs here.
+ * that nothing runs here. Rejects with `no-quorum` on a node that is cut off: no leader will move its resources, and
+ * `systemctl stop holdfast` must not wait for one.
  */
 export async function waitUntilLeft(
   client: Pick<ControlClient, 'status'>,
@@ -70,9 +72,20 @@ export async function waitUntilLeft(
   await poll(client, timeoutMs, (status) => {
     if (status !== undefined && presenceOf(status) === 'left' && status.mayStop) return true;
     const now = performance.now();
-    aloneSince = status !== undefined && isNeedless(status) ? (aloneSince ?? now) : undefined;
-    return (aloneSince !== undefined && now - aloneSince >= ALONE_MS) || undefined;
+    const isAlone = status !== undefined && (isNeedless(status) || isCutOff(status));
+    aloneSince = isAlone ? (aloneSince ?? now) : undefined;
+    if (!isAlone || now - (aloneSince ?? now) < ALONE_MS) return undefined;
+    if (isNeedless(status)) return true;
+    throw new UserError(
+      'no-quorum',
+      `no quorum: the resources of ${status.self} cannot move away; it leaves when the quorum is back`,
+      'to stop the node and its resources now: systemctl stop holdfast',
+    );
   });
+}
+
+function isCutOff(status: StatusReport): boolean {
+  return !status.lease.standing && quorumState(status) === 'lost';
 }
 
 /** Nothing runs on this node, and no other node needs its vote. */

@@ -586,6 +586,13 @@ describe('--wait', () => {
     expect((await run('leave', '--wait=5s')).out).toBe('unchanged: alpha has left the cluster\n');
   });
 
+  test('leave does not wait for a quorum that is lost', async () => {
+    const base = noQuorum();
+    agent.status = { ...base, lease: { standing: false, incarnation: 13, leftMs: undefined } };
+    const { exitCode, error } = await run('leave', '--wait=20s');
+    expect([exitCode, error]).toEqual([106, expect.stringContaining('systemctl stop holdfast')]);
+  });
+
   test('refuses a time that is none', async () => {
     expect((await run('node', 'standby', 'bravo', '--wait=soon')).exitCode).toBe(64);
   });
