@@ -41,7 +41,7 @@ export function processStat(pid: number): ProcessStat | undefined {
 const tickMs = 10;
 
 /** The time since the start of a process, which may have ended. */
-export function ageMs({ startTime }: ProcessStat): number {
+export function ageMs({ startTime }: Pick<ProcessStat, 'startTime'>): number {
   return uptime() * 1000 - startTime * tickMs;
 }
 

@@ -13,6 +13,7 @@ import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { type Cell, type Gate, gateShutCode, gateShutText } from '../gate/gate.ts';
 import {
+  ageMs,
   describeProcess,
   hasEnded,
   isAlive,
@@ -21,7 +22,14 @@ import {
   signalProcess,
 } from '../gate/proc.ts';
 import { pause, reasonLine, runCommand } from './command.ts';
-import { causeInJournal, causeLine } from './last-words.ts';
+import {
+  causeInJournal,
+  causeLine,
+  causeOfDeath,
+  lastWordsMs,
+  sinceArgument,
+  soon,
+} from './last-words.ts';
 import type { Launched, Launcher } from './launcher.ts';
 import {
   type ProcessParameters,
@@ -69,8 +77,8 @@ const politeShare = 0.8;
  */
 export class Processes {
   readonly #options: ProcessOptions;
-  /** The ends of the main processes that this agent has started, by process id. */
-  readonly #ends = new Map<number, Promise<unknown>>();
+  /** The main processes that this agent has started, until their stop. */
+  readonly #launched = new Map<InstanceId, Launched>();
 
   constructor(options: ProcessOptions) {
     this.#options = options;
@@ -89,8 +97,26 @@ export class Processes {
   }
 
   /** Resolves when a main process ends; undefined if an earlier agent has started it. */
-  endOf(pid: number): Promise<unknown> | undefined {
-    return this.#ends.get(pid);
+  endOf(instance: InstanceId): Promise<LaunchEnd> | undefined {
+    return this.#launched.get(instance)?.ended;
+  }
+
+  /**
+   * How the main process has died, and its last words, as the end of a sentence; empty if neither is known. A process
+   * that was killed from outside has no last words, so its recovery does not wait for them.
+   */
+  async deathText(instance: InstanceId): Promise<string> {
+    const record = this.#readRecord(instance);
+    if (record === undefined) return '';
+    const end = await soon(this.endOf(instance));
+    const how = end === undefined || end.kind === 'not-run' ? '' : `, ${endWords(end)}`;
+    if (end?.kind === 'signalled' && ['SIGKILL', 'SIGTERM'].includes(end.signal)) return how;
+    const name = journalName(instance);
+    const words =
+      name === undefined
+        ? this.#causeInFile(instance, Date.now() - lastWordsMs)
+        : await causeOfDeath(`SYSLOG_IDENTIFIER=${name}`, Date.now() - ageMs(record));
+    return words === undefined ? how : `${how}; it wrote: ${words}`;
   }
 
   async #answer(operation: Operation, signal: AbortSignal | undefined): Promise<Answer> {
@@ -134,10 +160,7 @@ export class Processes {
     const { pid, ended } = await this.#spawn(instance, cell, parameters, runAs);
     const record = pid === undefined ? undefined : recordOf(pid);
     if (record !== undefined) this.#writeRecord(instance, record);
-    if (pid !== undefined) {
-      this.#ends.set(pid, ended);
-      void ended.then(() => this.#ends.delete(pid));
-    }
+    this.#launched.set(instance, { pid, ended });
     const until = performance.now() + operation.timeoutMs;
     const early = await this.#waitReady(
       operation,
@@ -177,11 +200,17 @@ export class Processes {
 
   /** What a program has written since its start: to the journal, or to its file before that and on hosts without one. */
   async #lastWords(instance: InstanceId, sinceMs: number): Promise<string | undefined> {
-    const inFile = causeLine((readText(this.#logPath(instance)) ?? '').slice(-4096));
+    const inFile = this.#causeInFile(instance);
     const name = journalName(instance);
     if (inFile !== undefined || name === undefined) return inFile;
-    const since = `--since=@${(sinceMs / 1000).toFixed(3)}`;
-    return await causeInJournal(['--boot', since, `SYSLOG_IDENTIFIER=${name}`]);
+    return await causeInJournal(['--boot', sinceArgument(sinceMs), `SYSLOG_IDENTIFIER=${name}`]);
+  }
+
+  /** `sinceMs`: a file that was last written before this time is ignored. */
+  #causeInFile(instance: InstanceId, sinceMs = 0): string | undefined {
+    const path = this.#logPath(instance);
+    const writtenMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    return writtenMs < sinceMs ? undefined : causeLine((readText(path) ?? '').slice(-4096));
   }
 
   async #spawn(
@@ -294,7 +323,9 @@ export class Processes {
     signal: AbortSignal | undefined,
   ): Promise<Answer> {
     const main = this.mainProcess(operation.instance);
-    if (main === undefined) return [ocf.notRunning, 'not running'];
+    if (main === undefined) {
+      return [ocf.notRunning, `not running${await this.deathText(operation.instance)}`];
+    }
     this.#boundLog(operation.instance);
     const { ready } = parameters;
     if (ready === undefined || (operation.checkLevel ?? 0) === 0 || signal?.aborted) {
@@ -344,6 +375,7 @@ export class Processes {
   }
 
   #removeRecord(instance: InstanceId): void {
+    this.#launched.delete(instance);
     rmSync(this.#recordPath(instance), { force: true });
   }
 }

@@ -127,7 +127,12 @@ export class Resources {
     this.#services = new KnownServices(options.helperMs);
     this.#life = new LifeWatch((event, ageMs) => {
       this.#services.ended(event.instance, ageMs);
-      onEvent(this.#judged(event));
+      const judged = this.#judged(event);
+      void this.#processes.deathText(event.instance).then((text) => {
+        // If it was started again meanwhile, the news would fail the new process.
+        if (this.#life.isWatched(event.instance)) return;
+        onEvent({ ...judged, detail: judged.detail.replace(/(?=; left: )|$/, () => text) });
+      });
     });
   }
 
@@ -198,7 +203,7 @@ export class Resources {
     const main = this.#mainProcess(operation);
     if (main === undefined) this.#unnamed.add(instance);
     else this.#unnamed.delete(instance);
-    const ended = main === undefined ? undefined : this.#processes.endOf(main);
+    const ended = main === undefined ? undefined : this.#processes.endOf(instance);
     this.#life.watch(instance, escaped === undefined ? cells : [escaped], main, ended);
   }
 

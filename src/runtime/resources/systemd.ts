@@ -8,7 +8,7 @@ import { unitName } from '../../model/unit-name.ts';
 import type { BusSocket } from '../dbus/bus-client.ts';
 import type { Gate } from '../gate/gate.ts';
 import { type AgentPlaces, agentPlaces, findUnits } from './find-agents.ts';
-import { causeInJournal } from './last-words.ts';
+import { causeInJournal, causeOfDeath } from './last-words.ts';
 import { leaseEnded, ocf, result } from './result.ts';
 import { isDown, SystemdBus, type UnitState } from './systemd-bus.ts';
 import { NoAnswer, type Patience, patienceOf } from './systemd-connection.ts';
@@ -358,7 +358,13 @@ export class SystemdUnits {
     }
     if (followed === undefined || this.#isRestarted(path, state)) return; // Its end is reported, too.
     this.#followed.delete(path);
-    this.#options.onExited(followed.instance, failureOf(followed.unit, 'ended', state));
+    // A unit that was stopped or killed from outside has no last words, so its recovery does not wait for them.
+    const hasWords = ['exit-code', 'core-dump'].includes(state.result) && state.invocation !== '';
+    const words = hasWords
+      ? await causeOfDeath(`_SYSTEMD_INVOCATION_ID=${state.invocation}`)
+      : undefined;
+    if (this.#followed.has(path)) return; // It was started again meanwhile.
+    this.#options.onExited(followed.instance, failureOf(followed.unit, 'ended', state, words));
   }
 
   /** An upgrade or `systemctl restart` restarts the unit: only the end of that job says whether it runs. */

@@ -398,6 +398,27 @@ for (const { kind, make } of gateKinds()) {
       expect(tookMs).toBeLessThan(promptMs);
     });
 
+    test('a process that dies after its start is reported with its last words', async () => {
+      const command = `trap 'echo "fatal: out of luck" >&2; exit 3' USR1; echo up; while :; do sleep 0.01; done`;
+      const parameters = { command, shell: 'yes' };
+      const answer = await perform('start', process_, parameters);
+      const pid = Number(/process (\d+)/.exec(answer.reason)?.[1]);
+      // SigCgt: the signals that it catches; bit 9 is SIGUSR1.
+      const caught = (): string =>
+        /SigCgt:\s*(\w+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? '0';
+      await until(() => (BigInt(`0x${caught()}`) & 0x200n) !== 0n);
+      process.kill(pid, 'SIGUSR1');
+      await until(() => events.length > 0);
+      const cause = expect.stringContaining('; it wrote: fatal: out of luck');
+      expect(events).toMatchObject([{ detail: cause }]);
+      expect(await perform('monitor', process_, parameters)).toMatchObject({
+        exitCode: 7,
+        reason: 'not running, exit code 3; it wrote: fatal: out of luck',
+      });
+      await perform('stop', process_, parameters);
+      expect((await perform('monitor', process_, parameters)).reason).toBe('not running');
+    });
+
     test('a process outlives this agent, and the next one sees its death', async () => {
       const parameters = { command: 'sleep 1000' };
       const answer = await perform('start', process_, parameters);
