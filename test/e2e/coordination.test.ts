@@ -92,7 +92,7 @@ describe('the coordination service of a cluster', { timeout: 120_000 }, () => {
     const stored = Number(await holdfast(other, ['tree', 'get', '/count']));
     expect(stored).toBeGreaterThanOrEqual(client.count);
     const status = await holdfast(other, ['status', '--all']);
-    expect(status).toContain(`the coordination service does not run on ${leader.name}`);
+    expect(status).toContain(`the coordination service does not serve clients on ${leader.name}`);
     await leader.powerOn();
     // The host that was off believes for a moment what was true before.
     await cluster.until('all servers serve again', (report) => serving(report) === 3, {

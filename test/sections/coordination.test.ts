@@ -204,7 +204,7 @@ describe('the list of servers', () => {
 });
 
 describe('problems of the coordination service', () => {
-  type State = 'leads' | 'follows' | 'waits' | undefined;
+  type State = 'leads' | 'follows' | 'waits' | 'silent' | undefined;
   const since = (sinceMs: number, ...states: readonly State[]): readonly string[] => {
     const servers = [alpha, bravo, charlie].slice(0, states.length).map((node, i) => {
       const own = states[i];
@@ -227,16 +227,22 @@ describe('problems of the coordination service', () => {
 
   test('one missing server is a warning, a missing majority is critical', () => {
     expect(texts('leads', 'follows', 'waits')).toEqual([
-      'warning: the coordination service does not run on charlie: it stops if one more node fails',
+      'warning: the coordination service does not serve clients on charlie: it stops if one more node fails',
     ]);
-    expect(texts('leads', 'waits', 'waits')).toEqual([
+    expect(texts('waits', 'silent', 'silent')).toEqual([
       'critical: the coordination service does not serve clients: it runs on 1 of 3 voting nodes and needs 2 (not on bravo and charlie)',
+    ]);
+  });
+
+  test('servers that run without a leader are not said to be stopped', () => {
+    expect(texts('waits', 'waits', 'silent')).toEqual([
+      expect.stringContaining('2 of its servers run, but have no leader'),
     ]);
   });
 
   test('a node that never reports does not run it', () => {
     expect(since(wallMs - 100_000, 'leads', 'follows', undefined)).toEqual([
-      'warning: the coordination service does not run on charlie: it stops if one more node fails',
+      'warning: the coordination service does not serve clients on charlie: it stops if one more node fails',
     ]);
   });
 

@@ -8,6 +8,7 @@ import {
   type CoordinationServer,
   NO_DATA,
   NO_DATA_REMEDY,
+  NO_LEADER,
   serves,
 } from './model/coordination-status.ts';
 
@@ -71,19 +72,38 @@ export function coordinationProblems(status: StatusReport): readonly StatusProbl
   // Without a leader a new server has no data either: the cause is with the voters.
   const first = away.find(({ votes }) => votes) ?? away[0];
   if (first === undefined) return evenProblem(servers.filter(({ leaves }) => leaves !== true));
-  const look = `on ${first.node}: journalctl -u holdfast-coordination -e`;
   if (present < needed) {
-    const missing = [...away.filter(({ votes }) => votes).map(({ node }) => node), ...absentVoters];
-    const text =
-      `the coordination service does not serve clients: it runs on ${present} of ${counted(count, 'voting node', 'voting nodes')} and ` +
-      `needs ${needed} (not on ${listText(missing)})`;
-    return [problem('critical', 'coordination-down', undefined, text, look)];
+    const text = 'the coordination service does not serve clients: ';
+    const stopped = away.filter((server) => server.votes && !onlyWaits(server, status));
+    const running = voters.length - stopped.length;
+    const missing = listText([...stopped.map(({ node }) => node), ...absentVoters]);
+    const why =
+      running < needed
+        ? `it runs on ${running} of ${counted(count, 'voting node', 'voting nodes')} and needs ${needed} (not on ${missing})`
+        : `${running} of its servers run, but have no leader. Does a firewall block the traffic between them?`;
+    const next = journalOf(running < needed ? (stopped[0] ?? first) : first);
+    return [problem('critical', 'coordination-down', undefined, `${text}${why}`, next)];
   }
   const rest =
     present === needed ? 'it stops if one more node fails' : 'the other nodes continue without it';
   const why = first.reason === undefined ? '' : ` (${first.reason})`;
-  const text = `the coordination service does not run on ${listText(away.map(({ node }) => node))}${why}: ${rest}`;
-  return [problem('warning', 'coordination-server', first.node, text, look)];
+  const text = `the coordination service does not serve clients on ${listText(away.map(({ node }) => node))}${why}: ${rest}`;
+  return [problem('warning', 'coordination-server', first.node, text, journalOf(first))];
+}
+
+function journalOf({ node }: CoordinationServerReport): string {
+  return `on ${node}: journalctl -u holdfast-coordination -e`;
+}
+
+/** Whether a server works, and lacks only a leader. Former versions report no reason for that. */
+function onlyWaits(server: CoordinationServerReport, status: StatusReport): boolean {
+  const { state, reason = NO_LEADER } = server;
+  return state === 'waits' && reason === NO_LEADER && !isLost(server.node, status);
+}
+
+function isLost(node: NodeId, { facts }: StatusReport): boolean {
+  const presence = facts.members.find((member) => member.node === node)?.presence;
+  return presence === 'lost' || presence === 'down';
 }
 
 /** No start of a server brings the service back. */
@@ -129,12 +149,10 @@ export function servingNodes(status: StatusReport): readonly CoordinationServerR
 const FIRST_REPORT_MS = 60_000;
 
 /** The last report of a lost node no longer counts. */
-function isAway(
-  { node, state }: CoordinationServerReport,
-  { facts, wallMs, coordination }: StatusReport,
-): boolean {
+function isAway({ node, state }: CoordinationServerReport, status: StatusReport): boolean {
+  const { facts, wallMs, coordination } = status;
+  if (isLost(node, status)) return true;
   const member = facts.members.find((item) => item.node === node);
-  if (member?.presence === 'lost' || member?.presence === 'down') return true;
   if (state !== undefined) return !serves({ state });
   return wallMs - Math.max(member?.sinceMs ?? 0, coordination?.sinceMs ?? wallMs) > FIRST_REPORT_MS;
 }

@@ -61,6 +61,9 @@ export const ZXID_JUMP: number = 2 ** 40;
 /** The `reason` of a server whose directory is empty, and to which no leader sends the data. */
 export const NO_DATA = 'its data directory is empty';
 
+/** The `reason` of a server that works, and cannot serve without the others. */
+export const NO_LEADER = 'its server runs, and waits for a leader';
+
 /** The ways out if the data is lost on all servers. */
 export const NO_DATA_REMEDY =
   'holdfast backup restore FILE --tree, or to begin with an empty tree: holdfast tree reset';

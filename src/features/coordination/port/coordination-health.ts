@@ -1,4 +1,8 @@
-import type { CoordinationMembers, CoordinationState } from '../model/coordination-status.ts';
+import {
+  type CoordinationMembers,
+  type CoordinationState,
+  NO_LEADER,
+} from '../model/coordination-status.ts';
 
 export interface CoordinationHealth {
   readonly state: CoordinationState;
@@ -20,15 +24,17 @@ export async function coordinationHealth(socketPath: string): Promise<Coordinati
   const answer = await monitored(socketPath);
   if (answer === undefined) return silent;
   const { server_state: mode, group, trouble, members } = answer;
+  const state =
+    mode === 'leader' || mode === 'standalone'
+      ? 'leads'
+      : mode === 'follower' || mode === 'observer'
+        ? 'follows'
+        : 'waits';
+  const usual = state === 'waits' ? NO_LEADER : undefined;
   return {
-    state:
-      mode === 'leader' || mode === 'standalone'
-        ? 'leads'
-        : mode === 'follower' || mode === 'observer'
-          ? 'follows'
-          : 'waits',
+    state,
     group: typeof group === 'number' ? group : undefined,
-    reason: typeof trouble === 'string' ? trouble : undefined,
+    reason: typeof trouble === 'string' ? trouble : usual,
     isOutdated: answer.readsCredentials !== true,
     members: isMembers(members) ? members : undefined,
   };
