@@ -22,8 +22,10 @@ export class Places {
   readonly #running = new Map<string, RunningPlace>();
 
   /** For each resource, the stretches in which it served, or did not. */
-  services(): readonly (readonly Stretch[])[] {
-    return [...this.#anyCopy].map(([id, any]) => (this.#promoted.get(id) ?? any).stretches);
+  services(): ReadonlyMap<ResourceId, readonly Stretch[]> {
+    return new Map(
+      [...this.#anyCopy].map(([id, any]) => [id, (this.#promoted.get(id) ?? any).stretches]),
+    );
   }
 
   on(node: NodeId): readonly RunningPlace[] {

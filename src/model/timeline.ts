@@ -1,7 +1,7 @@
 import { sortedBy } from '../base/order.ts';
 import type { ClusterEvent } from './event.ts';
 import { inOrderOfTime } from './event-order.ts';
-import type { InstanceId } from './ids.ts';
+import type { InstanceId, ResourceId } from './ids.ts';
 import { TimelineReader } from './timeline-reader.ts';
 import type { Stretch } from './timeline-track.ts';
 
@@ -39,9 +39,20 @@ export function downtimesOf(
   events: readonly ClusterEvent[],
   isAsked: (instance: InstanceId) => boolean,
 ): readonly Downtime[] {
-  const away = new TimelineReader(inOrderOfTime(events), isAsked).places
-    .services()
-    .flat()
+  return downtimesIn([...servingOf(events, isAsked).values()].flat());
+}
+
+/** For each primitive, where it served clients and when it did not: by any copy, or by the promoted one. */
+export function servingOf(
+  events: readonly ClusterEvent[],
+  isAsked: (instance: InstanceId) => boolean,
+): ReadonlyMap<ResourceId, readonly Stretch[]> {
+  return new TimelineReader(inOrderOfTime(events), isAsked).places.services();
+}
+
+/** The downtimes of a service, from the stretches of all its primitives. */
+export function downtimesIn(stretches: readonly Stretch[]): readonly Downtime[] {
+  const away = stretches
     .filter(({ node, isUnknown }) => node === undefined && isUnknown !== true)
     .toSorted((a, b) => a.fromMs - b.fromMs);
   const downtimes: Downtime[] = [];

@@ -1,9 +1,16 @@
-import type { InstanceId, NodeId } from '../../../../model/ids.ts';
-import type { TimelineSpan } from '../../../../model/timeline.ts';
+import type { NodeId, ResourceId } from '../../../../model/ids.ts';
+import { downtimesIn } from '../../../../model/timeline.ts';
+import type { Stretch } from '../../../../model/timeline-track.ts';
 
-/** Instances that were away together: they moved, or were restarted where they were. */
+/** A group, a clone or a single resource, with the stretches of all its primitives. */
+export interface ServicePast {
+  readonly name: ResourceId;
+  readonly stretches: readonly Stretch[];
+}
+
+/** Services that were away together: they moved, or were restarted where they were. */
 export interface Failover {
-  readonly instances: readonly InstanceId[];
+  readonly resources: readonly ResourceId[];
   /** Wall clock, ms since 1970. */
   readonly atMs: number;
   readonly from: NodeId;
@@ -16,32 +23,21 @@ export interface Failover {
   readonly isAtMost?: true;
 }
 
-/** The parts of a group stop and start one after the other. */
+/** The services of a node stop and start one after the other. */
 const TOGETHER_MS = 10_000;
 
-/** The failovers in a timeline, newest first. `spans`: by instance, each oldest first. */
-export function failoversOf(spans: readonly TimelineSpan[]): readonly Failover[] {
-  const single = spans.flatMap((span, i): readonly Failover[] => {
-    const [before, after] = [spans[i - 1], spans[i + 1]];
-    const { instance, fromMs: atMs, untilMs, why, isAtMost } = span;
-    if (span.isUnknown === true) return [];
-    if (span.node !== undefined || before?.instance !== instance) return [];
-    const to = after?.instance === instance ? after.node : undefined;
-    const awayMs = untilMs === undefined ? undefined : untilMs - atMs;
-    return before.node === undefined
-      ? []
-      : [
-          {
-            instances: [instance],
-            atMs,
-            from: before.node,
-            to,
-            awayMs,
-            why,
-            ...(isAtMost && { isAtMost }),
-          },
-        ];
-  });
+/** The failovers of services, newest first. Each lasts as long as `holdfast timeline` counts its downtime. */
+export function failoversOf(services: readonly ServicePast[]): readonly Failover[] {
+  const single = services.flatMap(({ name, stretches }) =>
+    downtimesIn(stretches).flatMap(({ fromMs: atMs, untilMs, why, isAtMost }): Failover[] => {
+      const placed = stretches.filter(({ node }) => node !== undefined);
+      const from = placed.find((stretch) => stretch.untilMs === atMs)?.node;
+      if (from === undefined) return [];
+      const to = placed.find((stretch) => stretch.fromMs === untilMs)?.node;
+      const awayMs = untilMs === undefined ? undefined : untilMs - atMs;
+      return [{ resources: [name], atMs, from, to, awayMs, why, ...(isAtMost && { isAtMost }) }];
+    }),
+  );
   const together: Failover[] = [];
   for (const next of single.toSorted((a, b) => a.atMs - b.atMs)) {
     const at = together.findLastIndex((item) => isWith(item, next));
@@ -54,7 +50,7 @@ export function failoversOf(spans: readonly TimelineSpan[]): readonly Failover[]
 
 function isWith(first: Failover, next: Failover): boolean {
   const isSameWay = first.from === next.from && first.to === next.to;
-  const isAgain = next.instances.some((instance) => first.instances.includes(instance));
+  const isAgain = next.resources.some((name) => first.resources.includes(name));
   return isSameWay && !isAgain && next.atMs - first.atMs <= TOGETHER_MS;
 }
 
@@ -62,7 +58,7 @@ function joined(first: Failover, next: Failover): Failover {
   const isOver = first.awayMs !== undefined && next.awayMs !== undefined;
   return {
     ...first,
-    instances: [...first.instances, ...next.instances],
+    resources: [...first.resources, ...next.resources],
     awayMs: isOver ? Math.max(first.awayMs, next.awayMs) : undefined,
   };
 }

@@ -3,9 +3,11 @@ import { spanText } from '../../../../model/duration.ts';
 import type { ClusterEvent } from '../../../../model/event.ts';
 import { inOrderOfTime } from '../../../../model/event-order.ts';
 import { eventText } from '../../../../model/event-text.ts';
-import { type InstanceId, primitiveOf } from '../../../../model/ids.ts';
+import { primitiveOf, type ResourceId } from '../../../../model/ids.ts';
 import { listText } from '../../../../model/reason-text.ts';
-import { type TimelineSpan, timelineOf } from '../../../../model/timeline.ts';
+import { primitivesOf } from '../../../../model/resources.ts';
+import { servingOf } from '../../../../model/timeline.ts';
+import type { Stretch } from '../../../../model/timeline-track.ts';
 import { eventMoods } from '../../../../screen/event-moods.ts';
 import { resourceViews } from '../../../../screen/resource-view.ts';
 import type { ClusterAnswer } from './cluster-view.ts';
@@ -31,8 +33,13 @@ export function failoverSection({ status, events }: ClusterAnswer): Html {
       .filter(({ kind, stoppedByWish }) => kind === 'primitive' && !stoppedByWish)
       .map(({ name }) => name),
   );
-  const spans = timelineOf(events, (instance) => wanted.has(primitiveOf(instance)));
-  const failovers = failoversOf(spans);
+  const serving = servingOf(events, (instance) => wanted.has(primitiveOf(instance)));
+  const failovers = failoversOf(
+    status.resources.map((resource) => ({
+      name: resource.id,
+      stretches: primitivesOf(resource).flatMap(({ id }) => serving.get(id) ?? []),
+    })),
+  );
   const [first] = events;
   if (failovers.length === 0) {
     const since =
@@ -42,7 +49,7 @@ export function failoverSection({ status, events }: ClusterAnswer): Html {
   }
   const rows = failovers.slice(0, FAILOVERS_MAX).map(failoverRow);
   return section('failovers', 'Failovers', [
-    barsHtml(spans, status.wallMs, sortedTexts(status.facts.members.map(({ node }) => node))),
+    barsHtml(serving, status.wallMs, sortedTexts(status.facts.members.map(({ node }) => node))),
     html`<table class="lines">
 <caption>Interruptions, newest first</caption>
 <thead><tr><th scope="col">Time (UTC)</th><th scope="col">Resource</th><th scope="col">Node</th><th scope="col">Away</th><th scope="col">Because</th></tr></thead>
@@ -53,7 +60,7 @@ ${rows}</tbody>
   ]);
 }
 
-function failoverRow({ instances, atMs, from, to, awayMs, why, isAtMost }: Failover): Html {
+function failoverRow({ resources, atMs, from, to, awayMs, why, isAtMost }: Failover): Html {
   const way = to === from ? `${from}, restarted` : `${from} → ${to ?? 'nowhere yet'}`;
   const away =
     awayMs === undefined
@@ -61,35 +68,35 @@ function failoverRow({ instances, atMs, from, to, awayMs, why, isAtMost }: Failo
       : awayMs < 60_000
         ? `${(awayMs / 1000).toFixed(2)} s`
         : spanText(awayMs);
-  return html`<tr><td>${timeHtml(atMs, 'date and time')}</td><th scope="row">${listText(instances)}</th><td>${way}</td><td>${isAtMost === true ? 'up to ' : ''}${away}</td><td>${why ?? '-'}</td></tr>
+  return html`<tr><td>${timeHtml(atMs, 'date and time')}</td><th scope="row">${listText(resources)}</th><td>${way}</td><td>${isAtMost === true ? 'up to ' : ''}${away}</td><td>${why ?? '-'}</td></tr>
 `;
 }
 
-/** A bar for each instance that was elsewhere or away within the last day. */
+/** A bar for each resource that was elsewhere or away within the last day. */
 function barsHtml(
-  spans: readonly TimelineSpan[],
+  serving: ReadonlyMap<ResourceId, readonly Stretch[]>,
   nowMs: number,
   nodes: readonly string[],
 ): Html | undefined {
   const fromMs = nowMs - BARS_MS;
-  const recent = spans.filter(({ untilMs }) => untilMs === undefined || untilMs > fromMs);
-  const byInstance = [...Map.groupBy(recent, ({ instance }) => instance)];
-  const changed = byInstance
+  const isRecent = ({ untilMs }: Stretch): boolean => untilMs === undefined || untilMs > fromMs;
+  const changed = [...serving]
+    .map(([resource, own]) => [resource, own.filter(isRecent)] as const)
     .filter(([, own]) => own.length > 1 || own[0]?.node === undefined)
     .toSorted(([, a], [, b]) => (b.at(-1)?.fromMs ?? 0) - (a.at(-1)?.fromMs ?? 0))
     .slice(0, BARS_MAX);
   if (changed.length === 0) return undefined;
   const key = nodes.map((node, i) => html`<li class="n${i % COLOURS}">${node}</li>`);
   return html`<div class="bars">
-${changed.map(([instance, own]) => barHtml(instance, own, fromMs, nowMs, nodes))}<p class="axis dim"><span>24 h ago</span><span>12 h</span><span>now</span></p>
+${changed.map(([resource, own]) => barHtml(resource, own, fromMs, nowMs, nodes))}<p class="axis dim"><span>24 h ago</span><span>12 h</span><span>now</span></p>
 <ul class="key">${key}<li class="away">away</li></ul>
 </div>
 `;
 }
 
 function barHtml(
-  instance: InstanceId,
-  spans: readonly TimelineSpan[],
+  resource: ResourceId,
+  spans: readonly Stretch[],
   fromMs: number,
   nowMs: number,
   nodes: readonly string[],
@@ -111,7 +118,7 @@ function barHtml(
   const places = spans
     .map(({ node, isUnknown }) => node ?? (isUnknown ? 'unknown' : 'away'))
     .join(', ');
-  return html`<div class="bar"><span>${instance}</span><svg viewBox="0 0 ${BAR} 10" preserveAspectRatio="none" role="img" aria-label="${instance} in the last 24 hours: ${places}">${parts}</svg></div>
+  return html`<div class="bar"><span>${resource}</span><svg viewBox="0 0 ${BAR} 10" preserveAspectRatio="none" role="img" aria-label="${resource} in the last 24 hours: ${places}">${parts}</svg></div>
 `;
 }
 
