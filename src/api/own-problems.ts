@@ -21,7 +21,7 @@ export function interimProblem(status: StatusReport): StatusProblem | undefined 
   if (heard) {
     if (quorumState(status) !== 'quorate') return undefined;
     const text = `${node} is back: the cluster is deciding about the resources that ${self} has run alone`;
-    return problem('warning', 'peer-back', node, text, 'holdfast status');
+    return problem('warning', 'peer-back', node, text, 'holdfast wait');
   }
   const what = `${self} continues alone and runs ${listText(interim.resources)}`;
   const text =

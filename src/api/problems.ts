@@ -269,7 +269,7 @@ function protectionProblems(status: StatusReport): readonly StatusProblem[] {
   if (raft.voters.length % 2 === 0 && status.twoNode === undefined && isWhole) {
     const text =
       `${raft.voters.length} voters survive no more failures than ${raft.voters.length - 1}; ` +
-      'add or remove one, so that the number is odd';
+      'the cluster is changing the votes to an odd number';
     found.push(problem('note', 'even-voters', undefined, text, 'holdfast quorum status'));
   }
   if (known.length > 1) found.push(...singlePathProblems(joined));

@@ -85,7 +85,9 @@ function startedOutside(
   const text = `${instance} runs on ${node}, where the cluster has not started it${twice}`;
   const agent = resources.flatMap(primitivesOf).find((primitive) => primitive.id === id)?.agent;
   const next =
-    agent?.kind === 'systemd' ? `on ${node}: systemctl stop ${agent.unit}` : `holdfast why ${id}`;
+    agent?.kind === 'systemd'
+      ? `on ${node}: systemctl stop ${agent.unit} && holdfast resource refresh ${id}`
+      : `holdfast why ${id}`;
   return problem('critical', 'resource-started-outside', instance, text, next);
 }
 

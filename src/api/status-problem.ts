@@ -44,7 +44,6 @@ export type CoreProblemCode =
   | 'resource-not-running'
   | 'not-promoted'
   | 'copies-differ'
-  | 'address-missing'
   | 'agent-down'
   | 'link-down'
   | 'not-connected'

@@ -93,7 +93,6 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'not-promoted':
     'copies of a promotable clone run, and none is promoted: a database without a primary.',
   'copies-differ': 'a clone with data has more or fewer copies than it should have.',
-  'address-missing': 'a floating address is missing where it should be.',
   'agent-down': 'the agent of a node does not answer; its resources keep running.',
   'link-down': 'a network path to a node is down; other paths work.',
   'not-connected':

@@ -46,7 +46,7 @@ const steps: Steps = {
   'cannot-be-fenced': fenceStatus,
   'needs-unfencing': fenceStatus,
   'fence-asked': fenceStatus,
-  'failure-fences': cleanup,
+  'failure-fences': fenceStatus,
 
   'cluster-maintenance': () => fix('maintenance off'),
   'node-standby': online,
@@ -80,7 +80,9 @@ const steps: Steps = {
   'promoted-limit': showConfig,
   'runs-everywhere': none,
 
-  failed: (reason) => afterFailure(primitiveOf(reason.instance), reason.node, reason.text),
+  // Only the recovery ends this state; a cleanup does not.
+  failed: ({ instance, node, text }) =>
+    reinit(primitiveOf(instance), node, text) ?? look(`logs --resource=${primitiveOf(instance)}`),
   'too-many-failures': ({ resource, node, last }) => afterFailure(resource, node, last?.text),
   'backs-off': ({ resource, node, last }) => afterFailure(resource, node, last?.text),
   blocked: cleanup,
@@ -123,8 +125,12 @@ const steps: Steps = {
 
 /** A cleanup only repeats a start that needs new data. */
 function afterFailure(resource: ResourceId, node: NodeId, text = ''): Step {
+  return reinit(resource, node, text) ?? cleanupNamed({ resource });
+}
+
+function reinit(resource: ResourceId, node: NodeId, text: string): Step {
   const command = reinitCommand(text, resource, node);
-  return command === undefined ? cleanupNamed({ resource }) : { command, kind: 'fix' };
+  return command === undefined ? undefined : { command, kind: 'fix' };
 }
 
 /** Apart: without the rule it could run. With another one: that one has its own story. */

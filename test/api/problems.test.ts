@@ -86,7 +86,7 @@ describe('problems', () => {
       code: 'resource-started-outside',
       about: 'web',
       text: `web runs on charlie, where the cluster has not started it, and a second time on ${right.node}`,
-      next: 'on charlie: systemctl stop nginx',
+      next: 'on charlie: systemctl stop nginx && holdfast resource refresh web',
     });
   });
 

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Host } from '../lab/host.ts';
 import { copiedMachineId } from '../remedies/on-hosts.ts';
-import { looks, onHosts, recovery } from '../remedies/table.ts';
-import { holdfast, MachineCluster, TestPackages } from './machine-cluster.ts';
+import { firstStart, looks, onHosts, recovery } from '../remedies/table.ts';
+import { holdfast, install, MachineCluster, TestPackages } from './machine-cluster.ts';
 
 const soon = { timeout: 90_000, interval: 1000 };
 
@@ -12,12 +12,14 @@ describe('a command that is proposed for a host', () => {
   let cluster: MachineCluster;
   let alpha: Host;
   let gamma: Host;
+  let deb: string;
 
   beforeAll(async () => {
-    const { deb } = await packages.current();
-    cluster = await MachineCluster.up('test-remedy', deb);
+    ({ deb } = await packages.current());
+    cluster = await MachineCluster.up('test-remedy', deb, { packages: ['haproxy'] });
     [alpha, gamma] = [cluster.lab.host('alpha'), cluster.lab.host('gamma')];
     await alpha.execOrThrow(['sh', '-c', copiedMachineId]);
+    await alpha.execOrThrow(['cp', '/srv/cluster.yaml', '/run/lab/shared']);
     await holdfast(alpha, 'resource', 'move', 'site', 'alpha', '--wait');
     await holdfast(alpha, 'resource', 'move', 'job', 'alpha', '--wait');
   });
@@ -36,24 +38,61 @@ describe('a command that is proposed for a host', () => {
     return stdout.replace(/\s+/g, ' ');
   }
 
+  async function type(host: Host, line: string | undefined): Promise<void> {
+    if (line !== undefined) await host.execOrThrow(['sh', '-c', line]);
+  }
+
   test.each(looks)('%s works', async (line) => {
     const { stdout, stderr } = await gamma.exec(['sh', '-c', line]);
     expect([stdout === '', stderr]).toEqual([false, '']);
   });
 
   test.each(onHosts.map((item) => [item.proposes, item] as const))('%s', async (_, item) => {
-    const { cause, finds, proposes, fills = {}, shows, repair } = item;
+    const { everywhere, cause, finds, proposes, fills = {}, before, shows, repair, after } = item;
     const screen = (): Promise<string> => screenOf(alpha, item.screen);
-    await gamma.execOrThrow(['sh', '-c', cause]);
+    for (const host of cluster.lab.hosts) await type(host, everywhere);
+    await type(gamma, cause);
     await expect.poll(screen, soon).toMatch(finds);
-    expect(await screen()).toContain(proposes);
-    const typed = proposes.replace(/[A-Z]{2,}/g, (name) => fills[name] ?? name);
-    const { stdout, stderr, exitCode } = await gamma.exec(['sh', '-c', typed]);
-    if (shows === undefined) expect(exitCode, stderr).toBe(0);
-    else expect(stdout).toMatch(shows);
-    if (repair !== undefined) await gamma.execOrThrow(['sh', '-c', repair]);
+    await expect.poll(screen, soon).toContain(proposes);
+    await type(gamma, before);
+    const typed = proposes
+      .replace(/^on [\w ]+: /, '')
+      .replace(/[A-Z]{2,}/g, (name) => fills[name] ?? name);
+    for (const host of proposes.startsWith('on all nodes') ? cluster.lab.hosts : [gamma]) {
+      const { stdout, stderr, exitCode } = await host.exec(['sh', '-c', typed]);
+      if (shows === undefined) expect(exitCode, stderr).toBe(0);
+      else expect(stdout).toMatch(shows);
+    }
+    await type(gamma, repair);
     await expect.poll(screen, soon).not.toMatch(finds);
+    await type(gamma, after);
     await cluster.settled();
+  });
+
+  test(firstStart, async () => {
+    const status = (): Promise<string> => screenOf(alpha, 'status');
+    await holdfast(alpha, 'node', 'remove', 'gamma', '--leave', '--yes');
+    await type(gamma, 'systemctl stop holdfast; rm -r /var/lib/holdfast /etc/holdfast/*');
+    const { token } = JSON.parse(await holdfast(alpha, 'cluster', 'token', '--json'));
+    const links = [0, 1].flatMap((path) => ['--link', gamma.address(path)]);
+    await holdfast(gamma, 'cluster', 'join', token, ...links);
+    await expect.poll(status, soon).toContain(`has never joined ${firstStart}`);
+    await type(gamma, firstStart.replace('on gamma: ', ''));
+    await expect.poll(status, soon).not.toContain('has never joined');
+    await cluster.settled();
+  });
+
+  test('holdfast node list, with two versions', async () => {
+    const status = (): Promise<string> => screenOf(alpha, 'status');
+    const newer = await packages.withVersion(deb, '99.0.0');
+    await install(gamma, newer);
+    await expect.poll(status, soon).toMatch(/different versions: \S+ 99\.0\.0 holdfast node list/);
+    expect(await holdfast(alpha, 'node', 'list')).toMatch(/gamma.* 99\.0\.0/);
+    for (const host of cluster.lab.hosts.filter((other) => other !== gamma)) {
+      await install(host, newer);
+      await cluster.settled();
+    }
+    await expect.poll(status, soon).not.toContain('different versions');
   });
 
   test(recovery, async () => {
@@ -68,6 +107,8 @@ describe('a command that is proposed for a host', () => {
     await expect.poll(() => screenOf(beta, 'status'), soon).toContain(recovery);
     // The command asks at a terminal.
     await beta.execOrThrow(['script', '-qec', recovery, '/dev/null'], { input: 'alpha\n' });
+    // The stop has not waited for its timeout.
+    expect(await beta.execOrThrow(['journalctl', '-u', 'holdfast'])).toContain('cannot move away');
     await expect
       .poll(() => screenOf(beta, 'status'), soon)
       .toMatch(/leader beta.* job +running +beta/);

@@ -3,6 +3,7 @@ import { ControlClient } from '../../src/client/control-client.ts';
 import { instanceId } from '../../src/model/ids.ts';
 import { FitHost } from '../sim/features/fit.ts';
 import { goodAgents } from '../sim/operation-script.ts';
+import { primitive } from '../sim/sample-cluster.ts';
 import type { RemedyCase, Scene } from './scene.ts';
 
 const device = (node: string): string =>
@@ -18,6 +19,9 @@ const pair = {
 const byFencing = 'options: { takeover: fencing }\n';
 const backupTask = 'tasks:\n  backup: { run: "true", schedule: 1h }\n';
 const copies = 'cache systemd:cache --stopped';
+
+/** The checkers of the simulator read from the first configuration what may run twice. */
+const overlapping = (id: string) => primitive(id, { kind: 'process' }, { overlap: 'allowed' });
 
 const powerOff =
   (...names: readonly string[]) =>
@@ -386,5 +390,71 @@ export const ofStatus: readonly RemedyCase[] = [
     config: 'coordination: {}',
     proposes: 'holdfast help coordination',
     shows: /nodes/,
+  },
+  {
+    status: 'no-leader',
+    cause: (scene) => {
+      for (const name of ['bravo', 'charlie']) scene.host(name).breakAgent(4000);
+      scene.until('no-leader');
+    },
+    isBrief: true,
+    proposes: 'holdfast quorum status',
+    shows: /electing a leader/,
+    repair: (scene) => scene.wait(5000),
+  },
+  {
+    status: 'outdated',
+    cause: (scene) => {
+      scene.slowDisks(4500, 'alpha', 'bravo', 'charlie');
+      void scene.cluster.ask(0, {
+        kind: 'refresh',
+        resource: undefined,
+        node: undefined,
+        by: 'test',
+      });
+      scene.until('outdated');
+    },
+    isBrief: true,
+    proposes: 'holdfast doctor',
+    shows: /waits for the log/,
+    repair: (scene) => scene.slowDisks(1, 'alpha', 'bravo', 'charlie'),
+  },
+  {
+    status: 'peer-back',
+    shape: { nodes: 2, resources: ['ip', 'web'].map(overlapping) },
+    cause: async (scene) => {
+      await scene.type('resource set site overlap=allowed', 'node role alpha learner');
+      await scene.type('resource move site bravo');
+      scene.wait(5000);
+      scene.host('bravo').powerOff();
+      scene.wait(10_000);
+      scene.slowDisks(500, 'bravo');
+      scene.host('bravo').powerOn();
+      scene.until('peer-back');
+    },
+    isBrief: true,
+    proposes: 'holdfast wait',
+    before: (scene) => scene.slowDisks(1, 'bravo'),
+  },
+  {
+    status: 'even-voters',
+    shape: { nodes: 4 },
+    cause: async (scene) => {
+      scene.slowDisks(700, 'alpha', 'bravo', 'charlie', 'delta');
+      await scene.served.run('node', 'role', 'delta', 'voter');
+      scene.until('even-voters');
+    },
+    isBrief: true,
+    proposes: 'holdfast quorum status',
+    shows: /delta +voter/,
+    repair: (scene) => scene.slowDisks(1, 'alpha', 'bravo', 'charlie', 'delta'),
+  },
+  {
+    status: 'two-node',
+    ...pair,
+    config: `${devices('alpha', 'brave')}options: { two-node: true, takeover: fencing, on-lease-lost: keep }`,
+    proposes: 'holdfast fence status',
+    shows: /bravo/,
+    repair: (scene) => scene.configure(pair.config),
   },
 ];

@@ -225,6 +225,13 @@ export const ofWhy: readonly RemedyCase[] = [
     cause: ['rule order site db', 'resource stop site'],
     proposes: 'holdfast resource start site',
   },
+  {
+    why: 'db',
+    rule: 'not-searched',
+    config: 'rules:\n  - prefer: { id: there, resource: db, node: charlie, probe: exclusive }',
+    cause: (scene) => scene.host('charlie').powerOff(),
+    proposes: 'holdfast rule delete there',
+  },
 ];
 
 /** What `doctor` finds in the settings. */

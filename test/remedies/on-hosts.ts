@@ -6,13 +6,19 @@ export interface HostCase {
   readonly code?: ProblemCode;
   readonly cause: string;
   readonly finds: RegExp;
-  /** As it is printed, without the words before and after the command. */
+  /** As it is printed, without the words after the command. It is typed on gamma, unless it begins with `on all nodes`. */
   readonly proposes: string;
   /** What a person types for the words in capitals. */
   readonly fills?: Readonly<Record<string, string>>;
   /** Set for a command that only shows more: what it must show, and what ends the problem then. */
   readonly shows?: RegExp;
   readonly repair?: string;
+  /** What the text asks a person to do before the command. */
+  readonly before?: string;
+  /** Restores the usual state at the end. */
+  readonly after?: string;
+  /** A line for all machines, before the cause. */
+  readonly everywhere?: string;
 }
 
 const firewall = `nft add table inet filter && nft add chain inet filter input '{ type filter hook input priority 0; }'`;
@@ -21,6 +27,37 @@ const machineId = '0123456789abcdef0123456789abcdef';
 
 /** The id that alpha is given, and that gamma gets as if it were a copy of its disk. */
 export const copiedMachineId: string = `rm -f /etc/machine-id /var/lib/dbus/machine-id && mkdir -p /var/lib/dbus && echo ${machineId} | tee /etc/machine-id > /var/lib/dbus/machine-id`;
+
+/** Applies the usual configuration with these lines. */
+function configured(lines: string): string {
+  const file = '/run/lab/shared/cluster.yaml';
+  return `(cat ${file}; echo '${lines}') > /tmp/more.yaml && holdfast apply -f /tmp/more.yaml --yes`;
+}
+const usual = `${configured('')} --wait`;
+
+const agent = '/usr/lib/ocf/resource.d/heartbeat/Moody';
+/** Dummy, degraded while /run/moody exists. */
+const moodyAgent = `cat > ${agent} <<'END' && chmod +x ${agent}
+#!/bin/sh
+/usr/lib/ocf/resource.d/heartbeat/Dummy "$@" || exit
+if [ "$1" = monitor ] && [ -e /run/moody ]; then echo 'ocf-exit-reason:the queue is long' >&2; exit 190; fi
+END`;
+
+/** A package `fence-agents` in a repository that apt knows, and has not read yet. Only gamma has installed it. */
+const newPackage = `set -e; mkdir -p /srv/repository /tmp/p/DEBIAN; cd /srv/repository
+printf 'Package: fence-agents\nVersion: 99\nArchitecture: all\nMaintainer: t <t@example.org>\nDescription: test\n' > /tmp/p/DEBIAN/control
+dpkg-deb --build /tmp/p p.deb
+(cat /tmp/p/DEBIAN/control; echo Filename: ./p.deb; echo Size: $(stat -c %s p.deb); echo SHA256: $(sha256sum p.deb | cut -c-64)) > Packages
+echo 'deb [trusted=yes] file:/srv/repository ./' > /etc/apt/sources.list`;
+
+const coordination = 'holdfast-coordination.path holdfast-coordination';
+const stopCoordination = `systemctl stop ${coordination}`;
+const servesOn = (nodes: string): string =>
+  `${configured(`coordination: { nodes: [${nodes}] }`)} --wait && until holdfast tree ls /; do sleep 1; done`;
+
+const farm = (to: string): string =>
+  configured(`farms: { shop: { on: [gamma], listen: [10.77.0.101/24:8080], to: ${to} } }`);
+const backEnd = `systemd-run --collect --unit back-end perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(LocalPort => 9000, Listen => 9, ReuseAddr => 1); 1 while $s->accept'`;
 
 export const onHosts: readonly HostCase[] = [
   {
@@ -98,6 +135,117 @@ export const onHosts: readonly HostCase[] = [
     finds: /the cluster was stopped/,
     proposes: 'holdfast cluster start',
   },
+  {
+    screen: 'doctor',
+    everywhere: newPackage,
+    cause: 'dpkg -i /srv/repository/p.deb',
+    finds: /fence-agents differs/,
+    proposes: 'on all nodes: apt-get update && apt-get install fence-agents',
+  },
+  {
+    screen: 'status',
+    code: 'resource-degraded',
+    everywhere: moodyAgent,
+    cause: `holdfast resource create moody ocf:heartbeat:Moody --monitor-interval 1s && holdfast resource move moody gamma --wait && touch /run/moody`,
+    finds: /moody is degraded on gamma/,
+    proposes: 'holdfast resource debug moody monitor',
+    shows: /exit code 190: the queue is long/,
+    repair: 'rm /run/moody',
+    after: usual,
+  },
+  {
+    screen: 'status',
+    code: 'resource-started-outside',
+    everywhere: `printf '[Service]\\nExecStart=/bin/sleep 1000\\n' > /etc/systemd/system/early.service`,
+    cause:
+      'systemctl start early && holdfast maintenance on && holdfast resource create early systemd:early',
+    finds: /early runs on gamma, where the cluster has not started it/,
+    proposes: 'systemctl stop early && holdfast resource refresh early',
+    after: `holdfast maintenance off && ${usual}`,
+  },
+  {
+    screen: 'status',
+    code: 'resource-failed',
+    cause: `holdfast resource create brief process shell=yes 'command=sleep 2; echo fatal: no licence; exit 3' --restarts 0`,
+    finds: /exit code 3; it wrote: fatal: no licence/,
+    proposes: 'holdfast resource cleanup brief',
+    before: "holdfast resource set brief 'with.command=sleep 1000'",
+    after: usual,
+  },
+  {
+    screen: 'status',
+    everywhere: `printf '[Service]\\nExecStart=/bin/sh -c "test -e /run/lab/shared/licence && exec sleep 1000; sleep 2; echo fatal: no licence; sleep 0.2; exit 3"\\n' > /etc/systemd/system/short.service`,
+    cause: 'holdfast resource create short systemd:short --restarts 0',
+    finds: /status 3\): fatal: no licence/,
+    proposes: 'holdfast resource cleanup short',
+    before: 'touch /run/lab/shared/licence',
+    after: usual,
+  },
+  {
+    screen: 'status',
+    code: 'alert-failing',
+    everywhere: `printf '#!/bin/sh\\ntest -e /run/lab/shared/pager\\n' > /usr/local/bin/page && chmod +x /usr/local/bin/page`,
+    cause: `holdfast alert create duty script=/usr/local/bin/page && holdfast node standby gamma --wait && holdfast node online gamma && holdfast resource restart job`,
+    finds: /alert duty has failed/,
+    proposes: 'holdfast alert test duty',
+    before: 'touch /run/lab/shared/pager',
+    after: usual,
+  },
+  {
+    screen: 'status',
+    code: 'links-differ',
+    cause: `ip address add 10.77.1.33/24 dev net1 && holdfast link set gamma net1=10.77.1.33 --wait && systemctl stop holdfast && holdfast link set gamma net1=10.77.1.3 --here && systemctl start holdfast`,
+    finds: /the configuration has different ones/,
+    proposes: 'holdfast link set gamma net0=10.77.0.3 net1=10.77.1.3',
+    after: `ip address del 10.77.1.33/24 dev net1 && ${usual}`,
+  },
+  {
+    screen: 'status',
+    code: 'coordination-server',
+    cause: `${servesOn('alpha, beta, gamma')} && ${stopCoordination}`,
+    finds: /does not serve clients on gamma/,
+    proposes: 'journalctl -u holdfast-coordination -e',
+    shows: /Stopped holdfast-coordination/,
+    repair: `systemctl start ${coordination}`,
+  },
+  {
+    screen: 'status',
+    code: 'coordination-down',
+    cause: `${servesOn('alpha, gamma')} && until holdfast status | grep 'coordination service: 2 of 2'; do sleep 1; done && ${stopCoordination}`,
+    finds: /it runs on 1 of 2 voting nodes and needs 2 \(not on gamma\)/,
+    proposes: 'on gamma: journalctl -u holdfast-coordination -e',
+    shows: /Stopped holdfast-coordination/,
+    repair: `holdfast events | grep 'on alpha: its server runs, and waits for a leader' && systemctl start ${coordination}`,
+    after: usual,
+  },
+  {
+    screen: 'status',
+    code: 'farm-down',
+    cause: farm('[10.77.0.3:9000]'),
+    finds: /farm shop: no back end works/,
+    proposes: 'holdfast farm status shop',
+    shows: /10\.77\.0\.3:9000.*refused/i,
+    repair: backEnd,
+  },
+  {
+    screen: 'status',
+    code: 'farm-back-end',
+    cause: farm('[10.77.0.3:9000, 10.77.0.3:9001]'),
+    finds: /the back end 10\.77\.0\.3:9001 does not work/,
+    proposes: 'holdfast farm status shop',
+    shows: /10\.77\.0\.3:9001.*refused/i,
+    repair: 'holdfast farm remove shop 10.77.0.3:9001',
+  },
+  {
+    screen: 'status',
+    code: 'farm-balancer',
+    cause: farm('shoop'),
+    finds: /farm shop on gamma: /,
+    proposes: 'on gamma: journalctl -u holdfast -e',
+    shows: /shoop/,
+    repair: farm('[10.77.0.3:9000]'),
+    after: `${usual} && systemctl stop back-end`,
+  },
 ];
 
 /** Commands that show more about a host, as `status` and `doctor` print them: each must work on a machine with the package. */
@@ -109,6 +257,8 @@ export const looks: readonly string[] = [
   'df --inodes',
   'du -xh --max-depth=2 /var/lib/holdfast',
   'ps -eo rss,comm --sort -rss',
+  'ps -eo wbytes,pid,comm --sort -wbytes | head',
+  'journalctl --dmesg --grep clocksource',
   'ip route',
   'ip address show',
   'holdfast status',
@@ -121,3 +271,10 @@ export const looks: readonly string[] = [
 /** Of a node that continues alone. */
 export const recovery =
   'systemctl stop holdfast; holdfast quorum recover --lost alpha; systemctl start holdfast';
+
+/** Of a node that was added, and has never run. */
+export const firstStart = 'on gamma: systemctl start holdfast';
+
+/** Of a host that sends from a floating address. */
+export const ownSource =
+  'sysctl -w net.ipv4.conf.net0.promote_secondaries=1 && holdfast resource restart ip';

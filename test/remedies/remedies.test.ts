@@ -59,7 +59,7 @@ describe('a command that is proposed', () => {
     const { served } = here;
     const { cause = [], proposes, fills = {}, answer = 'yes' } = item;
     await (typeof cause === 'function' ? cause(here) : here.type(...cause));
-    here.wait(STEP_MS);
+    if (item.isBrief !== true) here.wait(STEP_MS);
     const isProposed = async (): Promise<boolean> =>
       (await proposals(here, item)).includes(proposes);
     await until(here, APPEARS_MS, isProposed);
@@ -77,7 +77,11 @@ describe('a command that is proposed', () => {
     const typed = words.map((word) => word.replace(/[A-Z]{2,}/, (name) => fills[name] ?? name));
     const { out, error } = await runAtTerminal(served.socket(), answer, ...typed);
     expect(error).toBe('');
-    if (item.shows !== undefined) return expect(out).toMatch(item.shows);
+    if (item.shows !== undefined) {
+      expect(out).toMatch(item.shows);
+      if (item.repair === undefined) return;
+      await item.repair(here);
+    }
     await until(here, ENDS_MS, async () => !(await isProposed()));
     expect(await proposals(here, item), out).not.toContain(proposes);
     if ('why' in item) here.cluster.untilActive([item.why], ENDS_MS);

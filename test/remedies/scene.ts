@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { problemsOf } from '../../src/api/problems.ts';
 import type { ProblemCode } from '../../src/api/status-problem.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import type { Reason } from '../../src/model/reason.ts';
@@ -25,6 +26,8 @@ export type RemedyCase = Sign & {
   readonly config?: string;
   /** Commands without the word `holdfast`, or what else brings the problem about. */
   readonly cause?: readonly string[] | ((scene: Scene) => unknown);
+  /** The problem lasts only for moments, and `cause` has waited for it. */
+  readonly isBrief?: true;
   /** What the text asks a person to do before the command. */
   readonly before?: (scene: Scene) => unknown;
   /** What a person types for the words in capitals, and in answer to a question of the command. */
@@ -32,6 +35,8 @@ export type RemedyCase = Sign & {
   readonly answer?: string;
   /** Set for a command that does not end the problem but shows more about it: what it must show. */
   readonly shows?: RegExp;
+  /** What ends the problem after such a command. */
+  readonly repair?: (scene: Scene) => unknown;
 };
 
 const baseConfig = `cluster: simulated
@@ -53,11 +58,16 @@ export class Scene {
 
   static async start({ shape, config = '' }: Pick<RemedyCase, 'shape' | 'config'>): Promise<Scene> {
     const scene = new Scene(await ServedCluster.start({ resources: [], ...shape }));
-    const file = join(scene.served.directory, 'cluster.yaml');
-    writeFileSync(file, `${baseConfig}${config}\n`);
-    await scene.type(`apply -f ${file} --yes`);
-    scene.wait(2000);
+    await scene.configure(config);
     return scene;
+  }
+
+  /** Applies the usual configuration with these lines. */
+  async configure(lines: string): Promise<void> {
+    const file = join(this.served.directory, 'cluster.yaml');
+    writeFileSync(file, `${baseConfig}${lines}\n`);
+    await this.type(`apply -f ${file} --yes`);
+    this.wait(2000);
   }
 
   get cluster(): Cluster {
@@ -79,6 +89,20 @@ export class Scene {
       expect(exitCode, `${line}: ${error}`).toBe(0);
       this.wait(1000);
     }
+  }
+
+  /** Runs until alpha reports a problem that does not last. */
+  until(code: ProblemCode): void {
+    const isThere = (): boolean => {
+      const status = this.cluster.status(0);
+      return status !== undefined && problemsOf(status).some((item) => item.code === code);
+    };
+    expect(this.cluster.simulation.waitFor(30_000, isThere, 20), code).toBe(true);
+  }
+
+  /** From now on each write to the disks of these hosts takes this long. */
+  slowDisks(ms: number, ...names: readonly string[]): void {
+    for (const name of names) this.host(name).disk.quality = { syncMinMs: ms, syncMaxMs: ms };
   }
 
   /** From now on these actions of a resource end so, on all hosts. */

@@ -5,10 +5,19 @@ import { resourceId } from '../../src/model/ids.ts';
 import { nextStep } from '../../src/model/next-step.ts';
 import { reasonExamples } from '../model/reason-examples.ts';
 import { commandsIn, root, sourcesIn, textsOf } from './commands-in.ts';
-import { inSimulation, looks, notExecuted, onHosts, recovery, testedElsewhere } from './table.ts';
+import {
+  inSimulation,
+  looks,
+  notExecuted,
+  onHosts,
+  ownSource,
+  recovery,
+  testedElsewhere,
+} from './table.ts';
 
 const proposing = [
   ...sourcesIn('api').filter((path) => /problem|explanation|redundancy/.test(path)),
+  ...sourcesIn('features').filter((path) => /problems|coordination-status/.test(path)),
   ...sourcesIn('cli/doctor'),
   ...sourcesIn('model/readiness'),
   ...['explain', 'survival', 'time-sync', 'pgsql-agent'].map((name) => `src/model/${name}.ts`),
@@ -16,7 +25,11 @@ const proposing = [
 
 const steps = Object.values(reasonExamples).flatMap(([reason]) => {
   const step = nextStep(reason, resourceId('web'));
-  return step === undefined ? [] : [{ rule: reason.rule, ...step }];
+  // A reason that wraps another one has no command of its own.
+  const inner =
+    'because' in reason && reason.because && nextStep(reason.because, resourceId('web'));
+  const isPassedOn = inner && inner.command === step?.command;
+  return step === undefined || isPassedOn ? [] : [{ rule: reason.rule, ...step }];
 });
 
 const [, codeList = ''] =
@@ -33,7 +46,7 @@ const inProduct = new Set([
 
 const inCases = new Set([
   ...[...inSimulation, ...onHosts].flatMap(({ proposes }) => commandsIn(proposes)),
-  ...[...looks, recovery].flatMap(commandsIn),
+  ...[...looks, recovery, ownSource].flatMap(commandsIn),
   ...inSimulation.flatMap((item) => ('status' in item ? [`problem ${item.status}`] : [])),
   ...inSimulation.flatMap((item) => ('rule' in item ? [`cause ${item.rule}`] : [])),
   ...onHosts.flatMap(({ code }) => (code === undefined ? [] : [`problem ${code}`])),

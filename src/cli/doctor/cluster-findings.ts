@@ -112,7 +112,14 @@ function versionFindings(hosts: readonly ExaminedHost[]): readonly Finding[] {
       continue;
     }
     const text = `${name} differs: ${versions}; a service may work on one node and not on another`;
-    found.push(finding('warning', 'versions', text, `apt install ${name}, on all nodes`));
+    found.push(
+      finding(
+        'warning',
+        'versions',
+        text,
+        `on all nodes: apt-get update && apt-get install ${name}`,
+      ),
+    );
   }
   return found;
 }

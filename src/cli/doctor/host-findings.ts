@@ -62,7 +62,12 @@ function diskFindings({ checkUp: { disk } }: ExaminedHost, say: Say): readonly F
   } else if (fsyncMaxMs >= FSYNC_STALL_MS) {
     const text = `an fsync took ${fsyncMaxMs} ms (median ${fsyncMedianMs} ms)`;
     found.push(
-      say('warning', 'disk', text, 'find out which other program uses the disk: iostat -x 1'),
+      say(
+        'warning',
+        'disk',
+        text,
+        'find the programs that have written most: ps -eo wbytes,pid,comm --sort -wbytes | head',
+      ),
     );
   }
   if (freeMb < FREE_LOW_MB) {
@@ -115,7 +120,7 @@ function clockFindings({ checkUp: { clock } }: ExaminedHost, say: Say): readonly
         'warning',
         'time',
         text,
-        'find out why the kernel does not use tsc: dmesg | grep -i clocksource',
+        'find out why the kernel does not use tsc: journalctl --dmesg --grep clocksource',
       ),
     );
   }
@@ -158,7 +163,7 @@ function linkFindings({ checkUp }: ExaminedHost, say: Say): readonly Finding[] {
 function sourceFindings({ checkUp }: ExaminedHost, say: Say): readonly Finding[] {
   return (checkUp.floatingSources ?? []).map(({ device, address, resource, own }) => {
     const text = `uses the floating address ${address} on ${device} as its source address, not its own ${own}: when ${resource} moves, connections break and ${own} may be removed`;
-    const fix = `on this node: sysctl -w net.ipv4.conf.${device}.promote_secondaries=1; then holdfast resource restart ${resource}`;
+    const fix = `on this node: sysctl -w net.ipv4.conf.${device}.promote_secondaries=1 && holdfast resource restart ${resource}`;
     return say('fault', 'ports', text, fix);
   });
 }

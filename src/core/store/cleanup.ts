@@ -54,9 +54,12 @@ export function refresh(state: State, command: Asked): Outcome {
     const { instance, node, failed, blocked } = status;
     if (!isMeant(state, command, instance, node) || busy.has(`${instance} ${node}`)) continue;
     if (state.members.get(node)?.presence !== 'joined') continue;
-    if (failed !== undefined || blocked !== undefined || isMoving(status)) continue;
+    // No monitor watches an instance that was started outside the cluster: only a probe notices its end.
+    const isOrphan =
+      state.level >= CLEARED_LEVEL && status.role !== 'stopped' && status.assignment === undefined;
+    if ((failed !== undefined && !isOrphan) || blocked !== undefined || isMoving(status)) continue;
     if (status.role === 'stopped' && status.assignment === undefined) state.instances.delete(key);
-    else if (status.assignment !== undefined)
+    else if (status.assignment !== undefined || isOrphan)
       state.instances.set(key, { ...status, lookAgain: true });
   }
   return noted(state, command);
