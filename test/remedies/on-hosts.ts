@@ -57,7 +57,7 @@ const servesOn = (nodes: string): string =>
 
 const farm = (to: string): string =>
   configured(`farms: { shop: { on: [gamma], listen: [10.77.0.101/24:8080], to: ${to} } }`);
-const backEnd = `systemd-run --collect --unit back-end perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(LocalPort => 9000, Listen => 9, ReuseAddr => 1); 1 while $s->accept'`;
+const backEnd = `systemd-run --collect --unit back-end perl -MIO::Socket::INET -e 'my $s = IO::Socket::INET->new(LocalPort => 9000, Listen => 9, ReuseAddr => 1); 1 while $s->accept'`;
 
 export const onHosts: readonly HostCase[] = [
   {
