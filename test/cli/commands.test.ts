@@ -168,8 +168,10 @@ describe('writing verbs', () => {
       /^applied .*: only comments or formatting differ/,
     );
     expect(agent.text).toBe(`${siteText}# more\n`);
-    const again = await run('apply', '-f', file, '--json');
+    const again = await run('apply', file, '--json');
     expect(JSON.parse(again.out)).toMatchObject({ changed: false });
+    expect(await run('apply')).toMatchObject({ exitCode: 64 });
+    expect(await run('apply', file, '-f', file)).toMatchObject({ exitCode: 64 });
   });
 
   test('apply can be bound to the revision that the dry run told', async () => {

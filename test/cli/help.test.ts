@@ -47,9 +47,8 @@ test('the help of a command that changes settings says what each of them does', 
 });
 
 test('the usage of a command names what it cannot do without', async () => {
-  expect((await run('apply')).error).toBe(
-    'holdfast: --file is missing: configuration file; - for standard input\n' +
-      '  hint: holdfast apply -f FILE [flags]',
+  expect((await run('cluster', 'init', 'shop')).error).toMatch(
+    /^holdfast: --link is missing: .*\n {2}hint: holdfast cluster init .*--link \S+ NAME \[flags\]$/,
   );
 });
 

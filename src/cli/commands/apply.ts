@@ -1,5 +1,6 @@
+import { string as stringArgument } from '@oclif/core/args';
 import { integer, string } from '@oclif/core/flags';
-import type { FlagInput } from '@oclif/core/interfaces';
+import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { isAtRisk } from '../../api/present-survival.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import type { ConfigAnswer } from '../../client/control-client.ts';
@@ -37,7 +38,7 @@ import { checkWitnessRoles } from '../shared-witness.ts';
 import { UserError } from '../user-error.ts';
 
 interface ApplyFlags {
-  file: string;
+  file: string | undefined;
   index: number | undefined;
   rename: boolean;
   exact: boolean;
@@ -60,15 +61,14 @@ export default class Apply extends ChangeCommand {
     'Settings made by commands stay if the file does not mention them: maintenance, standby, stops, bans, roles, fence devices, overlap and options.';
   static override examples: string[] = [
     'apply -f cluster.yaml --dry-run',
-    'apply -f cluster.yaml --wait',
+    'apply cluster.yaml --wait',
     'apply -f cluster.yaml --index=41',
   ];
+  static override args: ArgInput<{ file: string | undefined }> = {
+    file: stringArgument({ description: 'configuration file; - for standard input' }),
+  };
   static override flags: FlagInput<ApplyFlags> = {
-    file: string({
-      char: 'f',
-      description: 'configuration file; - for standard input',
-      required: true,
-    }),
+    file: string({ char: 'f', description: 'the same as FILE' }),
     index: integer({
       description: 'only if the configuration is still this revision, as shown by --dry-run',
       min: 1,
@@ -79,9 +79,10 @@ export default class Apply extends ChangeCommand {
   };
 
   async run(): Promise<ApplyReport> {
-    const { flags } = await this.parse(Apply);
-    const name = flags.file === '-' ? 'standard input' : flags.file;
-    const { text: written, config: wanted } = await readConfigFile(flags.file);
+    const { args, flags } = await this.parse(Apply);
+    const file = onlyFile(args.file, flags.file);
+    const name = file === '-' ? 'standard input' : file;
+    const { text: written, config: wanted } = await readConfigFile(file);
     const { droppedMarks } = await import('../../model/config-file/dropped-marks.ts');
     this.doubt(droppedMarks(written).map((it) => `line ${it.line}: ${it.message}; ${it.hint}`));
     const present = await this.client.config();
@@ -104,7 +105,7 @@ export default class Apply extends ChangeCommand {
       after === undefined ? noPreview : await this.#preview(present, after, status, flags);
     const report = await this.#write(kept, present, { status, name, flags, preview });
     for (const setting of kept.settings) this.log(safeText(`unchanged: ${keptText(setting)}`));
-    if (report.dryRun && report.changed) this.#next(flags, present.version, report);
+    if (report.dryRun && report.changed) this.#next({ ...flags, file }, present.version, report);
     const settings = kept.settings.map(({ text }) => text);
     const survival = after && this.#survival(after, status);
     return {
@@ -178,7 +179,11 @@ export default class Apply extends ChangeCommand {
   }
 
   /** The command that applies the file after a dry run. */
-  #next({ file, exact, rename }: ApplyFlags, version: number, { plan }: ChangeReport): void {
+  #next(
+    { file, exact, rename }: ApplyFlags & { file: string },
+    version: number,
+    { plan }: ChangeReport,
+  ): void {
     if (file === '-') return;
     const from = `-f ${quoted(safeText(file))}${exact ? ' --exact' : ''}`;
     if (plan.length > 0) {
@@ -224,4 +229,11 @@ function checkRevision(wanted: number | undefined, version: number): void {
   if (wanted === undefined || wanted === version) return;
   const message = `the configuration has changed: it is revision ${version} now, not ${wanted}`;
   throw new UserError('conflict', message, 'holdfast config history; then --dry-run again');
+}
+
+function onlyFile(argument: string | undefined, flag: string | undefined): string {
+  const file = argument ?? flag;
+  if (file !== undefined && (argument === undefined || flag === undefined)) return file;
+  const message = file === undefined ? 'no configuration file is given' : 'two files are given';
+  throw new UserError('bad-request', message, 'holdfast apply cluster.yaml');
 }
