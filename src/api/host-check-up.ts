@@ -7,13 +7,13 @@ export interface HostCheckUp {
   readonly machineId: string | undefined;
   readonly system: string | undefined;
   readonly kernel: string;
-  /** Who made the machine, or lets it: `Amazon EC2`. */
+  /** The hardware vendor or cloud provider: `Amazon EC2`. */
   readonly vendor?: string | undefined;
   readonly program: string;
   /** Versions of packages: `holdfast` (`none` if it was installed without dpkg), and packages with resource agents. */
   readonly packages: Readonly<Record<string, string>>;
   readonly clock: {
-    /** Whether something keeps it right. */
+    /** Whether NTP synchronizes the clock. */
     readonly isKept: boolean | undefined;
     /** What the kernel counts time with, such as `tsc`. */
     readonly source: string | undefined;

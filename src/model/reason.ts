@@ -276,7 +276,7 @@ export type Reason =
       readonly text: string;
     }
   | { readonly rule: 'promoted-limit'; readonly resource: ResourceId; readonly max: number }
-  /** Two of which only one may do something at a time: the other one is at it. */
+  /** Only one of the two may run this action at a time, and the other one is running it. */
   | {
       readonly rule: 'serialized';
       readonly id: string;

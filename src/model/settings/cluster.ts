@@ -68,7 +68,7 @@ export const clusterSettings = {
     omitted: true,
     since: 6,
     means:
-      '`true`: it is accepted that the failure of one node stops all services ([more](two-nodes.md#accept-the-risk)). `status` does not mention it any more',
+      '`true`: hide the warning that one failed node stops all services ([more](two-nodes.md#accept-the-risk))',
   },
   lossLimit: {
     key: 'loss-limit',

@@ -14,7 +14,7 @@ export const fencingSettings = {
     key: 'retry-after',
     duration: ['10s', '30d'],
     default: '5min',
-    means: 'the pause',
+    means: 'pause after all devices have failed',
   },
   stormLimit: {
     key: 'storm-limit',

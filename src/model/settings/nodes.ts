@@ -24,7 +24,7 @@ export const nodeSettings = {
     type: 'links',
     otherwise: 'as it joined',
     means:
-      'all its addresses, by link: `{ net0: 192.0.2.1, net1: 198.51.100.1 }`. See [other addresses](operations.md#other-addresses)',
+      'all its addresses, by link: `{ net0: 192.0.2.1, net1: 198.51.100.1 }`. Change them with `holdfast link set` ([more](operations.md#other-addresses))',
   },
   attributes: {
     type: 'texts',

@@ -1,6 +1,6 @@
 /** Settings that primitives, groups, clones and bundles share, and that `defaults` can give all resources. */
 export const resourceSettings = {
-  stopped: { type: 'flag', default: false, omitted: true, means: 'it does not run' },
+  stopped: { type: 'flag', default: false, omitted: true, means: '`true`: keep it stopped' },
   promoted: {
     type: 'flag',
     means: '`false`: it runs, and no copy of it is promoted',
@@ -54,7 +54,7 @@ export const resourceSettings = {
     choice: ['nothing', 'quorum', 'fencing', 'unfencing'],
     pacemaker: 'requires',
     means:
-      'condition for its start: `nothing`, `quorum`, `fencing` (lost nodes are fenced) or `unfencing`. If it may still run on a lost node, it always waits until that node must have stopped it: `nothing` means without proof, not without waiting',
+      'condition for its start: `nothing`, `quorum`, `fencing` (lost nodes are fenced) or `unfencing`. With `nothing` no proof is needed, but it still waits until a lost node must have stopped it',
   },
   onLeaseLost: {
     key: 'on-lease-lost',

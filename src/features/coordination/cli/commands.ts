@@ -19,7 +19,7 @@ function dataOf(text: string): Buffer {
 }
 
 class TreeLs extends TreeCommand {
-  static override summary = 'List the children of a node.';
+  static override summary = 'List the children of a tree entry.';
   static override examples = ['tree ls /', 'tree ls /app --recursive'];
   static override args = { path: pathArgument() };
   static override flags = { recursive: switchFlag('all nodes below it, with their whole paths') };
@@ -37,7 +37,7 @@ class TreeLs extends TreeCommand {
 }
 
 class TreeGet extends TreeCommand {
-  static override summary = 'Print the data of a node, byte for byte.';
+  static override summary = 'Print the data of a tree entry, byte for byte.';
   static override examples = ['tree get /app/config'];
   static override args = { path: pathArgument() };
 
@@ -56,7 +56,7 @@ class TreeGet extends TreeCommand {
 }
 
 class TreeSet extends TreeCommand {
-  static override summary = 'Replace the data of a node.';
+  static override summary = 'Replace the data of a tree entry.';
   static override examples = [
     'tree set /app/config "colour: blue"',
     'tree set /app/config - < FILE',
@@ -78,7 +78,7 @@ class TreeSet extends TreeCommand {
 }
 
 class TreeCreate extends TreeCommand {
-  static override summary = 'Create a node.';
+  static override summary = 'Create a tree entry.';
   static override examples = ['tree create /app/config "colour: red" --parents'];
   static override args = { path: pathArgument(), data: string(data) };
   static override flags = {
@@ -102,7 +102,7 @@ class TreeCreate extends TreeCommand {
 }
 
 class TreeDelete extends TreeCommand {
-  static override summary = 'Delete a node.';
+  static override summary = 'Delete a tree entry.';
   static override examples = ['tree delete /app/config', 'tree delete /app --recursive'];
   static override args = { path: pathArgument() };
   static override flags = {
@@ -129,7 +129,7 @@ class TreeDelete extends TreeCommand {
 }
 
 class TreeStatus extends TreeCommand {
-  static override summary = 'Show versions, times and ACL of a node.';
+  static override summary = 'Show versions, times and ACL of a tree entry.';
   static override examples = ['tree stat /app/config'];
   static override args = { path: pathArgument() };
 

@@ -4,9 +4,9 @@ import type { ArgInput } from '@oclif/core/interfaces';
 import { checkedPath, TreeCommand } from './tree-command.ts';
 
 export default class TreeExport extends TreeCommand {
-  static override summary = 'Print nodes as JSON Lines, one node a line.';
+  static override summary = 'Print tree entries as JSON Lines, one on each line.';
   static override description =
-    'Without ephemeral nodes, which belong to a session. Each node is read for itself: while applications write, the lines are not of one moment. A backup is (holdfast backup create).';
+    'Ephemeral entries are left out. An export is not a consistent snapshot while applications write. For one: holdfast backup create.';
   static override examples: string[] = ['tree export > tree.jsonl', 'tree export /app > app.jsonl'];
   static override enableJsonFlag = false;
   static override args: ArgInput<{ path: string }> = {

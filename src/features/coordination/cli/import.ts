@@ -10,7 +10,7 @@ import type { CopiedNode, CopyCounts } from '../client/tree-copy.ts';
 import { checkedPath, parseServer, TreeCommand, withTreeAt } from './tree-command.ts';
 
 export default class TreeImport extends TreeCommand {
-  static override summary = 'Create nodes from an export, or from a running ZooKeeper.';
+  static override summary = 'Create tree entries from an export, or from a running ZooKeeper.';
   static override description =
     'Existing nodes get the imported data and ACL; other nodes stay as they are. Ephemeral nodes are not imported. Containers and nodes with a TTL become persistent, and the numbers of sequential nodes begin again.';
   static override examples: string[] = [

@@ -8,7 +8,7 @@ import { pathArgument, TreeCommand } from './tree-command.ts';
 
 export default class TreeWatch extends TreeCommand {
   static override summary =
-    'Print changes of a node and of its children, or run a command for each.';
+    'Print changes of a tree entry and of its children, or run a command for each.';
   static override description =
     'Changes in quick succession may be reported as one, with the last state. The command gets HOLDFAST_TREE_PATH and HOLDFAST_TREE_CHANGE (created, changed, deleted, children), and the data on its standard input. It also runs at the beginning.';
   static override examples: string[] = [

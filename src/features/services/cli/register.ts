@@ -38,7 +38,7 @@ export default class ServiceRegister extends ClusterCommand {
     address: text({ description: 'address for clients, if not that of the node' }),
     tag: text({ description: 'tag by which clients can choose', multiple: true }),
     meta: text({
-      description: 'further value for clients',
+      description: 'metadata for clients',
       helpValue: 'KEY=VALUE',
       multiple: true,
     }),
@@ -48,7 +48,7 @@ export default class ServiceRegister extends ClusterCommand {
       helpValue: 'URL',
     }),
     tcp: text({ description: 'address that must accept a connection', helpValue: 'HOST:PORT' }),
-    every: durationFlag('every', 'time between two questions of --http or --tcp (10s)'),
+    every: durationFlag('every', 'interval between checks by --http or --tcp (10s)'),
   };
 
   async run(): Promise<{ readonly service: string; readonly id: string }> {

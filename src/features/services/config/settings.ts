@@ -31,7 +31,7 @@ export const serviceSettings = {
   meta: {
     type: 'texts',
     default: {},
-    means: 'further values for clients, such as `{ version: "2" }`',
+    means: 'metadata for clients, such as `{ version: "2" }`',
   },
   weight: {
     integer: [1, 65_535],

@@ -73,7 +73,7 @@ export default class ImportCrontab extends ClusterCommand {
         const message = `${name} has no job that can be a task: ${leftOut.join('; ')}`;
         throw new UserError('invalid-config', message, 'man 5 crontab');
       }
-      throw new UserError('invalid-config', `${name} has no job of cron`, 'man 5 crontab');
+      throw new UserError('invalid-config', `${name} contains no cron jobs`, 'man 5 crontab');
     }
     this.log(result.text.trimEnd());
     if (!this.jsonEnabled()) {

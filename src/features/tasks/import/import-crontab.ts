@@ -46,7 +46,7 @@ export function importCrontab(text: string, options: CrontabOptions): ImportedCr
   let environment: Environment = {};
   for (const item of readCrontab(text, hasUsers)) {
     const place = notes.at(item, 'tasks');
-    if (item.kind === 'unknown') place.leftOut(`'${item.text.slice(0, 60)}' is no job of cron`);
+    if (item.kind === 'unknown') place.leftOut(`'${item.text.slice(0, 60)}' is not a cron job`);
     else if (item.kind === 'variable') {
       const reason = ofCron[item.name];
       if (reason === undefined) environment = { ...environment, [item.name]: item.value };
