@@ -32,10 +32,10 @@ const steps = Object.values(reasonExamples).flatMap(([reason]) => {
   return step === undefined || isPassedOn ? [] : [{ rule: reason.rule, ...step }];
 });
 
-const [, codeList = ''] =
-  /type ProblemCode =([^;]*);/.exec(
-    readFileSync(join(root, 'src/api/status-problem.ts'), 'utf8'),
-  ) ?? [];
+const codeList = proposing
+  .map((path) => readFileSync(join(root, path), 'utf8'))
+  .flatMap((text) => text.match(/type \w+ProblemCode =[^;]*;/g) ?? [])
+  .join(' ');
 
 /** Commands, codes of problems, and rules of the causes that a command ends. */
 const inProduct = new Set([

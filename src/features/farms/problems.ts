@@ -3,7 +3,7 @@ import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
-import type { BackEnd, BalancerStatus } from './model/farm-status.ts';
+import { type BackEnd, type BalancerStatus, NO_INSTANCE } from './model/farm-status.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
@@ -74,14 +74,18 @@ function ownProblems(
   { farm, node, trouble = [] }: BalancerStatus,
   isDown: boolean,
 ): readonly StatusProblem[] {
-  const next = `on ${node}: journalctl -u holdfast -e`;
+  // The journal knows nothing about a service without instances.
+  const nextFor = (text: string): string =>
+    text.startsWith(NO_INSTANCE)
+      ? 'holdfast service list'
+      : `on ${node}: journalctl -u holdfast -e`;
   return trouble.map((text) =>
     problem(
       isDown ? 'critical' : 'warning',
       'farm-balancer',
       farm,
       `farm ${farm} on ${node}: ${text}`,
-      next,
+      nextFor(text),
     ),
   );
 }

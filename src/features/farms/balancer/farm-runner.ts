@@ -8,7 +8,7 @@ import type { Catalog } from '../../services/model/catalog.ts';
 import { FarmController, type FarmEffect, type FarmInput } from '../core/farm-controller.ts';
 import { fileText, readFileText, readSettings, settingsText } from '../core/haproxy-file.ts';
 import { type FarmServer, wantedServers } from '../core/wanted-servers.ts';
-import type { BalancerStatus } from '../model/farm-status.ts';
+import { type BalancerStatus, NO_INSTANCE } from '../model/farm-status.ts';
 import { type FarmConfig, type FarmPlace, farmPlace } from '../model.ts';
 import { performEffect } from './balancer-effects.ts';
 import { readBalancerFile, writeBalancerFile } from './balancer-file.ts';
@@ -176,6 +176,6 @@ export class FarmRunner {
 }
 
 function emptyText({ to }: FarmConfig, hasLast: boolean): string {
-  const what = `no instance of ${listText(to)} works`;
+  const what = `${NO_INSTANCE} ${listText(to)} works`;
   return hasLast ? `${what}: the last back ends stay in the list` : `${what}: it has no back end`;
 }

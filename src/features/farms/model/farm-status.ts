@@ -17,6 +17,9 @@ export interface BackEnd {
   readonly reason?: string;
 }
 
+/** The beginning of the `trouble` of a balancer whose services have no working instance. */
+export const NO_INSTANCE = 'no instance of';
+
 /** A balancer of a farm, as its node has last reported. */
 export interface BalancerStatus {
   readonly farm: string;
