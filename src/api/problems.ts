@@ -296,6 +296,11 @@ function needsFencing(resource: ResourceConfig): boolean {
 function versionProblems(joined: readonly MemberStatus[]): readonly StatusProblem[] {
   const versions = sortedTexts(new Set(joined.map(({ version }) => version)));
   if (versions.length < 2) return [];
-  const text = `the nodes run different versions: ${versions.join(', ')}`;
-  return [problem('note', 'version-skew', undefined, text, 'holdfast node list')];
+  const nodesOf = (version: string): string =>
+    listText(joined.filter((member) => member.version === version).map(({ node }) => node));
+  const places = versions.map((version) => `${version} on ${nodesOf(version)}`);
+  const text = `the nodes run different versions: ${places.join('; ')}`;
+  return [
+    problem('note', 'version-skew', undefined, text, 'holdfast cluster upgrade --package FILE'),
+  ];
 }

@@ -82,16 +82,14 @@ describe('a command that is proposed for a host', () => {
     await cluster.settled();
   });
 
-  test('holdfast node list, with two versions', async () => {
+  test('holdfast cluster upgrade --package FILE', async () => {
     const status = (): Promise<string> => screenOf(alpha, 'status');
-    const newer = await packages.withVersion(deb, '99.0.0');
-    await install(gamma, newer);
-    await expect.poll(status, soon).toMatch(/different versions: \S+ 99\.0\.0 holdfast node list/);
-    expect(await holdfast(alpha, 'node', 'list')).toMatch(/gamma.* 99\.0\.0/);
-    for (const host of cluster.lab.hosts.filter((other) => other !== gamma)) {
-      await install(host, newer);
-      await cluster.settled();
-    }
+    await install(gamma, await packages.withVersion(deb, '99.0.0'));
+    await expect
+      .poll(status, soon)
+      .toContain('on alpha and beta; 99.0.0 on gamma holdfast cluster upgrade --package FILE');
+    await cluster.settled();
+    await holdfast(gamma, 'cluster', 'upgrade', '--package', '/srv/holdfast.deb', '--yes');
     await expect.poll(status, soon).not.toContain('different versions');
   });
 

@@ -56,7 +56,8 @@ const servesOn = (nodes: string): string =>
   `${configured(`coordination: { nodes: [${nodes}] }`)} --wait && until holdfast tree ls /; do sleep 1; done`;
 
 const farm = (to: string): string =>
-  configured(`farms: { shop: { on: [gamma], listen: [10.77.0.101/24:8080], to: ${to} } }`);
+  configured(`services: { shop-app: { of: web, port: 80 } }
+farms: { shop: { on: [gamma], listen: [10.77.0.101/24:8080], to: ${to} } }`);
 const backEnd = `systemd-run --collect --unit back-end perl -MIO::Socket::INET -e 'my $s = IO::Socket::INET->new(LocalPort => 9000, Listen => 9, ReuseAddr => 1); 1 while $s->accept'`;
 
 export const onHosts: readonly HostCase[] = [
@@ -235,11 +236,12 @@ export const onHosts: readonly HostCase[] = [
     proposes: 'holdfast farm status shop',
     shows: /10\.77\.0\.3:9001.*refused/i,
     repair: 'holdfast farm remove shop 10.77.0.3:9001',
+    after: `${usual} && systemctl stop back-end`,
   },
   {
     screen: 'status',
     code: 'farm-balancer',
-    cause: `${farm('shoop')} && holdfast service register shop-app --port 9000`,
+    cause: farm('shoop'),
     finds: /no instance of shoop works/,
     proposes: 'holdfast service list',
     shows: /shop-app/,
@@ -252,8 +254,8 @@ export const onHosts: readonly HostCase[] = [
     finds: /HAProxy does not accept the new configuration/,
     proposes: 'on gamma: journalctl -u holdfast -e',
     shows: /HAProxy refuses its file/,
-    repair: farm('[10.77.0.3:9000]'),
-    after: `${usual} && systemctl stop back-end`,
+    repair: farm('shop-app'),
+    after: usual,
   },
 ];
 

@@ -16,10 +16,11 @@ export const inSimulation: readonly RemedyCase[] = [...ofStatus, ...ofWhy, ...of
 export const testedElsewhere: Readonly<Record<string, string>> = {
   'holdfast backup create': 'test/e2e/coordination.test.ts',
   'holdfast backup restore': 'test/e2e/coordination.test.ts',
-  'holdfast cluster upgrade': 'test/machines/upgrade.test.ts',
+  'holdfast cluster upgrade': 'test/machines/remedies.test.ts',
   'holdfast farm drain': 'test/e2e/farms.test.ts',
   'holdfast node add': 'test/machines/create.test.ts',
   'holdfast resource reinit': 'test/machines/postgresql.test.ts',
+  'holdfast task list': 'test/machines/tasks.test.ts',
   'holdfast tree reset': 'test/e2e/coordination-members.test.ts',
   'holdfast witness list': 'test/e2e/witness.test.ts',
   'problem node-not-ready': 'test/machines/readiness.test.ts',
