@@ -78,8 +78,8 @@ export function writeText(
   const write = async (): Promise<Done> => {
     const done = await client.configure({ ...change, dryRun: options.dryRun });
     if (!options.dryRun || isSame) return done;
-    const { supposeText } = await import('./try-out.ts');
-    return supposeText(client, change.text);
+    const { previewText } = await import('./preview.ts');
+    return previewText(client, change.text);
   };
   return makeChange(client, write, options);
 }

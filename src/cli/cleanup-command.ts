@@ -5,7 +5,7 @@ import { nodeId, resourceId } from '../model/ids.ts';
 import { makeChange } from './change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from './change-command.ts';
 import { checkKnown, cleanableNames, nodeNames } from './known-names.ts';
-import { tryOut } from './try-out.ts';
+import { previewCommand } from './preview.ts';
 
 /** `resource cleanup` and `resource refresh`. */
 export abstract class CleanupCommand extends ChangeCommand {
@@ -35,7 +35,7 @@ export abstract class CleanupCommand extends ChangeCommand {
     };
     const write = () =>
       options.dryRun
-        ? tryOut(this.client, { kind: action, ...about, by: '' })
+        ? previewCommand(this.client, { kind: action, ...about, by: '' })
         : this.client.ask(action, { resource, node });
     const result = await makeChange(this.client, write, options);
     return this.report(result, ...this.sentences(resource ?? 'all resources'));

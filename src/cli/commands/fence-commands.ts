@@ -15,9 +15,9 @@ import { confirmOff } from '../confirm.ts';
 import { typedFlag, waitFlag } from '../flags.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { PartCommand } from '../part-command.ts';
+import { previewCommand } from '../preview.ts';
 import { deviceLines, fenceHistoryLines, fenceLines, testedText } from '../render/fence-lines.ts';
 import { NodeCommand } from '../resource-command.ts';
-import { tryOut } from '../try-out.ts';
 import { UserError } from '../user-error.ts';
 import { poll } from '../wait-until-settled.ts';
 
@@ -285,7 +285,12 @@ class FenceConfirm extends ChangeCommand {
       if (!options.dryRun) return this.client.ask('fence-confirm', { node });
       if (!isDoubted) return { changed: false };
       const { node: id, incarnation } = member;
-      return tryOut(this.client, { kind: 'down', node: id, incarnation, proof: 'confirmed' });
+      return previewCommand(this.client, {
+        kind: 'down',
+        node: id,
+        incarnation,
+        proof: 'confirmed',
+      });
     };
     const result = await makeChange(this.client, write, options);
     return this.report(result, `${node} is now treated as down`);

@@ -6,7 +6,7 @@ import { ChangeCommand, type ChangeReport, changeOptions } from '../change-comma
 import { confirm } from '../confirm.ts';
 import { switchFlag, yesFlag } from '../flags.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
-import { supposeThat } from '../try-out.ts';
+import { previewEvent } from '../preview.ts';
 import { UserError } from '../user-error.ts';
 import { waitUntilFenced } from '../wait-until-fenced.ts';
 
@@ -47,7 +47,7 @@ export default class Fence extends ChangeCommand {
       const isThere = status.facts.members.some(
         (member) => member.node === node && member.presence === 'joined',
       );
-      const would = await supposeThat(this.client, { fail: isThere ? [nodeId(node)] : [] });
+      const would = await previewEvent(this.client, { fail: isThere ? [nodeId(node)] : [] });
       return this.report(await finish(this.client, would, options), sentence);
     }
     await confirm(

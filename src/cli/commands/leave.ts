@@ -1,5 +1,5 @@
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
-import { tryOut } from '../try-out.ts';
+import { previewCommand } from '../preview.ts';
 import { waitUntilLeft } from '../wait-until-settled.ts';
 
 export default class Leave extends ChangeCommand {
@@ -15,7 +15,7 @@ export default class Leave extends ChangeCommand {
     const { index = 0, steps = [] } = !changed
       ? {}
       : dryRun
-        ? await tryOut(this.client, {
+        ? await previewCommand(this.client, {
             kind: 'leaving',
             node,
             incarnation: member.incarnation,

@@ -19,11 +19,11 @@ import { checkKnown, nodeNames } from '../known-names.ts';
 import { PartCommand } from '../part-command.ts';
 import { PowerCommand } from '../power-command.ts';
 import { checkPower, powerNode } from '../power-node.ts';
+import { previewCommand } from '../preview.ts';
 import { NodeCommand } from '../resource-command.ts';
 import { checkRole } from '../shared-witness.ts';
 import { leavingCommand, removeCommand } from '../supposed-commands.ts';
 import { switchNode } from '../switch-node.ts';
-import { tryOut } from '../try-out.ts';
 import { UserError } from '../user-error.ts';
 import { waitUntil } from '../wait-until-settled.ts';
 
@@ -217,7 +217,7 @@ class NodeAttribute extends ChangeCommand {
     if (flags.transient) {
       const write = () =>
         options.dryRun
-          ? this.#tryOut(status, node, name, value)
+          ? this.#previewCommand(status, node, name, value)
           : this.client.ask('set-attribute', { node, name, value });
       return this.report(
         await makeChange(this.client, write, options),
@@ -230,7 +230,7 @@ class NodeAttribute extends ChangeCommand {
     return this.report(await changeConfig(this.client, what, edit, options), sentence);
   }
 
-  #tryOut(
+  #previewCommand(
     { facts }: StatusReport,
     name: string,
     attribute: string,
@@ -239,7 +239,7 @@ class NodeAttribute extends ChangeCommand {
     const member = facts.members.find(({ node }) => node === name);
     const { node = nodeId(name), incarnation = 0 } = member ?? {};
     const set = { node, incarnation, name: attribute, value } as const;
-    return tryOut(this.client, { kind: 'attribute', ...set, by: '' });
+    return previewCommand(this.client, { kind: 'attribute', ...set, by: '' });
   }
 }
 
@@ -305,7 +305,7 @@ class NodeRemove extends NodeCommand {
     }
     const leaves = flags.leave && member?.presence === 'joined';
     if (options.dryRun) {
-      const would = await tryOut(
+      const would = await previewCommand(
         this.client,
         leaves ? leavingCommand(member) : removeCommand(nodeId(node)),
       );

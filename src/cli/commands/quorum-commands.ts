@@ -13,9 +13,9 @@ import { dryRunFlag, typedFlag, yesFlag } from '../flags.ts';
 import { invoker } from '../invoker.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { localProvision } from '../local-provision.ts';
+import { previewEvent } from '../preview.ts';
 import { type QuorumView, quorumLines, quorumView } from '../render/quorum-view.ts';
 import { overrideCommands } from '../supposed-commands.ts';
-import { supposeThat } from '../try-out.ts';
 
 class QuorumRecover extends ClusterCommand {
   static override summary = 'Recover a cluster whose majority of voters is permanently lost.';
@@ -122,7 +122,7 @@ class QuorumOverride extends ChangeCommand {
     const write = async (): Promise<Done> => {
       if (!options.dryRun) return this.client.ask('override', { peer: node });
       if (status.raft.quorate) return { changed: false };
-      return supposeThat(this.client, { commands: overrideCommands(status, nodeId(node)) });
+      return previewEvent(this.client, { commands: overrideCommands(status, nodeId(node)) });
     };
     const sentence = `${status.self} continues alone: ${node} is treated as powered off`;
     return this.report(await makeChange(this.client, write, options), sentence);

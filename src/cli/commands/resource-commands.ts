@@ -15,10 +15,10 @@ import { CleanupCommand } from '../cleanup-command.ts';
 import type { CommandClass } from '../command-table.ts';
 import { durationFlag, safeFlag, switchFlag } from '../flags.ts';
 import { checkKnown, nodeNames, resourceNames } from '../known-names.ts';
+import { previewCommand } from '../preview.ts';
 import { ResourceCommand } from '../resource-command.ts';
 import { RuleCommand, said, untilText } from '../rule-command.ts';
 import { switchManagement, switchResource } from '../switch-resource.ts';
-import { tryOut } from '../try-out.ts';
 import { UserError } from '../user-error.ts';
 
 class ResourceStart extends ResourceCommand {
@@ -58,7 +58,7 @@ class ResourceRestart extends ResourceCommand {
     const wish = { kind: 'restart', resource: resourceId(resource) } as const;
     const ask = () =>
       options.dryRun
-        ? tryOut(this.client, { kind: 'wish', wish, by: '' })
+        ? previewCommand(this.client, { kind: 'wish', wish, by: '' })
         : this.client.ask('restart', { resource });
     const result = await askResource(this.client, resource, ask, options);
     return this.report(result, `${resource} is restarted`);
@@ -93,7 +93,7 @@ class ResourceMove extends ChangeCommand {
     const options = changeOptions(flags);
     const ask = () =>
       options.dryRun
-        ? this.#tryOut(resource, node)
+        ? this.#previewCommand(resource, node)
         : this.client.ask('move', { resource, to: node });
     const wanted = node === undefined ? 'another-node' : { node };
     const result = await askResource(this.client, resource, ask, options, wanted);
@@ -101,14 +101,14 @@ class ResourceMove extends ChangeCommand {
     return this.report(result, `${resource} moves to ${place}`, `${resource} runs on ${place}`);
   }
 
-  async #tryOut(resource: string, node: string | undefined): Promise<Done> {
+  async #previewCommand(resource: string, node: string | undefined): Promise<Done> {
     const to = node ?? (await this.#bestOther(resource));
     if (to === undefined) {
       const message = `no other node can run ${resource} now`;
       throw new UserError('unsafe', message, `holdfast why ${resource} --all-nodes`);
     }
     const wish = { kind: 'move', resource: resourceId(resource), to: nodeId(to) } as const;
-    return tryOut(this.client, { kind: 'wish', wish, by: '' });
+    return previewCommand(this.client, { kind: 'wish', wish, by: '' });
   }
 
   /** The node that the cluster would choose: the candidates of its first part are in that order. */

@@ -4,8 +4,8 @@ import { makeChange } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
+import { previewCommand } from '../preview.ts';
 import { type TicketView, ticketLines, ticketViews } from '../render/ticket-lines.ts';
-import { tryOut } from '../try-out.ts';
 
 const sentences = {
   granted: 'is granted to this cluster',
@@ -29,7 +29,7 @@ export abstract class TicketCommand extends ChangeCommand {
     const set = { ticket, granted: state !== 'revoked', standby: state === 'standby' };
     const write = () =>
       options.dryRun
-        ? tryOut(this.client, { kind: 'ticket', ...set, by: '' })
+        ? previewCommand(this.client, { kind: 'ticket', ...set, by: '' })
         : this.client.ticket(ticket, state);
     const result = await makeChange(this.client, write, options);
     return this.report(result, `ticket ${ticket} ${sentences[state]}`);

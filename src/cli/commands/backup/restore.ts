@@ -11,8 +11,8 @@ import { confirm } from '../../confirm.ts';
 import { type FeatureData, featureData } from '../../feature-commands.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
 import { risksOf } from '../../planned-survival.ts';
+import { previewText } from '../../preview.ts';
 import { quoted } from '../../render/command-lines.ts';
-import { supposeText } from '../../try-out.ts';
 import { UserError } from '../../user-error.ts';
 
 /** A permanent attribute that differs from the backup. */
@@ -78,7 +78,7 @@ export default class BackupRestore extends ChangeCommand {
       const missing = nodesNotThere(backup, status);
       if (missing.length > 0) this.log(missingNodesText(missing, args.file));
       if (!dryRun || isSame) return { ...done, changed: !isSame };
-      return supposeText(this.client, backup.config, differences.map(attributeCommand));
+      return previewText(this.client, backup.config, differences.map(attributeCommand));
     };
     const result = await makeChange(this.client, write, options);
     const before = `the cluster already matches ${args.file}`;

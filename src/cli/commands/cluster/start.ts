@@ -2,8 +2,8 @@ import type { StatusReport } from '../../../api/requests.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import { type Done, makeChange } from '../../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
+import { previewEvent } from '../../preview.ts';
 import { joinCommand } from '../../supposed-commands.ts';
-import { supposeThat } from '../../try-out.ts';
 import { waitUntilJoined } from '../../wait-until-settled.ts';
 
 /** Nodes that stopped with the cluster and whose agents are there: they join by themselves. */
@@ -31,7 +31,7 @@ export default class ClusterStart extends ChangeCommand {
       if (!isStopped) return { changed: false };
       if (options.dryRun) {
         const start = { kind: 'halt', on: false, until: 'start', by: '' } as const;
-        return supposeThat(this.client, { commands: [start, ...back.map(joinCommand)] });
+        return previewEvent(this.client, { commands: [start, ...back.map(joinCommand)] });
       }
       const done = await this.client.ask('halt', { on: false });
       const nodes = back.map(({ node }) => node);

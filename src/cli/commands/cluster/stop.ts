@@ -3,7 +3,7 @@ import { finish } from '../../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
 import { confirm } from '../../confirm.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
-import { tryOut } from '../../try-out.ts';
+import { previewCommand } from '../../preview.ts';
 import { waitUntilHalted } from '../../wait-until-settled.ts';
 
 export default class ClusterStop extends ChangeCommand {
@@ -25,7 +25,7 @@ export default class ClusterStop extends ChangeCommand {
     const stopped = `cluster ${cluster} is stopped`;
     if (dryRun) {
       // That nothing runs afterwards is the purpose of the command.
-      const { notRunning: _, ...would } = await tryOut(this.client, {
+      const { notRunning: _, ...would } = await previewCommand(this.client, {
         kind: 'halt',
         on: true,
         until,

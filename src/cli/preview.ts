@@ -9,7 +9,10 @@ import { configFor } from './config-for.ts';
 import { stepText } from './render/forecast-text.ts';
 
 /** With --dry-run: what the cluster would do about a command of its log, and whether it would take it. */
-export async function tryOut(client: ControlClient, command: Unstamped<Command>): Promise<Done> {
+export async function previewCommand(
+  client: ControlClient,
+  command: Unstamped<Command>,
+): Promise<Done> {
   const { wouldChange } = await import('../forecast/preview-command.ts');
   const saved = await client.state();
   return wouldChange(saved, command)
@@ -18,7 +21,7 @@ export async function tryOut(client: ControlClient, command: Unstamped<Command>)
 }
 
 /** The same about something that happens to it. */
-export async function supposeThat(
+export async function previewEvent(
   client: ControlClient,
   question: Partial<Question>,
 ): Promise<Done> {
@@ -26,13 +29,13 @@ export async function supposeThat(
 }
 
 /** The same about a new text of the configuration that the agent has accepted, and commands that follow it. */
-export async function supposeText(
+export async function previewText(
   client: ControlClient,
   text: string,
   commands: readonly Unstamped<Command>[] = [],
 ): Promise<Done> {
   const config = await configFor(text, await client.config(), await client.status());
-  return supposeThat(client, { config, commands });
+  return previewEvent(client, { config, commands });
 }
 
 /** All steps until the cluster has settled. Probes change nothing, and there are many. */
