@@ -226,7 +226,7 @@ export interface DueAnswer extends Pick<DueQuestion, 'task' | 'schedule' | 'afte
 }
 
 /** What a node must do about a run. */
-export type TaskWish =
+export type TaskOrder =
   | {
       readonly kind: 'start';
       /** Undefined: a run that this host knows is followed, and none begins. */

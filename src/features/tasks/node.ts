@@ -5,7 +5,7 @@ import type { NodePart } from '../../core/node/node-part.ts';
 import type { PendingProposals } from '../../core/node/pending-proposals.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { taskProtocol } from './model/protocol.ts';
-import { type ArrayRun, type TaskRun, type TaskWish, tasksById } from './model.ts';
+import { type ArrayRun, type TaskOrder, type TaskRun, tasksById } from './model.ts';
 import { PartWork } from './node/part-work.ts';
 import { taskReport } from './node/report.ts';
 import { whyTask } from './node/why-task.ts';
@@ -143,6 +143,6 @@ function hasRuns(state: NodeContext['state'], node: NodeContext['self']): boolea
     );
 }
 
-function wish(item: TaskWish, context: NodeContext): void {
+function wish(item: TaskOrder, context: NodeContext): void {
   context.emit(taskProtocol.call(item));
 }

@@ -6,7 +6,7 @@ import {
   type TaskCall,
   taskProtocol,
 } from '../../../src/features/tasks/model/protocol.ts';
-import type { PartId, TaskRunEnd, TaskWish } from '../../../src/features/tasks/model.ts';
+import type { PartId, TaskOrder, TaskRunEnd } from '../../../src/features/tasks/model.ts';
 import { gateNumber } from '../../../src/model/gate-number.ts';
 import { type InstanceId, instanceId, type ResourceId } from '../../../src/model/ids.ts';
 import { Violation } from '../observer.ts';
@@ -91,7 +91,7 @@ export class TaskHost implements SimulatedPort<TaskCall> {
     return this.#runs.has(name);
   }
 
-  #start({ config, run, part }: TaskWish & { kind: 'start' }): void {
+  #start({ config, run, part }: TaskOrder & { kind: 'start' }): void {
     const { number, incarnation, task } = run;
     const name = nameOf(number, part);
     if (this.knows(name)) {

@@ -16,9 +16,9 @@ import {
   type PartEnd,
   type PartId,
   type TaskConfig,
+  type TaskOrder,
   type TaskRun,
   type TaskRunEnd,
-  type TaskWish,
   unitOfTask,
 } from '../model.ts';
 import { OutputStore } from './output-store.ts';
@@ -101,7 +101,7 @@ export class TaskRunner {
     this.#outputs = new OutputStore(join(options.stateDirectory, 'tasks'));
   }
 
-  do(wish: TaskWish): void {
+  do(wish: TaskOrder): void {
     switch (wish.kind) {
       case 'start':
         return this.#follow(wish);
@@ -141,7 +141,7 @@ export class TaskRunner {
     this.#followed.clear();
   }
 
-  #follow({ config, run, part }: TaskWish & { kind: 'start' }): void {
+  #follow({ config, run, part }: TaskOrder & { kind: 'start' }): void {
     const name = nameOf(run.number, part);
     const end = part === undefined ? undefined : this.#memoryOf(run.number).endOf(part);
     if (end !== undefined) return this.#options.onEnd(run.number, end, part);

@@ -1,9 +1,9 @@
-import type { TaskWish } from '../model.ts';
+import type { TaskOrder } from '../model.ts';
 
 /** More entries than an agent applies before it saves how far it has come. */
 const REMEMBERED_ENTRIES = 2000;
 
-type OpenRuns = Extract<TaskWish, { readonly kind: 'open' }>;
+type OpenRuns = Extract<TaskOrder, { readonly kind: 'open' }>;
 
 /**
  * Which runs a host may forget. An agent that has just started may not know the newest entries of the log, and asks again for

@@ -1,9 +1,9 @@
 import { PortProtocol } from '../../../model/port-protocol.ts';
-import type { DueAnswer, DueQuestion, PartId, TaskRunEnd, TaskWish } from '../model.ts';
+import type { DueAnswer, DueQuestion, PartId, TaskOrder, TaskRunEnd } from '../model.ts';
 
 export type TaskCall =
   /** The node starts or ends a run; each start is answered once by `ended`. */
-  | TaskWish
+  | TaskOrder
   /** The leader asks when schedules are due next; answered by `dues`. */
   | { readonly kind: 'find-dues'; readonly questions: readonly DueQuestion[] };
 
