@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { StatusReport } from '../api/requests.ts';
 import { ControlClient } from '../client/control-client.ts';
 import { nodeId } from '../model/ids.ts';
@@ -48,6 +49,8 @@ import {
 const REQUEST_MS = 15_000;
 /** A token names no more voters than these: it is to be pasted. */
 const SIGNERS_MAX = 3;
+/** A member without a free place is asked again after about this time. */
+const BUSY_PAUSE_MS = 300;
 
 type Admitted = JoinReply & { readonly kind: 'admitted' };
 
@@ -162,7 +165,7 @@ const refusalHints: Readonly<Record<string, string>> = {
   exists: 'choose another name (--node), or on a member: holdfast node remove NAME',
 };
 
-/** One address after the other; a refusal is final, unless it is of that member only. */
+/** One address after the other; a refusal is final, unless it is of that member only. Busy members are asked again. */
 async function askMembers(
   token: JoinToken,
   request: JoinRequest,
@@ -170,8 +173,10 @@ async function askMembers(
 ): Promise<Admitted> {
   const endsAt = performance.now() + timeoutMs;
   const failures: string[] = [];
-  for (const address of token.addresses) {
+  const addresses = [...token.addresses];
+  for (const [at, address] of addresses.entries()) {
     if (performance.now() > endsAt) break;
+    if (at >= token.addresses.length) await sleep(BUSY_PAUSE_MS * (0.5 + Math.random()));
     try {
       const reply = (await requestJoin(address, token.authority, request)) as JoinReply;
       if (reply.kind === 'admitted') return reply;
@@ -186,11 +191,12 @@ async function askMembers(
       if (error.kind === 'wrong-authority') {
         throw new LocalError('bad-token', error.message, newTokenHint);
       }
+      if (error.kind === 'busy') addresses.push(address);
       failures.push(error.message);
     }
   }
   // The cluster's clock decides where the cluster can be asked; this machine's may be wrong.
-  const unasked = `no member could be asked: ${failures.join('; ')}`;
+  const unasked = `no member could be asked: ${[...new Set(failures)].join('; ')}`;
   if (token.expiresAtMs <= Date.now()) {
     const clock = `by the clock of this host (${utcText(Math.floor(Date.now() / 1000) * 1000)})`;
     throw new LocalError(

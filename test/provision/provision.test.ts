@@ -8,6 +8,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -174,6 +175,27 @@ describe('a node that joins', () => {
       hint: 'is the agent running there, and is the port (TCP) open?',
     });
     expect(present()).toEqual([]);
+  });
+
+  it('asks again when a member has no place for its connection', async () => {
+    let calls = 0;
+    const server = createServer((socket) => {
+      calls += 1;
+      if (calls === 3) server.close();
+      socket.destroy();
+    });
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const token = formatJoinToken({
+      authority: 'ab'.repeat(32),
+      secret: 'cd'.repeat(16),
+      expiresAtMs: Date.now() + 600_000,
+      addresses: [{ host: '127.0.0.1', port: (server.address() as AddressInfo).port }],
+    });
+    await expect(joinCluster(joinOptions({ token, timeoutMs: 60_000 }))).rejects.toMatchObject({
+      code: 'unavailable',
+    });
+    server.close();
+    expect(calls).toBe(3);
   });
 
   it('does not leave the cluster in which it is for that of the token', async () => {

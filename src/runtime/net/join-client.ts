@@ -7,6 +7,8 @@ import { frameType, joinMs, joinProtocol, joinReplyBytesMax } from './stream-con
 
 export type JoinProblem =
   | 'unreachable'
+  /** It closed the connection before the handshake, as a member does that has no free place. The request was not sent. */
+  | 'busy'
   /** The host that answers is not a member of the cluster that the token is for. */
   | 'wrong-authority'
   /** The node closed the connection or sent something else before its reply. */
@@ -58,8 +60,9 @@ export function requestJoin(
       socket.destroy();
     });
     const timer = setTimeout(() => fail('no-reply', `no answer within ${joinMs / 1000} s`), joinMs);
-    socket.on('error', (error: Error) => {
-      fail(connected ? 'no-reply' : 'unreachable', error.message);
+    socket.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+      const isClosed = code === 'ECONNRESET' || code === 'EPIPE';
+      fail(connected ? 'no-reply' : isClosed ? 'busy' : 'unreachable', message);
     });
     socket.on('close', () => fail('no-reply', 'it closed the connection without an answer'));
     socket.on('data', (chunk: Buffer) => {

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { Admission } from '../service/admission.ts';
+import { Admission, type Guest } from '../service/admission.ts';
 import { RareJournal } from '../service/rare-journal.ts';
 import type { StreamLimits, StreamMember } from './stream-contract.ts';
 
@@ -18,6 +18,8 @@ const MEMBER_PLACES = 16;
 export class StreamPlaces {
   readonly #ofMembers: Admission;
   readonly #ofStrangers: Admission;
+  /** The places of strangers, by the two ends of their connections. */
+  readonly #strangers = new Map<string, Guest>();
   /** Number of members that have each address. */
   #members: ReadonlyMap<string, number> = new Map();
   #mostMembers = 0;
@@ -52,23 +54,38 @@ export class StreamPlaces {
   /** Gives a new connection a place until it closes. False: there is none, and the caller closes it. */
   admit(socket: Socket): boolean {
     const [address = ''] = (socket.remoteAddress ?? '').split('%');
-    if (this.#members.has(address)) return hasPlace(this.#ofMembers, socket);
+    if (this.#members.has(address)) return placeFor(socket, this.#ofMembers) !== undefined;
     const second = Math.floor(performance.now() / 1000);
     if (second !== this.#recent.second) this.#recent = { second, counts: new Map(), all: 0 };
     const count = this.#recent.counts.get(address) ?? 0;
     if (count >= STRANGER_RATE || this.#recent.all >= STRANGERS_RATE) return false;
-    if (!hasPlace(this.#ofStrangers, socket)) return false;
+    const guest = placeFor(socket, this.#ofStrangers);
+    if (guest === undefined) return false;
+    const ends = endsOf(socket);
+    this.#strangers.set(ends, guest);
+    socket.once('close', () => this.#strangers.delete(ends));
     this.#recent.counts.set(address, count + 1);
     this.#recent.all += 1;
     return true;
   }
+
+  /** A connection has shown the certificate of a member. Behind NAT it came as a stranger, and frees that place now. */
+  recognize(socket: Socket): void {
+    const guest = this.#strangers.get(endsOf(socket));
+    if (guest !== undefined) this.#ofStrangers.release(guest);
+  }
 }
 
-function hasPlace(admission: Admission, socket: Socket): boolean {
+function placeFor(socket: Socket, admission: Admission): Guest | undefined {
   const guest = admission.admit(socket);
-  if (typeof guest === 'string') return false;
+  if (typeof guest === 'string') return undefined;
   guest.hold(0); // The number of places limits the memory.
-  return true;
+  return guest;
+}
+
+/** This text is the same for a TCP connection and the TLS connection on it. */
+function endsOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): string {
+  return `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;
 }
 
 /** An IP address as sockets report it, without its zone. */

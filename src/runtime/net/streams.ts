@@ -238,6 +238,7 @@ export class Streams {
       return;
     }
     this.#strangers.delete(socket);
+    this.#places.recognize(socket);
     this.#counters.accepted += 1;
     const about = { peer: peer.node, link: local.link, fingerprint: verdict.fingerprint };
     peer.accepted(this.#connection(socket, about, peer));

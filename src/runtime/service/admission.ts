@@ -135,6 +135,11 @@ export class Admission {
     return user;
   }
 
+  /** Frees the place of a connection that stays open. */
+  release(guest: Guest): void {
+    this.#leave(guest);
+  }
+
   closeAll(): void {
     for (const guest of this.#guests) guest.close();
   }

@@ -62,6 +62,17 @@ describe('places on the port of a member', () => {
     expect(open()).toBe(2 * 18);
   });
 
+  it('are enough for more than eight members that call from one strange address', async () => {
+    const zeta = await start('zeta');
+    const callers = await Promise.all(Array.from({ length: 10 }, (_, at) => start(`node${at}`)));
+    // As behind NAT, their calls come from an address that is not theirs.
+    zeta.streams.configure(callers.map(({ node }) => ({ node, addresses: [] })));
+    const addresses = zeta.links.slice(0, 1);
+    for (const { streams } of callers) streams.configure([{ node: zeta.node, addresses }]);
+    await until(() => callers.every(({ node }) => zeta.streams.linkOf(node) !== undefined));
+    expect(zeta.refused).toEqual([]);
+  });
+
   it('cost few handshakes however fast a stranger connects', async () => {
     const alpha = await start('alpha');
     const beganMs = performance.now();
