@@ -66,6 +66,8 @@ export function shownConfig(
 ): { readonly config: ClusterConfig; readonly source: string } {
   const { detectMinMs, detectMaxMs, selfStopMs, agentGraceMs, onLeaseLost } = config.options;
   const timing = { detectMinMs, detectMaxMs, selfStopMs, agentGraceMs, onLeaseLost };
+  // A witness that leads must know whether the end of a lease proves that a node is down.
+  const { takeover } = config.options;
   const nodes = Object.entries(config.nodes);
   // The store may add a node that has nothing but a role, so roles and such nodes are not in the digest.
   const hidden = nodes
@@ -74,7 +76,7 @@ export function shownConfig(
   return {
     config: {
       name: config.name,
-      options: { ...defaultOptions, ...timing },
+      options: { ...defaultOptions, ...timing, takeover },
       nodes: Object.fromEntries(nodes.map(([name, node]) => [name, shownNode(node)])),
       resources: [],
       rules: [],

@@ -2,6 +2,7 @@ import type { ApiResponse } from '../../api/requests.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { isHeard, type NodeContext } from './context.ts';
 import { errorResponse } from './next-command.ts';
+import { keepsAllVotes } from './voter-policy.ts';
 
 /** Nodes that have left, or are about to: they no longer want a vote. */
 export function goingNodes({ state }: Pick<NodeContext, 'state'>): readonly NodeId[] {
@@ -44,6 +45,10 @@ export function mayStop(context: NodeContext): boolean {
   // One that has left as well may have ended a moment ago.
   const carrying = heard.filter((voter) => joined.some(({ node }) => node === voter));
   if (carrying.length * 2 > voters.length) return true;
-  if (joined.length > 0) return false;
+  if (joined.length > 0) {
+    // The other node must have finished leaving; if it has not learned that yet, the witness sends it the commit.
+    const isLast = joined.length === 1 && carrying.length === 1;
+    return isLast && keepsAllVotes(configuration, context.state.members(), goingNodes(context));
+  }
   return context.raft.role !== 'leader' || heard.length === 0;
 }

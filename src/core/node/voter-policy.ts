@@ -149,6 +149,7 @@ export function handedOver(
   isHeard: (node: NodeId) => boolean,
   going: readonly NodeId[],
 ): RaftConfiguration | undefined {
+  if (keepsAllVotes(present, members, going)) return undefined;
   const hasLeft = (node: NodeId): boolean =>
     members.some((member) => member.node === node && member.presence === 'left');
   const waits = present.voters.some((node) => hasLeft(node) && isHeard(node));
@@ -162,6 +163,21 @@ export function handedOver(
   );
   const [first] = gone;
   return first === undefined ? undefined : withoutVote(present, first);
+}
+
+/**
+ * Whether both nodes of a pair go, and only their shared witness stays. It has nothing to protect, so the nodes keep their
+ * votes: then any two of the three can start the cluster again.
+ */
+export function keepsAllVotes(
+  { voters }: RaftConfiguration,
+  members: readonly MemberStatus[],
+  going: readonly NodeId[],
+): boolean {
+  if (voters.length !== VOTERS_MIN || members.length !== VOTERS_MIN) return false;
+  const staying = voters.filter((node) => !going.includes(node));
+  const witnesses = sharedWitnessesIn(members);
+  return staying.length > 0 && staying.every((node) => witnesses.includes(node));
 }
 
 /**

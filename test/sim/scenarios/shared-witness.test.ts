@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../src/core/store/cluster-state.ts';
+import { someNeedNoProof } from '../../../src/model/takeover-needs.ts';
 import type { Host } from '../host.ts';
 import { hostNames, primitive } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
@@ -13,15 +14,15 @@ let machines: SealingMachines;
 let cluster: Cluster;
 
 /** The cluster begins as after an upgrade: its witness has the log in plain text, and then reports what it is. */
-function start(seed: number): readonly [Host, Host, Host] {
-  machines = new SealingMachines(hostNames[2] ?? '');
+function start(seed: number, nodes = 3): readonly [Host, Host, Host] {
+  machines = new SealingMachines(hostNames[nodes - 1] ?? '');
   const resources = [primitive('db', { kind: 'process' })];
-  cluster = new Cluster({ seed, nodes: 3, witness: true, resources, machines });
+  cluster = new Cluster({ seed, nodes, witness: true, resources, machines });
   cluster.simulation.powerOnAll();
   cluster.untilActive(['db'], 10_000);
   cluster.run(6000);
   const owner = cluster.ownerOf('db');
-  const witness = cluster.host(2);
+  const witness = cluster.host(nodes - 1);
   expect(stateOf(owner)?.member(witness.id)?.isSharedWitness).toBe(true);
   return [owner, cluster.otherThan(owner, witness), witness];
 }
@@ -47,6 +48,14 @@ function change(by: Host, times: number, padding = ''): void {
     const templates = { login: { parameters } } as never;
     expect(cluster.configure(() => ({ templates }), by)).toMatchObject({ kind: 'done' });
   }
+}
+
+/** Its program may end before the power goes off. */
+function shutDown(host: Host): void {
+  cluster.askAndWait(host.index, { kind: 'leave', by: 'test' }, 5000);
+  until(() => machines.ended.includes(host.id));
+  cluster.run(3000);
+  host.powerOff();
 }
 
 describe('a shared witness with a sealed log', () => {
@@ -101,18 +110,47 @@ describe('a shared witness with a sealed log', () => {
     }
   });
 
-  it('gives a vote to the first node that returns after both were shut down', () => {
-    const [owner, other, witness] = start(7);
-    const voters = (): unknown => cluster.status(witness.index)?.raft.voters.join();
-    for (const host of [other, owner]) {
-      cluster.askAndWait(host.index, { kind: 'leave', by: 'test' }, 5000);
-      until(() => stateOf(witness)?.member(host.id)?.presence === 'left');
-      if (host === owner) until(() => voters() === witness.id);
-      cluster.run(1000);
-      host.powerOff();
-    }
+  it('does not call a node down by its lease if takeovers need fencing', () => {
+    const [owner, other, witness] = start(8);
+    cluster.configure(({ options }) => ({ options: { ...options, takeover: 'fencing' } }), owner);
+    cluster.run(500);
+    other.powerOff();
+    until(() => stateOf(witness)?.member(other.id)?.presence === 'lost');
+    // This is what its loss controller would ask as the leader.
+    const config = stateOf(witness)?.config;
+    expect(config && someNeedNoProof(config)).toBe(false);
+  });
+
+  it('lets a node take over from the one that returned first after both were shut down', () => {
+    const [owner, other] = start(7);
+    shutDown(other);
+    shutDown(owner);
     other.powerOn();
     cluster.untilActive(['db'], 30_000);
-    expect(cluster.leader()).toBe(other);
+    cluster.run(3000);
+    other.powerOff();
+    owner.powerOn();
+    cluster.untilActive(['db'], 30_000);
+    expect(cluster.ownerOf('db')).toBe(owner);
+  });
+
+  it('is not needed when both nodes return after they were shut down', () => {
+    const [owner, other, witness] = start(9);
+    shutDown(other);
+    shutDown(owner);
+    witness.powerOff();
+    other.powerOn();
+    owner.powerOn();
+    cluster.untilActive(['db'], 30_000);
+    expect([owner, other]).toContain(cluster.leader());
+  });
+
+  it('gives a vote to the first node that returns after three were shut down', () => {
+    const [, , witness] = start(7, 4);
+    for (const index of [0, 1, 2]) shutDown(cluster.host(index));
+    expect(cluster.status(witness.index)?.raft.voters).toEqual([witness.id]);
+    cluster.host(0).powerOn();
+    cluster.untilActive(['db'], 30_000);
+    expect(cluster.leader()).toBe(cluster.host(0));
   });
 });

@@ -39,7 +39,7 @@ export interface ClusterShape {
   readonly nodes?: number;
   readonly driftMax?: number;
   readonly protection?: Protection;
-  /** The last of three nodes is a witness. */
+  /** The last of three or more nodes is a witness. */
   readonly witness?: boolean;
   /** The last node runs the program of a shared witness. */
   readonly sharedWitness?: boolean;
@@ -71,7 +71,7 @@ export class Cluster {
     const bare = sampleConfig(resources, shape.options, shape.rules);
     const plain = shape.tasks === undefined ? bare : { ...bare, tasks: shape.tasks };
     const protectedConfig = withDevices(protect(plain, protection, names), shape.devices);
-    const config = shape.witness ? withWitness(protectedConfig, names) : protectedConfig;
+    const config = shape.witness ? withWitness(protectedConfig, names.slice(-3)) : protectedConfig;
     this.takeover = new TakeoverChecker(protection, config);
     this.#calm = new CalmChecker(names, protection === 'pair');
     this.tasks = new TaskChecker(shape.tasks ?? []);

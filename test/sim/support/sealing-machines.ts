@@ -26,6 +26,8 @@ export class SealingMachines implements Machines {
   readonly seenByWitness: string[] = [];
   /** Kinds of its messages that nodes have refused. */
   readonly refused: string[] = [];
+  /** The nodes that have left, and have reported that their program may end. */
+  readonly ended: NodeId[] = [];
   /** The present machine of each member. */
   readonly running: Map<NodeId, NodeMachine> = new Map();
   readonly #witness: string;
@@ -67,6 +69,7 @@ export class SealingMachines implements Machines {
       now = at;
       gate.look();
       for (const effect of machine.step(passed(input), now)) {
+        if (effect.kind === 'end') this.ended.push(start.self);
         if (effect.kind === 'peers') peers = effect.peers;
         if (effect.kind === 'send') gate.send(effect.to, effect.message);
         else out.push(effect);
