@@ -4,33 +4,44 @@ import type { Command } from '../model/command.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import { DiskError } from '../runtime/disk/disk-error.ts';
 import type { StoredState } from '../runtime/disk/log-contract.ts';
-import { LogStore } from '../runtime/disk/log-store.ts';
-import {
-  failedSyncMark,
-  loadNodeFile,
-  logDirectory,
-  type NodeFile,
-} from '../runtime/identity/node-file.ts';
+import { type LogSettings, LogStore } from '../runtime/disk/log-store.ts';
+import { failedSyncMark, loadNodeFile, logDirectory } from '../runtime/identity/node-file.ts';
 import { LocalError, type OwnState } from './local-types.ts';
 
-/** The log of this node while no agent has it. `written`: settled with the first write. */
-export async function openOwnLog(
+/** Opens the log of this node while no agent has it. `written`: settled with the first write. */
+export function openOwnLog(
   directories: NodeDirectories,
   written: PromiseWithResolvers<void>,
-): Promise<{ readonly store: LogStore; readonly file: NodeFile; readonly directory: string }> {
+): Promise<LogStore> {
+  return withoutAgent(LogStore.open(settingsOf(directories, written)));
+}
+
+/** Reads the log of this node while no agent has it, and changes nothing. */
+export async function readOwnLog(directories: NodeDirectories): Promise<Replayed> {
+  return replayed(
+    await withoutAgent(LogStore.read(settingsOf(directories, Promise.withResolvers<void>()))),
+  );
+}
+
+function settingsOf(
+  directories: NodeDirectories,
+  written: PromiseWithResolvers<void>,
+): LogSettings {
   const file = loadNodeFile(directories);
-  const directory = logDirectory(directories);
+  return {
+    directory: logDirectory(directories),
+    identity: { clusterUuid: file.clusterId, node: file.node },
+    lockWaitMs: 0,
+    failedSyncMark: failedSyncMark(directories),
+    onWritten: () => written.resolve(),
+    onTrouble: (error) => written.reject(error),
+    onRecovered: () => {},
+  };
+}
+
+async function withoutAgent<T>(opened: Promise<T>): Promise<T> {
   try {
-    const store = await LogStore.open({
-      directory,
-      identity: { clusterUuid: file.clusterId, node: file.node },
-      lockWaitMs: 0,
-      failedSyncMark: failedSyncMark(directories),
-      onWritten: () => written.resolve(),
-      onTrouble: (error) => written.reject(error),
-      onRecovered: () => {},
-    });
-    return { store, file, directory };
+    return await opened;
   } catch (error) {
     if (!(error instanceof DiskError) || error.kind !== 'in-use') throw error;
     const message = 'the agent of this node is running';
@@ -64,11 +75,6 @@ export function replayed(disk: StoredState): Replayed {
 
 /** The cluster as this node's log has it; only while no agent runs here. */
 export async function readOwnState(directories: NodeDirectories): Promise<OwnState> {
-  const { store } = await openOwnLog(directories, Promise.withResolvers<void>());
-  try {
-    const { state } = replayed(store.state);
-    return { config: state.config, source: state.configSource, facts: state.facts() };
-  } finally {
-    await store.close();
-  }
+  const { state } = await readOwnLog(directories);
+  return { config: state.config, source: state.configSource, facts: state.facts() };
 }

@@ -2,9 +2,10 @@ import { randomBytes } from 'node:crypto';
 import type { RaftSnapshot } from '../core/raft/entry.ts';
 import type { Command } from '../model/command.ts';
 import { type NodeId, nodeId } from '../model/ids.ts';
+import { loadNodeFile, logDirectory } from '../runtime/identity/node-file.ts';
 import { explained } from './local-trouble.ts';
 import { LocalError, type RecoverOptions, type RecoverReport } from './local-types.ts';
-import { openOwnLog, type Replayed, replayed } from './own-log.ts';
+import { openOwnLog, type Replayed, readOwnLog, replayed } from './own-log.ts';
 
 /**
  * The log jumps this far: a survivor that knows a little more than this node is given the whole state then, and nothing of
@@ -22,14 +23,18 @@ export function recoverQuorum(options: RecoverOptions): Promise<RecoverReport> {
 
 async function recover(options: RecoverOptions): Promise<RecoverReport> {
   const { directories, lost } = options;
+  const file = loadNodeFile(directories);
+  const seen = await readOwnLog(directories);
+  const report = reportOf(seen, file.node, lost.map(nodeId));
+  if (lost.length === 0) return report;
+  refuseNeedless(seen, file.node, lost.map(nodeId));
+  if (options.dryRun) return report;
   const written = Promise.withResolvers<void>();
-  const { store, file, directory } = await openOwnLog(directories, written);
+  const store = await openOwnLog(directories, written);
   try {
+    // An agent may have run since the log was read.
     const found = replayed(store.state);
-    const report = reportOf(found, file.node, lost.map(nodeId));
-    if (lost.length === 0) return report;
-    refuseNeedless(found, file.node, lost.map(nodeId));
-    if (options.dryRun) return report;
+    const directory = logDirectory(directories);
     const backup = `${directory}.before-recover-${new Date().toISOString().replaceAll(':', '')}`;
     await store.copyTo(backup);
     const snapshot = recovered(found, file.node, lost.map(nodeId), options.by);

@@ -54,6 +54,13 @@ describe.each([
   ['node-killed', nodeLog, 'log.db'],
   ['witness', witnessLog, 'log.jsonl'],
 ])('the log of format 1 in %s', (name, kind, file) => {
+  test('keeps its format when it is only read', async () => {
+    const directory = join(root, name);
+    const quiet = { onWritten: () => {}, onTrouble: () => {}, onRecovered: () => {} };
+    expect(await LogStore.read({ directory, identity, kind, ...quiet })).toEqual(expected);
+    expect(formatIn(directory)).toBe(1);
+  });
+
   test('is converted once, and continues', async () => {
     const directory = join(root, name);
     const store = await openLog(directory, { kind });

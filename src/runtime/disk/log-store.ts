@@ -94,6 +94,24 @@ export class LogStore {
     }
   }
 
+  /** Reads a log and leaves it in its format, so that a former version can still use it. Rejects with a `DiskError`. */
+  static async read(settings: LogSettings): Promise<StoredState> {
+    const { directory, identity, kind = nodeLog, lockWaitMs = LOCK_WAIT_MS } = settings;
+    try {
+      await access(directory, constants.W_OK | constants.X_OK);
+      const former = await kind.openFormer(directory, identity, lockWaitMs);
+      if (typeof former === 'object') {
+        former.close();
+        if (!existsSync(join(directory, SEGMENTS))) return former.state;
+      }
+    } catch (cause) {
+      throw storeError(cause, directory);
+    }
+    const store = await LogStore.open(settings);
+    await store.close();
+    return store.state;
+  }
+
   /** Queues a write. `onWritten` gets its ticket when it is durable. */
   write(ticket: number, write: LogWrite): void {
     const before = this.#queued;
