@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import type { Instant } from '../base/instant.ts';
 import { Prng } from '../base/prng.ts';
 import type { DiskState, NodeStart } from '../core/node/node-io.ts';
-import { FEATURE_LEVEL } from '../model/version.ts';
+import { heartLevelVariable, nodeLevel } from '../model/version.ts';
 import { parseWatchdog, watchdogVariable } from '../model/watchdog.ts';
 import type { NodeFile } from '../runtime/identity/node-file.ts';
 import { sawHalt } from './halt-mark.ts';
@@ -22,7 +22,7 @@ export function machineStart(options: MachineStartOptions): NodeStart {
   return {
     self: node.node,
     version,
-    level: FEATURE_LEVEL,
+    level: nodeLevel(process.env[heartLevelVariable]),
     addresses: node.links,
     linksAt: node.linksAt,
     moved: node.moved,

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
+import { FEATURE_LEVEL, heartLevelVariable } from '../model/version.ts';
 import { processorWaitMs } from '../runtime/gate/proc.ts';
 import { journal } from '../runtime/journal.ts';
 import { LocalChannel } from '../runtime/net/local-channel.ts';
@@ -48,7 +49,7 @@ export class AgentProcess {
     const [program = process.execPath, ...args] = this.#argv;
     const child = spawn(program, args, {
       stdio: ['ignore', 'inherit', 'inherit', 'pipe'],
-      env: { ...process.env, ...this.#environment },
+      env: { ...process.env, ...this.#environment, [heartLevelVariable]: String(FEATURE_LEVEL) },
     });
     this.#child = child;
     this.#callbacks.onStart(child.pid);

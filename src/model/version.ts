@@ -14,3 +14,14 @@ export const VERSION = '0.2.1160';
  * what nodes did without a quorum; schedules are read as cron reads them; a cluster has at most 500 nodes.
  */
 export const FEATURE_LEVEL = 11;
+
+/** By this variable the heart tells its agent its own feature level. */
+export const heartLevelVariable = 'HOLDFAST_HEART_LEVEL';
+
+/**
+ * The feature level of a node. Its agent may be newer than its heart, if it has restarted alone after an installation.
+ * Hearts up to level 10 do not name their level.
+ */
+export function nodeLevel(heartLevel: string | undefined): number {
+  return Math.min(FEATURE_LEVEL, Number(heartLevel ?? 10));
+}
