@@ -47,7 +47,9 @@ export default class ClusterUpgrade extends ClusterCommand {
       description: 'pause after this node, or after N nodes; the same command continues',
       helpValue: 'NODE|N',
     }),
-    'keep-level': switchFlag('do not raise the feature level, so that a downgrade stays possible'),
+    'keep-level': switchFlag(
+      'do not raise the feature level, so that older versions can still join',
+    ),
     finish: switchFlag('raise the feature level after an upgrade, and nothing else'),
     timeout: durationFlag('timeout', 'timeout for each node (5min)'),
     yes: yesFlag(),
