@@ -107,7 +107,7 @@ describe('the upgrade of a whole cluster by one command', { timeout: 600_000 }, 
     if (host === undefined) throw new Error('no host');
     const { stderr } = await host.exec(['dpkg', '-i', '/srv/former.deb']);
     expect(stderr).toContain('Install the newer package again, then: systemctl start holdfast');
-    const journal = ['journalctl', '-u', 'holdfast', '--grep=it has format 2, but this version'];
+    const journal = ['journalctl', '-u', 'holdfast', '--grep=format 2.*install the version'];
     await until('it refuses the log', async () => (await host.exec(journal)).exitCode === 0);
     const failed = ['systemctl', 'is-failed', 'holdfast'];
     await until('it has ended', async () => (await host.exec(failed)).exitCode === 0);
