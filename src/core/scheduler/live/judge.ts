@@ -25,6 +25,8 @@ export interface OwnStep {
   readonly instance: Instance;
   readonly node: number;
   readonly step: Step;
+  /** The reason of the step, with the cluster's own names. It is computed when it is read. */
+  reason(): Reason;
 }
 
 /** A reason to leave an instance as it is. */
@@ -43,7 +45,7 @@ export function indexSteps(situation: Situation, answer: Answer): StepIndex {
     const node = situation.nodeIndex.get(step.node as never);
     if (instance === undefined || node === undefined) continue;
     const list = index.get(instance);
-    const own = { instance, node, step };
+    const own = { instance, node, step, reason: () => answer.names.inReason(step.reason) };
     if (list === undefined) index.set(instance, [own]);
     else list.push(own);
   }
@@ -94,14 +96,10 @@ function firstVerdict(
   if (node === undefined) return lazyVerdict(nothing, () => why.nowhere(unit, instance));
   const restart = ownRestart(situation, part, instance, node);
   const role = placement?.role === 'promoted' ? 'promoted' : undefined;
-  const notPromoted = byOwnName(placement?.notPromotedFor, instance);
+  const { names } = input.answer;
+  const notPromoted = placement?.notPromotedFor && names.inReason(placement.notPromotedFor);
   const placed = { ...nothing, node, role, notPromoted, restart } as const;
-  return lazyVerdict(placed, () => why.here(unit, instance, node));
-}
-
-/** The policy numbers copies as it places them, so its reason gets the name of the copy that belongs to the node. */
-function byOwnName(reason: Reason | undefined, { id }: Instance): Reason | undefined {
-  return reason?.rule === 'not-promotable' ? { ...reason, instance: id } : reason;
+  return lazyVerdict(placed, () => names.inReason(why.here(unit, instance, node)));
 }
 
 function held({ node, reason, frozen }: Hold): Verdict {
@@ -157,7 +155,7 @@ function withOthers(
   }
   const stop = own.find((item) => item.step.action === 'stop' && item.node === node);
   if (stop === undefined || verdict.restart !== undefined) return verdict;
-  return { ...verdict, restart: stop.step.reason };
+  return { ...verdict, restart: stop.reason() };
 }
 
 /** The verdict if something that it needs does not run, or may not run; undefined: its dependencies are satisfied. */

@@ -1,3 +1,5 @@
+import { primitiveOf } from '../../../model/ids.ts';
+import type { Reason } from '../../../model/reason.ts';
 import { isActive } from '../facts.ts';
 import type { Decision, PolicyPlacement, Step } from '../policy/decision.ts';
 import { partOf, type Situation } from '../situation.ts';
@@ -116,6 +118,17 @@ export class Names {
     const local = found.locals[found.home ?? 0];
     // A running copy takes the place of this one; those of its parts that do not run yet are started.
     return isOwn || local === undefined || !isActive(local) ? found : undefined;
+  }
+
+  /** A reason of the policy that names a copy on a node, with the name of the copy that belongs to that node. */
+  inReason(reason: Reason): Reason {
+    const { rule } = reason;
+    if (rule !== 'promotion' && rule !== 'not-promotable' && rule !== 'failed') return reason;
+    const resource = primitiveOf(reason.instance);
+    const unit = this.#units.get(resource);
+    if (unit === undefined || isItself(unit)) return reason;
+    const own = this.#find(unit, reason.instance, resource, reason.node, rule !== 'failed');
+    return own === undefined ? reason : { ...reason, instance: own.id };
   }
 
   /** Whether a copy already stands for another number; then it stays as it is. */

@@ -158,7 +158,7 @@ class Work {
     }
     if (action === 'stop' && local.order?.action === 'probe') return;
     const reason =
-      action === 'stop' ? stopReason(situation, verdict, instance, node, local) : step.reason;
+      action === 'stop' ? stopReason(situation, verdict, instance, node, local) : own.reason();
     const draft = this.#pad.write(action, instance.id, node, reason, {
       ...(step.peer === undefined ? {} : { peer: step.peer as never }),
       blockedBy: step.blockedBy,
