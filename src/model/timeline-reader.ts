@@ -4,6 +4,7 @@ import { withSafeAdvice } from './pgsql-agent.ts';
 import type { Reason } from './reason.ts';
 import { reasonText } from './reason-text.ts';
 import { type Place, Places, type RunningPlace } from './timeline-places.ts';
+import { SignsOfLife } from './timeline-signs.ts';
 import type { End } from './timeline-track.ts';
 
 type Of<K extends Happening['kind']> = Extract<Happening, { readonly kind: K }>;
@@ -11,17 +12,6 @@ type OfInstance = Extract<Happening, { readonly instance: InstanceId }>;
 
 /** A failure that was found later than this after the last good check may have happened at any time between. */
 const EXACT_MS = 200;
-/** Nodes that boot together have joined, or are declared lost, within this time after their election. */
-const AFTER_ELECTION_MS = 60_000;
-/** These events also happen while nothing works. */
-const noSignsOfWork: readonly Happening['kind'][] = [
-  'leader-elected',
-  'voters-changed',
-  'clock-set',
-  'node-joined',
-  'node-lost',
-  'node-down',
-];
 
 /** Reads events in the order of time, and keeps where the instances run. */
 export class TimelineReader {
@@ -38,14 +28,17 @@ export class TimelineReader {
   readonly #reasons = new Map<InstanceId, Reason>();
   /** Time of the first event, if earlier ones are no longer kept. */
   readonly #cutAtMs: number | undefined;
-  /** The last event that shows a working cluster, and the last one before the last election. */
-  #workedMs = 0;
-  #election = { atMs: Number.NEGATIVE_INFINITY, workedMs: 0 };
+  readonly #signs = new SignsOfLife();
+  /** Orders that their node has not answered so far. */
+  #openOrders: readonly Of<'ordered'>[] = [];
+  /** Orders that their node never answered, with the key of the incarnation that ended. */
+  readonly #unanswered = new Map<Of<'ordered'>, string>();
 
   constructor(events: readonly ClusterEvent[], isAsked: (instance: InstanceId) => boolean) {
     this.#isAsked = isAsked;
     this.#cutAtMs = events.some(({ number }) => number === 1) ? undefined : events[0]?.atMs;
     for (const event of events) this.#lookAhead(event);
+    for (const { what } of events) this.#followOrders(what);
     for (const event of events) this.#read(event);
   }
 
@@ -58,6 +51,24 @@ export class TimelineReader {
     else this.#lastHeard.set(keyOf(what), atMs - what.silentMs);
   }
 
+  #followOrders(what: Happening): void {
+    if (what.kind === 'ordered') {
+      const isEnd = what.action === 'stop' || what.action === 'demote';
+      if (isEnd && this.#isAsked(what.instance)) this.#openOrders = [...this.#openOrders, what];
+    } else if (what.kind === 'done') {
+      this.#openOrders = this.#openOrders.filter(
+        ({ instance, node }) => instance !== what.instance || node !== what.node,
+      );
+    } else if (what.kind === 'node-lost' || what.kind === 'node-joined') {
+      const incarnation = what.kind === 'node-lost' ? what.incarnation : what.unnoticed;
+      for (const order of this.#openOrders) {
+        if (order.node !== what.node || incarnation === undefined) continue;
+        this.#unanswered.set(order, keyOf({ node: what.node, incarnation }));
+      }
+      this.#openOrders = this.#openOrders.filter(({ node }) => node !== what.node);
+    }
+  }
+
   #read(event: ClusterEvent): void {
     const { atMs, what } = event;
     if ('instance' in what) {
@@ -65,8 +76,7 @@ export class TimelineReader {
     } else {
       this.#readOfNode(event);
     }
-    if (what.kind === 'leader-elected') this.#election = { atMs, workedMs: this.#workedMs };
-    if (!noSignsOfWork.includes(what.kind)) this.#workedMs = atMs;
+    this.#signs.read(event);
   }
 
   #readOfNode({ atMs, what, number }: ClusterEvent): void {
@@ -93,25 +103,23 @@ export class TimelineReader {
   #lost(what: Of<'node-lost'>, atMs: number): void {
     const why = `${what.node} is lost`;
     const fromMs = this.#lastHeard.get(keyOf(what)) ?? atMs;
-    const end = what.silentMs === 'unknown' ? this.#unseenEnd(why, atMs) : { fromMs, why };
+    const end = what.silentMs === 'unknown' ? this.#unseenEnd(what.node, why) : { fromMs, why };
     this.#endOn(what.node, end, ({ isAlone }) => !isAlone);
   }
 
   /** Only copies of clones outlive an incarnation, unless the host was off. */
   #joined({ node, incarnation, unnoticed }: Of<'node-joined'>, atMs: number): void {
     this.#incarnations.set(node, incarnation);
-    if (unnoticed !== undefined) this.#endOn(node, this.#unseenEnd(`${node} was off`, atMs));
+    if (unnoticed !== undefined) this.#endOn(node, this.#unseenEnd(node, `${node} was off`));
     const end = { fromMs: atMs, why: `${node} joins again` };
     for (const place of this.places.on(node)) {
       if (isExclusive(place.instance)) this.places.end(place, end);
     }
   }
 
-  /** No node saw it: it may have happened at any time since the cluster was last known to work. */
-  #unseenEnd(why: string, atMs: number): End {
-    const isAfterOutage = atMs - this.#election.atMs < AFTER_ELECTION_MS;
-    const fromMs = isAfterOutage ? this.#election.workedMs : this.#workedMs;
-    return { fromMs, why, isAtMost: true };
+  /** No node saw it: it may have happened at any time since the node was last known to work. */
+  #unseenEnd(node: NodeId, why: string): End {
+    return { fromMs: this.#signs.lastMs(node), why, isAtMost: true };
   }
 
   /** A node without a quorum cannot distinguish a failed peer from a cut: the log shows later what it was. */
@@ -140,13 +148,13 @@ export class TimelineReader {
 
   /** The peer may have been running all the time: the log shows later whether its incarnation has ended. */
   #bootedAlone({ node, peer }: Of<'alone-begun'>, isUnreported: boolean): void {
-    const end = { fromMs: this.#workedMs, isAtMost: true } as const;
-    this.#endOn(node, { ...end, why: `${node} was off` });
+    this.#endOn(node, this.#unseenEnd(node, `${node} was off`));
     const incarnation = this.#incarnations.get(peer);
     const wasOff =
       incarnation === undefined || this.#unwitnessed.has(keyOf({ node: peer, incarnation }));
     if (!wasOff && !isUnreported) return;
-    this.#endOn(peer, { ...end, why: `${node} has no contact with ${peer}`, isUnknown: true });
+    const end = this.#unseenEnd(peer, `${node} has no contact with ${peer}`);
+    this.#endOn(peer, { ...end, isUnknown: true });
   }
 
   #endOn(node: NodeId, end: End, isEnded: (place: RunningPlace) => boolean = () => true): void {
@@ -179,8 +187,19 @@ export class TimelineReader {
   #ordered(what: Of<'ordered'>, atMs: number): void {
     const { instance, action, reason } = what;
     if (action === 'start') this.#reasons.set(instance, reason);
-    if (action === 'stop') this.#end(what, { fromMs: atMs, why: reasonText(reason) });
-    if (action === 'demote') this.places.demote(what, { fromMs: atMs, why: reasonText(reason) });
+    if (action === 'stop') this.#end(what, this.#orderedEnd(what, atMs));
+    if (action === 'demote') this.places.demote(what, this.#orderedEnd(what, atMs));
+  }
+
+  /** An order may go to a node that has already failed: then the outage is older than the order. */
+  #orderedEnd(what: Of<'ordered'>, atMs: number): End {
+    const ended = this.#unanswered.get(what) ?? '';
+    const why = `${what.node} is lost`;
+    if (this.#unwitnessed.has(ended)) return this.#unseenEnd(what.node, why);
+    const heardMs = this.#lastHeard.get(ended) ?? atMs;
+    return heardMs < atMs
+      ? { fromMs: heardMs, why }
+      : { fromMs: atMs, why: reasonText(what.reason) };
   }
 
   #done(what: Of<'done'>, atMs: number): void {

@@ -42,6 +42,43 @@ describe('a timeline', () => {
     expect(brief(list)).toEqual([[20, undefined, 'alpha', undefined]]);
   });
 
+  const away = (list: readonly ClusterEvent[]) =>
+    downtimesOf(list, () => true).map(({ fromMs, untilMs, isAtMost }) => [
+      fromMs,
+      untilMs,
+      isAtMost,
+    ]);
+
+  test.each([
+    [900, [600, 2000, undefined]],
+    ['unknown', [20, 2000, true]],
+  ] as const)(
+    'an order to a dead node does not shorten its outage (silent: %s)',
+    (silentMs, down) => {
+      const list = events(
+        [20, done('start', 'started')],
+        [1000, ordered('stop')],
+        [1500, { kind: 'node-lost', node: alpha, incarnation: 3, silentMs }],
+        [2000, done('start', 'started', bravo)],
+      );
+      expect(away(list)).toEqual([down]);
+    },
+  );
+
+  test('events of other nodes show that a node worked only if their leader would have noticed its loss', () => {
+    const other = done('start', 'started', bravo, instanceId('other'));
+    const list = events(
+      [10, { kind: 'leader-elected', node: bravo, term: 1 }],
+      [20, done('start', 'started')],
+      [50_000, other],
+      [60_000, { kind: 'leader-elected', node: bravo, term: 2 }],
+      [61_000, other],
+      [62_000, { kind: 'node-joined', node: alpha, incarnation: 9, unnoticed: 3 }],
+      [63_000, done('start', 'started')],
+    );
+    expect(away(list)).toEqual([[38_000, 63_000, true]]);
+  });
+
   test('a loss ends a stay immediately, and a start elsewhere ends the gap', () => {
     const list = events(
       [10, ordered('start')],

@@ -82,9 +82,8 @@ export class LocalHistory implements NodePart {
       this.#proposeAt = isWaiting ? later(context, PROPOSE_AFTER_MS) : undefined;
       this.viewChanged(context);
     } else if (message.kind === 'gate' && !message.open) {
-      const { incarnation } = message;
-      if (incarnation === context.incarnation)
-        this.#shut({ incarnation, at: context.now }, context);
+      // Also of an incarnation that this node has just given up, because it is being fenced.
+      this.#shut({ incarnation: message.incarnation, at: context.now }, context);
     }
   }
 

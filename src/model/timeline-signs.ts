@@ -1,0 +1,44 @@
+import type { ClusterEvent, Happening } from './event.ts';
+import type { NodeId } from './ids.ts';
+
+/** A leader declares a dead node lost within this time: twice the default of `detect.max`, and a margin. */
+const NOTICE_MS = 12_000;
+
+/** Events that a node causes itself. Others, such as an order, are also recorded for a node that is dead. */
+const ownKinds: readonly Happening['kind'][] = [
+  'node-joined',
+  'done',
+  'failed',
+  'mended',
+  'degraded',
+  'fitness',
+  'alone-started',
+  'alone-stopped',
+  'alone-failed',
+];
+
+/** Reads events in the order of time, and keeps when each node was last known to work. */
+export class SignsOfLife {
+  readonly #ownMs = new Map<NodeId, number>();
+  /** Each member worked at this time, because the leader would have noticed a loss. */
+  #allMs = 0;
+  /** The present leader; its node is undefined if the election is older than the oldest event. */
+  #leader: { readonly node?: NodeId; readonly sinceMs: number } = { sinceMs: 0 };
+  #firstMs: number | undefined;
+
+  read({ atMs, what, follows }: ClusterEvent): void {
+    this.#firstMs ??= atMs;
+    if (what.kind === 'leader-elected') this.#leader = { node: what.node, sinceMs: atMs };
+    if (ownKinds.includes(what.kind) && 'node' in what && what.node !== undefined) {
+      this.#ownMs.set(what.node, atMs);
+    }
+    // A new leader has not noticed yet what happened before its election, and may itself have just booted.
+    if (follows !== undefined || atMs - this.#leader.sinceMs < NOTICE_MS) return;
+    this.#allMs = atMs - NOTICE_MS;
+    if (this.#leader.node !== undefined) this.#ownMs.set(this.#leader.node, atMs);
+  }
+
+  lastMs(node: NodeId): number {
+    return Math.max(this.#ownMs.get(node) ?? this.#firstMs ?? 0, this.#allMs);
+  }
+}
