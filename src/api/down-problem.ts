@@ -7,6 +7,7 @@ import { primitivesOf } from '../model/resources.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { mayOverlap } from '../model/takeover-needs.ts';
 import type { StatusReport } from './requests.ts';
+import { isOutdated } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
 /**
@@ -19,6 +20,11 @@ export function downProblem(status: StatusReport, member: MemberStatus): StatusP
   const look = `on ${node}: systemctl status holdfast`;
   const said = (text: string, next: string): StatusProblem =>
     problem('critical', 'node-lost', node, `${down}${text}`, next);
+  // Of two nodes, the other one cannot join without this one.
+  if (isOutdated(status) && status.facts.members.length > 2 && outlasting.length === 0) {
+    const text = `${node} was down when ${status.self} last had a quorum; it may have joined the others since`;
+    return problem('critical', 'node-lost', node, text, look);
+  }
   if (proof === 'fencing' || proof === 'confirmed') {
     return said('; its resources have stopped there', look);
   }

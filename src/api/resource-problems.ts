@@ -10,9 +10,10 @@ import { reinitCommand, withSafeAdvice } from '../model/pgsql-agent.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { Reason, ReasonOf } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
-import { chainTo } from '../model/resource-settings.ts';
+import { chainTo, settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf } from '../model/resources.ts';
 import type { InstanceStatus, MemberStatus } from '../model/status.ts';
+import { mayOverlap } from '../model/takeover-needs.ts';
 import { banProblems } from './ban-problems.ts';
 import { copyProblems } from './copy-problems.ts';
 import { awaitsPromotion } from './primary-problems.ts';
@@ -173,7 +174,10 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
       const severity = ticket.state === 'unknown' ? 'warning' : 'note';
       const list = 'holdfast ticket list';
       found.push(problem(severity, 'resource-not-running', instance, statement, list));
-    } else found.push(problem('critical', 'resource-not-running', instance, statement, next));
+    } else {
+      const text = `${statement}${aloneText(status, resource)}`;
+      found.push(problem('critical', 'resource-not-running', instance, text, next));
+    }
   }
   found.push(...cloneProblems(status, off));
   for (const name of off.named) {
@@ -252,6 +256,16 @@ function cloneProblems(status: StatusReport, off: StoppedByWish): readonly Statu
     const next = why.command ?? `holdfast why ${clone.id}`;
     return [problem('critical', 'resource-not-running', clone.id, why.statement, next)];
   });
+}
+
+/** Of two nodes, the one that the log has as lost may only be cut off, and then it runs what may overlap. */
+function aloneText(status: StatusReport, resource: ResourceId): string {
+  const { members, level } = status.facts;
+  const peer = members.find(({ node }) => node !== status.self);
+  const isCutOff = peer?.presence === 'lost' || peer?.presence === 'down';
+  if (members.length !== 2 || !isCutOff || !mayOverlap(settingsOf(status, resource), level))
+    return '';
+  return `. If ${peer.node} is only cut off, it may run ${resource} alone`;
 }
 
 /** A copy of a clone whose node is not there, or not to be used. */

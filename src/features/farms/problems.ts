@@ -1,8 +1,10 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { isOutdated, seenStatus, sightsOf } from '../../api/seen-status.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
-import type { NodeId } from '../../model/ids.ts';
+import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
+import { works } from '../../model/status.ts';
 import { type BackEnd, type BalancerStatus, NO_INSTANCE } from './model/farm-status.ts';
 
 declare module '../../api/requests.ts' {
@@ -33,6 +35,63 @@ export interface FarmAddressReport {
   readonly resource: string;
 }
 
+/** A farm as the asked node knows it at present. */
+export interface SeenFarm extends Pick<FarmReport, 'name' | 'named'> {
+  readonly addresses: readonly SeenAddress[];
+  /** `isUnknown`: its last report may be outdated. */
+  readonly balancers: readonly (BalancerStatus & { readonly isUnknown?: true })[];
+}
+
+export interface SeenAddress {
+  readonly address: string;
+  /** Undefined: no node is known to have it. */
+  readonly node: NodeId | undefined;
+  /** A node of which there is no news may have it. */
+  readonly isUnknown?: true;
+}
+
+/** The farms without what the log still says about nodes that are gone (docs/dev/adr/0067). */
+export function seenFarms(report: StatusReport): readonly SeenFarm[] {
+  const { farms = [] } = report;
+  if (farms.length === 0) return [];
+  const { instances, members } = seenStatus(report).facts;
+  const sights = sightsOf(report);
+  const isOld = isOutdated(report);
+  const addressOf = ({ address, resource }: FarmAddressReport): SeenAddress => {
+    const places = instances.filter(
+      (item) => primitiveOf(item.instance) === resource && works(item),
+    );
+    const node = places.find((item) => sights.get(item.node) === 'known')?.node;
+    const mayRun =
+      (isOld && members.length > 1) || places.some((item) => sights.get(item.node) === 'unknown');
+    return { address, node, ...(node === undefined && mayRun ? { isUnknown: true } : {}) };
+  };
+  return farms.map(({ name, named, addresses, balancers }) => ({
+    name,
+    named,
+    addresses: addresses.map(addressOf),
+    balancers: balancers.map((balancer) => {
+      const { farm, node, sinceMs } = balancer;
+      const sight = sights.get(node) ?? 'gone';
+      if (sight === 'gone') return { farm, node, sinceMs };
+      // The reports of the asked node also need the log.
+      const isLate = isOld || (node === report.self && !report.lease.standing);
+      return sight === 'unknown' || isLate ? { ...balancer, isUnknown: true } : balancer;
+    }),
+  }));
+}
+
+/** Where an address of a farm is: `192.0.2.101 on alpha`. */
+export function addressPlaceText({ address, node, isUnknown }: SeenAddress): string {
+  return `${address} on ${node ?? (isUnknown ? 'an unknown node' : 'no node')}`;
+}
+
+/** Whether only balancers of which there is no news have reported back ends. */
+export function hasNoNews({ balancers }: SeenFarm): boolean {
+  const reporting = balancers.filter(({ backEnds }) => backEnds !== undefined);
+  return reporting.length > 0 && reporting.every(({ isUnknown }) => isUnknown);
+}
+
 /** What one or several balancers say of a back end. */
 interface SeenBackEnd extends BackEnd {
   readonly nodes: readonly NodeId[];
@@ -54,19 +113,15 @@ export const featureStatus: FeatureStatus<FarmProblemCode> = {
 
 /** Back ends that do not work, and balancers that do not follow the configuration. */
 export function farmProblems(status: StatusReport): readonly StatusProblem[] {
-  return (status.farms ?? []).flatMap((farm) => {
-    // The last report of a lost node no longer counts. A balancer that does not run is a resource with its own problem.
-    const balancers = farm.balancers.filter(({ node }) => isJoined(node, status));
+  return seenFarms(status).flatMap((farm) => {
+    // A balancer that does not run is a resource with its own problem.
+    const balancers = farm.balancers.filter(({ isUnknown }) => !isUnknown);
     const isDown = balancers.every(({ backEnds }) => backEnds === undefined);
     return [
       ...balancers.flatMap((balancer) => ownProblems(balancer, isDown)),
       ...backEndProblems(farm.name, balancers),
     ];
   });
-}
-
-function isJoined(node: NodeId, { facts }: StatusReport): boolean {
-  return facts.members.some((member) => member.node === node && member.presence === 'joined');
 }
 
 /** `isDown`: no balancer of the farm runs. Then the trouble is the probable cause, and stands before its consequences. */

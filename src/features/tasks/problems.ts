@@ -1,5 +1,6 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { isOutdated } from '../../api/seen-status.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import { spanText } from '../../model/duration.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
@@ -62,9 +63,11 @@ export function taskProblems({ tasks, wallMs }: StatusReport): readonly StatusPr
   return [...failed, ...late];
 }
 
-function taskLine({ tasks }: StatusReport): string | undefined {
-  if (tasks === undefined) return undefined;
-  const { count, running, failed } = tasks;
+function taskLine(status: StatusReport): string | undefined {
+  if (status.tasks === undefined) return undefined;
+  const { count, running, failed } = status.tasks;
+  // Runs begin and end through the log, and `task list` needs a quorum.
+  if (isOutdated(status)) return `${counted(count, 'task', 'tasks')}: unknown without a quorum`;
   const trouble = failed.length === 0 ? '' : `, ${failed.length} failed`;
   return `${counted(count, 'task', 'tasks')}, ${running} running${trouble}: holdfast task list`;
 }

@@ -10,7 +10,14 @@ import { checkKnown } from '../../../cli/known-names.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { poll } from '../../../cli/wait-until-settled.ts';
 import type { FarmConfig } from '../model.ts';
-import { backEndRows, type FarmView, farmNoteLines, farmViews, isIdle } from './farm-lines.ts';
+import {
+  backEndRows,
+  type FarmView,
+  farmNoteLines,
+  farmRow,
+  farmViews,
+  isIdle,
+} from './farm-lines.ts';
 
 interface Farms {
   readonly farms: readonly FarmView[];
@@ -23,12 +30,7 @@ class FarmList extends ClusterCommand {
   async run(): Promise<Farms> {
     await this.parse(FarmList);
     const farms = farmViews(await this.client.status());
-    const rows = farms.map(({ name, addresses, backEnds }) => {
-      const up = backEnds.filter(({ balancers }) => balancers.some(({ state }) => state === 'up'));
-      const where = addresses.map(({ address, node = 'no node' }) => `${address} on ${node}`);
-      return [name, `${up.length} of ${backEnds.length}`, where.join(', ')];
-    });
-    this.table(['FARM', 'BACK ENDS', 'ADDRESSES'], rows, 'no farms');
+    this.table(['FARM', 'BACK ENDS', 'ADDRESSES'], farms.map(farmRow), 'no farms');
     return { farms };
   }
 }

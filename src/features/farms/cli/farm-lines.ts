@@ -1,19 +1,17 @@
 import type { StatusReport } from '../../../api/requests.ts';
-import { primitiveOf } from '../../../model/ids.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import type { Cell, Row } from '../../../screen/table.ts';
-import type { BackEndState, BalancerStatus } from '../model/farm-status.ts';
-import type { FarmReport } from '../problems.ts';
+import type { BackEndState } from '../model/farm-status.ts';
+import { addressPlaceText, type SeenAddress, type SeenFarm, seenFarms } from '../problems.ts';
 
 /** A farm for people and scripts. */
 export interface FarmView {
   readonly name: string;
-  readonly addresses: readonly {
-    readonly address: string;
-    /** Undefined: no node has it now. */
-    readonly node: string | undefined;
-  }[];
-  readonly balancers: readonly Pick<BalancerStatus, 'node' | 'trouble'>[];
+  readonly addresses: readonly SeenAddress[];
+  readonly balancers: readonly Pick<
+    SeenFarm['balancers'][number],
+    'node' | 'trouble' | 'isUnknown'
+  >[];
   /** Back ends that the configuration names. */
   readonly named: readonly string[];
   readonly backEnds: readonly BackEndView[];
@@ -29,23 +27,20 @@ interface BackEndView {
 }
 
 export function farmViews(status: StatusReport): readonly FarmView[] {
-  return (status.farms ?? []).map((farm) => viewOf(farm, status));
+  return seenFarms(status).map(viewOf);
 }
 
-function viewOf(farm: FarmReport, { facts }: StatusReport): FarmView {
+function viewOf(farm: SeenFarm): FarmView {
   const { name, balancers } = farm;
-  const nodeOf = (resource: string): string | undefined =>
-    facts.instances.find(
-      ({ instance, assignment }) => primitiveOf(instance) === resource && assignment !== undefined,
-    )?.node;
   const addresses = [
     ...new Set(balancers.flatMap(({ backEnds = [] }) => backEnds.map((item) => item.address))),
   ];
   return {
     name,
-    addresses: farm.addresses.map(({ address, resource }) => ({ address, node: nodeOf(resource) })),
-    balancers: balancers.map(({ node, trouble }) => ({
+    addresses: farm.addresses,
+    balancers: balancers.map(({ node, trouble, isUnknown }) => ({
       node,
+      ...(isUnknown === undefined ? {} : { isUnknown }),
       ...(trouble === undefined ? {} : { trouble }),
     })),
     named: farm.named,
@@ -64,9 +59,21 @@ function viewOf(farm: FarmReport, { facts }: StatusReport): FarmView {
   };
 }
 
+/** The line of a farm in `farm list`. */
+export function farmRow({ name, addresses, balancers, backEnds }: FarmView): Row {
+  const known = balancers.filter(({ isUnknown }) => !isUnknown).map(({ node }): string => node);
+  const states = backEnds
+    .map((backEnd) => backEnd.balancers.filter(({ node }) => known.includes(node)))
+    .filter((seen) => seen.length > 0);
+  const up = states.filter((seen) => seen.some(({ state }) => state === 'up'));
+  const isUnknown = states.length === 0 && backEnds.length > 0;
+  const count = isUnknown ? 'unknown' : `${up.length} of ${states.length}`;
+  return [name, count, addresses.map(addressPlaceText).join(', ')];
+}
+
 export function farmNoteLines({ name, addresses, balancers }: FarmView): readonly string[] {
-  const where = addresses.map(({ address, node }) =>
-    node === undefined ? `no node has ${address}` : `${node} has ${address}`,
+  const where = addresses.map(({ address, node, isUnknown }) =>
+    isUnknown ? `it is unknown which node has ${address}` : `${node ?? 'no node'} has ${address}`,
   );
   const troubles = balancers.flatMap(({ node, trouble = [] }) =>
     trouble.map((text) => `${node}: ${text}`),
@@ -85,7 +92,8 @@ const moods: Readonly<Record<BackEndState, Cell['mood']>> = {
 export function backEndRows({ balancers, backEnds }: FarmView): readonly Row[] {
   return backEnds.map(({ address, balancers: seen }) => [
     address,
-    ...balancers.map(({ node }): Cell => {
+    ...balancers.map(({ node, isUnknown }): Cell => {
+      if (isUnknown) return { text: 'unknown', mood: 'warn' };
       const state = seen.find((item) => item.node === node)?.state;
       return { text: state ?? '-', mood: state && moods[state] };
     }),

@@ -10,13 +10,12 @@ import { checkKnown } from '../../../cli/known-names.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
-import { addressText } from '../../../model/address-port.ts';
 import { nodeId } from '../../../model/ids.ts';
 import { cut } from '../../../screen/safe-text.ts';
 import type { Row } from '../../../screen/table.ts';
 import type { Catalog, ServiceInstance } from '../model/catalog.ts';
-import { troubleOf } from '../problems.ts';
 import { type Maintenance, type MaintenanceOf, maintenanceKey } from '../state/services-state.ts';
+import { instanceRows } from './instance-rows.ts';
 
 /** Every service that clients can ask for, also without an instance. */
 function servicesIn({ configured = [], instances }: Catalog): readonly string[] {
@@ -46,10 +45,11 @@ class ServiceList extends ClusterCommand {
         service,
         instances: catalog.instances.filter((instance) => instance.service === service),
       }));
+    const status = await this.client.status();
     const rows = services.flatMap(({ service, instances }): readonly Row[] =>
       instances.length === 0
         ? [[service, { text: 'no instance', mood: 'bad' }, '-', '-', '-', '-', '-']]
-        : instances.map(instanceRow),
+        : instanceRows(instances, status),
     );
     const head = ['SERVICE', 'STATE', 'NODE', 'ADDRESS', 'TAGS', 'REASON', 'ID'];
     this.table(
@@ -79,26 +79,6 @@ function withRoomForIds(
   const room = Math.max(REASON_MIN_CHARS, width - used);
   return rows.map((row) => row.with(reason, cut(textOf(row[reason]), room)));
 }
-
-function instanceRow(instance: ServiceInstance): Row {
-  const { service, status, node, tags, checks } = instance;
-  const warning = checks.find((check) => check.status === 'warning')?.output;
-  return [
-    service,
-    states[status],
-    node ?? 'outside',
-    addressText(instance),
-    tags.length === 0 ? '-' : tags.join(' '),
-    troubleOf(instance) ?? warning ?? '-',
-    instance.id,
-  ];
-}
-
-const states = {
-  passing: { text: 'available', mood: 'good' },
-  warning: { text: 'degraded', mood: 'warn' },
-  critical: { text: 'unavailable', mood: 'bad' },
-} as const;
 
 class ServiceMaintenance extends ChangeCommand {
   static override summary =

@@ -22,9 +22,9 @@ class TaskList extends ClusterCommand {
 
   async run(): Promise<{ readonly tasks: readonly TaskView[] }> {
     await this.parse(TaskList);
-    const { wallMs, facts } = await this.client.status();
-    const tasks = await taskViews(this.client, wallMs, facts.level ?? 1);
-    this.log(taskLines(tasks, wallMs, this.screen).join('\n'));
+    const status = await this.client.status();
+    const tasks = await taskViews(this.client, status.wallMs, status.facts.level ?? 1);
+    this.log(taskLines(tasks, status, this.screen).join('\n'));
     return { tasks };
   }
 }

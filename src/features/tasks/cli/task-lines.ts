@@ -1,4 +1,7 @@
+import type { StatusReport } from '../../../api/requests.ts';
+import { type Sight, sightsOf } from '../../../api/seen-status.ts';
 import { spanText } from '../../../model/duration.ts';
+import type { NodeId } from '../../../model/ids.ts';
 import { utcText } from '../../../model/utc-time.ts';
 import type { Screen } from '../../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../../screen/table.ts';
@@ -18,20 +21,33 @@ type Cell = Row[number];
 
 export function taskLines(
   views: readonly TaskView[],
-  wallMs: number,
+  status: StatusReport,
   { width, paint }: Screen,
 ): readonly string[] {
   if (views.length === 0) return ['no tasks are configured: see `tasks:` in the configuration'];
+  const { wallMs } = status;
+  const sights = new Map(sightsOf(status));
+  // The log also lacks news of the asked node itself, after that has lost its lease.
+  if (status.own !== undefined) sights.set(status.self, 'unknown');
   const rows = views.map((view): Row => {
     const { task, nextMs } = view;
     const next = nextMs === undefined ? '-' : `in ${spanText(Math.max(0, nextMs - wallMs))}`;
-    return [task.id, stateCell(view, wallMs), next, lastCell(view, wallMs), task.schedule ?? '-'];
+    return [
+      task.id,
+      stateCell(view, wallMs, sights),
+      next,
+      lastCell(view, wallMs),
+      task.schedule ?? '-',
+    ];
   });
   return tableLines(['TASK', 'STATE', 'NEXT', 'LAST RUN', 'SCHEDULE'], rows, width, paint);
 }
 
-function stateCell({ status }: TaskView, wallMs: number): Cell {
+function stateCell({ status }: TaskView, wallMs: number, sights: ReadonlyMap<NodeId, Sight>): Cell {
   const { run, waiting } = status ?? {};
+  if (run !== undefined && run.spread === undefined && sights.get(run.node) !== 'known') {
+    return { text: `unknown: no news of ${run.node}`, mood: 'warn' };
+  }
   if (run !== undefined) {
     const how = run.stop === undefined ? 'runs' : 'is ending';
     const what = run.spread === undefined ? '' : `: ${countsText(countParts(run))}`;
