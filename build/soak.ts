@@ -50,14 +50,15 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
   const seeds = minutes ?? 30;
   const chaos = minutes ?? 60;
   const [firstSeed, chaosSeed] = [newSeed(), newSeed()];
-  const screens = (name: string, more: readonly string[]): SoakPart => ({
+  const screens = (name: string, hours: number, more: readonly string[]): SoakPart => ({
     name,
     packages: [],
     argv: [
-      ...[process.execPath, 'test/sim/main.ts', `--seed=${firstSeed}`, `--minutes=${seeds}`],
-      ...[...more, '--screens=2000', `--jobs=${availableParallelism()}`],
+      ...[process.execPath, 'test/sim/main.ts', `--seed=${firstSeed}`, '--profile=night'],
+      minutes === undefined ? `--hours=${hours}` : `--minutes=${minutes}`,
+      ...[...more, `--jobs=${availableParallelism()}`],
     ],
-    minutesMax: seeds + 10,
+    minutesMax: (minutes ?? hours / 4) + 10,
     note: `from seed ${firstSeed}`,
     count: countSeeds,
   });
@@ -73,8 +74,8 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
       note: `from seed ${firstSeed}`,
       count: countSeeds,
     },
-    screens('screens', []),
-    screens('screens-of-two', ['--nodes=2']),
+    screens('screens', 750, []),
+    screens('screens-of-two', 250, ['--nodes=2']),
     {
       name: 'groups',
       packages: [],

@@ -17,8 +17,14 @@ import { vitestPart } from './vitest-part.ts';
  */
 const root: string = join(import.meta.dirname, '..');
 const results: string = join(root, '.cache/test');
-/** Always the same: a change is judged, not the day. `npm run soak` takes new ones. */
-const seeds = 100;
+/**
+ * Always the same seeds: a change is judged, not the day. `npm run soak` takes new ones. A night is an hour, so these are
+ * more than 20 cluster-hours.
+ */
+const simulations = [
+  { name: 'simulator', flags: ['--seeds=60'] },
+  { name: 'simulated nights', flags: ['--seed=11', '--seeds=19', '--profile=night'] },
+];
 /** Files of tests on hosts that run side by side; one of them uses about one processor. */
 const filesAtOnce = 2;
 /** The longest file needs about two minutes. One that needs this long hangs. */
@@ -76,11 +82,10 @@ async function main(filters: readonly string[]): Promise<number> {
     fileMinutesMax,
   });
   const parts = [await runner.run(unit)];
-  if (filters.length === 0) {
-    const argv = [process.execPath, join(root, 'test/sim/main.ts'), `--seeds=${seeds}`];
+  for (const { name, flags } of filters.length === 0 ? simulations : []) {
     const jobs = `--jobs=${availableParallelism()}`;
-    const simulator = { name: 'simulator', argv: [...argv, jobs], minutesMax: 30 };
-    parts.push(await runner.run({ ...simulator, count: countSeeds }));
+    const argv = [process.execPath, join(root, 'test/sim/main.ts'), ...flags, jobs];
+    parts.push(await runner.run({ name, argv, minutesMax: 30, count: countSeeds }));
   }
   const against = missing.length > 0 ? `missing: ${missing.join(' ')}` : await reasonAgainstHosts();
   if (against === undefined) {

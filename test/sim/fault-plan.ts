@@ -9,8 +9,9 @@ import { slowDecline, voteKinds } from './vote-kinds.ts';
 /**
  * What a seed is about. storm: anything may happen, nothing may run twice, all comes back once it is over. calm: only
  * what must not touch a service. loss: one node after the other goes; its services are back in the stated time.
+ * night: an hour with all features in use, and short storms between quiet times; no seed draws it.
  */
-export type Profile = 'storm' | 'calm' | 'loss';
+export type Profile = 'storm' | 'calm' | 'loss' | 'night';
 
 export interface FaultPlan {
   readonly profile: Profile;
@@ -49,7 +50,8 @@ export function drawPlan(seed: number, wishes: PlanWishes): FaultPlan {
   const draw = prng.fraction();
   const { kinds: wanted } = wishes;
   const profile = wishes.profile ?? (draw < 0.7 ? 'storm' : draw < 0.85 ? 'calm' : 'loss');
-  const driftMax = prng.pick([0, 0.0001, 0.001]);
+  // NTP corrects the rate of a clock, which matters only over a long time.
+  const driftMax = profile === 'night' ? 0 : prng.pick([0, 0.0001, 0.001]);
   const protection = wishes.protection ?? drawProtection(seed);
   const common = { profile, driftMax, protection };
   if (profile === 'calm') {
@@ -75,6 +77,16 @@ export function drawPlan(seed: number, wishes: PlanWishes): FaultPlan {
   return { ...common, kinds, everyMs, oneAtATime: prng.chance(0.1), calmMs: 2000 };
 }
 
+/** One of the storms of a night: losses of nodes and a few other kinds of faults, different ones each time. */
+export function drawOutbreak(night: FaultPlan, prng: Prng, wishes: PlanWishes): FaultPlan {
+  const seed = prng.integer(1, 1_000_000_000);
+  const { kinds, everyMs } = drawPlan(seed, { ...wishes, protection: night.protection });
+  // A step of a clock would last for the rest of the night.
+  const passing = kinds.filter(({ name }) => name !== 'clock step');
+  const losses = wishes.kinds === undefined ? lossKinds : [];
+  return { ...night, kinds: [...passing, ...losses], everyMs: Math.min(everyMs, 5000) };
+}
+
 /** Between one kind and all of them, so that some seeds go deep where others go wide. */
 function someOf(prng: Prng, kinds: readonly FaultKind[]): readonly FaultKind[] {
   return prng.shuffle(kinds).slice(0, prng.integer(1, prng.chance(0.5) ? 5 : kinds.length));
@@ -91,10 +103,11 @@ export class Storm {
   /** What is wrong at present, if one fault waits for the other. */
   current: string | undefined;
 
-  constructor(simulation: Simulation, plan: FaultPlan) {
+  /** `name`: distinguishes the random numbers of several storms in one run. */
+  constructor(simulation: Simulation, plan: FaultPlan, name = 'faults') {
     this.#simulation = simulation;
     this.#plan = plan;
-    this.#prng = forkPrng(simulation.seed, 'faults');
+    this.#prng = forkPrng(simulation.seed, name);
     this.#faults = new Faults(simulation);
   }
 

@@ -74,6 +74,8 @@ export interface Surroundings {
   readonly driftMax: number;
   /** What the wall clocks show at the start. */
   readonly wallMs: number;
+  /** After each boot the wall clock of a host is wrong by up to this, in ms. */
+  readonly clockErrorMs: number;
   indexOf(node: NodeId): number | undefined;
   respond(host: number, id: number, response: ApiResponse): void;
   trace(host: number, text: () => string | undefined): void;
@@ -632,7 +634,8 @@ export class Host {
   #newClock(): HostClock {
     const own = between(this.#prng, 1_000, 1_000_000);
     const drift = this.#world.driftMax * (2 * this.#prng.fraction() - 1);
-    const wall = this.#world.wallMs + between(this.#prng, -5000, 5000) - own;
+    const { wallMs, clockErrorMs } = this.#world;
+    const wall = wallMs + between(this.#prng, -clockErrorMs, clockErrorMs) - own;
     return new HostClock(this.#world.queue, own, 1 + drift, wall + this.#world.queue.now);
   }
 

@@ -19,6 +19,7 @@ export interface RunningThing {
   readonly stubborn: boolean;
   /** A session manager has moved it out of the gate's control group, though it was started inside. */
   readonly escaped: boolean;
+  isPromoted: boolean;
 }
 
 export interface KernelAddress {

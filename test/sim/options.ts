@@ -23,19 +23,19 @@ export interface SimOptions extends PlanWishes {
   readonly stop: boolean;
 }
 
-export const usage = `npm run sim -- [--seeds N] [--seed FIRST] [--nodes 1..10] [--profile storm|calm|loss]
+export const usage = `npm run sim -- [--seeds N] [--seed FIRST] [--nodes 1..10] [--profile storm|calm|loss|night]
                 [--hours H] [--minutes M] [--kinds NAME,NAME] [--protection none|lease|fencing|keep|watchdog]
                 [--witness] [--screens MS] [--jobs J] [--json] [--trace] [--freeze] [--stop] [--bugs] [--bug NAME]
                 coordination [--seeds N] [--seed FIRST] [--trace] [--bugs]
                 tasks [--seeds N | --dues N] [--seed FIRST] [--jobs J] [--trace]
 
 Runs whole clusters in virtual time, each under one seed. A failing seed prints one line that replays it.
+  --profile  night: an hour of a cluster with all features, with short storms between quiet times
   --kinds    only these kinds of faults, in a storm
   --protection  what take-overs need: time, or fence devices; keep: a lost lease stops nothing;
              watchdog: time, and watchdogs that reset their hosts
   --witness  the last of three nodes is a witness (otherwise in every other seed)
-  --screens  mean time between two comparisons of status, why, timeline, check and metrics with what really runs,
-             also during storms
+  --screens  mean time between two comparisons of status, why, timeline, check and metrics with what really runs
   --hours    continue until this number of virtual hours is simulated
   --minutes  continue for this time
   --trace    print the story of each seed
@@ -121,5 +121,5 @@ function isProtection(text: string): text is Protection {
 }
 
 function isProfile(text: string): text is Profile {
-  return text === 'storm' || text === 'calm' || text === 'loss';
+  return text === 'storm' || text === 'calm' || text === 'loss' || text === 'night';
 }

@@ -197,8 +197,14 @@ export class ResourceRunner {
       case 'kill':
         if (acts) this.#world.stop(this.#host, instance);
         return error ? 1 : 0;
+      case 'promote':
+      case 'demote': {
+        const runs = !acts || this.#world.setPromoted(this.#host, instance, action === 'promote');
+        return error ? 1 : runs ? 0 : 7;
+      }
       case 'monitor':
         if (error) return 1;
+        if (this.#world.kernel(this.#host).things.get(instance)?.isPromoted) return 8;
         return outcome === 'lie' || this.#isThere(instance) ? 0 : 7;
       default:
         return 0;

@@ -8,13 +8,22 @@ import { primitiveOf } from '../../src/model/ids.ts';
 import { settingsOf } from '../../src/model/resource-settings.ts';
 import type { KeptDecision } from '../../src/model/saved-state.ts';
 import { mayOverlap } from '../../src/model/takeover-needs.ts';
+import { withAllFeatures } from './all-features.ts';
+import { Balancers } from './balancers.ts';
 import { CalmChecker } from './checkers/calm-checker.ts';
 import { LogChecker } from './checkers/log-checker.ts';
 import { checkFailedStops, exclusiveInstances, missing } from './checkers/recovery-checker.ts';
 import { TakeoverChecker } from './checkers/takeover-checker.ts';
 import { TaskChecker } from './checkers/task-checker.ts';
 import { TruthChecker } from './checkers/truth-checker.ts';
-import { drawPlan, type FaultPlan, type PlanWishes, type Profile, Storm } from './fault-plan.ts';
+import {
+  drawOutbreak,
+  drawPlan,
+  type FaultPlan,
+  type PlanWishes,
+  type Profile,
+  Storm,
+} from './fault-plan.ts';
 import type { Machines } from './machines.ts';
 import { type Failure, Observer, Violation } from './observer.ts';
 import { between, forkPrng } from './random-streams.ts';
@@ -39,6 +48,12 @@ import { Workload } from './workload.ts';
 const START_LIMIT_MS = 10_000;
 /** Rare enough to add only about a tenth to the time of a seed. */
 const SCREENS_EVERY_MS = 6000;
+const NIGHT_MS = 3_600_000;
+/** The storms of a night: their number, their longest time, and the mean time between two looks at the screens. */
+const OUTBREAKS = 3;
+const OUTBREAK_MS = 40_000;
+const SCREENS_IN_OUTBREAK_MS = 3000;
+const SCREENS_IN_QUIET_MS = 180_000;
 /** Longer than Dmax + m. */
 const SETTLE_MS = 10_000;
 /** Time within which the cluster must recover after all faults have ended, in ms. */
@@ -59,14 +74,13 @@ export interface RunOptions extends PlanWishes {
   readonly machines: Machines;
   /** Whether the cluster has tasks; undefined: in every third seed. */
   readonly hasTasks?: boolean;
+  /** Length of the profile `night`, in ms; undefined: an hour. */
+  readonly nightMs?: number | undefined;
   readonly trace: ((line: string) => void) | undefined;
   readonly freeze: boolean;
   /** Whether clients follow the list of services; undefined: the seed draws. */
   readonly services?: boolean | undefined;
-  /**
-   * Mean time between two looks at the screens of all nodes, in ms. `usual`: rarely, and in a storm only at its end.
-   * Undefined: never.
-   */
+  /** Mean time between two looks at the screens of all nodes, in ms. `usual`: as the profile has it. Undefined: never. */
   readonly screensEveryMs?: number | 'usual' | undefined;
 }
 
@@ -114,6 +128,7 @@ class Run {
   /** Undefined: the configuration has no services. */
   readonly #services: ServiceDrill | undefined;
   readonly #takeoverMs: number[] = [];
+  readonly #hasNtp: boolean;
 
   constructor(options: RunOptions) {
     const { seed } = options;
@@ -121,7 +136,8 @@ class Run {
     this.#options = options;
     this.#plan = drawPlan(seed, options);
     const { protection } = this.#plan;
-    const drawn = options.nodes ?? prng.pick([3, 3, 4, 5, 5, 5, 6, 7]);
+    const isNight = this.#plan.profile === 'night';
+    const drawn = options.nodes ?? prng.pick(isNight ? [2, 2, 3, 3, 3] : [3, 3, 4, 5, 5, 5, 6, 7]);
     const size = protection === 'pair' ? 2 : drawn;
     const names = hostNames.slice(0, size);
     const hasOverlap = protection === 'none' && (size === 2 || seed % 2 === 0);
@@ -129,30 +145,30 @@ class Run {
     const plain = protect(sampleConfig(resources), protection, names);
     const hasWitness = options.witness ?? forkPrng(seed, 'witness').chance(0.5);
     const whole = hasWitness ? withWitness(plain, names) : plain;
-    const hasTasks = options.hasTasks ?? seed % 3 === 0;
-    const hasServices = options.services ?? forkPrng(seed, 'services').chance(0.25);
+    const hasTasks = !isNight && (options.hasTasks ?? seed % 3 === 0);
+    const hasServices = !isNight && (options.services ?? forkPrng(seed, 'services').chance(0.25));
     const sample: ClusterConfig = {
       ...whole,
-      ...(hasServices ? { services: sampleServices } : {}),
+      ...(hasServices || isNight ? { services: sampleServices } : {}),
       ...(hasTasks ? { tasks: sampleTasks } : {}),
     };
     this.#config = simulatedFeatures.reduce(
       (config, feature) => feature.configure?.(config, seed) ?? config,
-      sample,
+      isNight ? withAllFeatures(sample, names) : sample,
     );
+    this.#hasNtp = isNight || forkPrng(seed, 'ntp').chance(0.6);
     this.#services = hasServices ? new ServiceDrill() : undefined;
-    this.#tasks = new TaskChecker(hasTasks ? sampleTasks : []);
+    this.#tasks = new TaskChecker(this.#config.tasks ?? []);
     this.#takeover = new TakeoverChecker(protection, this.#config);
     this.#calm = new CalmChecker(names, protection === 'pair');
     this.#log = new LogChecker(names, (entry) => {
       this.#takeover.onCommit(entry);
       this.#calm.onCommit(entry);
       this.#tasks.onCommit(entry);
+      this.#truth?.onCommit(entry);
     });
-    const { screensEveryMs } = options;
-    const usualMs = this.#plan.profile === 'storm' ? undefined : SCREENS_EVERY_MS;
-    const everyMs = screensEveryMs === 'usual' ? usualMs : screensEveryMs;
-    this.#truth = screensEveryMs === undefined ? undefined : new TruthChecker(everyMs);
+    const parts = { seed, names, config: this.#config, simulation: () => this.#simulation };
+    this.#truth = options.screensEveryMs === undefined ? undefined : new TruthChecker(parts);
     this.#simulation = new Simulation({
       seed,
       nodes: size,
@@ -166,9 +182,11 @@ class Run {
       trace: options.trace,
       freeze: options.freeze,
       protection,
+      hasNtp: this.#hasNtp,
     });
     this.#takeover.watch(this.#simulation);
-    this.#truth?.watch(this.#simulation);
+    this.#truth?.watch();
+    this.#askEvery(SCREENS_EVERY_MS);
     this.#services?.follow(this.#simulation);
     const writesEveryMs = between(forkPrng(seed, 'load'), 1000, 15_000);
     this.#workload = new Workload(this.#simulation, writesEveryMs);
@@ -203,35 +221,76 @@ class Run {
     simulation.note(`profile ${profile}: ${kinds.map((kind) => kind.name).join(', ')}`);
     simulation.powerOnAll();
     if (!this.#awaitWhole('start', START_LIMIT_MS, 'started')) return;
-    const storm = new Storm(simulation, this.#plan);
-    if (profile === 'storm') this.#workload.begin();
-    this.#sections.begin();
-    this.#calm.arm(profile === 'calm');
-    // R8: hearts that have just started promise nothing, so no node can be declared lost yet.
-    if (profile === 'loss' && !simulation.runFor(SETTLE_MS)) return;
-    storm.begin();
-    if (profile === 'loss') this.#watchServices(between(forkPrng(simulation.seed, 'end'), 60, 200));
-    else simulation.runFor(between(forkPrng(simulation.seed, 'end'), 20_000, 100_000));
-    this.#calm.arm(false);
-    this.#workload.end();
-    this.#sections.end();
-    storm.heal();
-    for (const { ports } of simulation.hosts) ports.settle();
-    if (!this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'healed')) return;
-    if (!this.#checkServices() || !this.#checkFeatures()) return;
+    if (!(profile === 'night' ? this.#night() : this.#faults())) return;
     if (this.#sections.readEverywhere()) this.#checkLog();
     if (simulation.failure === undefined) this.#tasks.checkOnTime(simulation);
     this.#checkScreensAtRest();
   }
 
+  /** Returns whether the cluster has recovered from them. */
+  #faults(): boolean {
+    const simulation = this.#simulation;
+    const { profile } = this.#plan;
+    const storm = new Storm(simulation, this.#plan);
+    if (profile === 'storm') this.#workload.begin();
+    this.#sections.begin();
+    this.#calm.arm(profile === 'calm');
+    // R8: hearts that have just started promise nothing, so no node can be declared lost yet.
+    if (profile === 'loss' && !simulation.runFor(SETTLE_MS)) return false;
+    storm.begin();
+    if (profile === 'loss') this.#watchServices(between(forkPrng(simulation.seed, 'end'), 60, 200));
+    else simulation.runFor(between(forkPrng(simulation.seed, 'end'), 20_000, 100_000));
+    this.#calm.arm(false);
+    return this.#recover(storm) && this.#checkServices() && this.#checkFeatures();
+  }
+
+  /** Short storms between long quiet times. Returns whether the cluster has recovered from each. */
+  #night(): boolean {
+    const simulation = this.#simulation;
+    const { nightMs = NIGHT_MS } = this.#options;
+    const prng = forkPrng(simulation.seed, 'night');
+    const quietUntil = (endMs: number): boolean => {
+      this.#askEvery(SCREENS_IN_QUIET_MS);
+      return simulation.runFor(Math.max(0, endMs - simulation.now));
+    };
+    new Balancers(simulation).begin();
+    for (let count = 0; count < OUTBREAKS; count += 1) {
+      if (!quietUntil(((count + 0.8 * prng.fraction()) * nightMs) / OUTBREAKS)) return false;
+      const plan = drawOutbreak(this.#plan, prng, { ...this.#options, profile: 'storm' });
+      const storm = new Storm(simulation, plan, `faults ${count}`);
+      this.#askEvery(SCREENS_IN_OUTBREAK_MS);
+      this.#workload.begin();
+      this.#sections.begin();
+      storm.begin();
+      simulation.runFor(between(prng, OUTBREAK_MS / 2, OUTBREAK_MS));
+      if (!this.#recover(storm)) return false;
+      this.#checkScreensAtRest();
+    }
+    return quietUntil(nightMs);
+  }
+
+  #recover(storm: Storm): boolean {
+    this.#workload.end();
+    this.#sections.end();
+    storm.heal();
+    for (const { ports } of this.#simulation.hosts) ports.settle();
+    return this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'healed');
+  }
+
+  #askEvery(usualMs: number): void {
+    const { screensEveryMs } = this.#options;
+    this.#truth?.askEvery(typeof screensEveryMs === 'number' ? screensEveryMs : usualMs);
+  }
+
   #checkScreensAtRest(): void {
     const truth = this.#truth;
     if (truth === undefined || !this.#simulation.runFor(ANSWER_AGE_MS)) return;
+    const { profile, kinds } = this.#plan;
+    // Times are those of the leader, and in a storm a downtime may begin under one leader and end under another.
+    const isOneClock = this.#hasNtp && kinds.every(({ name }) => name !== 'clock step');
     this.#judged(() => {
       truth.ask(true);
-      const instances = this.#config.resources.flatMap(exclusiveInstances);
-      // In a storm, hosts fail without a witness and clocks are set.
-      truth.askAboutPast(instances, this.#plan.profile === 'storm' ? [] : instances);
+      truth.askAboutPast(profile !== 'storm' || isOneClock);
       return undefined;
     });
   }

@@ -27,7 +27,8 @@ export class SectionLoad {
   readonly #answers = new Map<string, string>();
   readonly acknowledged: Acknowledged[] = [];
   #asked = 0;
-  #isOver = false;
+  /** Grows with each `end`, so that the clients of an earlier `begin` stop. */
+  #round = 0;
 
   constructor(simulation: Simulation) {
     this.#simulation = simulation;
@@ -43,7 +44,7 @@ export class SectionLoad {
   }
 
   end(): void {
-    this.#isOver = true;
+    this.#round += 1;
   }
 
   /** Whether every node answers, and rightly. */
@@ -65,8 +66,9 @@ export class SectionLoad {
   }
 
   #goOn(loaded: Loaded): void {
+    const round = this.#round;
     this.#simulation.queue.after(exponential(this.#prng, PAUSE_MS), () => {
-      if (this.#isOver) return;
+      if (this.#round !== round) return;
       const host = this.#prng.integer(0, this.#simulation.hosts.length - 1);
       const call = loaded.workload.next();
       const isRead = loaded.section.requests[call.request]?.kind === 'read';

@@ -33,6 +33,8 @@ export interface SimulationOptions {
   readonly protection: Protection;
   /** What the wall clocks show at the start, within some seconds; undefined: 2023-11-14. */
   readonly wallMs?: number;
+  /** Whether the wall clocks agree within milliseconds, as with NTP; otherwise they differ by seconds. */
+  readonly hasNtp?: boolean;
 }
 
 const WALL_MS = 1_700_000_000_000;
@@ -125,6 +127,7 @@ export class Simulation {
       observers: this.#observers,
       driftMax: options.driftMax,
       wallMs: options.wallMs ?? WALL_MS,
+      clockErrorMs: options.hasNtp ? 10 : 5000,
       indexOf: (node) => numbers.get(node),
       respond: (host, id, response) => this.#respond(host, id, response),
       trace: (host, text) => this.trace(host, text),

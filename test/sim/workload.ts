@@ -21,7 +21,8 @@ export class Workload {
   readonly #everyMs: number;
   readonly acknowledged: Acknowledged[] = [];
   asked = 0;
-  #isOver = false;
+  /** Grows with each `end`, so that the clients of an earlier `begin` stop. */
+  #round = 0;
   /** The newest version of the configuration that a client has seen or written. */
   #versionKnown = 0;
 
@@ -32,16 +33,17 @@ export class Workload {
   }
 
   begin(): void {
+    const round = this.#round;
     const pauseMs = exponential(this.#prng, this.#everyMs);
     this.#simulation.queue.after(pauseMs, () => {
-      if (this.#isOver) return;
+      if (this.#round !== round) return;
       this.#ask();
       this.begin();
     });
   }
 
   end(): void {
-    this.#isOver = true;
+    this.#round += 1;
   }
 
   #ask(): void {

@@ -229,6 +229,7 @@ export class World implements WorldView {
       controlGroup,
       stubborn: this.#prng.chance(0.15),
       escaped: controlGroup === undefined && gate !== undefined && this.#prng.chance(0.2),
+      isPromoted: false,
     });
     this.#note(host, instance, true, 'start');
     this.judge.activated(host, instance, this.#queue.now);
@@ -237,6 +238,15 @@ export class World implements WorldView {
 
   stop(host: number, instance: InstanceId): void {
     if (this.#host(host).kernel.things.delete(instance)) this.#note(host, instance, false, 'stop');
+  }
+
+  /** Changes the role of a copy. Returns whether it runs. */
+  setPromoted(host: number, instance: InstanceId, isPromoted: boolean): boolean {
+    const thing = this.#host(host).kernel.things.get(instance);
+    if (thing === undefined) return false;
+    thing.isPromoted = isPromoted;
+    this.#note(host, instance, true, isPromoted ? 'promoted' : 'demoted');
+    return true;
   }
 
   /** It dies by itself; the agent is notified unless the event is lost. */

@@ -77,6 +77,7 @@ function runWith(bug: Bug | undefined, seed: number, like = bug): RunResult {
       seed,
       nodes: like?.nodes,
       profile: like?.profile ?? 'storm',
+      nightMs: 0, // Only its storms.
       kinds: like?.kinds,
       protection: like?.protection,
       witness: like?.witness,

@@ -7,6 +7,15 @@ import { type Bug, replaceMethod } from './bug.ts';
 
 const common = { rule: 'truth', seedsMax: 20, screensEveryMs: 1000, services: false } as const;
 const twoNodes = { ...common, nodes: 2, protection: 'none' } as const;
+const allFeatures = {
+  ...common,
+  nodes: 3,
+  witness: false,
+  protection: 'none',
+  profile: 'night',
+  kinds: ['power-off'],
+  screensEveryMs: 3000,
+} as const;
 
 /** Mistakes that harm no service, and make a screen say something false. */
 export const screenBugs: readonly Bug[] = [
@@ -121,6 +130,42 @@ export const screenBugs: readonly Bug[] = [
             : event,
         ),
       ),
+    ],
+  },
+  {
+    ...allFeatures,
+    name: 'first-primary-for-ever',
+    what: 'the copy that was promoted first is shown as promoted whenever it runs',
+    methods: () => {
+      let first: string | undefined;
+      return [
+        changeStatus((status) => {
+          first ??= status.facts.instances.find(({ role }) => role === 'promoted')?.instance;
+          const instances = status.facts.instances.map((item) =>
+            item.instance === first && item.role === 'started'
+              ? { ...item, role: 'promoted' as const }
+              : item,
+          );
+          return { ...status, facts: { ...status.facts, instances } };
+        }),
+      ];
+    },
+  },
+  {
+    ...allFeatures,
+    name: 'back-ends-always-up',
+    what: 'a back end that its balancer has reported as down is shown as up',
+    methods: () => [
+      changeStatus((status) => {
+        const farms = (status.farms ?? []).map((farm) => ({
+          ...farm,
+          balancers: farm.balancers.map(({ backEnds = [], ...balancer }) => ({
+            ...balancer,
+            backEnds: backEnds.map(({ address }) => ({ address, state: 'up' as const })),
+          })),
+        }));
+        return { ...status, farms };
+      }),
     ],
   },
 ];

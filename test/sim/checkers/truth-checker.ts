@@ -1,33 +1,52 @@
+import type { StatusReport } from '../../../src/api/requests.ts';
 import type { Prng } from '../../../src/base/prng.ts';
+import type { HeartEffect } from '../../../src/core/membership/heart-machine.ts';
 import type { NodeEffect } from '../../../src/core/node/node-io.ts';
+import type { Entry } from '../../../src/core/raft/entry.ts';
+import type { TaskStatus } from '../../../src/features/tasks/model.ts';
+import { type ClusterConfig, defaultOptions } from '../../../src/model/config.ts';
 import type { ClusterEvent } from '../../../src/model/event.ts';
+import { inOrderOfTime } from '../../../src/model/event-order.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../../src/model/ids.ts';
 import { primitivesOf } from '../../../src/model/resources.ts';
 import { knownEvents } from '../../../src/model/timeline.ts';
+import { promotable } from '../all-features.ts';
 import { isTaskRun } from '../features/tasks.ts';
 import type { Host } from '../host.ts';
 import { Observer, Violation } from '../observer.ts';
 import { goodAgents } from '../operation-script.ts';
 import { exponential, forkPrng } from '../random-streams.ts';
 import type { Simulation } from '../simulation.ts';
+import { farmStatements, serviceStatements, taskStatements } from '../truth/feature-statements.ts';
 import { Past } from '../truth/past.ts';
-import { Reality } from '../truth/reality.ts';
+import { ANSWER_AGE_MS, Reality } from '../truth/reality.ts';
 import {
+  promoted,
   type Statement,
   statusStatements,
   timelineStatements,
   whyStatements,
 } from '../truth/statements.ts';
 import type { Activation } from '../world.ts';
+import { exclusiveInstances } from './recovery-checker.ts';
 
 /** The interval and the timeout of a monitor in the sample cluster. */
 const MONITOR_MS = 8000;
+/** With a longer `detect.min`, the slow heartbeats of a witness delay a loss up to `detect.max`. */
+const WIDE_AREA_MS = 3500;
 /** Time between two looks at power and faults of the hosts. */
 const HOSTS_MS = 100;
 
+export interface TruthParts {
+  readonly seed: number;
+  readonly names: readonly string[];
+  readonly config: ClusterConfig;
+  readonly simulation: () => Simulation;
+}
+
 /**
- * Asks every living node at random moments, and compares its screens with the world. It takes no step of a machine and
- * no random number of another part, so a seed runs as it does without it.
+ * Asks every living node at random moments, and compares its screens with the world. Except for `task list` it takes no
+ * step of a machine and no random number of another part, so a seed runs as it does without it.
  *
  * Three seconds count from the moment at which the host itself could know: a death without an event is found by the next
  * monitor, and a host that is frozen, has no agent or has lying resource agents knows nothing.
@@ -35,56 +54,97 @@ const HOSTS_MS = 100;
 export class TruthChecker extends Observer {
   /** Number of statements that were compared. */
   statements = 0;
-  readonly #everyMs: number | undefined;
+  readonly #simulation: () => Simulation;
+  readonly #config: ClusterConfig;
+  readonly #reality: Reality;
+  readonly #prng: Prng;
   readonly #past = new Past();
   /** The incarnation of each host that is a member. */
   readonly #members = new Map<number, number>();
-  #run:
-    | { readonly simulation: Simulation; readonly reality: Reality; readonly prng: Prng }
-    | undefined;
+  readonly #withoutLease = new Set<number>();
+  #term = 0;
+  #delayedUntilMs = 0;
+  /** Grows with each change of the pace, so that the rounds of the former one end. */
+  #pace = 0;
+  /** The last event that was compared with the past. */
+  #compared = 0;
 
-  /** `everyMs`: the mean time between two rounds of questions; undefined: it asks only when it is called. */
-  constructor(everyMs: number | undefined) {
+  /** The simulation is made later, because it needs its observers. */
+  constructor({ seed, names, config, simulation }: TruthParts) {
     super();
-    this.#everyMs = everyMs;
+    this.#simulation = simulation;
+    this.#config = config;
+    const isWideArea = config.options.detectMinMs > defaultOptions.detectMinMs;
+    this.#reality = new Reality(names, isWideArea ? WIDE_AREA_MS : 0);
+    this.#prng = forkPrng(seed, 'truth');
   }
 
-  watch(simulation: Simulation): void {
-    const prng = forkPrng(simulation.seed, 'truth');
-    this.#run = { simulation, reality: new Reality(simulation.names), prng };
-    const everyMs = this.#everyMs;
-    if (everyMs === undefined) return;
-    const repeat = (action: () => void, afterMs: () => number): void =>
-      simulation.queue.after(afterMs(), () => {
-        action();
-        repeat(action, afterMs);
+  watch(): void {
+    const { queue, network } = this.#simulation();
+    const look = (): void => {
+      this.#past.excuse(this.#lookAtHosts(), HOSTS_MS);
+      queue.after(HOSTS_MS, look);
+    };
+    look();
+    network.onChange(() => this.#mayBeBack());
+  }
+
+  onCommit({ term }: Entry): void {
+    if (term > this.#term) this.#mayBeBack();
+    this.#term = term;
+  }
+
+  override onHeartEffect(host: number, effect: HeartEffect): void {
+    if (effect.kind !== 'note') return;
+    if (effect.note.kind === 'lease-ended') this.#withoutLease.add(host);
+    if (effect.note.kind === 'lease-gained') {
+      this.#mayBeBack();
+      this.#withoutLease.delete(host);
+    }
+  }
+
+  /** A node that has lost its lease reports what it has stopped only when it reaches a leader again. */
+  #mayBeBack(): void {
+    const { now, names } = this.#simulation();
+    for (const host of this.#withoutLease) this.#reality.delay(names[host] ?? '', now);
+  }
+
+  /** From now on this is the mean time between two rounds of questions. */
+  askEvery(everyMs: number): void {
+    this.#pace += 1;
+    const pace = this.#pace;
+    const next = (): void =>
+      this.#simulation().queue.after(exponential(this.#prng, everyMs), () => {
+        if (this.#pace !== pace) return;
+        this.ask(false);
+        next();
       });
-    repeat(
-      () => this.#lookAtHosts(),
-      () => HOSTS_MS,
-    );
-    repeat(
-      () => this.ask(false),
-      () => exponential(prng, everyMs),
-    );
+    next();
   }
 
   override onActivation({ host, instance, active, atMs, why }: Activation): void {
-    if (this.#run === undefined || isTaskRun(instance)) return;
-    const { simulation, reality } = this.#run;
-    const { id } = simulation.host(host);
+    const simulation = this.#simulation();
+    const { id: node } = simulation.host(host);
+    if (isTaskRun(instance)) return this.#reality.resource(node, instance, active, atMs);
     const resource = primitiveOf(instance);
     const { things, addresses } = simulation.world.kernel(host);
     const held = [...addresses.values()].filter(({ expiresAtMs }) => expiresAtMs > atMs);
-    const there = [...things.keys(), ...held.map((address) => address.instance)];
-    reality.resource(
-      id,
-      resource,
-      there.some((item) => primitiveOf(item) === resource),
-      atMs,
-    );
-    if (why === 'died unnoticed') reality.hide(id, atMs + MONITOR_MS, resource);
-    if (isExclusive(instance)) this.#past.change(instance, id, active, atMs);
+    const isOf = (item: { readonly instance: InstanceId }): boolean =>
+      primitiveOf(item.instance) === resource;
+    const copies = [...things.values()].filter(isOf);
+    const isPromoted = copies.some((copy) => copy.isPromoted);
+    this.#reality.resource(node, resource, copies.length > 0 || held.some(isOf), atMs);
+    this.#reality.resource(node, promoted(resource), isPromoted, atMs);
+    if (why === 'died unnoticed') {
+      for (const name of [resource, promoted(resource)]) {
+        this.#reality.hide(node, atMs + MONITOR_MS, name);
+      }
+    }
+    const change = { node, atMs, isPowerOff: why === 'power-off' };
+    if (isExclusive(instance)) this.#past.change({ ...change, name: instance, isRunning: active });
+    if (resource === promotable) {
+      this.#past.change({ ...change, name: promoted(resource), isRunning: isPromoted });
+    }
   }
 
   override onNodeEffect(host: number, effect: NodeEffect): void {
@@ -93,60 +153,121 @@ export class TruthChecker extends Observer {
   }
 
   override onPowerOff(host: number): void {
-    const [incarnation, node] = [this.#members.get(host), this.#run?.simulation.names[host]];
-    if (incarnation !== undefined && node !== undefined) this.#past.poweredOff(node, incarnation);
+    const incarnation = this.#members.get(host);
+    if (incarnation !== undefined)
+      this.#past.poweredOff(this.#simulation().host(host).id, incarnation);
     this.#members.delete(host);
+    this.#withoutLease.delete(host);
   }
 
-  /** In the morning: the history of each node has all that has happened, and the downtimes of `timed`. Throws a `Violation` if not. */
-  askAboutPast(instances: readonly InstanceId[], timed: readonly InstanceId[]): void {
-    for (const host of this.#run?.simulation.hosts ?? []) {
+  /**
+   * In the morning: the history of each node has all that has happened since the last call. Throws a `Violation` if not.
+   * `isTimed`: the lengths of downtimes are compared as well.
+   */
+  askAboutPast(isTimed: boolean): void {
+    const { hosts } = this.#simulation();
+    const instances = this.#config.resources.flatMap(exclusiveInstances);
+    const timed = isTimed ? [...instances, promotable] : [];
+    for (const host of hosts) {
       const events = eventsOf(host);
-      if (events[0]?.number !== 1) continue; // The oldest ones are no longer kept.
+      // The oldest ones may no longer be kept.
+      if ((events[0]?.number ?? Number.POSITIVE_INFINITY) > this.#compared + 1) continue;
       const [text] = [
         this.#past.forgottenLoss(events),
         ...instances.map((instance) => this.#past.forgottenPlace(events, instance)),
-        ...timed.map((instance) => this.#past.forgottenTime(events, instance)),
+        ...timed.map((resource) => this.#past.forgottenTime(events, resource)),
       ].filter((found) => found !== undefined);
       this.statements += 1 + instances.length + timed.length;
-      if (text !== undefined) throw new Violation('safety', 'truth', `${host.id} says in ${text}`);
+      if (text === undefined) continue;
+      this.#traceEvents(host, events);
+      throw new Violation('safety', 'truth', `${host.id} says in ${text}`);
     }
+    const first = this.#simulation().host(0);
+    this.#compared = Math.max(0, ...eventsOf(first).map(({ number }) => number));
+    this.#past.beginAgain(statusOf(first)?.wallMs ?? 0);
   }
 
   /** Throws a `Violation` at the first false statement. `isQuiet`: the cluster has recovered from all faults. */
   ask(isQuiet: boolean): void {
-    if (this.#run === undefined) return;
-    const { simulation, reality, prng } = this.#run;
+    const { hosts, names } = this.#simulation();
     this.#lookAtHosts();
-    for (const host of simulation.hosts) {
-      const statements = statementsOf(host, prng);
-      this.statements += statements.length;
-      const text = reality.firstFalse(statements, { node: host.id, atMs: simulation.now, isQuiet });
-      if (text !== undefined) throw new Violation('safety', 'truth', text);
+    for (const host of hosts) {
+      const status = statusOf(host);
+      if (status === undefined) continue;
+      const statements = [
+        ...statementsOf(host, status, this.#prng),
+        ...serviceStatements(status, this.#config),
+        ...farmStatements(status, names),
+      ];
+      this.#compare(host, statements, isQuiet);
+      // This read goes through the leader, so it changes the run: only nights have it.
+      if (this.#config.farms !== undefined) this.#askAboutTasks(host);
     }
   }
 
-  #lookAtHosts(): void {
-    if (this.#run === undefined) return;
-    const { simulation, reality } = this.#run;
-    const { now } = simulation;
-    for (const { id, index, powered, agent, heart, quality } of simulation.hosts) {
+  #askAboutTasks(host: Host): void {
+    const simulation = this.#simulation();
+    const list = { kind: 'read-section', section: 'tasks', request: 'list' } as const;
+    simulation.request(host.index, { ...list, body: {}, after: undefined }, (answer) => {
+      if (answer.kind !== 'section') return;
+      const tasks = answer.value as readonly TaskStatus[];
+      // After this event: the agent may be in the middle of a step.
+      simulation.queue.after(0, () => {
+        const status = statusOf(host);
+        if (status === undefined) return;
+        this.#compare(host, taskStatements(status, this.#config, tasks), false);
+      });
+    });
+  }
+
+  #compare(host: Host, statements: readonly Statement[], isQuiet: boolean): void {
+    this.statements += statements.length;
+    const question = { node: host.id, atMs: this.#simulation().now, isQuiet };
+    const text = this.#reality.firstFalse(statements, question);
+    if (text === undefined) return;
+    this.#traceEvents(host, eventsOf(host));
+    throw new Violation('safety', 'truth', text);
+  }
+
+  /** Adds the history of a host to the trace, with times that are close to those of the trace. */
+  #traceEvents(host: Host, events: readonly ClusterEvent[]): void {
+    const simulation = this.#simulation();
+    const aheadMs = (statusOf(host)?.wallMs ?? 0) - simulation.now;
+    for (const { atMs, what, number } of inOrderOfTime(events)) {
+      const seconds = ((atMs - aheadMs) / 1000).toFixed(3);
+      simulation.trace(host.index, () => `event ${number} at ${seconds}: ${JSON.stringify(what)}`);
+    }
+  }
+
+  /** Returns the nodes that cannot notice or report the end of a resource at present. */
+  #lookAtHosts(): readonly string[] {
+    const { now, hosts, network } = this.#simulation();
+    const reality = this.#reality;
+    const late: string[] = [];
+    for (const { id, index, powered, agent, heart, quality } of hosts) {
       reality.power(id, powered, now);
       if (!powered) continue;
       const isBlind = agent === undefined || agent.stalled || heart?.stalled === true;
-      if (simulation.network.isPoor(index)) reality.delay(id, now);
+      const isPoor = network.isPoor(index);
+      if (isPoor) reality.delay(id, now);
       if (isBlind) reality.hide(id, now);
       if (quality !== goodAgents) reality.hide(id, now + MONITOR_MS);
+      // A report says how long it has waited on its node, but not how long in a stream or for a stalled leader.
+      if (isPoor || agent?.stalled === true) this.#delayedUntilMs = now + ANSWER_AGE_MS;
+      if (isBlind || quality !== goodAgents || now < this.#delayedUntilMs) late.push(id);
     }
+    return late;
   }
 }
 
-/** `why` and `timeline` are asked about one resource or one of its members. */
-function statementsOf(host: Host, prng: Prng): readonly Statement[] {
-  const { agent } = host;
+function statusOf({ agent }: Host): StatusReport | undefined {
   const answer = agent?.peek({ kind: 'status' });
-  if (answer?.kind !== 'status') return [];
-  const { status } = answer;
+  return answer?.kind === 'status' ? answer.status : undefined;
+}
+
+/** `why` and `timeline` are asked about one resource or one of its members. */
+function statementsOf(host: Host, status: StatusReport, prng: Prng): readonly Statement[] {
+  const { agent } = host;
   const names = status.resources.flatMap((top) => [top, ...primitivesOf(top)]).map(({ id }) => id);
   if (names.length === 0) return statusStatements(status);
   const resource = prng.pick(names);

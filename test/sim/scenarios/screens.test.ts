@@ -1,10 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import type { StatusReport } from '../../../src/api/requests.ts';
+import { farmRow, farmViews } from '../../../src/features/farms/cli/farm-lines.ts';
+import { instanceRows } from '../../../src/features/services/cli/instance-rows.ts';
+import type { ServiceInstance } from '../../../src/features/services/model/catalog.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
+import { withAllFeatures } from '../all-features.ts';
+import { Balancers } from '../balancers.ts';
 import type { Host } from '../host.ts';
 import { cachesClone, primitive } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
+import { textsOf } from '../truth/statements.ts';
 
 const unit = primitive('backup', { kind: 'systemd', unit: 'backup' });
 
@@ -64,5 +70,43 @@ describe('the status', () => {
     host.powerOn();
     cluster.run(3000);
     expect(ownRow(cluster, host)).toEqual([]);
+  });
+});
+
+describe('the screens of features', () => {
+  function started(): Cluster {
+    const cluster = new Cluster({ nodes: 3, resources: [], change: withAllFeatures }).start();
+    new Balancers(cluster.simulation).begin();
+    cluster.run(10_000);
+    return cluster;
+  }
+
+  it('do not repeat the last reports of balancers without a quorum', () => {
+    const cluster = started();
+    const rows = (): readonly (readonly string[])[] =>
+      farmViews(statusOf(cluster, cluster.host(2))).map((farm) => textsOf(farmRow(farm)));
+    expect(rows()).toEqual([['shop', '3 of 3', expect.stringMatching(/ on (alpha|bravo)$/)]]);
+    for (const host of [0, 1]) cluster.host(host).powerOff();
+    cluster.run(6000);
+    expect(rows()).toEqual([['shop', 'unknown', '10.0.0.101 on an unknown node']]);
+  });
+
+  it('call no instance of a service available on a node that is cut off', () => {
+    const cluster = started();
+    const host = cluster.host(0);
+    let instances: readonly ServiceInstance[] = [];
+    cluster.simulation.request(host.index, { kind: 'catalog', after: undefined }, (answer) => {
+      if (answer.kind === 'catalog') instances = answer.catalog?.instances ?? [];
+    });
+    cluster.run(1000);
+    const states = (): readonly (string | undefined)[] =>
+      instanceRows(
+        instances.filter(({ service }) => service === 'replicas'),
+        statusOf(cluster, host),
+      ).map((row) => textsOf(row)[1]);
+    expect(states()).toEqual(['available', 'available', 'available']);
+    cluster.faults.isolate(host.index);
+    cluster.run(6000);
+    expect(states()).toEqual(['stopped', 'unknown', 'unknown']);
   });
 });

@@ -8,7 +8,7 @@ import type {
   Rule,
 } from '../../../src/model/config.ts';
 import type { FenceDevice } from '../../../src/model/fencing.ts';
-import { instanceId } from '../../../src/model/ids.ts';
+import { instanceId, type NodeId } from '../../../src/model/ids.ts';
 import { CalmChecker } from '../checkers/calm-checker.ts';
 import { LogChecker } from '../checkers/log-checker.ts';
 import { missing } from '../checkers/recovery-checker.ts';
@@ -49,6 +49,8 @@ export interface ClusterShape {
   readonly options?: Partial<ClusterOptions>;
   readonly rules?: readonly Rule[];
   readonly tasks?: readonly TaskConfig[];
+  /** Makes the final configuration of the one that the other fields give. */
+  readonly change?: (config: ClusterConfig, names: readonly NodeId[]) => ClusterConfig;
   readonly observers?: readonly Observer[];
   /** A person makes two histories of it: then the logs need not agree. */
   readonly twoHistories?: boolean;
@@ -71,7 +73,8 @@ export class Cluster {
     const bare = sampleConfig(resources, shape.options, shape.rules);
     const plain = shape.tasks === undefined ? bare : { ...bare, tasks: shape.tasks };
     const protectedConfig = withDevices(protect(plain, protection, names), shape.devices);
-    const config = shape.witness ? withWitness(protectedConfig, names.slice(-3)) : protectedConfig;
+    const whole = shape.witness ? withWitness(protectedConfig, names.slice(-3)) : protectedConfig;
+    const config = shape.change?.(whole, names) ?? whole;
     this.takeover = new TakeoverChecker(protection, config);
     this.#calm = new CalmChecker(names, protection === 'pair');
     this.tasks = new TaskChecker(shape.tasks ?? []);

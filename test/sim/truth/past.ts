@@ -1,7 +1,8 @@
 import type { ClusterEvent } from '../../../src/model/event.ts';
-import type { InstanceId } from '../../../src/model/ids.ts';
+import { type InstanceId, primitiveOf } from '../../../src/model/ids.ts';
 import { downtimesOf, timelineOf } from '../../../src/model/timeline.ts';
 import { ANSWER_AGE_MS } from './reality.ts';
+import { promoted } from './statements.ts';
 
 /** Shorter outages may vanish between the times that two hosts have noted. */
 const OUTAGE_MS = 1000;
@@ -12,10 +13,25 @@ interface Life {
   /** Since when it runs on each of its present nodes. */
   readonly since: Map<string, number>;
   /** Undefined: it runs, or has never run. */
-  downAtMs: number | undefined;
+  down: Outage | undefined;
   readonly outagesMs: number[];
   /** Nodes on which it ran for longer than an answer may be old. */
   readonly stays: Set<string>;
+}
+
+interface Outage {
+  fromMs: number;
+  /** The node that must report it; undefined: it has lost its power. */
+  readonly witness: string | undefined;
+}
+
+/** A resource that runs only once, or the promoted role of a primitive, has begun or ended on a node. */
+export interface Change {
+  readonly name: string;
+  readonly node: string;
+  readonly isRunning: boolean;
+  readonly isPowerOff: boolean;
+  readonly atMs: number;
 }
 
 /**
@@ -23,25 +39,45 @@ interface Life {
  * lengths are compared, because the wall clocks of hosts differ.
  */
 export class Past {
-  readonly #lives = new Map<InstanceId, Life>();
-  readonly #powerOffs: { readonly node: string; readonly incarnation: number }[] = [];
+  readonly #lives = new Map<string, Life>();
+  #powerOffs: { readonly node: string; readonly incarnation: number }[] = [];
+  /** By the wall clock: earlier downtimes have been compared. */
+  #sinceMs = Number.NEGATIVE_INFINITY;
 
-  /** Of an instance that runs only once. */
-  change(instance: InstanceId, node: string, isRunning: boolean, atMs: number): void {
-    const life = this.#lives.get(instance) ?? {
-      ...{ since: new Map<string, number>(), downAtMs: undefined },
+  change({ name, node, isRunning, isPowerOff, atMs }: Change): void {
+    const life = this.#lives.get(name) ?? {
+      ...{ since: new Map<string, number>(), down: undefined },
       ...{ outagesMs: [], stays: new Set<string>() },
     };
-    this.#lives.set(instance, life);
+    this.#lives.set(name, life);
     if (isRunning) {
-      if (atMs - (life.downAtMs ?? atMs) >= OUTAGE_MS)
-        life.outagesMs.push(atMs - (life.downAtMs ?? 0));
-      life.downAtMs = undefined;
-      life.since.set(node, atMs);
+      const downMs = atMs - (life.down?.fromMs ?? atMs);
+      if (downMs >= OUTAGE_MS) life.outagesMs.push(downMs);
+      life.down = undefined;
+      if (!life.since.has(node)) life.since.set(node, atMs);
       return;
     }
     if (atMs - (life.since.get(node) ?? atMs) > ANSWER_AGE_MS) life.stays.add(node);
-    if (life.since.delete(node) && life.since.size === 0) life.downAtMs = atMs;
+    if (life.since.delete(node) && life.since.size === 0) {
+      life.down = { fromMs: atMs, witness: isPowerOff ? undefined : node };
+    }
+  }
+
+  /** For this time these nodes could not notice or report the end of a resource, so it does not count. */
+  excuse(nodes: readonly string[], ms: number): void {
+    for (const { down } of this.#lives.values()) {
+      if (down?.witness !== undefined && nodes.includes(down.witness)) down.fromMs += ms;
+    }
+  }
+
+  /** Forgets what has been compared. */
+  beginAgain(wallMs: number): void {
+    this.#sinceMs = wallMs;
+    this.#powerOffs = [];
+    for (const { outagesMs, stays } of this.#lives.values()) {
+      outagesMs.length = 0;
+      stays.clear();
+    }
   }
 
   /** A member has lost its power. */
@@ -70,16 +106,16 @@ export class Past {
     return place && `timeline ${instance}: nothing of its time on ${place}`;
   }
 
-  /** Set if the downtimes of an instance are shown shorter than they were, as the end of a sentence. */
-  forgottenTime(events: readonly ClusterEvent[], instance: InstanceId): string | undefined {
-    const { outagesMs = [] } = this.#lives.get(instance) ?? {};
-    const isAsked = (other: InstanceId): boolean => other === instance;
-    const shownMs = downtimesOf(events, isAsked).map(
-      ({ fromMs, untilMs = fromMs }) => untilMs - fromMs,
-    );
+  /** Set if the downtimes of a primitive are shown shorter than they were, as the end of a sentence. */
+  forgottenTime(events: readonly ClusterEvent[], resource: string): string | undefined {
+    const { outagesMs = [] } =
+      this.#lives.get(promoted(resource)) ?? this.#lives.get(resource) ?? {};
+    const shownMs = downtimesOf(events, (instance) => primitiveOf(instance) === resource)
+      .filter(({ untilMs = this.#sinceMs }) => untilMs > this.#sinceMs)
+      .map(({ fromMs, untilMs = fromMs }) => untilMs - fromMs);
     if (sum(shownMs) >= sum(outagesMs) - TOLERANCE_MS * outagesMs.length) return undefined;
     const text = (lengths: readonly number[]): string => lengths.map(Math.round).join(' + ') || '0';
-    return `timeline ${instance}: down for ${text(shownMs)} ms, but it was for ${text(outagesMs)} ms`;
+    return `timeline ${resource}: down for ${text(shownMs)} ms, but it was for ${text(outagesMs)} ms`;
   }
 }
 

@@ -21,13 +21,16 @@ export interface Question {
 /** What really runs on each host, as seen from outside by the simulator or by a test on real hosts. */
 export class Reality {
   readonly #nodes: readonly string[];
+  readonly #detectMs: number;
   /** By node, and by node and resource. What is not listed has never been so. */
   readonly #facts = new Map<string, Fact>();
   readonly #lateUntilMs = new Map<string, number>();
   readonly #hiddenUntilMs = new Map<string, number>();
 
-  constructor(nodes: readonly string[]) {
+  /** `detectMs`: how much later than by default the cluster notices a silent node. */
+  constructor(nodes: readonly string[], detectMs = 0) {
     this.#nodes = nodes;
+    this.#detectMs = detectMs;
   }
 
   power(node: string, isOn: boolean, atMs: number): void {
@@ -51,24 +54,33 @@ export class Reality {
 
   /** The first statement that was not true at any moment of the last three seconds, as a sentence. */
   firstFalse(statements: readonly Statement[], question: Question): string | undefined {
-    for (const { said, claim } of statements) {
-      const truth = this.#contradiction(claim, question);
+    for (const { said, claim, via } of statements) {
+      const truth = this.#contradiction(claim, question, via);
       if (truth !== undefined) return `${question.node} says in ${said}, but ${truth}`;
     }
     return undefined;
   }
 
-  #contradiction(claim: Claim, { node: asked, atMs, isQuiet }: Question): string | undefined {
+  #contradiction(
+    claim: Claim,
+    { node: asked, atMs, isQuiet }: Question,
+    via?: string,
+  ): string | undefined {
     const fromMs = isQuiet ? Number.POSITIVE_INFINITY : atMs - ANSWER_AGE_MS;
+    const oldestMs = (node: string): number => (node === asked ? fromMs : fromMs - this.#detectMs);
     const lasts = (untilMs: number | undefined): boolean =>
       untilMs !== undefined && untilMs >= fromMs;
     const isLate = (node: string): boolean =>
       node !== asked && (lasts(this.#lateUntilMs.get(node)) || lasts(this.#lateUntilMs.get(asked)));
+    const isUnreported =
+      via !== undefined &&
+      (lasts(this.#hiddenUntilMs.get(via)) || lasts(this.#lateUntilMs.get(via)) || isLate(via));
     const may = (isSo: boolean, node: string, resource: string): boolean =>
-      this.#was(`${node} ${resource}`, isSo, fromMs) ||
+      this.#was(`${node} ${resource}`, isSo, oldestMs(node)) ||
       lasts(this.#hiddenUntilMs.get(node)) ||
       lasts(this.#hiddenUntilMs.get(`${node} ${resource}`)) ||
-      isLate(node);
+      isLate(node) ||
+      isUnreported;
     switch (claim.kind) {
       case 'runs':
         if (may(true, claim.node, claim.resource)) return undefined;
@@ -90,9 +102,11 @@ export class Reality {
       case 'away':
         return isQuiet ? 'all is quiet' : undefined;
       case 'up':
-        return this.#was(claim.node, true, fromMs) ? undefined : `${claim.node} is off`;
+        return this.#was(claim.node, true, oldestMs(claim.node))
+          ? undefined
+          : `${claim.node} is off`;
       case 'nodes-up': {
-        const up = this.#nodes.filter((node) => this.#was(node, true, fromMs)).length;
+        const up = this.#nodes.filter((node) => this.#was(node, true, oldestMs(node))).length;
         return claim.count > up || (isQuiet && claim.count < up) ? `${up} have power` : undefined;
       }
       default:

@@ -5,11 +5,13 @@
 
 import { problemsOf } from '../../../src/api/problems.ts';
 import type { StatusReport } from '../../../src/api/requests.ts';
+import { seenStatus } from '../../../src/api/seen-status.ts';
 import type { ClusterEvent } from '../../../src/model/event.ts';
 import type { Explanation } from '../../../src/model/explain.ts';
 import { primitiveOf, type ResourceId } from '../../../src/model/ids.ts';
 import { chainTo } from '../../../src/model/resource-settings.ts';
 import { primitivesOf, resourceById } from '../../../src/model/resources.ts';
+import { works } from '../../../src/model/status.ts';
 import { timelineOf } from '../../../src/model/timeline.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
 import { checkedCluster } from '../../../src/screen/plugin-result.ts';
@@ -33,6 +35,13 @@ export interface Statement {
   /** The command, and the words in its output. */
   readonly said: string;
   readonly claim: Claim;
+  /** The node that has reported it, if that is neither the asked one nor the one in the claim. */
+  readonly via?: string;
+}
+
+/** The promoted role of a primitive counts as a resource of its own, with this name. */
+export function promoted(resource: string): string {
+  return `promoted ${resource}`;
 }
 
 /** The statements of `status` (the status page has the same tables), `check` and `/metrics`. */
@@ -66,6 +75,9 @@ export function whyStatements(
   const changing = changingResources(status);
   const steady = parts.filter((part) => !changing.has(part));
   if (absentOn !== undefined) claims.push(...each('absent', steady, absentOn));
+  const [, primary = ''] = / is promoted on ([^;.]+)/.exec(statement) ?? [];
+  for (const node of namesIn(primary, nodes))
+    claims.push(...each('runs', parts.map(promoted), node));
   const [only, second] = parts;
   if (only !== undefined && second === undefined && isSingle(status, only)) {
     if (state === 'running') claims.push({ kind: 'somewhere', resource: only });
@@ -135,21 +147,34 @@ function resourceStatements(status: StatusReport): readonly Statement[] {
   return resourceTable(status, views).rows.flatMap((row) => {
     const cells = textsOf(row);
     const [resource = '', state = '', places = ''] = cells;
-    const claims = stateClaims(status, resource, state.split(' ')[0] ?? '');
-    const nodes = state.startsWith('running') ? namesIn(places, nodesOf(status)) : [];
-    return [...claims, ...nodes.flatMap((node) => each('runs', [resource], node))].map((claim) => ({
-      said: `status: "${cells.join(' ')}"`,
-      claim,
-    }));
+    const claims = [...stateClaims(status, resource, state.split(' (')[0] ?? '')];
+    if (state.startsWith('running') || state === 'no primary') {
+      for (const node of namesIn(places, nodesOf(status))) {
+        claims.push({ kind: 'runs', resource, node });
+        if (!places.includes(`${node} (promoted)`)) continue;
+        claims.push({ kind: 'runs', resource: promoted(resource), node });
+      }
+    }
+    return claims.map((claim) => ({ said: `status: "${cells.join(' ')}"`, claim }));
   });
 }
 
 function stateClaims(status: StatusReport, resource: string, state: string): readonly Claim[] {
   if (state === 'running') return [{ kind: 'somewhere', resource }];
   if (state === 'unknown') return [{ kind: 'unknown', resource }];
+  if (state === 'no primary' && !isChangingRole(status, resource)) {
+    return [{ kind: 'nowhere', resource: promoted(resource) }];
+  }
   if (state !== 'stopped') return [{ kind: 'unsettled', resource }];
   // Copies of a clone continue on a node that is no member.
   return isSingle(status, resource) ? [{ kind: 'nowhere', resource }] : [];
+}
+
+/** A copy that is being demoted, or has failed, does not count as a primary although it may have that role. */
+function isChangingRole(status: StatusReport, resource: string): boolean {
+  const { orders, instances } = seenStatus(status).facts;
+  const failed = instances.filter((item) => item.role === 'promoted' && !works(item));
+  return [...orders, ...failed].some(({ instance }) => primitiveOf(instance) === resource);
 }
 
 function problemStatements(status: StatusReport): readonly Statement[] {
@@ -169,7 +194,7 @@ function problemStatements(status: StatusReport): readonly Statement[] {
       const others = exclusive.filter((name) => !left.includes(name));
       claims.push(...each('absent', others, about));
     }
-    if (code === 'resource-not-running' && exclusive.includes(about)) {
+    if (code === 'resource-not-running' && exclusive.includes(about) && !text.endsWith(' alone')) {
       claims.push({ kind: 'nowhere', resource: about });
     }
     return claims.map((claim) => ({ said: `status: "${text}"`, claim }));
@@ -210,6 +235,9 @@ function metricStatements(
     if (name === 'resource_state') claims.push(...stateClaims(status, resource, label('state')));
     if (!changing.has(resource)) {
       if (name === 'resource_place') claims.push({ kind: 'runs', resource, node });
+      if (name === 'resource_place' && label('role') === 'promoted') {
+        claims.push({ kind: 'runs', resource: promoted(resource), node });
+      }
       if (name === 'resource_running' && value === '1')
         claims.push({ kind: 'somewhere', resource });
       if (name === 'resource_running' && value === '0') {
@@ -220,7 +248,7 @@ function metricStatements(
   });
 }
 
-function each(kind: 'runs' | 'absent', resources: readonly string[], node: string): Claim[] {
+export function each(kind: 'runs' | 'absent', resources: readonly string[], node: string): Claim[] {
   return resources.map((resource) => ({ kind, resource, node }));
 }
 
@@ -237,7 +265,7 @@ function allPrimitives({ resources }: StatusReport): readonly string[] {
   return resources.flatMap(primitivesOf).map(({ id }) => id);
 }
 
-function primitivesIn(status: StatusReport, name: string): readonly string[] {
+export function primitivesIn(status: StatusReport, name: string): readonly string[] {
   const [id = ''] = name.split(':');
   const resource = resourceById(status, id as ResourceId);
   return resource === undefined ? [] : primitivesOf(resource).map((primitive) => primitive.id);
@@ -247,6 +275,6 @@ function isSingle(status: StatusReport, name: string): boolean {
   return chainTo(status.resources, name as ResourceId).every(({ kind }) => kind !== 'clone');
 }
 
-function textsOf(row: Row): readonly string[] {
+export function textsOf(row: Row): readonly string[] {
   return row.map((cell) => (typeof cell === 'string' ? cell : cell.text).trim());
 }
