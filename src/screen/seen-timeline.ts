@@ -25,7 +25,7 @@ export function seenTimeline(
         ? own !== undefined && isAlive(own)
         : sights.get(place) !== 'unknown';
     const places = node === undefined ? [] : [node, ...also];
-    const isHere = own !== undefined && works(own) && status.own !== undefined;
+    const isHere = own !== undefined && works(own) && (status.own !== undefined || isOld);
     const [first, ...others] = new Set([...places.filter(isThere), ...(isHere ? [self] : [])]);
     const isDoubted = places.length > 0 ? !places.every(isThere) : isOld && isUnknown !== true;
     if (!isDoubted && (!isHere || places.includes(self))) return [span];
