@@ -74,6 +74,8 @@ export interface RunOptions extends PlanWishes {
   readonly machines: Machines;
   /** Whether the cluster has tasks; undefined: in every third seed. */
   readonly hasTasks?: boolean;
+  /** Whether the wall clocks of the hosts agree; undefined: the seed draws. */
+  readonly hasNtp?: boolean | undefined;
   /** Length of the profile `night`, in ms; undefined: an hour. */
   readonly nightMs?: number | undefined;
   readonly trace: ((line: string) => void) | undefined;
@@ -156,7 +158,7 @@ class Run {
       (config, feature) => feature.configure?.(config, seed) ?? config,
       isNight ? withAllFeatures(sample, names) : sample,
     );
-    this.#hasNtp = isNight || forkPrng(seed, 'ntp').chance(0.6);
+    this.#hasNtp = isNight || (options.hasNtp ?? forkPrng(seed, 'ntp').chance(0.6));
     this.#services = hasServices ? new ServiceDrill() : undefined;
     this.#tasks = new TaskChecker(this.#config.tasks ?? []);
     this.#takeover = new TakeoverChecker(protection, this.#config);

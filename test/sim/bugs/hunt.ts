@@ -78,6 +78,8 @@ function runWith(bug: Bug | undefined, seed: number, like = bug): RunResult {
       nodes: like?.nodes,
       profile: like?.profile ?? 'storm',
       nightMs: 0, // Only its storms.
+      // Only the check of the screens needs clocks that agree.
+      hasNtp: like?.screensEveryMs === undefined ? false : undefined,
       kinds: like?.kinds,
       protection: like?.protection,
       witness: like?.witness,
