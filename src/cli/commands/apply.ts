@@ -65,7 +65,10 @@ export default class Apply extends ChangeCommand {
     'apply -f cluster.yaml --index=41',
   ];
   static override args: ArgInput<{ file: string | undefined }> = {
-    file: stringArgument({ description: 'configuration file; - for standard input' }),
+    file: stringArgument({
+      description: 'configuration file; - for standard input',
+      ignoreStdin: true,
+    }),
   };
   static override flags: FlagInput<ApplyFlags> = {
     file: string({ char: 'f', description: 'the same as FILE' }),
