@@ -22,7 +22,7 @@ describe('the command that a sentence ends with', () => {
     expect(line.kind).toBe('command');
     if (line.kind !== 'command') return;
     const command = await loadCommand(line.words);
-    const flags = line.rest.filter((word) => word.startsWith('--'));
+    const flags = line.rest.flatMap((word) => /^--[^=]*/.exec(word)?.[0] ?? []);
     const words = line.rest.filter((word) => !word.startsWith('-'));
     for (const flag of flags) expect(Object.keys(flagsOf(command))).toContain(flag.slice(2));
     const args = Object.values(command.args);
