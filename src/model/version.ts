@@ -15,7 +15,7 @@ export const VERSION = '0.2.1160';
  */
 export const FEATURE_LEVEL = 11;
 
-/** By this variable the heart tells its agent its own feature level. */
+/** By this variable the heart reports its own feature level to its agent. */
 export const heartLevelVariable = 'HOLDFAST_HEART_LEVEL';
 
 /**
