@@ -55,6 +55,15 @@ describe('the certificate of a coordination process', () => {
     expect([chosen.at(10), chosen.at(11)]).toEqual([found, found]);
   });
 
+  it('is signed by the node itself once the CA key is restored there', async () => {
+    const recovered = await start('beta');
+    recovered.look();
+    expect(own('beta')).toBeUndefined();
+    storeAuthority(join(root, 'beta'), authority);
+    recovered.look();
+    expect(await until(() => own('beta'))).toBeDefined();
+  });
+
   it('is signed by a voter for a node without the CA key, and again after it has joined again', async () => {
     const waiting = await start('beta');
     for (let look = 0; look < 11; look += 1) waiting.look();

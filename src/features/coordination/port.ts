@@ -23,6 +23,7 @@ import { type CoordinationPlan, changesList, coordinationPlan } from './node.ts'
 import { prepareDirectory } from './port/coordination-directory.ts';
 import { type CoordinationHealth, coordinationHealth } from './port/coordination-health.ts';
 import { type CoordinationSecrets, readCoordinationSecrets } from './port/coordination-secrets.ts';
+import { isRestartTurn } from './port/restart-turn.ts';
 import { ServerCredentials } from './port/server-credentials.ts';
 
 export interface CoordinationKeeperOptions {
@@ -200,7 +201,7 @@ export class CoordinationKeeper implements Port {
     this.#isAsking = true;
     const health = await coordinationHealth(this.#place.adminSocket);
     this.#isAsking = false;
-    if (health.isOutdated === true) this.#restart();
+    if (health.isOutdated === true) this.#restart(health);
     this.#badAnswers = serves(health) ? 0 : this.#badAnswers + 1;
     // A process that has not read the file again yet speaks of the former group.
     const isCurrent = health.group === group || health.state === 'silent';
@@ -210,8 +211,12 @@ export class CoordinationKeeper implements Port {
   }
 
   /** An upgrade from a tarball leaves the former process running, and that would refuse the other servers. */
-  #restart(): void {
+  #restart(health: CoordinationHealth): void {
     if (!this.#mayRestart || !hasSystemd()) return;
+    const { self, state, voters } = this.#options;
+    const servers = coordinationPlan(state(), voters())?.servers ?? [];
+    if (servers.length === 0) return;
+    if (serves(health) && !isRestartTurn(self, servers, state().level, Date.now())) return;
     this.#mayRestart = false;
     void runProgram(['systemctl', '--no-block', 'try-restart', 'holdfast-coordination.service']);
   }
