@@ -47,6 +47,11 @@ export class AppliedLog {
     return this.#sealed !== undefined && this.#sealed.since.length >= this.#sealed.dueAfter;
   }
 
+  /** A shared witness has sealed entries, and no sealed snapshot yet: nodes may refuse the entries before those. */
+  get beginsInPlainText(): boolean {
+    return this.#sealed?.dueAfter === 0;
+  }
+
   restore({ data }: Pick<RaftSnapshot, 'data'>): void {
     const [view] = sealedLines(data) ?? [];
     const dueAfter = Math.max(this.#snapshotEvery, data.length / SEALED_CHARACTERS_PER_ENTRY);

@@ -47,7 +47,7 @@ export function mayStop(context: NodeContext): boolean {
   if (carrying.length * 2 > voters.length) return true;
   if (joined.length > 0) {
     // The other node must have finished leaving; if it has not learned that yet, the witness sends it the commit.
-    const isLast = joined.length === 1 && carrying.length === 1;
+    const isLast = joined.length === 1 && carrying.length === 1 && configurationIndex <= commit;
     return isLast && keepsAllVotes(configuration, context.state.members(), goingNodes(context));
   }
   return context.raft.role !== 'leader' || heard.length === 0;

@@ -259,10 +259,12 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         this.#raftStep({ kind: 'stream-up', peer: input.peer });
         if (input.peer === this.#raft.leader) this.#proposals.repeat(this.#now);
         return;
-      case 'sealed-snapshot':
+      case 'sealed-snapshot': {
+        const dropsTail = this.#log.beginsInPlainText;
         if (!this.#log.adopt(input.index, input.data)) return;
         this.#isDirty = true;
-        return this.#raftStep({ kind: 'snapshot', index: input.index, data: input.data });
+        return this.#raftStep({ ...input, kind: 'snapshot', dropsTail });
+      }
       case 'persisted':
         return this.#disk.persisted(input.ticket);
       case 'disk-trouble':

@@ -1,5 +1,4 @@
 import type { Command } from '../../model/command.ts';
-import type { NodeId } from '../../model/ids.ts';
 import type { OperationResult } from '../../model/operation.ts';
 import { SHARED_WITNESS_LEVEL } from '../../model/shared-witness.ts';
 import type { OrderAction } from '../../model/status.ts';
@@ -36,6 +35,11 @@ export class SharedWitnessWork implements NodePart {
     if (incarnation === 0) return;
     const isKnown = (seen: ClusterState): boolean => seen.member(node)?.isSharedWitness === true;
     if (isKnown(state)) return;
+    if (state.level >= SHARED_WITNESS_LEVEL) {
+      // The report also ends its orders and blocks. The nodes accept no answers and cleanups after it.
+      this.#proposals.add('shared witness', { kind: 'shared-witness', node, atMs }, isKnown, now);
+      return;
+    }
     for (const order of state.orders()) {
       if (order.node !== node || order.incarnation !== incarnation) continue;
       if (order.answer !== undefined) continue;
@@ -46,9 +50,6 @@ export class SharedWitnessWork implements NodePart {
     if (!isClean(state)) {
       const command = { kind: 'cleanup', resource: undefined, node, by: node, atMs } as const;
       this.#proposals.add('cleanup', command, isClean, now);
-    } else if (state.level >= SHARED_WITNESS_LEVEL && !hasOrders(state, node)) {
-      // Last, because the nodes accept no answers and cleanups after it.
-      this.#proposals.add('shared witness', { kind: 'shared-witness', node, atMs }, isKnown, now);
     }
   }
 }
@@ -56,10 +57,6 @@ export class SharedWitnessWork implements NodePart {
 /** Whether a shared witness that leads may append this command: the nodes would refuse any other one. */
 export function mayWrite(command: Command, { level }: ClusterState): boolean {
   return level < SHARED_WITNESS_LEVEL || isWitnessCommand(command);
-}
-
-function hasOrders(state: ClusterState, node: NodeId): boolean {
-  return [...state.orders()].some((order) => order.node === node);
 }
 
 function resultOf(action: OrderAction): OperationResult {

@@ -53,7 +53,11 @@ function changedVoters(
   const { voters } = present;
   const candidates = candidatesFor(present, facts);
   const [next] = candidates;
-  if (next !== undefined && !hasNode(present, facts)) return withVote(present, next);
+  if (!hasNode(present, facts)) {
+    // If only nodes with the role `learner` are there, one of them votes until another node is back.
+    const scheduler = next ?? present.learners.find((node) => isStayingNode(node, facts));
+    if (scheduler !== undefined) return withVote(present, scheduler);
+  }
   const hasSuccessor = next !== undefined && facts.isInStep(next);
   const away = awayMembers(facts).filter(({ node }) => voters.includes(node));
   const fewer = withoutAway(present, away, hasSuccessor, facts);
@@ -132,6 +136,10 @@ function hasNode({ voters }: RaftConfiguration, { members }: VoterFacts): boolea
   return voters.some((node) => !witnesses.includes(node));
 }
 
+function isStayingNode(node: NodeId, facts: VoterFacts): boolean {
+  return isStaying(node, facts) && !sharedWitnessesIn(facts.members).includes(node);
+}
+
 /** Whether two nodes should both vote: each can prove that the other one has no power. */
 function isTwoNode({ config, members }: VoterFacts): boolean {
   const nodes = members.map(({ node }) => node);
@@ -166,15 +174,19 @@ export function handedOver(
 }
 
 /**
- * Whether both nodes of a pair go, and only their shared witness stays. It has nothing to protect, so the nodes keep their
- * votes: then any two of the three can start the cluster again.
+ * Whether all nodes go, and only their shared witness stays. It has nothing to protect, so the last two nodes keep their
+ * votes: then any two of the three voters can start the cluster again.
  */
 export function keepsAllVotes(
   { voters }: RaftConfiguration,
   members: readonly MemberStatus[],
   going: readonly NodeId[],
 ): boolean {
-  if (voters.length !== VOTERS_MIN || members.length !== VOTERS_MIN) return false;
+  const hasStayingLearner = members.some(
+    ({ node, presence }) =>
+      presence === 'joined' && !voters.includes(node) && !going.includes(node),
+  );
+  if (voters.length !== VOTERS_MIN || hasStayingLearner) return false;
   const staying = voters.filter((node) => !going.includes(node));
   const witnesses = sharedWitnessesIn(members);
   return staying.length > 0 && staying.every((node) => witnesses.includes(node));

@@ -71,9 +71,14 @@ export type RaftInput<Data extends SnapshotData = string> =
   | { readonly kind: 'stream-up'; readonly peer: NodeId }
   /**
    * The state machine's state after `index`, which was applied: older entries may be discarded. A file must be complete
-   * and on disk; it belongs to Raft until `release-file`.
+   * and on disk; it belongs to Raft until `release-file`. `dropsTail`: none of them is kept for followers that are behind.
    */
-  | { readonly kind: 'snapshot'; readonly index: number; readonly data: Data }
+  | {
+      readonly kind: 'snapshot';
+      readonly index: number;
+      readonly data: Data;
+      readonly dropsTail?: boolean;
+    }
   /**
    * For linearizable reads (6.4): answered by `leadership-confirmed` or `leadership-unconfirmed`. With `byLeader` a
    * follower asks its leader; ask once for all reads that wait.

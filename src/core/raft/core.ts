@@ -145,7 +145,7 @@ export class RaftCore {
   }
 
   /** A snapshot of this node's own state replaces the entries that led to it. */
-  compact(index: number, data: SnapshotData): void {
+  compact(index: number, data: SnapshotData, dropsTail = false): void {
     const { log, outbox, settings } = this;
     const former = log.snapshot;
     if (former !== undefined && index <= former.index) {
@@ -153,7 +153,8 @@ export class RaftCore {
       return;
     }
     this.supersede(former?.data);
-    const snapshot = log.compact(index, data, settings.tailEntries, settings.tailBytes);
+    const tailEntries = dropsTail ? 0 : settings.tailEntries;
+    const snapshot = log.compact(index, data, tailEntries, settings.tailBytes);
     outbox.writeSnapshot(snapshot, log.baseIndex);
     outbox.note({ kind: 'log-compacted', index });
   }

@@ -188,7 +188,7 @@ export class Raft<Data extends SnapshotData = string>
         else this.#watch.peerReached(now);
         return;
       case 'snapshot':
-        this.#core.compact(input.index, input.data);
+        this.#core.compact(input.index, input.data, input.dropsTail);
         return;
       case 'disk':
         this.#core.diskIsFull(input.isFull);

@@ -45,6 +45,7 @@ export function whyNotOrdered(
   if (member?.presence !== 'joined' || member.incarnation !== wanted.incarnation) {
     return `${what}: that incarnation of ${node} is no member now`;
   }
+  if (member.isSharedWitness === true) return `${what}: a shared witness runs no resources`;
   const before = pending.at(instance, node);
   if (before !== undefined) return `${what}: order ${before.id} for it is not answered yet`;
   const status = state.instances.get(instanceKey(instance, node));

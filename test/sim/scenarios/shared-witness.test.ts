@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../src/core/store/cluster-state.ts';
+import { defaultNode } from '../../../src/model/config.ts';
 import { someNeedNoProof } from '../../../src/model/takeover-needs.ts';
 import type { Host } from '../host.ts';
 import { hostNames, primitive } from '../sample-cluster.ts';
@@ -145,12 +146,66 @@ describe('a shared witness with a sealed log', () => {
     expect([owner, other]).toContain(cluster.leader());
   });
 
-  it('gives a vote to the first node that returns after three were shut down', () => {
+  it.each([
+    ['the witness', [0, 1, 2]],
+    ['one of the last two nodes', [0, 1, 3]],
+  ])('starts without %s after three nodes were shut down', (_what, returning) => {
     const [, , witness] = start(7, 4);
     for (const index of [0, 1, 2]) shutDown(cluster.host(index));
-    expect(cluster.status(witness.index)?.raft.voters).toEqual([witness.id]);
-    cluster.host(0).powerOn();
+    witness.powerOff();
+    for (const index of returning) cluster.host(index).powerOn();
     cluster.untilActive(['db'], 30_000);
-    expect(cluster.leader()).toBe(cluster.host(0));
+  });
+
+  it('lends a vote to a node with the role learner while no other node is there', () => {
+    start(7, 4);
+    const [first, second, learner] = [cluster.host(0), cluster.host(1), cluster.host(2)];
+    const role = { [learner.id]: { ...defaultNode, role: 'learner' as const } };
+    cluster.configure(({ nodes }) => ({ nodes: { ...nodes, ...role } }), first);
+    const votes = (): boolean => cluster.status(3)?.raft.voters.includes(learner.id) === true;
+    until(() => !votes());
+    shutDown(first);
+    shutDown(second);
+    cluster.untilActive(['db'], 30_000);
+    const resources = [primitive('web', { kind: 'process' })];
+    expect(cluster.configure(() => ({ resources }), learner)).toMatchObject({ kind: 'done' });
+    cluster.untilActive(['web'], 10_000);
+    first.powerOn();
+    second.powerOn();
+    until(() => !votes());
+  });
+
+  it.each([
+    [3, 1],
+    [3, 2],
+    [4, 2],
+  ])('blocks nothing if its role was missing (%i members, seed %i)', (nodes, seed) => {
+    machines = new SealingMachines(hostNames[nodes - 1] ?? '');
+    const resources = [primitive('db', { kind: 'process' })];
+    cluster = new Cluster({ seed, nodes, resources, machines });
+    cluster.simulation.powerOnAll();
+    cluster.untilActive(['db'], 10_000);
+    cluster.run(3000);
+    expect([...(stateOf(cluster.host(0))?.orders() ?? [undefined])]).toEqual([]);
+  });
+
+  it('brings a new node up to date while it leads, although its log began in plain text', () => {
+    machines = new SealingMachines(hostNames[2] ?? '', 50);
+    const resources = [primitive('db', { kind: 'process' })];
+    cluster = new Cluster({ seed: 1, nodes: 3, witness: true, resources, machines });
+    const [first, newcomer, witness] = [cluster.host(0), cluster.host(1), cluster.host(2)];
+    machines.newcomers.add(newcomer.id);
+    machines.isReportHeld = true;
+    first.powerOn();
+    witness.powerOn();
+    cluster.untilActive(['db'], 30_000);
+    expect(stateOf(witness)?.snapshot()).toContain('"db"');
+    machines.isReportHeld = false;
+    cluster.run(6000);
+    first.powerOff();
+    witness.powerOff();
+    witness.powerOn();
+    newcomer.powerOn();
+    until(() => cluster.ownersOf('db').includes(newcomer.index), 30_000);
   });
 });

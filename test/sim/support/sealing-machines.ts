@@ -17,7 +17,7 @@ import { realMachines } from '../real-machines.ts';
 
 const cipher = new LogCipher(Buffer.alloc(32, 7));
 /** So that a few changes lead to snapshots. */
-const logLimits = { snapshotEvery: 20, tailEntries: 5 };
+const SNAPSHOT_EVERY = 20;
 
 /** Nodes behind their `PeerGate`, and a shared witness that fetches its snapshots, connected as their processes do it. */
 export class SealingMachines implements Machines {
@@ -30,14 +30,21 @@ export class SealingMachines implements Machines {
   readonly ended: NodeId[] = [];
   /** The present machine of each member. */
   readonly running: Map<NodeId, NodeMachine> = new Map();
+  /** These nodes know the witness before their log names it, as new nodes do from their admission. */
+  readonly newcomers: Set<NodeId> = new Set();
+  /** The nodes do not get the report of the witness yet, so they send it plain text, as below feature level 11. */
+  isReportHeld = false;
   readonly #witness: string;
+  readonly #tailEntries: number;
 
-  constructor(witness: string) {
+  constructor(witness: string, tailEntries = 5) {
     this.#witness = witness;
+    this.#tailEntries = tailEntries;
   }
 
   node(start: NodeStart): AgentMachine {
     const isSharedWitness = start.self === this.#witness;
+    const logLimits = { snapshotEvery: SNAPSHOT_EVERY, tailEntries: this.#tailEntries };
     const machine = new NodeMachine({ ...start, isSharedWitness, logLimits });
     this.running.set(start.self, machine);
     return {
@@ -53,7 +60,7 @@ export class SealingMachines implements Machines {
     const out: NodeEffect[] = [];
     const gate = new PeerGate({
       node: () => machine,
-      peers: () => peers,
+      peers: () => (this.newcomers.has(start.self) ? this.#withWitness(peers) : peers),
       voters: () => machine.raft.configurationStatus().configuration.voters,
       cipher: () => cipher,
       transmit: (to, message) => out.push(sending(to, message)) > 0,
@@ -62,6 +69,7 @@ export class SealingMachines implements Machines {
     });
     const passed = (input: NodeInput): NodeInput => {
       if (input.kind !== 'message') return input;
+      if (this.isReportHeld && isReport(input.message)) return { kind: 'wake' };
       const message = gate.receive(input.from, input.message) as PeerMessage | undefined;
       return message === undefined ? { kind: 'wake' } : { ...input, message };
     };
@@ -76,6 +84,12 @@ export class SealingMachines implements Machines {
       }
       return out.splice(0);
     };
+  }
+
+  #withWitness(peers: readonly PeerAddress[]): readonly PeerAddress[] {
+    return peers.map((peer) =>
+      peer.node === this.#witness ? { ...peer, isSharedWitness: true } : peer,
+    );
   }
 
   #witnessStep(machine: NodeMachine, { self, now: first }: NodeStart): AgentMachine['step'] {
@@ -101,6 +115,10 @@ export class SealingMachines implements Machines {
 }
 
 type Received = PeerMessage | SnapshotLine;
+
+function isReport(message: PeerMessage): boolean {
+  return message.kind === 'propose' && message.command.kind === 'shared-witness';
+}
 
 /** The simulated streams carry any message. */
 function sending(to: NodeId, message: object): NodeEffect {
