@@ -1,13 +1,15 @@
 import { sortedTexts } from '../base/order.ts';
 import type { ResourceConfig } from '../model/config.ts';
+import { missingConnections } from '../model/connections.ts';
 import { spanText } from '../model/duration.ts';
+import type { Reason } from '../model/reason.ts';
 import { listText } from '../model/reason-text.ts';
 import { partsOf } from '../model/resource-settings.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { isStateless } from '../model/survival.ts';
 import { unsteadyNodes } from '../model/unsteady.ts';
+import { type Unstoppable, unstoppable } from '../model/unstoppable.ts';
 import { clockProblems } from './clock-problems.ts';
-import { connectionProblems } from './connection-problems.ts';
 import { downProblem } from './down-problem.ts';
 import { featureStatuses } from './feature-status.ts';
 import { fencingProblems } from './fencing-problems.ts';
@@ -15,16 +17,46 @@ import { linkProblems, singlePathProblems } from './link-problems.ts';
 import { interimProblem, ownProblems } from './own-problems.ts';
 import { survivalProblems } from './present-survival.ts';
 import { promotionProblems } from './primary-problems.ts';
-import { inOrderOfUrgency } from './problem-order.ts';
 import { isStalled, muteVoters, quorumState, votersInReach, votersText } from './quorum.ts';
 import { readinessProblems } from './readiness-problems.ts';
 import { missingNodeProblems } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';
 import { resourceProblems } from './resource-problems.ts';
 import { seenStatus } from './seen-status.ts';
-import { problem, type StatusProblem } from './status-problem.ts';
+import { type ProblemCode, problem, type Severity, type StatusProblem } from './status-problem.ts';
 import { twoNodeText } from './two-node-report.ts';
-import { unstoppableProblems } from './unstoppable-problems.ts';
+
+const severities: readonly Severity[] = ['critical', 'warning', 'note'];
+
+/** These problems usually end by themselves once the resources run. */
+const consequences: readonly ProblemCode[] = featureStatuses.flatMap(
+  (feature) => feature.consequences ?? [],
+);
+
+/** The worst first, and of equally bad ones the causes before their consequences: only the first few are shown. */
+function inOrderOfUrgency(
+  problems: readonly StatusProblem[],
+  { assignments }: Pick<StatusReport, 'assignments'>,
+): readonly StatusProblem[] {
+  const dependents = new Set<string | undefined>(
+    assignments.filter(({ reason }) => waitsForAnother(reason)).map(({ instance }) => instance),
+  );
+  const distance = ({ code, about }: StatusProblem): number => {
+    if (consequences.includes(code)) return 2;
+    return code === 'resource-not-running' && dependents.has(about) ? 1 : 0;
+  };
+  return problems.toSorted(
+    (a, b) =>
+      severities.indexOf(a.severity) - severities.indexOf(b.severity) || distance(a) - distance(b),
+  );
+}
+
+function waitsForAnother(reason: Reason): boolean {
+  if (reason.rule !== 'no-node') {
+    return ['colocation', 'order', 'group', 'waits-for'].includes(reason.rule);
+  }
+  return reason.refusals.some(({ because }) => waitsForAnother(because));
+}
 
 /** After a start the voters wait for `detect.max` before they declare a node lost, and then need this long at most. */
 const FIRST_LOSSES_MS = 5000;
@@ -303,4 +335,50 @@ function versionProblems(joined: readonly MemberStatus[]): readonly StatusProble
   return [
     problem('note', 'version-skew', undefined, text, 'holdfast cluster upgrade --package FILE'),
   ];
+}
+
+/** Connections that nodes lack, and that floating addresses need. */
+function connectionProblems(status: StatusReport): readonly StatusProblem[] {
+  const { facts, options } = status;
+  return facts.members.flatMap(({ node, presence, attributes }): readonly StatusProblem[] => {
+    if (presence !== 'joined') return [];
+    const down = missingConnections(attributes).filter(({ state }) => state === 'down');
+    return down.map(({ device, resources = [] }) => {
+      const [what, who, has, next] =
+        device === undefined
+          ? [
+              `${node} does not reach ${options.reach}`,
+              'floating addresses run',
+              'reaches it',
+              'ip route',
+            ]
+          : [
+              `${device} of ${node} has no carrier`,
+              `${listText(resources)} ${resources.length === 1 ? 'runs' : 'run'}`,
+              'has one',
+              `ip link show ${device}`,
+            ];
+      const text = `${what}: ${who} there only if no other node ${has}`;
+      return problem('warning', 'not-connected', node, text, `on ${node}: ${next}`);
+    });
+  });
+}
+
+/** Resources that two nodes may run after a network partition. */
+function unstoppableProblems(status: StatusReport): readonly StatusProblem[] {
+  const known = status.facts.members.filter(({ presence }) => presence !== 'left');
+  const found = known.length > 1 ? unstoppableOf(status) : [];
+  const [first] = found;
+  if (first === undefined) return [];
+  const names = found.map(({ resource }) => resource).join(', ');
+  const whys = new Set(found.map(({ why }) => why));
+  const why = whys.size === 1 ? first.why : [...whys].join('; ');
+  const text = `split brain is possible: after a network partition two nodes may run ${names}, because ${why}, and the end of the lease does not stop it`;
+  return [problem('note', 'unstoppable', first.resource, text, 'holdfast help protection')];
+}
+
+function unstoppableOf(status: StatusReport): readonly Unstoppable[] {
+  const { fencing, nodes } = status;
+  const unfenceable = fencing?.unfenceable.filter((node) => nodes[node]?.role !== 'witness');
+  return unstoppable(status, unfenceable?.length === 0);
 }

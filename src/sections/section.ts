@@ -11,7 +11,6 @@ import type { SectionMetric } from '../model/section-metric.ts';
 import type { MemberStatus } from '../model/status.ts';
 import type { SectionCommandLine } from './section-command-line.ts';
 import type { SectionRequest } from './section-request.ts';
-import type { SectionWorkload } from './section-workload.ts';
 
 /**
  * A part of the replicated state with everything that belongs to it. A feature has its section in `state.ts`, and one
@@ -124,4 +123,22 @@ export interface LeaderAround {
   voters(): readonly NodeId[];
   /** Kept events above a number, oldest first. */
   eventsAfter(after: number): readonly ClusterEvent[];
+}
+
+export interface SectionWorkload {
+  /** The next request of a client. */
+  next(): SectionCall;
+  /** A write may take effect from now on, even if no answer ever comes. */
+  asked(call: SectionCall): void;
+  /** The cluster has acknowledged a write. */
+  acknowledged(call: SectionCall): void;
+  /** Called at a read; returns the check of its answer, which returns the error, or undefined if it is right. */
+  expect(call: SectionCall): (value: unknown) => string | undefined;
+  /** A read that every node has to answer after all faults are healed. */
+  readonly last: SectionCall;
+}
+
+export interface SectionCall {
+  readonly request: string;
+  readonly body: Readonly<Record<string, unknown>>;
 }

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { noteRun } from '../../src/features/coordination/process/run-number.ts';
+import { noteRun } from '../../src/features/coordination/process/server.ts';
 import { RunningService, type ServerProcess } from './support/running-service.ts';
 import { TestClient } from './support/zookeeper-client.ts';
 

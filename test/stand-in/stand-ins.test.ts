@@ -6,8 +6,8 @@ import { standInNames } from '../../src/daemon/stand-ins.ts';
 import { type ClusterConfig, defaultMeta } from '../../src/model/config.ts';
 import { instanceId, nodeId, resourceId } from '../../src/model/ids.ts';
 import { UsageError } from '../../src/stand-in/options.ts';
+import { standIns } from '../../src/stand-in/run-stand-in.ts';
 import { StandInError } from '../../src/stand-in/stand-in.ts';
-import { standIns } from '../../src/stand-in/stand-ins.ts';
 import { FakeContext } from '../core/node/fake-context.ts';
 import { alpha, beta, configOf, gamma, primitive } from '../core/store/store-world.ts';
 

@@ -26,18 +26,43 @@
  */
 
 import { assert, unreachable } from '../../base/assert.ts';
-import { earliest, type Instant } from '../../base/instant.ts';
+import { addMs, earliest, type Instant } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
 import { type InstanceId, isExclusive } from '../../model/ids.ts';
 import type { Order } from '../../model/status.ts';
 import type { Duties, ExecutorEffect, ExecutorInput } from './executor-io.ts';
 import { InstanceQueue } from './instance-queue.ts';
-import { LeaseStops } from './lease-stops.ts';
 import { NoticeWaits } from './notice-waits.ts';
 import { Notices } from './notices.ts';
 import { orderedOperation } from './operations.ts';
 import { OrderChains } from './order-chains.ts';
 import { Pace } from './pace.ts';
+
+/** When the lease is back, all instances that its end stopped are checked within this time. */
+const lookedAtMs = 30_000;
+
+/** Marks failures that the end of the lease caused. Only this node can distinguish them from others. */
+class LeaseStops {
+  #assignments: ReadonlyMap<InstanceId, number> = new Map();
+  #isShut = false;
+  #until: Instant | undefined;
+
+  /** Called with all new duties. */
+  follow({ gateShut, owned }: Duties, now: Instant): void {
+    if (gateShut && !this.#isShut) {
+      this.#assignments = new Map(owned.map(({ instance, assignment }) => [instance, assignment]));
+    }
+    if (!gateShut && this.#isShut) this.#until = addMs(now, lookedAtMs);
+    this.#isShut = gateShut;
+  }
+
+  marked(effect: ExecutorEffect, now: Instant): ExecutorEffect {
+    if (effect.kind !== 'failure' || this.#assignments.size === 0) return effect;
+    if (this.#assignments.get(effect.instance) !== effect.assignment) return effect;
+    const isLate = !this.#isShut && this.#until !== undefined && now >= this.#until;
+    return isLate ? effect : { ...effect, byLease: true };
+  }
+}
 
 const noDuties: Duties = {
   incarnation: 0,

@@ -4,12 +4,12 @@ import { addMs, earliest, type Instant } from '../../base/instant.ts';
 import type { Prng } from '../../base/prng.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { type FenceRequest, type FenceTry, noFencing } from '../../model/fencing.ts';
-import type { NodeId } from '../../model/ids.ts';
+import { type NodeId, primitiveOf } from '../../model/ids.ts';
+import { settingsOf } from '../../model/resource-settings.ts';
 import { twoNodeLack } from '../../model/two-node.ts';
 import { PairRace, type RaceEffect } from '../fencing/pair-race.ts';
 import { Pair, type PairEffect, type PairFacts, type PairMessage } from '../membership/pair.ts';
 import { isHeard, type NodeContext } from './context.ts';
-import { fencesFirst } from './fence-priority.ts';
 import { errorResponse } from './next-command.ts';
 import type { NodePart } from './node-part.ts';
 
@@ -301,4 +301,35 @@ function lonePeer({ raft, self }: NodeContext): NodeId | undefined {
   const { voters, learners } = raft.configurationStatus().configuration;
   const isLone = voters.length === 1 && voters[0] === self;
   return isLone && learners.length === 1 ? learners[0] : undefined;
+}
+
+/**
+ * Whether this node fences `peer` without delay if neither hears the other: it does if its resources have the higher
+ * priority in total, then if it runs more of them, then if its name comes first. So exactly one of the two does.
+ */
+export function fencesFirst(
+  peer: NodeId,
+  { state, self }: Pick<NodeContext, 'state' | 'self'>,
+): boolean {
+  const own = importance(self, state);
+  const others = importance(peer, state);
+  if (own.priority !== others.priority) return own.priority > others.priority;
+  if (own.count !== others.count) return own.count > others.count;
+  return self < peer;
+}
+
+function importance(
+  node: NodeId,
+  state: NodeContext['state'],
+): { readonly priority: number; readonly count: number } {
+  const { config } = state;
+  let priority = 0;
+  let count = 0;
+  for (const status of state.facts().instances) {
+    if (status.node !== node || status.assignment === undefined || config === undefined) continue;
+    count += 1;
+    priority += Math.max(0, settingsOf(config, primitiveOf(status.instance)).priority);
+    if (status.role === 'promoted') count += 1;
+  }
+  return { priority, count };
 }

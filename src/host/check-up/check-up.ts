@@ -3,7 +3,10 @@ import { connect } from 'node:net';
 import { availableParallelism, hostname, loadavg, release } from 'node:os';
 import { dirname } from 'node:path';
 import type { HostCheckUp, HostWay } from '../../api/host-check-up.ts';
+import type { ClusterConfig } from '../../model/config.ts';
+import { floatingAddresses } from '../../model/config-file/check-addresses.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
+import { networkOf } from '../../model/networks.ts';
 import type { MemberAddress, MemberStatus } from '../../model/status.ts';
 import type { Device } from '../../runtime/gate/devices.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
@@ -11,7 +14,6 @@ import { lookAtDevices } from '../../runtime/resources/host-devices.ts';
 import { runProgram } from '../../runtime/run-program.ts';
 import type { HostView } from '../host-view.ts';
 import { measureDisk, measureLateness } from './measure.ts';
-import { floatingSources } from './sources.ts';
 
 /** Packages whose programs the cluster runs. */
 const packageNames = [
@@ -260,4 +262,29 @@ async function lookUpNames(names: readonly string[]): Promise<HostCheckUp['names
     }),
   );
   return { addresses: Object.fromEntries(found), slowestMs: Math.round(slowestMs) };
+}
+
+/**
+ * Floating addresses that are older on a device than the host's own one in the same network: the host speaks as the
+ * floating one, and may lose its own together with it.
+ */
+export function floatingSources(
+  devices: readonly Device[],
+  config: ClusterConfig,
+): NonNullable<HostCheckUp['floatingSources']> {
+  const resources = new Map(floatingAddresses(config).map(({ address, id }) => [address, id]));
+  return devices.flatMap(({ name: device, addresses }) =>
+    addresses.flatMap(({ address, prefix, isSecondary }) => {
+      const resource = resources.get(address);
+      if (resource === undefined || isSecondary) return [];
+      const own = addresses.find(
+        (other) =>
+          other.isSecondary &&
+          !resources.has(other.address) &&
+          other.prefix === prefix &&
+          networkOf(other.address, prefix) === networkOf(address, prefix),
+      );
+      return own === undefined ? [] : [{ device, address, resource, own: own.address }];
+    }),
+  );
 }

@@ -13,10 +13,9 @@ import { isPort } from '../../model/config-file/read-bundle.ts';
 import { resourceId } from '../../model/ids.ts';
 import { isAddress } from '../../model/ip-address.ts';
 import type { Place } from '../notes.ts';
-import { Counts } from './counts.ts';
 import { childNamed, childrenNamed, type Element } from './element.ts';
 import { metaFrom, readMetas } from './meta-from.ts';
-import { type PairSets, readPairSets } from './pairs.ts';
+import { type PairSets, readPairSets, type Texts } from './pairs.ts';
 import {
   baseFrom,
   metaVariants,
@@ -257,4 +256,35 @@ function mountFrom({ attributes }: Element): BundleMount {
     perReplica: root !== undefined,
     ...(options === undefined ? {} : { options }),
   };
+}
+
+/** Settings and attributes that are whole numbers, of copies or ports. */
+class Counts {
+  readonly #texts: Texts;
+  readonly #lines: ReadonlyMap<string, number>;
+  readonly #place: Place;
+
+  constructor(texts: Texts, lines: ReadonlyMap<string, number>, place: Place) {
+    this.#texts = texts;
+    this.#lines = lines;
+    this.#place = place;
+  }
+
+  at(name: string): Place {
+    return this.#place.line(this.#lines.get(name));
+  }
+
+  /** A number from 0 to `max`; undefined where none is written, or no number. */
+  of(name: string, max: number = 10_000): number | undefined {
+    const text = this.#texts[name];
+    if (text === undefined) return undefined;
+    const value = Number.parseInt(text, 10);
+    if (Number.isNaN(value)) {
+      this.at(name).leftOut(`${name}=${text} is not a number`);
+      return undefined;
+    }
+    const used = Math.min(Math.max(0, value), max);
+    if (used !== value) this.at(name).adapted(`${name}=${text}: from 0 to ${max} is possible here`);
+    return used;
+  }
 }

@@ -1,5 +1,6 @@
 import { LineCounter, parseDocument } from 'yaml';
 import type { ClusterConfig } from '../config.ts';
+import { allPrimitives } from '../resources.ts';
 import type { ConfigProblem } from './config-problem.ts';
 import { droppedMarks } from './dropped-marks.ts';
 import { earlyAddressStops } from './early-address-stop.ts';
@@ -7,8 +8,8 @@ import { featureConfigs } from './feature-config.ts';
 import { Findings } from './findings.ts';
 import { notRunYet } from './not-run-yet.ts';
 import { pastedSigns } from './pasted-text.ts';
+import type { LateProblem } from './problem-at.ts';
 import { unprovenFencing } from './unproven-fencing.ts';
-import { unwatchedRoutes } from './unwatched-routes.ts';
 
 /** What is valid in a configuration, and probably not meant so, in the order of the text. */
 export function configRemarks(
@@ -47,4 +48,16 @@ function noteStrangeTargets({ nodes, fencing }: ClusterConfig, findings: Finding
       findings.add(['fencing', 'devices', id, 'nodes'], `${node} is not under \`nodes:\``, hint);
     }
   }
+}
+
+/** Reports the script that earlier versions of `import keepalived` wrote for routes: it adds them once, and then sleeps. */
+function unwatchedRoutes(config: ClusterConfig): readonly LateProblem[] {
+  const once = /^ip (?:-6 )?route add .*\|\| exit\n(?:.*\n)*while :; do sleep 3600 /m;
+  return allPrimitives(config)
+    .filter(({ parameters }) => once.test(parameters.command ?? ''))
+    .map(({ id }) => ({
+      path: ['resources', id],
+      message: 'its routes are lost when their device goes down for a moment',
+      hint: 'import the keepalived.conf again, and take this resource from the new text',
+    }));
 }

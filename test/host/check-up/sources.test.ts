@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { floatingSources } from '../../../src/host/check-up/sources.ts';
+import { floatingSources } from '../../../src/host/check-up/check-up.ts';
 import { readDevices } from '../../../src/runtime/gate/devices.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 

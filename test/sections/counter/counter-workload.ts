@@ -1,5 +1,5 @@
 import type { Prng } from '../../../src/base/prng.ts';
-import type { SectionCall, SectionWorkload } from '../../../src/sections/section-workload.ts';
+import type { SectionCall, SectionWorkload } from '../../../src/sections/section.ts';
 
 /** Adds and reads. A sum has every acknowledged addition, and none that nobody asked for. */
 export class CounterWorkload implements SectionWorkload {

@@ -8,9 +8,9 @@ import type {
   Section,
   SectionEffect,
   SectionLeader,
+  SectionWorkload,
 } from '../../../src/sections/section.ts';
 import { readRequest, writeRequest } from '../../../src/sections/section-request.ts';
-import type { SectionWorkload } from '../../../src/sections/section-workload.ts';
 import { CounterWorkload } from './counter-workload.ts';
 
 /** A counter rests if nobody adds to it or touches it for so long. */

@@ -16,8 +16,36 @@ import { addressIdentity, certificateIdentity } from '../tree/identities.ts';
 import { textOf } from '../tree/wire.ts';
 import { ClientSocket } from './client-socket.ts';
 import type { TlsMaterial } from './credentials.ts';
-import { HandshakePace } from './handshake-pace.ts';
-import { subjectName } from './subject-name.ts';
+
+/** A handshake takes about 2 ms of the processor. */
+const EVERY_MS = 5;
+
+/** Begins the handshakes of each client one after the other, so that those of others do not wait behind thousands. */
+class HandshakePace {
+  readonly #lines = new Map<string, Map<Guest, () => void>>();
+
+  add(guest: Guest, begin: () => void): void {
+    const { client, socket } = guest;
+    const known = this.#lines.get(client);
+    const line = (known ?? new Map<Guest, () => void>()).set(guest, begin);
+    socket.once('close', () => line.delete(guest));
+    this.#lines.set(client, line);
+    if (known === undefined) this.#next(client);
+  }
+
+  #next(client: string): void {
+    const line = this.#lines.get(client);
+    const [first] = line ?? [];
+    if (first === undefined) {
+      this.#lines.delete(client);
+      return;
+    }
+    const [guest, begin] = first;
+    line?.delete(guest);
+    if (!guest.socket.destroyed) begin();
+    setTimeout(() => this.#next(client), EVERY_MS);
+  }
+}
 
 export interface ConnectionsParts {
   readonly limits: () => CoordinationLimits;
@@ -191,4 +219,13 @@ function oversizedText(address: string, head: Buffer, bytes: number): string {
   const path = requestPath(head);
   const what = path === '' ? '' : ` for ${textOf(path)}`;
   return `refused a request of ${bytes} bytes${what} from client ${address}; "request-size" in the section "coordination" of the configuration is the limit`;
+}
+
+/**
+ * The subject of a certificate as ACLs of the scheme `x509` have it (RFC 2253): the last part first, with commas. `lines`
+ * is how Node gives it: one part per line in the order of the certificate, with special characters escaped already.
+ */
+function subjectName(lines: string): string {
+  // A part of several attributes has a plus between them; one in a value is escaped.
+  return lines.replaceAll(' + ', '+').split('\n').toReversed().join(',');
 }

@@ -1,4 +1,5 @@
 import { linkId, type NodeId } from '../../../model/ids.ts';
+import { decodeRaftMessage, encodeRaftMessage } from '../../../runtime/net/raft-codec.ts';
 import type {
   StreamLimits,
   StreamLink,
@@ -9,7 +10,33 @@ import { Streams } from '../../../runtime/net/streams.ts';
 import type { NodeCredentials } from '../../../runtime/pki/node-credentials.ts';
 import type { PeerMessage } from '../core/contract.ts';
 import type { CoordinationFile, CoordinationMember } from '../model.ts';
-import { decodePeerMessage, encodePeerMessage } from './peer-codec.ts';
+
+/** Beside the numbers of `raft-codec.ts`. */
+const BATCH = 128;
+const MEMBERS_VERSION = 129;
+const VERSION_BYTES = 9;
+
+function encodePeerMessage(message: PeerMessage): Buffer {
+  if (message.kind === 'members-version') {
+    const bytes = Buffer.alloc(VERSION_BYTES, MEMBERS_VERSION);
+    bytes.writeDoubleBE(message.version, 1);
+    return bytes;
+  }
+  if (message.kind !== 'batch') return encodeRaftMessage(message);
+  const bytes = Buffer.allocUnsafe(1 + message.group.length);
+  bytes[0] = BATCH;
+  bytes.set(message.group, 1);
+  return bytes;
+}
+
+/** Undefined if these bytes are no message. Its binary parts are views of them. */
+function decodePeerMessage(bytes: Uint8Array): PeerMessage | undefined {
+  if (bytes[0] === BATCH) return { kind: 'batch', group: bytes.subarray(1) };
+  if (bytes[0] === MEMBERS_VERSION && bytes.length === VERSION_BYTES) {
+    return { kind: 'members-version', version: Buffer.from(bytes).readDoubleBE(1) };
+  }
+  return decodeRaftMessage(bytes);
+}
 
 /**
  * Followed by the number of the group. After a restore some servers still belong to the former group for a moment: they must

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { Prng } from '../../../base/prng.ts';
@@ -9,16 +9,18 @@ import { Driver } from '../../../driver/driver.ts';
 import { RecordLog } from '../../../runtime/disk/record-log.ts';
 import type { StoredRecords } from '../../../runtime/disk/record-log-contract.ts';
 import { journal } from '../../../runtime/journal.ts';
+import { writeAtomically } from '../../../runtime/pki/secure-files.ts';
 import type { Around } from '../../../runtime/service/file-program.ts';
 import { Listeners, type Service } from '../../../runtime/service/listeners.ts';
 import { limitMonitoringPort } from '../../../runtime/service/monitoring-port.ts';
 import { RareJournal } from '../../../runtime/service/rare-journal.ts';
 import { AlarmClock } from '../../../runtime/time/alarm-clock.ts';
-import type { CoordinationEffect, CoordinationInput } from '../core/contract.ts';
+import type { CoordinationEffect, CoordinationInput, ServiceSettings } from '../core/contract.ts';
 import { CoordinationMachine } from '../core/machine.ts';
 import { coordinationRaftSettings } from '../core/raft-settings.ts';
 import { type CoordinationMembers, ZXID_JUMP } from '../model/coordination-status.ts';
 import type { CoordinationFile } from '../model.ts';
+import { byteStringOf } from '../tree/wire.ts';
 import { adminServer } from './admin-server.ts';
 import { beginAgain } from './begin-again.ts';
 import { Connections } from './connections.ts';
@@ -26,11 +28,67 @@ import { clientTls, ownCredentials } from './credentials.ts';
 import { answerWord } from './four-letter-words.ts';
 import { clientText, noteText } from './note-text.ts';
 import { PeerStreams } from './peer-streams.ts';
-import { nextRun, noteRun } from './run-number.ts';
 import type { ServerView } from './server-view.ts';
-import { serviceSettings } from './settings-file.ts';
 import { readSnapshot, sendSnapshot, writeSnapshot } from './snapshots.ts';
 import { StartWatch } from './start-watch.ts';
+
+/** The part of the file that the machine needs. */
+function serviceSettings(file: CoordinationFile): ServiceSettings {
+  const members = file.members.filter(({ leaves }) => leaves !== true);
+  const { membersVersion, limits, clients, peerPort, superDigest, saslUsers, readOnly } = file;
+  const { requestBytes, memoryBytes, connectionTimeoutMs } = limits;
+  const lines = members.map(({ number, hosts, votes }) => {
+    const [host = ''] = hosts;
+    const shown = host.includes(':') ? `[${host}]` : host;
+    const role = votes ? 'participant' : 'observer';
+    return `server.${number}=${shown}:${peerPort}:${peerPort}:${role};${shown}:${clients.port}`;
+  });
+  return {
+    members: members.map(({ node, votes }) => ({ node, votes })),
+    membersVersion,
+    tree: {
+      nodesMax: Math.floor(memoryBytes / nodeBytes),
+      bytesMax: memoryBytes,
+      nodeBytesMax: requestBytes,
+      members: byteStringOf(lines.join('\n')),
+    },
+    sessionsMax: limits.sessions,
+    sessionMinMs: limits.sessionMinMs,
+    sessionMaxMs: limits.sessionMaxMs,
+    connectionTimeoutMs,
+    superDigest,
+    saslUsers: saslUsers && new Map(Object.entries(saslUsers)),
+    readOnly,
+  };
+}
+
+/** What a tree node takes in memory beside its data. */
+const nodeBytes = 400;
+
+/**
+ * The number of this start, greater than that of all earlier ones: the tree takes each batch of one run once. The wall clock
+ * gives a number where the directory was emptied, and the file where the clock was set back.
+ */
+function nextRun(dataDirectory: string): number {
+  const run = Math.max(lastRun(runPath(dataDirectory)) + 1, Date.now());
+  noteRun(dataDirectory, run);
+  return run;
+}
+
+/** The next start takes a greater number than this one. */
+export function noteRun(dataDirectory: string, run: number): void {
+  writeAtomically(runPath(dataDirectory), `${run}\n`, 0o600);
+}
+
+const runPath = (dataDirectory: string): string => join(dataDirectory, 'run');
+
+function lastRun(path: string): number {
+  try {
+    return Number.parseInt(readFileSync(path, 'utf8'), 10) || 0;
+  } catch {
+    return 0; // The first start.
+  }
+}
 
 /** EX_IOERR: systemd starts it again. */
 const EXIT_IO = 74;

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { unreachable } from '../../../base/assert.ts';
 import { gateNumber } from '../../../model/gate-number.ts';
 import { type InstanceId, instanceId, type NodeId, type ResourceId } from '../../../model/ids.ts';
+import { counted } from '../../../model/reason-text.ts';
 import type { Cell, Gate } from '../../../runtime/gate/gate.ts';
 import { signalProcess } from '../../../runtime/gate/proc.ts';
 import { journal } from '../../../runtime/journal.ts';
@@ -23,9 +24,34 @@ import {
 } from '../model.ts';
 import { OutputStore } from './output-store.ts';
 import { PartMemory } from './part-memory.ts';
-import { endOf } from './run-end.ts';
 import { forgetRuns, partLimits, RunFiles } from './run-files.ts';
 import { taskProcess } from './task-process.ts';
+
+const REASON_MAX = 200;
+
+/** How a run has ended. `cause`: why it was ended from outside. `killed`: processes that its command has left running. */
+function endOf(
+  exitCode: number | undefined,
+  cause: TaskRunEnd['outcome'] | undefined,
+  output: string,
+  durationMs: number,
+  killed: number,
+): TaskRunEnd {
+  const last = output.trimEnd().split('\n').at(-1) ?? '';
+  const line = last.replace(/\p{C}/gu, ' ').trim().slice(0, REASON_MAX);
+  if (cause !== undefined) {
+    const words = cause === 'timed-out' ? 'it took longer than its timeout' : 'it was ended';
+    return { outcome: cause, reason: line === '' ? words : `${words}: ${line}`, durationMs };
+  }
+  if (exitCode === undefined) {
+    return { outcome: 'interrupted', reason: 'its processes were killed', durationMs };
+  }
+  const outcome = exitCode === 0 ? 'done' : 'failed';
+  const said = exitCode === 0 || line !== '' ? line : `exit code ${exitCode}`;
+  const left = `${counted(killed, 'background process was', 'background processes were')} killed`;
+  const reason = killed === 0 ? said : said === '' ? left : `${left}; ${said}`;
+  return { outcome, exitCode, reason, durationMs };
+}
 
 export interface TaskRunnerOptions {
   /** A cluster that replaces another one without a reboot begins its numbers of runs again. */

@@ -12,7 +12,6 @@ import type { Catalog } from '../../model/catalog.ts';
 import type { Registration } from '../../model/registration.ts';
 import { type AgentLink, mayPass } from '../agent/agent-link.ts';
 import type { CatalogCopy } from '../agent/catalog-copy.ts';
-import { BoundedWork } from './bounded-work.ts';
 import { probe } from './probe.ts';
 import { checkKey, type OwnCheck, ownChecks } from './registrations.ts';
 
@@ -190,4 +189,26 @@ export class OwnServices {
     );
     return mayProbe(address, own, this.#options.copy.catalog?.nodes ?? []);
   };
+}
+
+/** Lets a number of pieces of work run at the same time; the others wait for their turn. */
+class BoundedWork {
+  readonly #waiting: (() => void)[] = [];
+  #free: number;
+
+  constructor(count: number) {
+    this.#free = count;
+  }
+
+  async run<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#free > 0) this.#free -= 1;
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    try {
+      return await work();
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#free += 1;
+      else next();
+    }
+  }
 }

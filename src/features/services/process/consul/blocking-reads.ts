@@ -1,9 +1,8 @@
-import type { CatalogCopy } from '../agent/catalog-copy.ts';
+import { type CatalogCopy, namesTopic, nodesTopic } from '../agent/catalog-copy.ts';
 import type { HttpAnswer, HttpCall } from '../http/call.ts';
 import { Refusal } from '../http/refusal.ts';
 import { waitedHeader } from '../http/waiting-room.ts';
 import { parseGoDuration } from './go-duration.ts';
-import { watchedIndex } from './watched-index.ts';
 
 interface Waiting {
   readonly after: number;
@@ -148,5 +147,26 @@ function waitOf(query: URLSearchParams): { after: number; waitMs: number } | und
     return after === 0 ? undefined : { after, waitMs: waitIn(query) };
   } catch {
     return undefined;
+  }
+}
+
+/** The index of the answer to a path, which grows when that answer changes; undefined: clients cannot wait for it. */
+function watchedIndex(copy: CatalogCopy, path: string): (() => number) | undefined {
+  if (path === '/v1/catalog/services') return () => copy.indexOfTopic(namesTopic);
+  if (path === '/v1/catalog/nodes') return () => copy.indexOfTopic(nodesTopic);
+  const [, kind, name = ''] = /^\/v1\/((?:catalog|health)\/[a-z-]+)\/(.+)$/s.exec(path) ?? [];
+  switch (kind) {
+    case 'catalog/service':
+    case 'health/service':
+    case 'health/checks':
+      return () => copy.indexOf(name);
+    case 'catalog/node':
+    case 'catalog/node-services':
+    case 'health/node':
+      return () => copy.indexOfTopic(`node:${name}`);
+    case 'health/state':
+      return () => copy.index;
+    default:
+      return undefined;
   }
 }

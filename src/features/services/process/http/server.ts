@@ -13,10 +13,58 @@ import type { RareJournal } from '../../../../runtime/service/rare-journal.ts';
 import type { TokenRole } from '../../model/discovery.ts';
 import { isPythonClient, roleByToken, roleOf } from './access.ts';
 import type { HttpAnswer, HttpCall, HttpPart } from './call.ts';
-import { ClientLoad, httpPlaces } from './client-load.ts';
-import { BODY_MAX_BYTES, readBody } from './read-body.ts';
 import { Turns } from './turns.ts';
 import { type BeginWait, WaitingRoom } from './waiting-room.ts';
+
+const BODY_MAX_BYTES: number = 1 << 20;
+/** A larger body is not even read. */
+const READ_MAX_BYTES = 1 << 24;
+
+/**
+ * Reads the body of a request within the memory budget of its client. `take` gets the body, or its size if that is above the
+ * limit. A body that is not needed is read and dropped.
+ */
+function readBody(
+  request: IncomingMessage,
+  guest: Guest,
+  isNeeded: boolean,
+  take: (body: Buffer | number) => void,
+): void {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  request.on('data', (chunk: Buffer) => {
+    size += chunk.length;
+    // Clients read the answer only after they have sent everything.
+    if (size > READ_MAX_BYTES) request.destroy();
+    if (size > BODY_MAX_BYTES) return;
+    if (isNeeded) chunks.push(chunk);
+    // What is dropped counts too: it takes memory until the next garbage collection.
+    guest.hold(WAITING_BYTES + size);
+  });
+  request.on('end', () => take(size > BODY_MAX_BYTES ? size : Buffer.concat(chunks.splice(0))));
+}
+
+/** Connections, and as many requests that wait for their answer, such as blocking queries. */
+const httpPlaces: Places = { all: 20_000, address: 1000 };
+
+/** Counts the requests of each client that wait for their answer. One connection can carry many of them. */
+class ClientLoad {
+  readonly #counts = new Map<string, number>();
+
+  /** False if the limit is reached; otherwise one more is open until `leave`. */
+  enter(client: string, limit: number): boolean {
+    const count = this.#counts.get(client) ?? 0;
+    if (count >= limit) return false;
+    this.#counts.set(client, count + 1);
+    return true;
+  }
+
+  leave(client: string): void {
+    const count = (this.#counts.get(client) ?? 1) - 1;
+    if (count <= 0) this.#counts.delete(client);
+    else this.#counts.set(client, count);
+  }
+}
 
 export interface DiscoveryHttpOptions {
   readonly parts: readonly HttpPart[];
