@@ -23,7 +23,7 @@ const results: string = join(root, '.cache/test');
  */
 const simulations = [
   { name: 'simulator', flags: ['--seeds=60'] },
-  { name: 'simulated nights', flags: ['--seed=11', '--seeds=19', '--profile=night'] },
+  { name: 'simulated nights', flags: ['--seed=10', '--seeds=19', '--profile=night'] },
 ];
 /** Files of tests on hosts that run side by side; one of them uses about one processor. */
 const filesAtOnce = 2;

@@ -53,6 +53,7 @@ export function happeningText(what: Happening): string {
       return `${what.node} is lost: its heartbeats do not reach a majority of the voters${silenceText(what.silentMs)}`;
     case 'contact-lost':
     case 'lease-ended':
+    case 'resumed':
     case 'alone-begun':
     case 'alone-ended':
     case 'alone-started':
@@ -169,6 +170,8 @@ function localText(what: LocalHappening): string {
       const demotes = what.demoted.length === 0 ? [] : [`demotes ${listText(what.demoted)}`];
       return `${node} has lost its lease${cause}: it ${[...stops, ...demotes].join(' and ')}`;
     }
+    case 'resumed':
+      return `${what.instance} is ${what.action === 'start' ? 'started' : 'promoted'} on ${node}, which had lost its lease ${spanText(what.downMs)} before`;
     case 'alone-begun':
       return `${node} ${what.hasBooted ? 'starts' : 'continues'} without ${what.peer}, with the resources that may overlap`;
     case 'alone-ended':

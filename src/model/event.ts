@@ -45,6 +45,14 @@ export type LocalHappening = { readonly node: NodeId } & (
       /** The agent did not work at that moment: the heart acted alone. */
       readonly withoutAgent?: true;
     }
+  /** An order from before the end of the lease is carried out. The log may have the result of an earlier run instead. */
+  | {
+      readonly kind: 'resumed';
+      readonly instance: InstanceId;
+      readonly action: 'start' | 'promote';
+      /** The lease ended this long before the event, in ms. */
+      readonly downMs: number;
+    }
   /** Of two nodes, the one without a vote runs what may overlap. `hasBooted`: it was no member. */
   | { readonly kind: 'alone-begun'; readonly peer: NodeId; readonly hasBooted: boolean }
   | { readonly kind: 'alone-ended'; readonly stopped: readonly InstanceId[] }

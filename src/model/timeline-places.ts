@@ -57,6 +57,15 @@ export class Places {
     this.#promoted.get(primitiveOf(place.instance))?.end(keyOf(place), end);
   }
 
+  interrupt(place: Place, end: End, untilMs: number): void {
+    this.instances.get(place.instance)?.interrupt(keyOf(place), end, untilMs);
+    this.#anyCopy.get(primitiveOf(place.instance))?.interrupt(keyOf(place), end, untilMs);
+  }
+
+  interruptPromotion(place: Place, end: End, untilMs: number): void {
+    this.#promoted.get(primitiveOf(place.instance))?.interrupt(keyOf(place), end, untilMs);
+  }
+
   end(place: Place, end: End): void {
     const key = keyOf(place);
     this.#running.delete(key);

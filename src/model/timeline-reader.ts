@@ -169,6 +169,8 @@ export class TimelineReader {
         return this.#ordered(what, atMs);
       case 'done':
         return this.#done(what, atMs);
+      case 'resumed':
+        return this.#resumed(what, atMs);
       case 'alone-started':
         return this.#begin({ ...what, isAlone: true }, atMs, what.reason);
       case 'alone-stopped':
@@ -211,6 +213,12 @@ export class TimelineReader {
       this.#begin({ instance, node, isAlone: false }, atMs, reason);
     }
     if (outcome === 'promoted') this.places.promote(what, atMs);
+  }
+
+  #resumed(what: Of<'resumed'>, atMs: number): void {
+    const end = { fromMs: atMs - what.downMs, why: `${what.node} has lost its lease` };
+    if (what.action === 'start') this.places.interrupt(what, end, atMs);
+    else this.places.interruptPromotion(what, end, atMs);
   }
 
   #failed(what: Of<'failed' | 'alone-failed'>, atMs: number): void {

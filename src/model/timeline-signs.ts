@@ -12,6 +12,7 @@ const ownKinds: readonly Happening['kind'][] = [
   'mended',
   'degraded',
   'fitness',
+  'resumed',
   'alone-started',
   'alone-stopped',
   'alone-failed',

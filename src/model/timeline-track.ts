@@ -54,6 +54,14 @@ export class Track {
     this.#turn(this.#places.size === 0 ? away : { fromMs: end.fromMs, why: end.why });
   }
 
+  /** Adds a gap that is over, unless the present stretch began after its beginning: then the gap is known. */
+  interrupt(place: string, end: End, untilMs: number): void {
+    const node = this.#places.get(place);
+    if (node === undefined || (this.#stretches.at(-1)?.fromMs ?? 0) > end.fromMs) return;
+    this.end(place, end);
+    this.begin(place, node, { fromMs: untilMs, why: undefined });
+  }
+
   #turn(change: End): void {
     const [node, ...also] = this.#places.values();
     const before = this.#stretches.pop();

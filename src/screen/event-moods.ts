@@ -10,6 +10,7 @@ export const eventMoods: Partial<Readonly<Record<Happening['kind'], Mood>>> = {
   failed: 'bad',
   'alone-failed': 'bad',
   'alone-started': 'good',
+  resumed: 'good',
   refused: 'warn',
   'node-joined': 'good',
   done: 'good',

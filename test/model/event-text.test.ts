@@ -36,6 +36,10 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
     { kind: 'alone-started', ...local, instance: web, reason: undefined },
     'web is started on alpha (without a quorum)',
   ],
+  resumed: [
+    { kind: 'resumed', ...local, instance: web, action: 'start', downMs: 23_000 },
+    'web is started on alpha, which had lost its lease 23 s before',
+  ],
   'alone-stopped': [
     { kind: 'alone-stopped', ...local, instance: web },
     'stop web on alpha (without a quorum)',

@@ -50,6 +50,27 @@ describe('a timeline', () => {
     ]);
 
   test.each([
+    ['start', 'started'],
+    ['promote', 'promoted'],
+  ] as const)(
+    'a repeated %s is an outage only if the log has the first result',
+    (action, outcome) => {
+      const resumed = {
+        kind: 'resumed',
+        node: alpha,
+        instance: web,
+        action,
+        downMs: 900,
+        report: 1,
+      } as const;
+      const first = events([20, done(action, outcome)], [1000, resumed]);
+      expect(away(first)).toEqual([[100, 1000, undefined]]);
+      const second = events([999, done(action, outcome)], [1000, resumed]);
+      expect(away(second)).toEqual([]);
+    },
+  );
+
+  test.each([
     [900, [600, 2000, undefined]],
     ['unknown', [20, 2000, true]],
   ] as const)(

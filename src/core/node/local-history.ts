@@ -2,7 +2,8 @@ import type { ApiResponse } from '../../api/requests.ts';
 import { earliest, type Instant, msBetween } from '../../base/instant.ts';
 import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
 import { type ClusterEvent, type LocalHappening, UNREPORTED } from '../../model/event.ts';
-import { isExclusive, type NodeId } from '../../model/ids.ts';
+import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
+import type { ExecutorEffect } from '../executor/executor-io.ts';
 import type { HeartToAgent, ShutGate } from '../membership/heart-protocol.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { hasReport } from '../store/event-log.ts';
@@ -12,6 +13,7 @@ import type { HeardPeers } from './heard-peers.ts';
 import type { NodeStart } from './node-io.ts';
 import type { NodePart } from './node-part.ts';
 import type { PendingProposals } from './pending-proposals.ts';
+import { UnloggedRuns } from './unlogged-runs.ts';
 import { UnreportedEvents } from './unreported-events.ts';
 import { isWitness } from './witness-role.ts';
 
@@ -21,6 +23,7 @@ const WRITE_AFTER_MS = 1000;
 const PROPOSE_AFTER_MS = 1000;
 const PROPOSAL = 'local events';
 
+type Failure = ExecutorEffect & { readonly kind: 'failure' };
 type EventsAnswer = Extract<ApiResponse, { readonly kind: 'events' }>;
 
 /**
@@ -35,6 +38,7 @@ export class LocalHistory implements NodePart {
   readonly #proposals: PendingProposals;
   readonly #heard: Pick<HeardPeers, 'lastHeard'>;
   readonly #isSharedWitness: boolean;
+  readonly #unlogged = new UnloggedRuns();
   #hasLease = false;
   /** The lease of a member has ended, and none has begun since. */
   #isCutOff = false;
@@ -74,6 +78,7 @@ export class LocalHistory implements NodePart {
     if (message.kind === 'hello') {
       this.#hasLease = message.leaseUntil !== undefined;
       this.#isCutOff = !this.#hasLease && message.incarnation !== 0;
+      this.#unlogged.heartHello(context);
       if (message.shut !== undefined) this.#missedShut(message.shut, context);
     } else if (message.kind === 'lease') {
       this.#hasLease = message.standing;
@@ -85,6 +90,21 @@ export class LocalHistory implements NodePart {
       // Also of an incarnation that this node has just given up, because it is being fenced.
       this.#shut({ incarnation: message.incarnation, at: context.now }, context);
     }
+  }
+
+  /** This node has carried out an order. */
+  carriedOut(
+    { order, result }: ExecutorEffect & { readonly kind: 'answer' },
+    context: NodeContext,
+  ): void {
+    const what = this.#unlogged.carriedOut(order, result, context);
+    if (what !== undefined) this.add(what, context);
+  }
+
+  /** A failure that is found after the end of a lease counts from then, if no event says that the instance ended there. */
+  dated(failure: Failure, context: NodeContext): Failure {
+    const workedAt = this.#unlogged.endOf(failure.instance, context);
+    return workedAt === undefined ? failure : { ...failure, workedAt };
   }
 
   viewChanged(context: NodeContext): void {
@@ -159,17 +179,16 @@ export class LocalHistory implements NodePart {
     const isKnown = this.#events.all.some(
       ({ what, at }) => what.kind === 'lease-ended' && msBetween(shut.at, at) > -WRITE_AFTER_MS,
     );
-    if (!isKnown) this.#shut(shut, context, true);
+    if (isKnown) this.#unlogged.shut(shut, inGate(context), context);
+    else this.#shut(shut, context, true);
   }
 
   #shut({ incarnation, at }: ShutGate, context: NodeContext, withoutAgent = false): void {
     const { state, self: node } = context;
     if (state.member(node)?.incarnation !== incarnation) return;
-    const bound = state.facts().instances.filter(({ instance, role, failed, ...status }) => {
-      const isRunning = status.node === node && role !== 'stopped' && failed === undefined;
-      return isRunning && (isExclusive(instance) || role === 'promoted');
-    });
-    const ended = bound.flatMap(({ instance }) => {
+    const bound = inGate(context);
+    this.#unlogged.shut({ incarnation, at }, bound, context);
+    const ended = bound.flatMap((instance) => {
       const work = workOf(state, instance, node);
       return work === undefined || work.isKept ? [] : [{ instance, isDemoted: work.isOnlyDemoted }];
     });
@@ -194,4 +213,12 @@ export class LocalHistory implements NodePart {
     const command = { kind: 'local-events', reports, atMs } as const;
     this.#proposals.add(PROPOSAL, command, (known) => isIn(known, first.report), now);
   }
+}
+
+/** The instances that run inside the gate of this node, as far as the applied log knows. */
+function inGate({ state, self }: NodeContext): readonly InstanceId[] {
+  return state.facts().instances.flatMap(({ instance, node, role, failed }) => {
+    const isRunning = node === self && role !== 'stopped' && failed === undefined;
+    return isRunning && (isExclusive(instance) || role === 'promoted') ? [instance] : [];
+  });
 }

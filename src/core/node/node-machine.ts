@@ -148,6 +148,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     });
     this.#work = new OwnWork(
       ...[start, this.#membership, this.#heartLink, this.#gates, this.#reports, this.#interim],
+      this.#history,
     );
     const around: PartAround = {
       proposals: this.#proposals,

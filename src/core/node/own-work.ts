@@ -8,6 +8,7 @@ import { dutiesOf } from './duties.ts';
 import type { GateWatch } from './gate-watch.ts';
 import type { HeartLink } from './heart-link.ts';
 import type { InterimWork } from './interim-work.ts';
+import type { LocalHistory } from './local-history.ts';
 import type { NodeStart } from './node-io.ts';
 import type { NodePart } from './node-part.ts';
 import type { OwnMembership } from './own-membership.ts';
@@ -22,6 +23,7 @@ export class OwnWork implements NodePart {
   readonly #gates: GateWatch;
   readonly #reports: Reports;
   readonly #interim: InterimWork;
+  readonly #history: Pick<LocalHistory, 'carriedOut' | 'dated'>;
   /** The inputs from which the executor's present duties were computed. */
   #reportedFrom: readonly unknown[] = [];
 
@@ -32,6 +34,7 @@ export class OwnWork implements NodePart {
     gates: GateWatch,
     reports: Reports,
     interim: InterimWork,
+    history: Pick<LocalHistory, 'carriedOut' | 'dated'>,
   ) {
     this.#executor = new Executor(firstOperation);
     this.#processors = processors;
@@ -40,6 +43,7 @@ export class OwnWork implements NodePart {
     this.#gates = gates;
     this.#reports = reports;
     this.#interim = interim;
+    this.#history = history;
   }
 
   assertInvariants(): void {
@@ -100,6 +104,7 @@ export class OwnWork implements NodePart {
       case 'watch':
         return context.emit(effect);
       case 'answer':
+        this.#history.carriedOut(effect, context);
         return this.#reports.answer(
           effect,
           context,
@@ -115,7 +120,11 @@ export class OwnWork implements NodePart {
       case 'found':
         return this.#reports.found(effect.instance, this.#membership.incarnation, context);
       case 'failure':
-        return this.#reports.failure(effect, this.#membership.incarnation, context);
+        return this.#reports.failure(
+          this.#history.dated(effect, context),
+          this.#membership.incarnation,
+          context,
+        );
       default:
         return unreachable(effect);
     }

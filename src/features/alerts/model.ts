@@ -95,6 +95,7 @@ export function alertKindOf(what: Happening): AlertKind | undefined {
       return what.action === 'probe' ? undefined : 'resource';
     case 'failed':
     case 'alone-started':
+    case 'resumed':
     case 'alone-failed':
     case 'forced':
     case 'degraded':

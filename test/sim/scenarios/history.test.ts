@@ -179,6 +179,43 @@ describe('the history of three nodes', () => {
     }
   });
 
+  it.each([
+    ['during', 100],
+    ['during', 5000],
+    ['after', 100],
+  ])('has the outage of a cut %s a start, if the agent restarts %i ms later', (when, ms) => {
+    const night = new Night({ nodes: 3 });
+    const { cluster } = night;
+    const owner = cluster.leader();
+    night.moveTo(owner);
+    cluster.simulation.world.kill(owner.index, instanceId('db'), true);
+    const isOrdered = (): boolean =>
+      cluster.status(owner.index)?.facts.orders.some(({ action }) => action === 'start') === true;
+    if (when === 'during') expect(cluster.simulation.waitFor(5000, isOrdered, 1)).toBe(true);
+    else cluster.untilActive(['db'], 5000);
+    // Of the two nodes that meet again, the owner has the longer log.
+    const absent = cluster.otherThan(owner);
+    const heal = cluster.faults.partition([owner.index]);
+    absent.powerOff();
+    cluster.untilActive(['db'], 200);
+    cluster.run(ms);
+    owner.killAgent();
+    cluster.run(20_000);
+    heal();
+    cluster.untilActive(['db'], 10_000);
+    absent.powerOn();
+    night.untilMorning();
+    const seenMs = night.client.gapsMs(['db']).at(-1) ?? 0;
+    expect(seenMs).toBeGreaterThan(15_000);
+    for (const host of cluster.simulation.hosts) {
+      const shown = downtimesOf(night.answer(host).events, (id) => id === 'db');
+      const { fromMs = 0, untilMs = Number.NaN } = shown.at(-1) ?? {};
+      expect(shown).toHaveLength(2);
+      expect(untilMs - fromMs - seenMs).toBeGreaterThan(-TOLERANCE_MS);
+      expect(untilMs - fromMs - seenMs).toBeLessThan(SELF_STOP_MS);
+    }
+  });
+
   it('takes nothing for down because a node that was cut off did not hear its node', () => {
     const night = new Night({ nodes: 3 });
     const { cluster } = night;

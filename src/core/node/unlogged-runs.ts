@@ -1,0 +1,67 @@
+import { type Instant, msBetween } from '../../base/instant.ts';
+import { beyondLease } from '../../model/beyond-lease.ts';
+import type { LocalHappening } from '../../model/event.ts';
+import { type InstanceId, isExclusive } from '../../model/ids.ts';
+import type { OperationResult } from '../../model/operation.ts';
+import type { Order } from '../../model/status.ts';
+import type { ShutGate } from '../membership/heart-protocol.ts';
+import type { NodeContext } from './context.ts';
+import { workOf } from './duties.ts';
+
+/**
+ * Starts and promotions that the end of a lease undoes before the applied log shows them, so that `lease-ended` does not name
+ * them. Their results may be committed later. Then either the order is repeated, or the instance is found to have failed.
+ */
+export class UnloggedRuns {
+  /** The orders that an earlier agent may have carried out, by id: when the gate was first shut while they were open. */
+  readonly #inherited = new Map<number, Instant | undefined>();
+  /** The last shutting of the gate, and the instances whose history is complete since. */
+  #last: (ShutGate & { readonly known: Set<InstanceId> }) | undefined;
+
+  heartHello({ state, self }: NodeContext): void {
+    for (const { id, node, answer } of state.orders()) {
+      if (node === self && answer === undefined) this.#inherited.set(id, this.#inherited.get(id));
+    }
+  }
+
+  /** `named`: the instances that the applied log shows as running in the gate. */
+  shut(gate: ShutGate, named: readonly InstanceId[], { state }: NodeContext): void {
+    this.#last = { ...gate, known: new Set(named) };
+    for (const [id, shutAt] of this.#inherited) {
+      const isOpen = state.order(id)?.incarnation === gate.incarnation;
+      if (isOpen) this.#inherited.set(id, shutAt ?? gate.at);
+    }
+  }
+
+  /** Returns an event if this may be the second run of the order, whose result the log ignores. */
+  carriedOut(
+    { id, instance, node, action }: Order,
+    { status, exitCode, durationMs }: OperationResult,
+    context: NodeContext,
+  ): LocalHappening | undefined {
+    const shutAt = this.#inherited.get(id);
+    this.#inherited.delete(id);
+    if (status !== 'done' || exitCode !== 0) return undefined;
+    // An operation that began before the gate was shut may still succeed, although nothing remains of it.
+    const isAfter = (at: Instant): boolean => msBetween(at, context.now) >= durationMs;
+    if (this.#last !== undefined && isAfter(this.#last.at)) this.#last.known.add(instance);
+    if (shutAt === undefined || (action !== 'start' && action !== 'promote')) return undefined;
+    if (!needsLease(instance, action === 'promote', context)) return undefined;
+    const downMs = Math.round(msBetween(shutAt, context.now));
+    return isAfter(shutAt) ? { kind: 'resumed', node, instance, action, downMs } : undefined;
+  }
+
+  /** When the heart has ended an instance that is found to have failed; undefined: it has not, or the history has that. */
+  endOf(instance: InstanceId, context: NodeContext): Instant | undefined {
+    const { state, self, incarnation } = context;
+    if (this.#last?.incarnation !== incarnation || this.#last.known.has(instance)) return undefined;
+    const isPromoted = state.instance(instance, self)?.role === 'promoted';
+    return needsLease(instance, isPromoted, context) ? this.#last.at : undefined;
+  }
+}
+
+function needsLease(instance: InstanceId, isPromoted: boolean, context: NodeContext): boolean {
+  const work = workOf(context.state, instance, context.self);
+  if (work === undefined || work.isKept || beyondLease(work.primitive) !== undefined) return false;
+  return isPromoted || isExclusive(instance);
+}
