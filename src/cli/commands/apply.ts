@@ -71,7 +71,7 @@ export default class Apply extends ChangeCommand {
     }),
   };
   static override flags: FlagInput<ApplyFlags> = {
-    file: string({ char: 'f', description: 'the same as FILE' }),
+    file: string({ char: 'f', description: 'configuration file; - for standard input' }),
     index: integer({
       description: 'only if the configuration is still this revision, as shown by --dry-run',
       min: 1,
