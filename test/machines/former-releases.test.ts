@@ -9,6 +9,7 @@ import {
   config,
   floatingIp,
   holdfast,
+  install,
   MachineCluster,
   TestPackages,
   until,
@@ -123,4 +124,40 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
         await until('the farm answers again', () => farmAnswers(old));
     },
   );
+});
+
+test('a pair with a shared witness of the last release is upgraded, and still fails over', async () => {
+  const deb = await packages.former(formerReleases().at(-1));
+  const text = `${config}nodes: { gamma: { role: witness } }\n`;
+  const old = await MachineCluster.up('test-former', deb, {}, text, 'gamma');
+  cluster = old;
+  const [host, , witness] = old.lab.hosts as [Host, Host, Host];
+  const ran = await services(old);
+  const file = `/srv/${basename(current)}`;
+  await host.copyIn(current, file);
+  const { report } = await old.observed(async () => {
+    await holdfast(host, 'cluster', 'upgrade', '--package', file, '--yes', '--keep-level');
+    await old.settled();
+    await install(witness, current);
+    const finish = ['holdfast', 'cluster', 'upgrade', '--finish'];
+    await until('the level is raised', async () => (await host.exec(finish)).exitCode === 0);
+    await old.settled();
+  });
+  expect(report.failures).toEqual({});
+  expect(await services(old)).toEqual(ran);
+  expect((await statusOf(host)).facts.level).toBe(FEATURE_LEVEL);
+
+  await holdfast(
+    host,
+    'resource',
+    'create',
+    'late',
+    'process',
+    'command=/bin/sleep 98765',
+    '--wait',
+  );
+  const search = await witness.exec(['grep', '-Rqs', 'sleep 98765', '/var/lib/holdfast-witness/']);
+  expect(search.exitCode).toBe(1);
+  const active = await old.activeHost();
+  await old.observed(() => active.powerOff(), { notFrom: active.name });
 });

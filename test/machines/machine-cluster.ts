@@ -107,18 +107,20 @@ export class MachineCluster {
     this.lab = lab;
   }
 
+  /** `witness`: the name of a host that runs a shared witness in place of a node. */
   static async up(
     name: string,
     deb: string,
     system: Pick<LabOptions, 'release' | 'network' | 'packages' | 'hosts'> = {},
     text: string = config,
+    witness?: string,
   ): Promise<MachineCluster> {
     const options = { name, hosts: 3, machines: true, owned: true, say: console.log };
     const lab = await Lab.up({ ...options, ...system });
     try {
       const cluster = new MachineCluster(lab);
       await Promise.all(lab.hosts.map((host) => prepare(host, deb)));
-      await cluster.#join(text);
+      await cluster.#join(text, witness);
       return cluster;
     } catch (error) {
       await lab.down();
@@ -130,7 +132,7 @@ export class MachineCluster {
     await this.lab.down();
   }
 
-  async #join(text: string): Promise<void> {
+  async #join(text: string, witness: string | undefined): Promise<void> {
     const [first, ...others] = this.lab.hosts;
     if (first === undefined) throw new Error('no host');
     await holdfast(first, 'cluster', 'init', 'machines', ...linkFlags(first));
@@ -138,8 +140,14 @@ export class MachineCluster {
     for (const host of others) {
       const token = (await holdfast(first, 'cluster', 'token', '--json')).trim();
       const { token: words } = JSON.parse(token) as { readonly token: string };
-      await holdfast(host, 'cluster', 'join', words, ...linkFlags(host));
-      await host.execOrThrow(['systemctl', 'start', 'holdfast']);
+      if (host.name === witness) {
+        await host.execOrThrow(['systemctl', 'enable', '--now', 'holdfast-witness']);
+        await until('it answers', async () => (await holdfast(host, 'witness', 'list')) !== '');
+        await holdfast(host, 'witness', 'join', words, '--node', witness, ...linkFlags(host));
+      } else {
+        await holdfast(host, 'cluster', 'join', words, ...linkFlags(host));
+        await host.execOrThrow(['systemctl', 'start', 'holdfast']);
+      }
     }
     await first.writeFile('/srv/cluster.yaml', text);
     await holdfast(first, 'apply', '-f', '/srv/cluster.yaml', '--wait');
