@@ -56,7 +56,7 @@ describe('a load balancer farm', { timeout: 180_000 }, () => {
     await expect.poll(backEnds).toContain('gamma:9001');
     await farm(alpha, 'drain', 'shop', added);
     await expect.poll(backEnds).not.toContain('gamma:9001');
-    expect(await farm(alpha, 'status', 'shop')).toContain('drained');
+    await expect.poll(() => farm(alpha, 'status', 'shop')).toContain('drained');
     await farm(alpha, 'drain', 'shop', added, '--undo');
     await expect.poll(backEnds).toContain('gamma:9001');
     await farm(alpha, 'remove', 'shop', added);
