@@ -12,8 +12,9 @@ export const VERSION = '0.2.1242';
  * follow the clock of the leader when that is set, and the state says what a node that is down may still run.
  * Level 11: the state knows shared witnesses, the settings that commands made, the servers of the coordination service and
  * what nodes did without a quorum; schedules are read as cron reads them; a cluster has at most 500 nodes.
+ * Level 12: see the formats in docs/operations.md, "Upgrade".
  */
-export const FEATURE_LEVEL = 11;
+export const FEATURE_LEVEL = 12;
 
 /** By this variable the heart reports its own feature level to its agent. */
 export const heartLevelVariable = 'HOLDFAST_HEART_LEVEL';

@@ -21,6 +21,7 @@ const releases: readonly string[] = [
   '6b90429f',
   '41ca2274',
   '0014426a',
+  'ea724139',
 ];
 
 /** What nodes run before an upgrade: the commits or tags in `HOLDFAST_UPGRADE_FROM`, with commas, or else all releases above. */
