@@ -12,6 +12,7 @@ import { saveCatalog, savedCatalog } from './agent/saved-catalog.ts';
 import { OwnServices } from './checks/own-services.ts';
 import { BlockingReads } from './consul/blocking-reads.ts';
 import { consulPart } from './consul/consul-part.ts';
+import { datacentersPart } from './consul/datacenters.ts';
 import { Registrar } from './consul/registrar.ts';
 import { Rows } from './consul/rows.ts';
 import { type DnsService, startDns } from './dns/dns-service.ts';
@@ -147,6 +148,7 @@ export class DiscoveryServer {
     });
     const page = pagePart(() => link.client(), copy);
     return [
+      datacentersPart(copy),
       consul,
       kvPart(this.#keys),
       prometheusPart(copy),

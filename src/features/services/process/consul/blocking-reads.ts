@@ -2,6 +2,7 @@ import { type CatalogCopy, namesTopic, nodesTopic } from '../agent/catalog-copy.
 import type { HttpAnswer, HttpCall } from '../http/call.ts';
 import { Refusal } from '../http/refusal.ts';
 import { waitedHeader } from '../http/waiting-room.ts';
+import { otherDatacenter } from './datacenters.ts';
 import { parseGoDuration } from './go-duration.ts';
 
 interface Waiting {
@@ -51,6 +52,7 @@ export class BlockingReads {
     if (wait === undefined || index === undefined || this.#copy.catalog === undefined) {
       return undefined;
     }
+    if (otherDatacenter(path, query, this.#copy) !== undefined) return undefined;
     const { after, waitMs } = wait;
     if (index() > after) return undefined;
     // Clients that began together do not come back together.
