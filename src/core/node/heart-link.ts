@@ -1,6 +1,7 @@
-import { canonicalJson } from '../../base/canonical-json.ts';
+import { Basis } from '../../base/basis.ts';
 import { addMs, type Instant } from '../../base/instant.ts';
 import { sortedTexts } from '../../base/order.ts';
+import { isSameData } from '../../base/same-data.ts';
 import { beyondLease } from '../../model/beyond-lease.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
@@ -23,7 +24,9 @@ type Here = Pick<NodeContext, 'state' | 'self'>;
 export class HeartLink implements NodePart {
   /** R8: the voter acks nothing before the log is applied up to here. */
   readonly #floor: number;
-  #sent = new Map<string, string>();
+  readonly #sent = new Map<string, unknown>();
+  readonly #peersBasis = new Basis();
+  #others: readonly HeartPeer[] = [];
   readonly #guards = new GuardPlan();
   #guardVersion = 0;
   #guarded = 0;
@@ -97,9 +100,12 @@ export class HeartLink implements NodePart {
 
   #reportConfigure(peers: readonly PeerAddress[], detectMaxMs: number, context: NodeContext): void {
     const options = context.state.config?.options ?? defaultOptions;
-    const others: readonly HeartPeer[] = peers
-      .filter((peer) => peer.node !== context.self)
-      .map(({ node, addresses }) => ({ node, addresses }));
+    if (this.#peersBasis.isNew(peers)) {
+      this.#others = peers
+        .filter((peer) => peer.node !== context.self)
+        .map(({ node, addresses }) => ({ node, addresses }));
+    }
+    const others = this.#others;
     const own = context.state.member(context.self);
     const timing: HeartTiming = {
       intervalMs: Math.round(options.detectMinMs / ROUNDS_PER_LEASE),
@@ -121,7 +127,7 @@ export class HeartLink implements NodePart {
   }
 
   #reportVoters(context: NodeContext): void {
-    const status = context.raft.status(context.now);
+    const status = context.raft.configurationStatus();
     if (status.configurationIndex > status.applied || status.configuration.voters.length === 0) {
       return;
     }
@@ -138,10 +144,10 @@ export class HeartLink implements NodePart {
   }
 
   #sayOnce(what: string, value: unknown, say: () => void): void {
-    const text = canonicalJson(value);
-    if (this.#sent.get(what) === text) return;
-    this.#sent.set(what, text);
-    say();
+    const isSame = isSameData(this.#sent.get(what), value);
+    // Large parts stay the same objects while they do not change, so the next comparison is quick.
+    this.#sent.set(what, value);
+    if (!isSame) say();
   }
 }
 

@@ -1,4 +1,5 @@
 import { unreachable } from '../../base/assert.ts';
+import { Basis } from '../../base/basis.ts';
 import { earliest, type Instant } from '../../base/instant.ts';
 import type { Command } from '../../model/command.ts';
 import { type ClusterConfig, defaultOptions } from '../../model/config.ts';
@@ -36,7 +37,8 @@ export class LossController implements NodePart {
   #leads = false;
   /** Commands that this leader has to append and could not append yet. */
   #deferred: Unstamped<Command>[] = [];
-  #reportedMembers = '';
+  readonly #membersBasis = new Basis();
+  readonly #lostBasis = new Basis();
   #reportedSelfStops = '';
   #policy: { readonly config: ClusterConfig | undefined; readonly byProofAlone: boolean } = {
     config: undefined,
@@ -197,18 +199,17 @@ export class LossController implements NodePart {
   }
 
   #reportMembers(context: NodeContext): void {
+    if (!this.#membersBasis.isNew(context.state.memberMarks.presences)) return;
     const members = context.state
       .members()
       .filter((member) => member.presence === 'joined')
       .map(({ node, incarnation }) => ({ node, incarnation }));
-    const text = members.map(({ node, incarnation }) => `${node} ${incarnation}`).join();
-    if (text === this.#reportedMembers) return;
-    this.#reportedMembers = text;
     this.#roundsStep({ kind: 'members', members }, context);
   }
 
   /** R7: S + m must pass after the applied entry, and a fencing must be proven if the policy requires it. */
   #reportLost(context: NodeContext): void {
+    if (!this.#lostBasis.isNew(context.state.memberMarks.presences, context.state.config)) return;
     const options = context.state.config?.options ?? defaultOptions;
     const lost = context.state.members().filter((member) => member.presence === 'lost');
     const named = lost.map(({ node, incarnation }) => `${node} ${incarnation}`);

@@ -22,6 +22,10 @@ export class MovedPeers {
     this.#moved = moved;
   }
 
+  get isEmpty(): boolean {
+    return this.#moved.length === 0;
+  }
+
   addressesOf(member: {
     readonly node: NodeId;
     readonly addresses: readonly MemberAddress[];

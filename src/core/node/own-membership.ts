@@ -1,4 +1,5 @@
 import { unreachable } from '../../base/assert.ts';
+import { Basis } from '../../base/basis.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { addMs, type Instant, msBetween } from '../../base/instant.ts';
 import { defaultOptions } from '../../model/config.ts';
@@ -48,6 +49,8 @@ export class OwnMembership {
   readonly #proposals: PendingProposals;
   readonly #watchdogMs: number | undefined;
   readonly #disk = new DiskReport();
+  readonly #factsBasis = new Basis();
+  #facts: readonly MemberFact[] = [];
   #phase: Phase = { kind: 'waiting-for-heart' };
   /** The node leaves or has left because the whole cluster is stopped. */
   #isHalting = false;
@@ -190,7 +193,9 @@ export class OwnMembership {
    * started after a reboot must not continue an incarnation that ended with the reboot (R12).
    */
   facts(context: NodeContext): readonly MemberFact[] {
-    return context.state
+    const { presences } = context.state.memberMarks;
+    if (!this.#factsBasis.isNew(presences, this.incarnation)) return this.#facts;
+    this.#facts = context.state
       .members()
       .filter((member) => member.incarnation > 0)
       .filter((member) => member.node !== context.self || this.#isOurs(member))
@@ -199,6 +204,7 @@ export class OwnMembership {
         incarnation: member.incarnation,
         lost: member.presence !== 'joined',
       }));
+    return this.#facts;
   }
 
   #isOurs(member: MemberStatus): boolean {

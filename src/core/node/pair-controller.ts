@@ -284,13 +284,13 @@ function factsOf(context: NodeContext): PairFacts {
   const { voters, learners } = configuration;
   const isPair = voters.length === 2 && voters.includes(self) && learners.length === 0;
   const peer = isPair ? voters.find((voter) => voter !== self) : undefined;
-  const nodes = state.members().map(({ node }) => node);
+  const nodes = (): readonly NodeId[] => state.members().map(({ node }) => node);
   const { config } = state;
   return {
     peer,
     configuration: configurationIndex,
     isCommitted: configurationIndex <= commit,
-    isWanted: config?.options.twoNode === true && twoNodeLack(config, nodes) === undefined,
+    isWanted: config?.options.twoNode === true && twoNodeLack(config, nodes()) === undefined,
     isHeard: peer !== undefined && isHeard(context, peer),
     isClaiming: raft.isClaiming,
   };

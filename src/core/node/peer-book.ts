@@ -1,4 +1,5 @@
-import { canonicalJson } from '../../base/canonical-json.ts';
+import { Basis } from '../../base/basis.ts';
+import { isSameData } from '../../base/same-data.ts';
 import type { MemberAddress } from '../../model/status.ts';
 import type { NodeContext } from './context.ts';
 import { MovedPeers } from './moved-peers.ts';
@@ -14,7 +15,10 @@ export class PeerBook {
   readonly #start: Known;
   readonly #moved: MovedPeers;
   #peers: readonly PeerAddress[] = [];
-  #reported = '';
+  #reported: unknown;
+  readonly #basis = new Basis();
+  readonly #sharedBasis = new Basis();
+  #shared: readonly PeerAddress[] = [];
 
   constructor(start: Known) {
     const { seeds, secrets } = start;
@@ -26,6 +30,10 @@ export class PeerBook {
   advance(isAdmitted: boolean, context: NodeContext): void {
     const { state } = context;
     const isKnown = state.index > 0 && isAdmitted;
+    const { addresses, presences } = state.memberMarks;
+    // An address that an operator has set counts until its node has joined again.
+    const moves = this.#moved.isEmpty ? undefined : presences;
+    if (!this.#basis.isNew(isKnown, addresses, moves, state.secrets, state.level)) return;
     const known = isKnown ? state.members() : this.#start.seeds;
     const shared = isKnown ? state.secrets : this.#start.secrets;
     const secrets = state.level >= PAIR_KEYS_LEVEL ? { datagramKeys: [] } : shared;
@@ -36,19 +44,20 @@ export class PeerBook {
       fingerprint: member.fingerprint,
       ...(member.isSharedWitness === true ? { isSharedWitness: true as const } : {}),
     }));
-    const text = canonicalJson([peers, secrets]);
-    if (text === this.#reported) return;
-    this.#reported = text;
+    if (isSameData([peers, secrets], this.#reported)) return;
+    this.#reported = [peers, secrets];
     this.#peers = peers;
     context.emit({ kind: 'peers', peers, secrets });
   }
 
   /** A path that only one of two nodes has does not connect them: no node waits for it, or reports it as missing. */
   sharedPaths(ownAddresses: readonly MemberAddress[]): readonly PeerAddress[] {
+    if (!this.#sharedBasis.isNew(this.#peers, ownAddresses)) return this.#shared;
     const own = ownAddresses.map(({ link }) => link);
-    return this.#peers.map((peer) => ({
+    this.#shared = this.#peers.map((peer) => ({
       ...peer,
       addresses: peer.addresses.filter(({ link }) => own.includes(link)),
     }));
+    return this.#shared;
   }
 }

@@ -1,6 +1,6 @@
 import { assert, unreachable } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
-import { sortedBy, sortedEntries, sortedTexts } from '../../base/order.ts';
+import { sortedEntries, sortedTexts } from '../../base/order.ts';
 import { type ClusterSecrets, type Command, isForSection } from '../../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import type { ClusterEvent } from '../../model/event.ts';
@@ -30,6 +30,7 @@ import { fitness } from './fitness.ts';
 import { halt } from './halt.ts';
 import { degraded, failure, found, order, restored, result, unprobedCopies } from './instances.ts';
 import { assertInvariants } from './invariants.ts';
+import type { MemberMarks } from './member-table.ts';
 import {
   addNode,
   alone,
@@ -162,7 +163,11 @@ export class ClusterState {
   }
 
   members(): readonly MemberStatus[] {
-    return this.facts().members;
+    return this.#state.members.list;
+  }
+
+  get memberMarks(): MemberMarks {
+    return this.#state.members.marks;
   }
 
   /** The orders without an answer, oldest first. */
@@ -234,7 +239,7 @@ export class ClusterState {
     }
     this.#facts ??= {
       index: state.index,
-      members: sortedBy(state.members.values(), (member) => member.node),
+      members: state.members.list,
       instances: sortedEntries(state.instances).map(([, status]) => status),
       orders: [...state.orders.values()],
       failures: state.failures,

@@ -1,4 +1,3 @@
-import { sortedBy } from '../../base/order.ts';
 import type { SectionEntry } from '../../sections/section.ts';
 import { record } from './event-log.ts';
 import type { State } from './state.ts';
@@ -13,7 +12,7 @@ export function entryOf(state: State): SectionEntry {
     level,
     lastEvent: state.nextEvent - 1,
     isMember: (node) => state.members.has(node),
-    members: () => sortedBy(state.members.values(), ({ node }) => node),
+    members: () => state.members.list,
     record: (what) => record(state, atMs, what),
   };
 }

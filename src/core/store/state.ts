@@ -9,10 +9,10 @@ import type {
   HaltStatus,
   InstanceStatus,
   Interrupted,
-  MemberStatus,
   Order,
   ShutdownLock,
 } from '../../model/status.ts';
+import { MemberTable } from './member-table.ts';
 import type { KeptRevision } from './revisions.ts';
 import { SectionStates } from './section-states.ts';
 
@@ -30,7 +30,7 @@ export interface State {
   /** Earlier configurations, oldest first; the last one is the present one. */
   revisions: readonly KeptRevision[];
   secrets: ClusterSecrets;
-  readonly members: Map<NodeId, MemberStatus>;
+  readonly members: MemberTable;
   readonly leaving: Set<NodeId>;
   /** The instances by `instance@node`. */
   readonly instances: Map<string, InstanceStatus>;
@@ -67,7 +67,7 @@ export function emptyState(): State {
     configSource: undefined,
     revisions: [],
     secrets: { datagramKeys: [] },
-    members: new Map(),
+    members: new MemberTable(),
     leaving: new Set(),
     instances: new Map(),
     definitions: new Map(),
