@@ -18,10 +18,19 @@ export async function benchCluster(
 ): Promise<TestCluster> {
   const name = `bench${process.pid % 1_000_000}`;
   if (agent === 'process') return await TestCluster.up({ name, profile });
+  return await machineCluster(name, 3, siteConfig(profile, agent));
+}
+
+/** Hosts booted by systemd, each with its own installation of the package. */
+export async function machineCluster(
+  name: string,
+  hosts: number,
+  config: string,
+): Promise<TestCluster> {
   packages ??= new TestPackages();
   made ??= packages.current();
   const { deb } = await made;
-  const { lab } = await MachineCluster.up(name, deb, {}, siteConfig(profile, agent));
+  const { lab } = await MachineCluster.up(name, deb, { hosts }, config);
   return TestCluster.on(lab);
 }
 
@@ -29,7 +38,9 @@ export async function benchCluster(
 let packages: TestPackages | undefined;
 let made: Promise<PackageFiles> | undefined;
 
-function siteConfig(profile: Profile, agent: WebAgent): string {
+/** A floating address and a web server, as one exclusive group. */
+export function siteConfig(profile: Profile, agent: WebAgent): string {
+  if (agent === 'process') return webConfig(profile);
   const parameters = agent.startsWith('ocf:')
     ? ', with: { configfile: /etc/nginx/nginx.conf }'
     : '';

@@ -1,52 +1,79 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { TestCluster } from '../e2e/cluster.ts';
-import { benchCluster, untilSteady } from './bench-cluster.ts';
+import { benchCluster, conditions, untilSteady } from './bench-cluster.ts';
 import { measurement } from './measurement.ts';
-import { type NodeProcess, processesOf, tickMs } from './node-processes.ts';
-import type { BenchOptions } from './options.ts';
+import {
+  memoryAloneKb,
+  type NodeProcess,
+  processesOf,
+  tickMs,
+  unitProcessesOf,
+} from './node-processes.ts';
+import type { BenchOptions, Profile, WebAgent } from './options.ts';
 
-const idleMs = 60_000;
+/** What was busy at the start settles in this time. */
+const settleMs = 10_000;
 
 /** Memory and idle processor time of what runs on each node. */
 export async function footprint(options: BenchOptions): Promise<void> {
   for (const profile of options.profiles) {
-    const cluster = await benchCluster(profile);
-    try {
-      await untilSteady(cluster);
-      // What was busy at the start settles.
-      await pause(10_000);
-      await measure(cluster, profile, options);
-    } finally {
-      await cluster.down();
+    for (const agent of options.agents) {
+      const cluster = await benchCluster(profile, agent);
+      try {
+        await untilSteady(cluster);
+        await pause(settleMs);
+        await measure(cluster, profile, agent, options);
+      } finally {
+        await cluster.down();
+      }
     }
   }
 }
 
+/** Hosts made of namespaces share the pages of one Node.js. On booted machines the memory is that of a node alone. */
 async function measure(
   cluster: TestCluster,
-  profile: string,
+  profile: Profile,
+  agent: WebAgent,
   options: BenchOptions,
 ): Promise<void> {
-  options.progress(`${profile} · idle for ${idleMs / 1000} s`);
+  const where = conditions(profile, agent);
+  const isBooted = agent !== 'process';
   const { hosts } = cluster.lab;
-  const before = await Promise.all(hosts.map(processesOf));
+  const active = await cluster.activeHost();
+  const leader = await cluster.leader();
+  options.progress(`${where} · idle for ${options.seconds} s`);
+  const look = (): Promise<(readonly NodeProcess[])[]> =>
+    Promise.all(hosts.map(isBooted ? unitProcessesOf : processesOf));
+  const before = await look();
   const began = performance.now();
-  await pause(idleMs);
-  const after = await Promise.all(hosts.map(processesOf));
+  await pause(options.seconds * 1000);
+  const after = await look();
   const percents = (performance.now() - began) / 100;
   const report = (metric: string, unit: string, samples: readonly number[], most: number): void => {
-    const title = { name: 'footprint', metric: `${metric} (${profile})`, unit };
-    options.report(measurement(title, samples, { medianMost: most }));
+    const title = (of: string) => ({ name: 'footprint', metric: `${of} (${where})`, unit });
+    const ofActive = samples.filter((_, at) => hosts[at] === active);
+    const target = { medianMost: most };
+    options.report(measurement(title(`${metric} of a node`), samples, target));
+    if (!isBooted) return;
+    options.report(measurement(title(`${metric} of the node with the service`), ofActive, target));
   };
-  const megabytes = after.map((processes) => sum(processes, ({ pssKb }) => pssKb) / 1024);
-  report('memory of a node', 'MB', megabytes, 80);
+  const kilobytes = await Promise.all(
+    hosts.map((host, at) =>
+      isBooted ? memoryAloneKb(host, after[at] ?? []) : sum(after[at] ?? [], ({ pssKb }) => pssKb),
+    ),
+  );
+  const megabytes = kilobytes.map((kb) => kb / 1024);
+  report('memory', 'MB', megabytes, isBooted ? 110 : 80);
   const used = after.map((processes, at) => {
     const ticks = sum(processes, (found) => found.ticks) - sum(before[at] ?? [], (p) => p.ticks);
     return (ticks * tickMs) / percents;
   });
-  report('idle processor time of a node', '% of a core', used, 1);
+  report('idle processor time', '% of a core', used, 1);
   for (const [at, host] of hosts.entries()) {
-    options.progress(`${host.name}: ${describe(before[at] ?? [], after[at] ?? [], percents)}`);
+    const roles = `${host === leader ? ', leader' : ''}${host === active ? ', service' : ''}`;
+    const details = describe(before[at] ?? [], after[at] ?? [], percents);
+    options.progress(`${host.name}${roles}: ${details}`);
   }
 }
 

@@ -59,12 +59,15 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
 };
 
 /** Those that run a web server by the agents that are asked for. */
-const withAgents: readonly string[] = ['failover', 'phases'];
+const withAgents: readonly string[] = ['failover', 'phases', 'pair', 'footprint', 'saturation'];
+/** As root, these also run on booted machines unless agents are named. */
+const withBothKinds: readonly string[] = ['failover', 'phases'];
 
 const usage = `usage: npm run bench -- NAME [--json] [--runs N] [--profile default|fast] [--minutes N] [--only TEXT,TEXT]
-                               [--agent AGENT,AGENT]
+                               [--seconds N] [--machines] [--agent AGENT,AGENT]
 names: ${Object.keys(benches).join(', ')}
-agents (${withAgents.join(', ')}): ${webAgents.join(', ')}`;
+agents (${withAgents.join(', ')}): ${webAgents.join(', ')}
+--machines: on hosts booted by systemd, the same as --agent systemd:nginx`;
 
 /** Exit codes as sysexits.h has them: wrong usage, and a service of the machine that is not there. */
 const exitUsage = 64;
@@ -77,6 +80,8 @@ function parsed() {
       json: { type: 'boolean', default: false },
       runs: { type: 'string', default: '5' },
       minutes: { type: 'string', default: '10' },
+      seconds: { type: 'string', default: '60' },
+      machines: { type: 'boolean', default: false },
       profile: { type: 'string' },
       only: { type: 'string' },
       agent: { type: 'string' },
@@ -104,26 +109,31 @@ async function main(): Promise<number> {
   const bench = benches[name];
   const runs = Number(values.runs);
   const minutes = Number(values.minutes);
-  const agents = agentsOf(name, values.agent);
-  if (bench === undefined || !(runs >= 1) || !(minutes > 0) || agents === undefined) {
+  const seconds = Number(values.seconds);
+  const agents = agentsOf(name, values.agent ?? (values.machines ? 'systemd:nginx' : undefined));
+  const areNumbers = runs >= 1 && minutes > 0 && seconds > 0;
+  if (bench === undefined || !areNumbers || agents === undefined) {
     progress(usage);
     return exitUsage;
   }
   const needsMachines = agents.some((agent) => agent !== 'process');
-  const packages = packagesOf[name] ?? [...testPackages, ...(needsMachines ? machinePackages : [])];
+  const packages = [
+    ...(packagesOf[name] ?? testPackages),
+    ...(needsMachines ? machinePackages : []),
+  ];
   if ((await prepareAsRoot({ packages, say: progress })).length > 0) return exitUnavailable;
   const { json, profile } = values;
   const only = values.only?.split(',') ?? [];
   const profiles: readonly Profile[] =
     profile === 'default' || profile === 'fast' ? [profile] : ['default', 'fast'];
-  return await measure(await bench(), { runs, minutes, profiles, agents, only }, json);
+  return await measure(await bench(), { runs, minutes, seconds, profiles, agents, only }, json);
 }
 
 /** By default the built-in agent, and the one that the examples recommend, which needs hosts that only root can boot. */
 function agentsOf(name: string, asked: string | undefined): readonly WebAgent[] | undefined {
   if (asked === undefined) {
     const isRoot = process.getuid?.() === 0;
-    return withAgents.includes(name) && isRoot ? ['process', 'systemd:nginx'] : ['process'];
+    return withBothKinds.includes(name) && isRoot ? ['process', 'systemd:nginx'] : ['process'];
   }
   const agents = asked.split(',').map((word) => webAgents.find((agent) => agent === word));
   const isKnown = withAgents.includes(name) && agents.every((agent) => agent !== undefined);

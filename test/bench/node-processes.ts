@@ -14,10 +14,48 @@ export interface NodeProcess {
 }
 
 /** With the ticks of children that have ended, such as monitors. */
-export async function processesOf(host: Host): Promise<readonly NodeProcess[]> {
-  const script = `for pid in $(pgrep -f '${programs}'); do
+export function processesOf(host: Host): Promise<readonly NodeProcess[]> {
+  return listed(host, `pgrep -f '${programs}'`);
+}
+
+/** On a booted machine: all processes of `holdfast.service`, whatever their names. */
+export function unitProcessesOf(host: Host): Promise<readonly NodeProcess[]> {
+  const group = '/sys/fs/cgroup$(systemctl show -P ControlGroup holdfast)';
+  return listed(host, `find ${group} -name cgroup.procs -exec cat {} +`);
+}
+
+/**
+ * The memory of these processes if no other host shared their pages, kB. A booted machine has its own files of holdfast,
+ * so PSS is exact for them. Libraries are those of the common image: each counts once, with the most that a process uses.
+ */
+export async function memoryAloneKb(
+  host: Host,
+  processes: readonly NodeProcess[],
+): Promise<number> {
+  const files = processes.map(({ pid }) => `/proc/${pid}/smaps`);
+  const { stdout } = await host.exec(['cat', ...files]);
+  const libraries = new Map<string, number>();
+  let ownKb = 0;
+  for (const mapping of stdout.split(/^(?=[\da-f]+-[\da-f]+ )/m)) {
+    const [, , offset, , , path = ''] = (mapping.split('\n', 1)[0] ?? '').split(/ +/);
+    const kb = (field: string): number =>
+      Number(new RegExp(`^${field}: +(\\d+)`, 'm').exec(mapping)?.[1] ?? 0);
+    if (!path.startsWith('/usr/') || path.startsWith('/usr/lib/holdfast/')) {
+      ownKb += kb('Pss');
+      continue;
+    }
+    const key = `${path} ${offset}`;
+    ownKb += kb('Anonymous');
+    libraries.set(key, Math.max(libraries.get(key) ?? 0, kb('Rss') - kb('Anonymous')));
+  }
+  return libraries.values().reduce((total, kb) => total + kb, ownKb);
+}
+
+async function listed(host: Host, pids: string): Promise<readonly NodeProcess[]> {
+  const script = `for pid in $(${pids}); do
     pss=$(sed -n 's/^Pss: *\\([0-9]*\\) kB/\\1/p' /proc/$pid/smaps_rollup) || continue
-    echo "$pid $pss $(tr '\\0' ' ' </proc/$pid/cmdline | grep -oE 'heart|agent|batch|daemon' | tail -1) $(sed 's/.*) //' /proc/$pid/stat)"
+    name=$(tr '\\0' ' ' </proc/$pid/cmdline | grep -oE 'heart|agent|batch|daemon' | tail -1)
+    echo "$pid $pss \${name:-$(tr ' ' _ </proc/$pid/comm)} $(sed 's/.*) //' /proc/$pid/stat)"
   done`;
   const text = await host.execOrThrow(['/bin/bash', '-c', script]);
   return text

@@ -17,6 +17,8 @@ export interface BenchOptions {
   readonly agents: readonly WebAgent[];
   /** How long the long ones take. */
   readonly minutes: number;
+  /** How long an idle cluster is watched. */
+  readonly seconds: number;
   /** Only scenarios whose metric contains one of these texts; all, where there is none. */
   readonly only: readonly string[];
   /** For people: what is under way. */

@@ -1,10 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { missingConnections } from '../../src/model/connections.ts';
-import { floatingIp, TestCluster, webConfig } from '../e2e/cluster.ts';
-import { placeSite, untilSteady } from './bench-cluster.ts';
+import { floatingIp, TestCluster } from '../e2e/cluster.ts';
+import { conditions, machineCluster, placeSite, siteConfig, untilSteady } from './bench-cluster.ts';
 import { KeepalivedPair } from './keepalived-pair.ts';
 import { measurement, type Target } from './measurement.ts';
-import type { BenchOptions, Profile } from './options.ts';
+import type { BenchOptions, Profile, WebAgent } from './options.ts';
 import { gapMs, gapOfPowerOff, mark } from './power-off-gap.ts';
 import { saturate } from './saturation.ts';
 
@@ -69,7 +69,9 @@ const saturated = 'saturated';
  */
 export async function pair(options: BenchOptions): Promise<void> {
   const runs = options.runs | 1; // An odd number: the median is one of the runs.
-  for (const profile of options.profiles) await holdfastPair(profile, { ...options, runs });
+  for (const profile of options.profiles) {
+    for (const agent of options.agents) await holdfastPair(profile, agent, { ...options, runs });
+  }
   if (!isWanted('keepalived', options)) return;
   for (const seconds of ['1', '0.1']) await keepalivedPair(seconds, { ...options, runs });
 }
@@ -82,22 +84,30 @@ function pairName(): string {
   return `pair${process.pid % 1_000_000}`;
 }
 
-async function holdfastPair(profile: Profile, options: BenchOptions): Promise<void> {
+async function holdfastPair(
+  profile: Profile,
+  agent: WebAgent,
+  options: BenchOptions,
+): Promise<void> {
   const wanted = scenarios.filter(({ metric }) => isWanted(metric, options));
   const isSaturated = options.only.includes(saturated);
   if (wanted.length === 0 && !isSaturated) return;
-  const config = webConfig(profile)
+  const config = siteConfig(profile, agent)
     .replace('[ip, web] }', '[ip, web], overlap: allowed }')
     .replace(
       'resources:\n',
       `resources:\n  data: { agent: address, with: { ip: ${exclusiveIp}/24 } }\n`,
     );
-  const cluster = await TestCluster.up({ name: pairName(), hosts: 2, config });
+  const cluster =
+    agent === 'process'
+      ? await TestCluster.up({ name: pairName(), hosts: 2, config })
+      : await machineCluster(pairName(), 2, config);
+  const where = conditions(profile, agent);
   try {
-    for (const scenario of wanted) await repeat(cluster, scenario, profile, options);
+    for (const scenario of wanted) await repeat(cluster, scenario, profile, where, options);
     if (!isSaturated) return;
     await untilSteady(cluster);
-    await saturate(cluster, profile, options);
+    await saturate(cluster, where, options);
   } finally {
     await cluster.down();
   }
@@ -107,6 +117,7 @@ async function repeat(
   cluster: TestCluster,
   { metric, unit = 'ms', target, measure }: Scenario,
   profile: Profile,
+  where: string,
   options: BenchOptions,
 ): Promise<void> {
   const samples: number[] = [];
@@ -114,9 +125,9 @@ async function repeat(
     await untilSteady(cluster);
     samples.push(await measure(cluster, number));
     const count = `${number + 1}/${options.runs}`;
-    options.progress(`${profile} · ${metric} · ${count}: ${samples.at(-1)} ${unit}`.trimEnd());
+    options.progress(`${where} · ${metric} · ${count}: ${samples.at(-1)} ${unit}`.trimEnd());
   }
-  const title = { name: 'pair', metric: `${metric} (${profile})`, unit };
+  const title = { name: 'pair', metric: `${metric} (${where})`, unit };
   options.report(measurement(title, samples, target[profile]));
 }
 

@@ -228,9 +228,14 @@ export class Lab {
     return run(command.argv, { ...options, env: command.env });
   }
 
+  /** Whether its hosts are machines, booted by systemd. */
+  get hasMachines(): boolean {
+    return this.#context.image !== undefined;
+  }
+
   /** Like `execOutside`, a command on a host, over SSH as its root: of machines only. */
   async ssh(host: string, argv: readonly string[]): Promise<CommandResult> {
-    if (this.#context.image === undefined) throw new LabError('only machines have an SSH server');
+    if (!this.hasMachines) throw new LabError('only machines have an SSH server');
     return this.execOutside(sshCommand(this.directory, this.host(host).address(), argv));
   }
 

@@ -115,7 +115,7 @@ export class MachineCluster {
     text: string = config,
     witness?: string,
   ): Promise<MachineCluster> {
-    const options = { name, hosts: 3, machines: true, owned: true, say: console.log };
+    const options = { name, hosts: 3, machines: true, owned: true, say: console.error };
     const lab = await Lab.up({ ...options, ...system });
     try {
       const cluster = new MachineCluster(lab);
