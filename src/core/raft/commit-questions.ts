@@ -38,6 +38,8 @@ export class CommitQuestions {
 
   /** Also answers the requests before this round. */
   answered(round: number, commit: number): void {
+    // This run has not asked that: the reply is for a former one.
+    if (round > (this.#round ?? 0)) return;
     for (const question of this.#questions) {
       if (question.round <= round) question.index ??= commit;
     }
