@@ -39,6 +39,7 @@ export class RaftCore {
       entries: start.entries,
       configuration: start.configuration,
     });
+    this.diskIsFull(false);
     assert(this.log.lastTerm <= this.#term, 'raft: the disk has lost the term of its entries');
   }
 
@@ -91,7 +92,7 @@ export class RaftCore {
 
   diskIsFull(isFull: boolean): void {
     this.#isDiskFull = isFull;
-    this.log.appliesUnwritten(isFull);
+    this.log.appliesUnwritten(isFull || this.settings.appliesEarly === true);
   }
 
   /** The leader of this term has shown that the logs agree up to here. */

@@ -36,7 +36,7 @@ export class RaftLog {
   /** Everything up to here is on this node's disk. */
   #stable: number;
   #appliesUnwritten = false;
-  /** Up to here entries were applied while the disk accepted no writes; it may still lack them. */
+  /** Up to here entries were applied before the disk had them; it may still lack them. */
   #unwrittenTo = 0;
 
   constructor(start: LogStart) {
@@ -176,8 +176,8 @@ export class RaftLog {
   }
 
   /**
-   * While its disk accepts no writes, this node relies on what others hold: after a restart it gets the entries from
-   * them again. Otherwise only entries on its own disk are applied.
+   * While its disk accepts no writes, or with `appliesEarly`, this node relies on what others hold: after a restart it gets
+   * the entries from them again. Otherwise only entries on its own disk are applied.
    */
   appliesUnwritten(on: boolean): void {
     this.#appliesUnwritten = on;

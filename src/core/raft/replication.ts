@@ -68,7 +68,7 @@ export class Replication {
 
   /**
    * Sends each peer a new commit immediately, unless an answer is due from
-   * it that will lead to a message anyway (10.2).
+   * it that will lead to a message anyway (10.2). With `appliesEarly` no answer is awaited.
    */
   announceCommit(): void {
     for (const peer of this.#peers) this.#announceCommitTo(peer, this.#known(peer));
@@ -180,12 +180,15 @@ export class Replication {
   }
 
   #announceCommitTo(peer: NodeId, progress: Progress): void {
-    if (progress.isIdle()) this.#sendCommit(peer, progress);
+    if (this.#core.settings.appliesEarly === true && progress.state.kind === 'replicate') {
+      // If entries were lost on the way, the follower commits only what it has (`followCommit`).
+      this.#sendCommit(peer, progress, progress.next - 1);
+    } else if (progress.isIdle()) this.#sendCommit(peer, progress);
   }
 
-  #sendCommit(peer: NodeId, progress: Progress): void {
+  #sendCommit(peer: NodeId, progress: Progress, upTo: number = progress.match): void {
     const { log, outbox, term } = this.#core;
-    const commit = Math.min(log.commit, progress.match);
+    const commit = Math.min(log.commit, upTo);
     if (commit <= progress.commitSent) return;
     progress.commitSent = commit;
     outbox.send(peer, { kind: 'commit', term, commit });

@@ -25,6 +25,11 @@ export interface RaftSettings {
   readonly tailBytes?: number;
   /** Proposals are refused as `busy` while this number of entries is not committed. */
   readonly maxUncommittedEntries: number;
+  /**
+   * For groups whose followers answer reads: each follower is sent a commit immediately, and applies it without waiting for
+   * its own disk. A majority has the entries on disk by then.
+   */
+  readonly appliesEarly?: boolean;
 }
 
 export const defaultRaftSettings: RaftSettings = {

@@ -75,7 +75,7 @@ async function failOver(
 }
 
 /** Waits until all servers take part, and returns which one leads. */
-async function settled({ name, ports }: Ensemble): Promise<number> {
+export async function settled({ name, ports }: Ensemble): Promise<number> {
   let leader = -1;
   await untilReady(`three servers of ${name}`, async () => {
     const answers = await Promise.all(ports.map((port) => fourLetterWord(port, 'srvr')));

@@ -61,6 +61,13 @@ describe('a cluster under faults', () => {
     expect(marks).toContain('send-piece');
   });
 
+  test('keeps them if followers apply commits early', { timeout: 120_000 }, () => {
+    for (let seed = 1; seed <= seeds / 8; seed += 1) {
+      const run = () => runChaos(seed, undefined, 'files', { appliesEarly: true });
+      expect(run, `seed ${seed}`).not.toThrow();
+    }
+  });
+
   test('is the same run again with the same seed', () => {
     expect(runChaos(7)).toEqual(runChaos(7));
   });

@@ -30,13 +30,14 @@ export function runChaos(
   seed: number,
   mutation?: Mutation,
   snapshots: 'texts' | 'files' = 'texts',
+  more: Partial<RaftSettings> = {},
 ): ChaosResult {
   const voters = [3, 3, 5, 1, 2, 4][seed % 6] ?? 3;
   const cluster = new TestCluster({
     seed,
     nodes: Math.max(voters, 3 + (seed % 3)),
     voters,
-    settings: smallSettings,
+    settings: { ...smallSettings, ...more },
     faults: calm,
     mutation,
   });

@@ -4,6 +4,7 @@ import type { Machine } from '../../../base/machine.ts';
 import type { RaftConfiguration } from '../../../core/raft/entry.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { Session } from '../tree/contract.ts';
+import { wayOf } from '../tree/operations.ts';
 import type { WireWriter } from '../tree/wire.ts';
 import { Clients, type Offer } from './clients.ts';
 import type {
@@ -158,6 +159,8 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
       case 'client-frame':
         // A server that ends takes no more requests: they are not done, and the clients go elsewhere.
         if (this.#endBy !== undefined) return;
+        // A read must not overtake a commit that has arrived in the same turn.
+        if (isRead(input.frame)) this.#state.applyCommitted();
         this.#clients.frame(input.connection, input.frame, this.#offer, now);
         return;
       case 'client-oversized':
@@ -264,8 +267,10 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
   }
 
   #receive(from: NodeId, message: PeerMessage): void {
-    if (message.kind === 'batch') this.#leading?.entries.add(message.group);
-    else if (message.kind === 'members-version') this.#memberChanges.heard(from, message.version);
+    if (message.kind === 'batch') {
+      this.#state.lastWriter = from;
+      this.#leading?.entries.add(message.group);
+    } else if (message.kind === 'members-version') this.#memberChanges.heard(from, message.version);
     else this.#state.feed({ kind: 'message', from, message }, this.#now);
   }
 
@@ -383,4 +388,9 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
     this.#endBy = undefined;
     this.#effects.push({ kind: 'ended' });
   }
+}
+
+/** A request begins with its number and its operation. */
+function isRead(frame: Buffer): boolean {
+  return frame.length >= 8 && wayOf(frame.readInt32BE(4)) === 'read';
 }

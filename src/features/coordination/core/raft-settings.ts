@@ -14,4 +14,6 @@ export const coordinationRaftSettings: RaftSettings = {
   maxUncommittedEntries: 100,
   tailEntries: 10_000,
   tailBytes: 8 << 20,
+  // A client that hears of a write from another one expects to read it at its own server.
+  appliesEarly: true,
 };

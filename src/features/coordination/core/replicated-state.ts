@@ -3,6 +3,7 @@ import { Prng } from '../../../base/prng.ts';
 import type { RaftEffect, RaftInput } from '../../../core/raft/contract.ts';
 import type { Entry, SnapshotFile } from '../../../core/raft/entry.ts';
 import { Raft } from '../../../core/raft/raft.ts';
+import type { NodeId } from '../../../model/ids.ts';
 import type { ReplicatedTree, TreeOptions } from '../tree/contract.ts';
 import { Tree } from '../tree/tree.ts';
 import { TreeLoader } from '../tree/tree-loader.ts';
@@ -37,8 +38,8 @@ interface SnapshotInProgress {
 }
 
 /**
- * The tree and the log that makes it the same on all servers. Committed entries wait here for the end of the turn, so
- * that the disk and the other servers have their work before this processor applies them.
+ * The tree and the log that makes it the same on all servers. Committed entries wait here for the end of the turn or for
+ * a read, so that the disk and the other servers have their work before this processor applies them.
  */
 export class ReplicatedState {
   readonly #parts: StateParts;
@@ -61,6 +62,8 @@ export class ReplicatedState {
    */
   readonly #patience: Prng;
   #nextPatience: number;
+  /** The server that sent the last batch. It confirms a commit to its clients, so the other servers get that commit first. */
+  lastWriter: NodeId | undefined;
 
   constructor(start: CoordinationStart, parts: StateParts, now: Instant) {
     const { snapshot } = start.raft;
@@ -96,7 +99,13 @@ export class ReplicatedState {
   }
 
   feed(input: RaftInput<SnapshotFile>, now: Instant): void {
-    for (const effect of this.#raft.step(input, now)) this.#perform(effect);
+    let last: RaftEffect<SnapshotFile> | undefined;
+    for (const effect of this.#raft.step(input, now)) {
+      const isCommit = effect.kind === 'send' && effect.message.kind === 'commit';
+      if (isCommit && effect.to === this.lastWriter) last = effect;
+      else this.#perform(effect);
+    }
+    if (last !== undefined) this.#perform(last);
   }
 
   /** Applies what is committed. The outcomes of this server's operations are reported meanwhile. */

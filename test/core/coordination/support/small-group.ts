@@ -12,7 +12,7 @@ import { SimGroup } from '../../../sim/coordination/sim-group.ts';
 import { EventQueue } from '../../../sim/event-queue.ts';
 import { testSettings } from './solo-server.ts';
 
-const alpha = 'alpha' as NodeId;
+export const alpha: NodeId = 'alpha' as NodeId;
 export const bravo: NodeId = 'bravo' as NodeId;
 export const charlie: NodeId = 'charlie' as NodeId;
 const nodes = [alpha, bravo, charlie];
@@ -22,6 +22,8 @@ export interface Asked {
   readonly password?: string;
   readonly lastZxid?: number;
   readonly readOnly?: boolean;
+  /** Default: the first one. */
+  readonly server?: NodeId;
 }
 
 /** Three servers in virtual time. */
@@ -48,11 +50,16 @@ export class SmallGroup {
     this.pass(5000);
   }
 
+  /** From now on each write of this server takes about this time. */
+  slowDisk(node: NodeId, ms: number): void {
+    this.#group.server(node).syncMs = ms;
+  }
+
   pass(ms: number): void {
     this.#queue.runUntil(this.#queue.now + ms, () => false);
   }
 
-  /** A connection to the first server, with what its connect request brought. */
+  /** A connection to a server, with what its connect request brought. */
   connect(asked: Asked = {}): GroupClient {
     return new GroupClient(this, this.#group, asked);
   }
@@ -73,13 +80,13 @@ export class GroupClient {
     this.#small = small;
     this.#group = group;
     const { lastZxid = 0, session = 0, password = '\0'.repeat(16), readOnly = false } = asked;
-    const connection = group.connect(alpha, {
+    const connection = group.connect(asked.server ?? alpha, {
       received: (bytes) => this.#frames.push(...framesOf(bytes)),
       closed: () => {
         this.isClosed = true;
       },
     });
-    if (connection === undefined) throw new Error('alpha does not run');
+    if (connection === undefined) throw new Error('the server does not run');
     this.#connection = connection;
     group.fromClient(connection, connectFrame(lastZxid, 10_000, session, password, readOnly));
     small.pass(100);
