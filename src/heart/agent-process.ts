@@ -83,7 +83,8 @@ export class AgentProcess {
 
   send(message: ChannelToAgent): void {
     if (message.kind === 'ping') this.#lookAtWaits();
-    this.#channel?.send(message);
+    if (message.kind === 'view') this.#channel?.sendNewest(message);
+    else this.#channel?.send(message);
   }
 
   /** The agent, and only it: what it started lives in its own sessions and goes on. */

@@ -15,6 +15,7 @@ import { describeProcess } from '../runtime/gate/proc.ts';
 import type { NodeFile } from '../runtime/identity/node-file.ts';
 import { journal } from '../runtime/journal.ts';
 import type { LocalLink } from '../runtime/net/datagram-link.ts';
+import type { DatagramKey } from '../runtime/net/datagram-seal.ts';
 import { Datagrams } from '../runtime/net/datagrams.ts';
 import { datagramConfiguration, type HeartNetwork } from '../runtime/net/heart-network.ts';
 import { AlarmClock } from '../runtime/time/alarm-clock.ts';
@@ -73,6 +74,7 @@ export class HeartProcess {
   // Renewals and removals cannot wait for a turn on a busy processor.
   readonly #addresses = new Addresses(new IpBatch(inRealTime(['ip'])));
   readonly #datagrams: Datagrams;
+  readonly #keys = new Map<string, DatagramKey>();
   readonly #agent: AgentProcess;
   readonly #driver: Driver<HeartInput, HeartEffect>;
   /** All exclusive resources are being stopped; then the agent is ended. */
@@ -306,7 +308,8 @@ export class HeartProcess {
   }
 
   #configureNetwork(network: HeartNetwork): void {
-    this.#datagrams.configure(datagramConfiguration(this.#options.node.clusterId, network));
+    const { clusterId } = this.#options.node;
+    this.#datagrams.configure(datagramConfiguration(clusterId, network, this.#keys));
   }
 
   #perform(effect: HeartEffect): void {

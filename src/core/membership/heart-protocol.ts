@@ -94,6 +94,10 @@ export type AgentToHeart =
       readonly witness?: true;
       /** A voter that this node cannot do without may restart unannounced: the heart always asks for Dmax. */
       readonly wantsLongLease?: true;
+      /** All nodes understand heartbeats whose links take turns. */
+      readonly takesTurns?: true;
+      /** Nodes without a vote exchange heartbeats only with the voters (`model/cluster-size.ts`). */
+      readonly isLarge?: true;
     }
   /** The newest voter set in this node's applied log (R14). */
   | {
@@ -156,7 +160,7 @@ export type HeartToAgent =
   | { readonly kind: 'lease'; readonly incarnation: Incarnation; readonly standing: boolean }
   /** The gate of an incarnation opened (operations may begin) or was shut. */
   | { readonly kind: 'gate'; readonly incarnation: Incarnation; readonly open: boolean }
-  /** Sent whenever a link or a peer changes its state, and once a second with new figures. */
+  /** Sent whenever a link or a peer changes its state, and regularly with new figures. */
   | { readonly kind: 'view'; readonly view: HeartView }
   /**
    * R4: from this moment this voter no longer acks the incarnation. The
@@ -183,6 +187,7 @@ export type HeartToAgent =
 /** What this node's heart observes: its own view, not a fact of the cluster. */
 export interface HeartView {
   readonly leaseMs: number | undefined;
+  /** On a node without a vote in a large cluster: only the voters. */
   readonly peers: readonly PeerView[];
   /** The newest voter set that the heart knows, also from other nodes (R14). Absent: a heart of an older version. */
   readonly newest?: {

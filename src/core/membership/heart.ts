@@ -4,10 +4,11 @@ import { addMs, type Instant, instant, msBetween } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
 import { AgentWatch } from './agent-watch.ts';
-import { HandOver, longestRoundTripMs, outageTerms } from './hand-over.ts';
+import { HandOver, outageTerms } from './hand-over.ts';
 import type { HeartEffect, HeartInput, HeartStart } from './heart-machine.ts';
 import { HeartOutbox } from './heart-outbox.ts';
 import type { AgentToHeart, HeartTiming, HeldPromise } from './heart-protocol.ts';
+import { HeartbeatSender, type Round } from './heartbeat-sender.ts';
 import { LeaseGuard } from './lease-guard.ts';
 import { never, sooner } from './never.ts';
 import { Pace } from './pace.ts';
@@ -16,14 +17,14 @@ import type { PeerWatch } from './peer-watch.ts';
 import { Peers } from './peers.ts';
 import { Rounds } from './rounds.ts';
 import { SendLog } from './send-log.ts';
+import { ViewSchedule } from './view-schedule.ts';
 import { Voter } from './voter.ts';
+import { Workers } from './workers.ts';
 
-const viewMs = 1000;
-/** The same for an agent in this process, which serves a witness. Changes are reported immediately. */
-const embeddedViewMs = 10_000;
 /** The interval before the first configuration. */
 const defaultIntervalMs = 100;
 const unheard: AckRefusal = { kind: 'unheard' };
+const notVoter: AckRefusal = { kind: 'not-voter' };
 const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
 /** A lifetime of an address in the kernel allows this delay of its renewal. */
 const routineWaitMs = 150;
@@ -33,7 +34,7 @@ type Configure = AgentToHeart & { readonly kind: 'configure' };
 /**
  * The heart of a node, which keeps the node a member without the agent. Nothing in it waits for a disk. Its jobs:
  *
- * - Member: sends heartbeats on all links, and gains the lease from the acks of a majority of the voters (`Lease`).
+ * - Member: sends heartbeats (`HeartbeatSender`), and gains the lease from the acks of a majority of the voters (`Lease`).
  * - Guard: lets exclusive resources run only while the lease is valid, and stops them when it ends (`LeaseGuard`).
  * - Voter: acks the heartbeats of others, except of incarnations that it has promised not to ack any more (`Voter`).
  * - Supervisor: starts the agent again when it dies or hangs (`AgentWatch`). After `agentGraceMs` without a working
@@ -65,9 +66,11 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
   /** There was no working agent for too long: this node asks for no lease. */
   #givenUp = false;
   readonly #rounds = new Rounds();
-  #viewAt: Instant = never;
-  readonly #viewMs: number;
-  #viewStale = false;
+  readonly #workers = new Workers();
+  readonly #sender: HeartbeatSender;
+  /** A peer has a new run, which is saved with the next round. */
+  #hasNewRuns = false;
+  readonly #views: ViewSchedule;
   #due: Instant;
   #steppedAt: Instant = longAgo;
   readonly #out: HeartOutbox;
@@ -77,12 +80,13 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
     this.#self = start.self;
     this.#run = start.run;
     this.#agent = new AgentWatch(now, start.isEmbedded);
-    this.#viewMs = start.isEmbedded === true ? embeddedViewMs : viewMs;
+    this.#views = new ViewSchedule(start.isEmbedded === true);
     this.#out = new HeartOutbox(() => this.#agent.working);
     this.#voter = new Voter(start.self, now, start.note);
     this.#noted = canonicalJson(start.note);
     this.#pace = new Pace(start.self);
     this.#guard = new LeaseGuard(start, this.#out);
+    this.#sender = new HeartbeatSender(start.run, this.#peers, this.#guard.lease, this.#out);
     this.#due = now;
     if (memory?.voters !== undefined) {
       this.#adopt(memory.voters.configuration, memory.voters.voters, now);
@@ -99,13 +103,13 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
     this.#noticeStall(now);
     this.#guard.checkLease(now); // Before the input: after a stall nothing may act on a lease that has ended.
     this.#take(input, now);
-    if (now >= this.#viewAt) this.#agent.hastenPing(now);
+    if (now >= this.#views.routineAt) this.#agent.hastenPing(now);
     if (input.kind === 'wake') this.#judge(now);
     this.#guard.checkLease(now);
     this.#work(now);
     this.#checkEnd(now);
     if (input.kind === 'agent') this.#saveNote();
-    if (this.#viewStale || now >= this.#viewAt) this.#sendView(now);
+    if (this.#views.isDue(now)) this.#sendView(now);
     this.#due = this.#nextDue(now);
     return this.#out.take();
   }
@@ -175,9 +179,19 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
   #takePacket(input: HeartInput & { readonly kind: 'packet' }, now: Instant): void {
     const timing = this.#configure?.timing;
     const peer = this.#peers.get(input.from);
-    if (timing === undefined || peer === undefined) return;
     const { packet } = input;
-    if (packet.kind === 'ack') this.#takeAck(peer, input.link, packet, timing, now);
+    if (timing === undefined) return;
+    if (peer === undefined) {
+      if (packet.kind !== 'heartbeat' || !this.#isWorker) return;
+      // The sender takes this node for a voter, and may need to learn the newer set (R14).
+      this.#answer(
+        input.from,
+        input.link,
+        packet,
+        this.#voter.refusal(input.from, packet) ?? notVoter,
+        0,
+      );
+    } else if (packet.kind === 'ack') this.#takeAck(peer, input.link, packet, timing, now);
     else this.#takeHeartbeat(peer, input.link, packet, timing, now);
   }
 
@@ -202,12 +216,13 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
     const answered = fresh && packet.calm && !isLeaving && isCopy;
     if (fresh) {
       this.#proveRun(peer, packet.run, timing, now);
-      peer.link(link)?.heartbeat(packet.sequence, now, packet.pauseMs !== undefined);
+      const onLink = packet.sequence - (packet.skipped ?? 0);
+      peer.link(link)?.heartbeat(onLink, now, packet.pauseMs !== undefined);
       const wasSlow = peer.isSlow;
       const change = peer.heartbeat(packet, now, timing);
       if (wasSlow && !peer.isSlow && this.#pace.isWitness) this.#askAll(now, timing);
       if (change === 'heard') this.#heard(peer, timing, now);
-      else if (change === 'figures') this.#viewStale = true;
+      else if (change === 'figures') this.#views.changed();
       if (!isCopy && !peer.isSlow && this.#follows(peer)) {
         this.#rounds.follow(now, timing.intervalMs);
       }
@@ -219,6 +234,17 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
     const usualMs = isLeaving ? timing.detectMaxMs : grantFor(peer, packet, timing);
     const grantMs = refusal === undefined ? usualMs : 0;
     if (grantMs > 0) this.#granted(peer.node, packet.incarnation, addMs(now, grantMs));
+    this.#answer(peer.node, link, packet, refusal, grantMs);
+    if (fresh && isLeaving) this.#handOver.answered(peer.node);
+  }
+
+  #answer(
+    to: NodeId,
+    link: LinkId,
+    packet: HeartbeatPacket,
+    refusal: AckRefusal | undefined,
+    grantMs: number,
+  ): void {
     const ack: AckPacket = {
       kind: 'ack',
       incarnation: packet.incarnation,
@@ -229,13 +255,30 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
       grantMs,
       refusal,
     };
-    this.#out.push({ kind: 'send', to: peer.node, link, packet: ack });
-    if (fresh && isLeaving) this.#handOver.answered(peer.node);
+    this.#out.push({ kind: 'send', to, link, packet: ack });
   }
 
-  /** All nodes send in step with the first voter that they hear, by name; one that hears no voter, with the first node. */
+  /** This node has no vote in a large cluster, so it watches only the voters. */
+  get #isWorker(): boolean {
+    return this.#configure?.isLarge === true && this.#guard.lease.isLearner;
+  }
+
+  /** Returns whether a peer or a link is new. */
+  #watchPeers(now: Instant): boolean {
+    const all = this.#configure?.peers ?? [];
+    const { voters } = this.#guard.lease;
+    const watched = this.#isWorker ? all.filter(({ node }) => voters.includes(node)) : all;
+    this.#views.changed();
+    return this.#peers.configure(this.#self, watched, now);
+  }
+
+  /**
+   * Nodes send in step with the first voter that they hear, by name; one that hears no voter, with the first node. Workers
+   * do not, because the socket of a voter could not hold all their heartbeats.
+   */
   #follows(peer: PeerWatch): boolean {
     const { voters } = this.#guard.lease;
+    if (this.#configure?.isLarge === true && (this.#isWorker || peer.isLearner)) return false;
     const rank = (node: NodeId): string => `${voters.includes(node) ? 0 : 1}${node}`;
     const own = rank(peer.node);
     return (
@@ -267,10 +310,12 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
     if (sentAt === undefined) return;
     this.#proveRun(peer, ack.voterRun, timing, now);
     if (peer.acked(ack.sequence, now)) this.#heard(peer, timing, now);
-    if (peer.link(link)?.acked(sentAt, now, timing.intervalMs)) {
+    const watch = peer.link(link);
+    const leftAt = watch?.repeatedAt(ack.sequence) ?? sentAt;
+    if (watch?.acked(leftAt, now, timing.intervalMs, peer.isSpared)) {
       this.#out.note({ kind: 'link-up', peer: peer.node, link });
-      this.#peers.changed(now);
-      this.#viewStale = true;
+      this.#peers.changed(peer, timing);
+      this.#views.changed();
     }
     if (ack.grantMs > 0) {
       this.#guard.lease.acked(peer.node, ack.incarnation, ack.sequence, sentAt, ack.grantMs);
@@ -283,7 +328,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
 
   #proveRun(peer: PeerWatch, run: number, timing: HeartTiming, now: Instant): void {
     if (!peer.setRun(run)) return;
-    this.#guard.setPeerRuns(this.#peers.list.map(({ node, run }) => [node, run]));
+    this.#hasNewRuns = true;
     this.#hurry(now, timing); // So that the peer can grant immediately.
   }
 
@@ -291,14 +336,15 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
   #heard(peer: PeerWatch, timing: HeartTiming, now: Instant): void {
     this.#hurry(now, timing);
     this.#out.note({ kind: 'peer-heard', peer: peer.node });
-    this.#peers.changed(now);
-    this.#viewStale = true;
+    this.#peers.changed(peer, timing);
+    this.#views.changed();
   }
 
   /** R14: the newer set counts immediately. */
   #adopt(configuration: number, voters: readonly NodeId[], now: Instant): void {
     if (!this.#guard.lease.adopt(configuration, voters)) return;
     this.#out.note({ kind: 'voters-adopted', configuration });
+    if (this.#configure?.isLarge === true) this.#watchPeers(now);
     if (this.#configure !== undefined) this.#hurry(now, this.#configure.timing);
   }
 
@@ -326,7 +372,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
   // --- The agent -------------------------------------------------------------------------------------------------
 
   #takeWord(now: Instant): void {
-    if (!this.#agent.working) this.#viewAt = now;
+    if (!this.#agent.working) this.#views.restart(now);
     this.#agent.word(now);
   }
 
@@ -394,20 +440,19 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
       ...(shutGate === undefined ? {} : { shut: shutGate }),
     });
     this.#guard.greet();
-    this.#viewStale = true;
+    this.#views.changed();
   }
 
   #takeConfigure(message: Configure, now: Instant): void {
     const { timing } = message;
     this.#configure = message;
-    this.#pace.configure(message.witness === true);
+    this.#pace.configure(message.witness === true, message.isLarge === true);
     this.#voter.configure(timing.detectMaxMs, timing.marginMs, now);
     // R8: the next run of the heart must wait out what this one may have granted.
     const detectMaxMs = this.#voter.dmaxMs(now) ?? timing.detectMaxMs;
     this.#guard.configure({ ...message, timing: { ...timing, detectMaxMs } }, now);
-    if (this.#peers.configure(this.#self, message.peers, now)) this.#hurry(now, timing);
+    if (this.#watchPeers(now)) this.#hurry(now, timing);
     this.#rounds.begin(now);
-    this.#viewStale = true;
   }
 
   #takeApplied(message: AgentToHeart & { readonly kind: 'applied' }, now: Instant): void {
@@ -466,8 +511,9 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
     if (timing !== undefined) {
       const { notes, isChanged } = this.#peers.check(now, timing);
       for (const note of notes) this.#out.note(note);
-      if (isChanged) this.#viewStale = true;
+      if (isChanged) this.#views.changed();
     }
+    this.#sender.repeat(now);
     for (const promise of this.#voter.completed(now)) this.#promised(promise);
     for (const configuration of this.#voter.drained(now)) {
       this.#out.toAgent({ kind: 'drained', configuration });
@@ -532,49 +578,53 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
   #work(now: Instant): void {
     this.#guard.work(now);
     if (now < this.#rounds.dueAt || this.#configure === undefined) return;
-    this.#sendRound(this.#configure.timing, now);
+    this.#sendRound(this.#configure, now);
     this.#guard.checkLease(now); // A lone voter gains its lease by sending.
   }
 
-  #sendRound(timing: HeartTiming, now: Instant): void {
+  #sendRound(configure: Configure, now: Instant): void {
+    const { timing } = configure;
+    const { lease } = this.#guard;
     this.#rounds.next(now, timing.intervalMs);
     this.#checkGrace(timing, now);
-    const announced = this.#announced;
-    const isUrgent = announced !== undefined || this.#guard.lost || this.#givenUp;
-    this.#pace.choose(this.#peers, this.#guard.lease, timing, isUrgent, now);
-    const receivers = this.#peers.list.filter((peer) => now >= peer.sendAt);
-    if (receivers.length === 0 && this.#peers.list.length > 0) {
+    this.#saveRuns();
+    const isAnnounced = this.#announced !== undefined;
+    const isOut = this.#guard.lost || this.#givenUp;
+    const incarnation = isOut ? 0 : lease.incarnation;
+    this.#pace.choose(this.#peers, lease, timing, isAnnounced || isOut, now);
+    const isWorker = (peer: PeerWatch): boolean => this.#pace.isWorker(peer, lease);
+    const receivers = this.#peers.list.filter((peer) => now >= peer.sendAt && !isWorker(peer));
+    if (receivers.length === 0 && this.#peers.list.length > 0 && configure.isLarge !== true) {
       this.#rounds.pause(this.#peers.sendAt);
       return;
     }
     this.#rounds.sent(now);
-    const sequence = this.#sends.sent(now);
-    const incarnation = this.#guard.lost || this.#givenUp ? 0 : this.#guard.lease.incarnation;
-    if (incarnation > 0) this.#guard.lease.sent(now, this.#ownGrantMs(timing));
-    const { isLearner } = this.#guard.lease;
-    const asksForLongest = announced !== undefined || this.#configure?.wantsLongLease === true;
-    for (const peer of receivers) {
-      const calm = announced === undefined && peer.isCalm(sequence);
-      for (const watch of peer.links) {
-        const packet: HeartbeatPacket = {
-          kind: 'heartbeat',
-          incarnation,
-          run: this.#run,
-          sequence,
-          configuration: this.#guard.lease.configuration,
-          peerRun: peer.run,
-          hears: this.#peers.hears,
-          agent: this.#agent.working,
-          rttMs: asksForLongest ? longestRoundTripMs(timing) : watch.rttMs,
-          calm,
-          ...(this.#pace.isWitness ? { witness: true } : {}),
-          ...(isLearner ? { learner: true } : {}),
-          ...(peer.isSpared ? { pauseMs: peer.ownPauseMs } : {}),
-        };
-        this.#out.push({ kind: 'send', to: peer.node, link: watch.link, packet });
-      }
-      peer.sent(sequence, now);
-    }
+    const round = {
+      incarnation,
+      sequence: this.#sends.sent(now),
+      agent: this.#agent.working,
+      isWitness: this.#pace.isWitness,
+      isAnnounced,
+      asksForLongest: isAnnounced || configure.wantsLongLease === true,
+      takesTurns: configure.takesTurns === true,
+      timing,
+    };
+    if (incarnation > 0) lease.sent(now, this.#ownGrantMs(timing));
+    const workers = configure.isLarge === true ? this.#dueWorkers(round, now) : [];
+    this.#sender.send(round, receivers, workers, now);
+  }
+
+  #dueWorkers({ incarnation, agent, timing }: Round, now: Instant): readonly PeerWatch[] {
+    const { lease } = this.#guard;
+    const workers = this.#peers.list.filter((peer) => this.#pace.isWorker(peer, lease));
+    const news = [incarnation, agent, ...this.#peers.heardOf(lease.voters)].join();
+    return this.#workers.receivers(workers, news, timing, now);
+  }
+
+  #saveRuns(): void {
+    if (!this.#hasNewRuns) return;
+    this.#hasNewRuns = false;
+    this.#guard.setPeerRuns(this.#peers.list.map(({ node, run }) => [node, run]));
   }
 
   /** After too long without a working agent a node asks for no lease, so that its resources can move to other nodes. */
@@ -596,8 +646,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
 
   #sendView(now: Instant): void {
     const timing = this.#configure?.timing;
-    this.#viewAt = addMs(now, this.#viewMs);
-    this.#viewStale = false;
+    this.#views.sent(this.#peers.list.length, now);
     if (timing === undefined) return;
     const { leaseUntil } = this.#guard;
     const leaseMs = leaseUntil === undefined ? undefined : msBetween(now, leaseUntil);
@@ -609,7 +658,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
 
   /** What is due shortly before a round waits for it: a processor that sleeps is woken up once for both. */
   #routineDue(): Instant {
-    const due = sooner(sooner(this.#viewAt, this.#guard.routineDue()), this.#agent.pingAt);
+    const due = sooner(sooner(this.#views.routineAt, this.#guard.routineDue()), this.#agent.pingAt);
     return addMs(due, routineWaitMs) < this.#rounds.dueAt ? due : never;
   }
 
@@ -620,10 +669,9 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
     due = sooner(due, this.#handOver.due());
     due = sooner(due, this.#outage?.due() ?? never);
     due = sooner(due, this.#voter.due(now));
+    due = sooner(due, sooner(this.#sender.due, this.#views.due));
     const timing = this.#configure?.timing;
-    if (timing === undefined || this.#peers.due >= due) return due;
-    this.#peers.updateDue(timing);
-    return sooner(due, this.#peers.due);
+    return timing === undefined ? due : this.#peers.dueBy(due, timing);
   }
 }
 

@@ -44,6 +44,11 @@ export class LinkWatch {
   /** Newest sequence of the peer on this link; 0 before the first. */
   #sequence = 0;
   #wasSlow = false;
+  /** Heartbeats of the peer in a row, since the link last went down. */
+  #arrivals = 0;
+  #skipped = 0;
+  /** The newest round that was sent on this link later than on another one. */
+  #repeat: { readonly sequence: number; readonly at: Instant } | undefined;
 
   constructor(link: LinkId, now: Instant) {
     this.link = link;
@@ -66,12 +71,42 @@ export class LinkWatch {
     return this.#rttMs;
   }
 
+  /** Number of this node's rounds that were not sent on this link, because another one had its turn. */
+  get skipped(): number {
+    return this.#skipped;
+  }
+
+  skip(): void {
+    this.#skipped += 1;
+  }
+
+  /** The round that was skipped last is sent after all. */
+  repeated(sequence: number, now: Instant): void {
+    this.#skipped = Math.max(0, this.#skipped - 1);
+    this.#repeat = { sequence, at: now };
+  }
+
+  /** When the round was sent on this link, if that was a repetition. */
+  repeatedAt(sequence: number): Instant | undefined {
+    return this.#repeat?.sequence === sequence ? this.#repeat.at : undefined;
+  }
+
+  /** Heartbeats arrive regularly, but no ack has confirmed the other direction since `sentAt`. */
+  awaitsAck(sentAt: Instant): boolean {
+    return this.#arrivals >= acksToRise && (!this.up || this.#ackedAt < sentAt);
+  }
+
+  /** The link was down together with its node, which says nothing about it: the next ack brings it up. */
+  excuse(): void {
+    if (this.#state === 'down') this.#state = 'unknown';
+  }
+
   /** The peer's heart was restarted: its sequence numbers begin again. */
   restart(): void {
     this.#sequence = 0;
   }
 
-  /** `isSlow`: the rounds before the next heartbeat are not sent to this node. */
+  /** `sequence`: without the rounds that skipped this link. `isSlow`: the rounds before the next heartbeat are not sent to this node. */
   heartbeat(sequence: number, now: Instant, isSlow = false): void {
     this.#heardAt = now;
     if (this.#wasSlow || isSlow) this.#sequence = 0;
@@ -79,20 +114,25 @@ export class LinkWatch {
     if (sequence > this.#sequence) {
       if (this.#sequence > 0) this.#missed(sequence - this.#sequence - 1);
       this.#sequence = sequence;
+      this.#arrivals += 1;
     }
     // Also for a late heartbeat, because it was counted as missed.
     this.#loss -= this.#loss * lossShare;
   }
 
-  /** An ack has arrived for a heartbeat sent at `sentAt` on this link. Returns whether that brought the link up. */
-  acked(sentAt: Instant, now: Instant, intervalMs: number): boolean {
+  /**
+   * An ack has arrived for a heartbeat sent at `sentAt` on this link. Returns whether that brought the link up. `isSlow`:
+   * acks are rare, so the peer's heartbeats make the row.
+   */
+  acked(sentAt: Instant, now: Instant, intervalMs: number, isSlow = false): boolean {
     const rttMs = msBetween(sentAt, now);
     this.#rttMs =
       this.#rttMs === undefined ? rttMs : this.#rttMs + (rttMs - this.#rttMs) * rttShare;
     this.#row = msBetween(this.#ackedAt, now) > rowIntervals * intervalMs ? 1 : this.#row + 1;
     this.#heardAt = now;
     this.#ackedAt = now;
-    if (this.#state === 'up' || (this.#state === 'down' && this.#row < acksToRise)) return false;
+    const row = isSlow ? this.#arrivals : this.#row;
+    if (this.#state === 'up' || (this.#state === 'down' && row < acksToRise)) return false;
     this.#change('up', now);
     return true;
   }
@@ -102,6 +142,7 @@ export class LinkWatch {
     if (now < this.due(intervalMs, pauses)) return false;
     this.#change('down', now);
     this.#row = 0;
+    this.#arrivals = 0;
     return true;
   }
 
@@ -137,6 +178,7 @@ export class LinkWatch {
   }
 
   #missed(count: number): void {
+    if (count > 0) this.#arrivals = 0;
     for (let i = Math.min(count, 100); i > 0; i -= 1) this.#loss += (1 - this.#loss) * lossShare;
   }
 }

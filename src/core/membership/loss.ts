@@ -84,6 +84,8 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
   #voters: readonly NodeId[] = [];
   #members: readonly LossMember[] = [];
   readonly #peers = new Map<NodeId, PeerView>();
+  /** The nodes that each voter hears; made when needed, because the lists are long in a large cluster. */
+  readonly #heardBy = new Map<NodeId, ReadonlySet<NodeId>>();
   readonly #rounds = new Map<NodeId, Round>();
   /** When a round about the node was last given up; forgotten once the node is heard again. */
   readonly #givenUpAt = new Map<NodeId, Instant>();
@@ -179,6 +181,7 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
 
   #look(view: HeartView, now: Instant): void {
     this.#peers.clear();
+    this.#heardBy.clear();
     for (const peer of view.peers) this.#peers.set(peer.node, peer);
     this.#noteStrangers(now);
   }
@@ -333,7 +336,10 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
     if (own?.heard === true && !own.hears.includes(voter)) return false;
     if (voter === this.#self) return this.#peers.get(node)?.heard === true;
     const view = this.#peers.get(voter);
-    return view?.heard === true && view.hears.includes(node);
+    if (view?.heard !== true) return false;
+    const heard = this.#heardBy.get(voter) ?? new Set(view.hears);
+    this.#heardBy.set(voter, heard);
+    return heard.has(node);
   }
 
   /** Number of voters that report at present which nodes they hear. */

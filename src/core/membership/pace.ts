@@ -4,6 +4,7 @@ import type { HeartTiming } from './heart-protocol.ts';
 import type { Lease } from './lease.ts';
 import type { PeerWatch } from './peer-watch.ts';
 import type { Peers } from './peers.ts';
+import { workerPauseMs } from './workers.ts';
 
 /** Longest time between two slow heartbeats … */
 const longestPauseMs = 4000;
@@ -28,12 +29,13 @@ const grantIntervals = 1.5;
  * A witness sends slowly while all nodes that it hears do. A node that returns to the full rate misses another one, so
  * the witness immediately asks all of them whether they are alive.
  *
- * Two nodes without a vote grant each other nothing and never declare each other lost. So in a large cluster nearly all
- * heartbeats go to the voters and from them.
+ * Two nodes without a vote grant each other nothing and never declare each other lost. In a large cluster they have no
+ * contact at all, and the voters send slowly to them (`Workers`).
  */
 export class Pace {
   readonly #self: NodeId;
   #isWitness = false;
+  #isLarge = false;
   #fullUntil: Instant = instant(Number.NEGATIVE_INFINITY);
 
   constructor(self: NodeId) {
@@ -44,8 +46,15 @@ export class Pace {
     return this.#isWitness;
   }
 
-  configure(isWitness: boolean): void {
+  configure(isWitness: boolean, isLarge: boolean): void {
     this.#isWitness = isWitness;
+    this.#isLarge = isLarge;
+  }
+
+  /** Whether this node is a voter of a large cluster, and the peer is none. The peer may know a newer set. */
+  isWorker(peer: PeerWatch, { voters }: Lease): boolean {
+    if (!this.#isLarge || (peer.heard && !peer.isLearner)) return false;
+    return voters.includes(this.#self) && !voters.includes(peer.node);
   }
 
   /** Returns to the full rate for a while. */
@@ -64,6 +73,11 @@ export class Pace {
     if (!isCalm && !this.#isWitness) this.hasten(now);
     const mayBeSlow = isCalm && now >= this.#fullUntil;
     for (const peer of peers.list) {
+      // A witness has to ask a worker that sends slowly whether it is alive.
+      if (!this.#isWitness && this.isWorker(peer, lease)) {
+        peer.slowDown(workerPauseMs(timing));
+        continue;
+      }
       const isSlow =
         (areLearners(peer, lease) && pauseMs > 0 && isConnected(peer)) ||
         (mayBeSlow && (this.#isWitness ? peer.isSlow : peer.isWitness) && isSteady(peer, timing));

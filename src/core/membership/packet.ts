@@ -12,7 +12,7 @@ export type ConfigurationIndex = number;
 /** Messages between hearts: small datagrams, sealed by the runtime. */
 export type Packet = HeartbeatPacket | AckPacket;
 
-/** "I am here": always sent to every peer on every link. */
+/** "I am here": sent in rounds, on all links or on one after the other. */
 export interface HeartbeatPacket {
   readonly kind: 'heartbeat';
   /** The sender's incarnation according to its own applied log; 0 if it has none. */
@@ -25,7 +25,7 @@ export interface HeartbeatPacket {
   readonly configuration: ConfigurationIndex;
   /** The receiver's run as last heard, 0 if never: a packet that does not name it may be a replay. */
   readonly peerRun: number;
-  /** The nodes that the sender hears at present, on any link. */
+  /** The nodes that the sender hears at present, on any link. To a worker only the voters and the worker itself. */
   readonly hears: readonly NodeId[];
   /** Whether the sender's agent works: without one a node stays a member only for a limited time. */
   readonly agent: boolean;
@@ -33,6 +33,11 @@ export interface HeartbeatPacket {
   readonly rttMs: number | undefined;
   /** Whether one answer to this round is enough: then copies that arrive later need none. */
   readonly calm: boolean;
+  /**
+   * From feature level 12 on: the number of rounds so far that the sender has left out on this link, because another one
+   * had its turn. They are not lost.
+   */
+  readonly skipped?: number;
   /** The sender is a witness: a peer that does not need its vote at present may send to it slowly. */
   readonly witness?: true;
   /** The sender has no vote: peers without one may send to it slowly. */

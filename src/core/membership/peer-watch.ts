@@ -17,8 +17,6 @@ const urgentIntervals = 0.5;
 /** After a round without an ack, every copy of this many further rounds is to be answered. */
 const uneasyRounds = 50;
 const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
-/** Of this many rounds, a calm peer answers every copy of one, which measures all links. */
-const measuredRounds = 5;
 
 /**
  * One peer as this heart hears it, over all links. Only packets that are proven to be fresh arrive here: they name
@@ -148,13 +146,16 @@ export class PeerWatch {
    * covers four rounds, and the next round asks for all acks.
    */
   isCalm(sequence: number): boolean {
-    if (this.#ownPauseMs > 0 || sequence % measuredRounds === 0) return false;
-    if (sequence < this.#calmFrom) return false;
+    if (this.#ownPauseMs > 0 || sequence < this.#calmFrom) return false;
     if (!this.isAnswered) {
       this.#calmFrom = sequence + uneasyRounds;
       return false;
     }
     return this.#links.every((watch) => watch.calm);
+  }
+
+  get sentAt(): Instant {
+    return this.#sentAt;
   }
 
   /** When the next heartbeat to the peer is due. */
@@ -294,6 +295,8 @@ export class PeerWatch {
     this.#answerBy = undefined;
     if (this.#heard) return false;
     this.#heard = true;
+    // A row of slow heartbeats would take long.
+    if (this.isSpared) for (const watch of this.#links) watch.excuse();
     this.#changedAt = now;
     return true;
   }
@@ -303,6 +306,7 @@ export class PeerWatch {
 export type PeerChange = 'heard' | 'figures' | 'nothing';
 
 function sameNodes(a: readonly NodeId[], b: readonly NodeId[]): boolean {
+  if (a === b) return true;
   if (a.length !== b.length) return false;
   for (let i = 0; i < a.length; i += 1) if (a[i] !== b[i]) return false;
   return true;

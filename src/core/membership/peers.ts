@@ -12,12 +12,16 @@ interface PeersCheck {
   readonly isChanged: boolean;
 }
 
-/** All peers of this node, sorted by name. */
+/** Up to this number of peers, finding the next deadline costs less than a wake-up for nothing. */
+const fewPeers = 32;
+
+/** The peers that this node watches, sorted by name. */
 export class Peers {
   #byNode = new Map<NodeId, PeerWatch>();
   #list: readonly PeerWatch[] = [];
-  #hears: readonly NodeId[] = [];
-  /** Nothing can be due before this time. Packets only move it later, so it may be too early until `updateDue`. */
+  /** Undefined after a change, until it is needed. */
+  #hears: readonly NodeId[] | undefined;
+  /** Nothing can be due before this time. Packets only move it later, so it may be too early. */
   #due: Instant = never;
 
   /** Sorted by name. */
@@ -27,12 +31,18 @@ export class Peers {
 
   /** Names of the peers that are heard at present. */
   get hears(): readonly NodeId[] {
+    this.#hears ??= this.#list.filter((peer) => peer.heard).map((peer) => peer.node);
     return this.#hears;
   }
 
-  /** When a peer may turn silent or a link down. */
-  get due(): Instant {
-    return this.#due;
+  heardOf(nodes: readonly NodeId[]): readonly NodeId[] {
+    return nodes.filter((node) => this.get(node)?.heard === true);
+  }
+
+  /** When a peer may turn silent or a link down, or `limit` if that is sooner. */
+  dueBy(limit: Instant, bounds: GrantBounds): Instant {
+    if (this.#due < limit && this.#list.length <= fewPeers) this.#updateDue(bounds);
+    return sooner(limit, this.#due);
   }
 
   /** When the next heartbeat to any of them is due. */
@@ -57,7 +67,8 @@ export class Peers {
     }
     this.#byNode = next;
     this.#list = [...next.values()];
-    this.changed(now);
+    this.#hears = undefined;
+    this.#due = now;
     return grown;
   }
 
@@ -66,14 +77,13 @@ export class Peers {
     for (const peer of this.#list) peer.grant.renewed();
   }
 
-  /** A peer is heard again, or a link is up: determines again which peers are heard and when to check them. */
-  changed(now: Instant): void {
-    this.#hears = this.#list.filter((peer) => peer.heard).map((peer) => peer.node);
-    this.#due = now;
+  /** The peer is heard again, or one of its links is up. */
+  changed(peer: PeerWatch, bounds: GrantBounds): void {
+    this.#hears = undefined;
+    this.checkBy(dueOf(peer, bounds, this.#isPair));
   }
 
-  /** Determines `due` exactly: a wake-up for nothing costs more. */
-  updateDue(bounds: GrantBounds): void {
+  #updateDue(bounds: GrantBounds): void {
     const isPair = this.#isPair;
     this.#due = this.#list.reduce(
       (first, peer) => sooner(first, dueOf(peer, bounds, isPair)),
@@ -115,8 +125,8 @@ export class Peers {
         }
       }
     }
-    if (notes.length > 0) this.changed(now);
-    this.updateDue(bounds);
+    if (notes.length > 0) this.#hears = undefined;
+    this.#updateDue(bounds);
     return { notes, isChanged: isLate || notes.length > 0 };
   }
 

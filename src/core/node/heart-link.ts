@@ -3,6 +3,7 @@ import { addMs, type Instant } from '../../base/instant.ts';
 import { sortedTexts } from '../../base/order.ts';
 import { isSameData } from '../../base/same-data.ts';
 import { beyondLease } from '../../model/beyond-lease.ts';
+import { detectMinMsOf, isLargeCluster } from '../../model/cluster-size.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
 import type { GuardEntry, HeartPeer, HeartTiming } from '../membership/heart-protocol.ts';
@@ -107,9 +108,12 @@ export class HeartLink implements NodePart {
     }
     const others = this.#others;
     const own = context.state.member(context.self);
+    const { level } = context.state;
+    const nodes = context.state.members().length;
+    const detectMinMs = detectMinMsOf(options, level, nodes);
     const timing: HeartTiming = {
-      intervalMs: Math.round(options.detectMinMs / ROUNDS_PER_LEASE),
-      detectMinMs: options.detectMinMs,
+      intervalMs: Math.round(detectMinMs / ROUNDS_PER_LEASE),
+      detectMinMs,
       detectMaxMs,
       // R7: as recorded with the join; it does not change within an incarnation.
       selfStopMs: own?.presence === 'joined' ? own.selfStopMs : options.selfStopMs,
@@ -120,6 +124,8 @@ export class HeartLink implements NodePart {
     const role = {
       ...(isWitness(context) ? { witness: true as const } : {}),
       ...(dependsOnOldVoter(context) ? { wantsLongLease: true as const } : {}),
+      ...(level >= TURNS_LEVEL ? { takesTurns: true as const } : {}),
+      ...(isLargeCluster(level, nodes) ? { isLarge: true as const } : {}),
     };
     this.#sayOnce('configure', { others, timing, onLeaseLost, ...role }, () =>
       context.toHeart({ kind: 'configure', peers: others, timing, onLeaseLost, ...role }),
@@ -151,6 +157,8 @@ export class HeartLink implements NodePart {
   }
 }
 
+/** From this feature level on, the links of heartbeats take turns. */
+const TURNS_LEVEL = 12;
 /** From this feature level on, a voter grants Dmax to all nodes before it restarts. */
 const ANNOUNCING_LEVEL = 9;
 

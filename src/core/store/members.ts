@@ -1,3 +1,4 @@
+import { nodesMax } from '../../model/cluster-size.ts';
 import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
@@ -25,9 +26,7 @@ type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
 /** The feature level from which on the state says what a node that is down may still run. */
 const OUTLASTING_LEVEL = 10;
-/** A heartbeat names every node that its sender hears, and must fit into one datagram. Witnesses count. */
-export const NODES_MAX = 500;
-/** The feature level from which on all nodes refuse more. */
+/** The feature level from which on all nodes refuse more nodes than the limit. */
 const NODES_MAX_LEVEL = 11;
 
 /** A node becomes known; it joins by itself once it is connected. Uses up the token. */
@@ -46,8 +45,8 @@ export function addNode(state: State, command: Of<'add-node'>): Outcome {
   if (state.members.has(command.node)) {
     return refused('exists', `node ${command.node} is a member already; remove it first`);
   }
-  if (state.members.size >= NODES_MAX && state.level >= NODES_MAX_LEVEL) {
-    const limit = `a cluster can have at most ${NODES_MAX} nodes`;
+  if (state.members.size >= nodesMax(state.level) && state.level >= NODES_MAX_LEVEL) {
+    const limit = `a cluster can have at most ${nodesMax(state.level)} nodes`;
     return refused('conflict', `${limit}; run "holdfast node remove" for another one first`);
   }
   if (tokenId !== undefined && token !== undefined) {

@@ -13,14 +13,25 @@ export interface HeartNetwork {
   readonly secrets: ClusterSecrets;
 }
 
-/** Derives the keys. Of the shared ones only the newest counts: the others are known to removed nodes. */
+/**
+ * Derives the keys. Of the shared ones only the newest counts: the others are known to removed nodes. `derived` keeps the
+ * keys for the next call, because a thousand of them would delay the heart by a tenth of a second.
+ */
 export function datagramConfiguration(
   clusterId: string,
   { peers, secrets }: HeartNetwork,
+  derived: Map<string, DatagramKey> = new Map(),
 ): DatagramConfiguration {
   const [newest] = secrets.datagramKeys;
-  const keyOf = (generation: number, secretBase64: string): DatagramKey =>
-    datagramKey(clusterId, generation, Buffer.from(secretBase64, 'base64'));
+  const before = new Map(derived);
+  derived.clear();
+  const keyOf = (generation: number, secretBase64: string): DatagramKey => {
+    const name = `${generation} ${secretBase64}`;
+    const key =
+      before.get(name) ?? datagramKey(clusterId, generation, Buffer.from(secretBase64, 'base64'));
+    derived.set(name, key);
+    return key;
+  };
   return {
     peers: peers.map(({ node, number, addresses, pairSecretBase64 }) => ({
       node,

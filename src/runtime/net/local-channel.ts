@@ -6,12 +6,13 @@ export const agentChannelFd = 3;
 
 const messageType = 1;
 const messageBytesMax = 4 << 20;
-const queuedBytesMax = 1 << 20;
+/** The list of a thousand peers has about 300 kB, and one step of the agent may send several. */
+const queuedBytesMax = 8 << 20;
 
 export type ChannelEnd =
   /** The other process ended, or closed the channel. */
   | 'closed'
-  /** The other end does not read: more than 1 MiB waits for it. */
+  /** The other end does not read: more than 8 MiB waits for it. */
   | 'stuck'
   /** The received bytes were not a message: another version, or a bug. */
   | 'malformed';
@@ -31,6 +32,7 @@ export class LocalChannel<Out, In> {
   readonly #socket: Socket;
   readonly #callbacks: ChannelCallbacks<In>;
   #open = true;
+  #newest: Out | undefined;
 
   constructor(socket: Socket, callbacks: ChannelCallbacks<In>) {
     this.#socket = socket;
@@ -38,6 +40,9 @@ export class LocalChannel<Out, In> {
     const reader = new FrameReader(messageBytesMax, (_type, body) => this.#take(body));
     socket.on('data', (chunk: Buffer) => {
       if (this.#open && !reader.push(chunk)) this.#end('malformed');
+    });
+    socket.on('drain', () => {
+      if (this.#newest !== undefined) this.sendNewest(this.#newest);
     });
     socket.on('error', () => this.#end('closed'));
     socket.on('end', () => this.#end('closed'));
@@ -54,6 +59,12 @@ export class LocalChannel<Out, In> {
     if (!this.#open) return;
     this.#socket.write(encodeFrame(messageType, JSON.stringify(message)));
     if (this.#socket.writableLength > queuedBytesMax) this.#end('stuck');
+  }
+
+  /** For a message that replaces the last one of its kind: while the other side is behind, only the newest one waits. */
+  sendNewest(message: Out): void {
+    this.#newest = this.#socket.writableNeedDrain ? message : undefined;
+    if (this.#newest === undefined) this.send(message);
   }
 
   close(): void {

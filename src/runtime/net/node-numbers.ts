@@ -1,10 +1,12 @@
 import { assert } from '../../base/assert.ts';
+import { sortedTexts } from '../../base/order.ts';
 import type { NodeId } from '../../model/ids.ts';
 
 /** The small numbers (1 … 65535) that stand for node names in datagrams; the configuration gives them out. */
 export class NodeNumbers {
   readonly #numbers = new Map<NodeId, number>();
   readonly #names = new Map<number, NodeId>();
+  readonly #sorted: readonly NodeId[];
 
   constructor(nodes: Iterable<readonly [NodeId, number]>) {
     for (const [node, number] of nodes) {
@@ -14,6 +16,17 @@ export class NodeNumbers {
       this.#numbers.set(node, number);
       this.#names.set(number, node);
     }
+    this.#sorted = sortedTexts(this.#numbers.keys());
+  }
+
+  get count(): number {
+    return this.#sorted.length;
+  }
+
+  /** Sorted by name. */
+  allExcept(nodes: readonly NodeId[]): readonly NodeId[] {
+    const excepted = new Set(nodes);
+    return this.#sorted.filter((node) => !excepted.has(node));
   }
 
   numberOf(node: NodeId): number | undefined {

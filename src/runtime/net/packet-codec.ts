@@ -9,13 +9,16 @@ import { isName, type NodeId, nodeId } from '../../model/ids.ts';
 import type { NodeNumbers } from './node-numbers.ts';
 
 /*
- * The plain text inside a sealed datagram: big-endian, fixed layout, no optional bytes.
+ * The plain text inside a sealed datagram: big-endian, fixed layout.
  *
  *   heartbeat: version 1 | kind 1 | flags 1 | incarnation 6 | run 4 | sequence 6 | configuration 6
  *              | peer run 4 | round trip in µs 4 | count 2 | count × node number 2
  *   ack:       version 1 | kind 1 | refusal 1 | incarnation 6 | run 4 | sequence 6 | configuration 6
  *              | voter's run 4 | grant in µs 4
  *              and with `newer-configuration`: configuration 6 | count 1 | count × (length 1, name)
+ *
+ * Two flags of a heartbeat exist from feature level 12 on. With one, `skipped 6` follows the count. With the other, the list
+ * names the nodes that the sender does not hear: so it is nearly empty in a large cluster, and never has more than half of them.
  *
  * Node numbers from 0xff00 on are marks of their own; older versions ignore them, as they do unknown nodes:
  *
@@ -30,7 +33,12 @@ const ackKind = 2;
 const agentFlag = 1;
 const rttFlag = 2;
 const calmFlag = 4;
+const skippedFlag = 8;
+const missesFlag = 16;
 const heartbeatBytes = 35;
+const skippedBytes = 6;
+/** A list of up to this length is never inverted; the second one is the longest that fits into a datagram. */
+const listMax = { short: 16, any: 575 } as const;
 const ackBytes = 33;
 const marksFrom = 0xff00;
 const witnessMark = 0xffff;
@@ -60,7 +68,12 @@ export type PacketProblem =
 
 /** The longest plain text that `encodePacket` can write for a cluster of `nodes` nodes, in bytes. */
 export function packetBytesMax(nodes: number): number {
-  return Math.max(heartbeatBytes + 2 * (nodes + marksMax), ackBytes + 7 + votersMax * 65);
+  const half = Math.max(listMax.short, Math.ceil(nodes / 2));
+  return Math.max(
+    heartbeatBytes + 2 * (Math.min(nodes, listMax.any) + marksMax),
+    heartbeatBytes + skippedBytes + 2 * (half + marksMax),
+    ackBytes + 7 + votersMax * 65,
+  );
 }
 
 /** Writes a packet to `out` from `offset` on and returns the offset behind it. The room must suffice. */
@@ -82,17 +95,23 @@ function encodeHeartbeat(
   out: Buffer,
   offset: number,
 ): number {
+  const { hears, skipped } = packet;
+  const isLong = hears.length > (skipped === undefined ? listMax.any : listMax.short);
+  const isInverted = isLong && 2 * hears.length > numbers.count;
   out[offset + 1] = heartbeatKind;
   out[offset + 2] =
     (packet.agent ? agentFlag : 0) |
     (packet.rttMs === undefined ? 0 : rttFlag) |
-    (packet.calm ? calmFlag : 0);
+    (packet.calm ? calmFlag : 0) |
+    (skipped === undefined ? 0 : skippedFlag) |
+    (isInverted ? missesFlag : 0);
   encodeNames(packet, out, offset + 3);
   out.writeUInt32BE(packet.peerRun, offset + 25);
   out.writeUInt32BE(toMicroseconds(packet.rttMs ?? 0), offset + 29);
   let at = offset + heartbeatBytes;
+  if (skipped !== undefined) at = out.writeUIntBE(skipped, at, skippedBytes);
   let count = 0;
-  for (const node of packet.hears) {
+  for (const node of isInverted ? numbers.allExcept(hears) : hears) {
     const number = numbers.numberOf(node);
     if (number === undefined) continue; // Just removed: the peers need no report about it.
     out.writeUInt16BE(number, at);
@@ -174,33 +193,35 @@ export function decodePacket(plain: Buffer, numbers: NodeNumbers): Packet | Pack
 function decodeHeartbeat(plain: Buffer, numbers: NodeNumbers): HeartbeatPacket | PacketProblem {
   if (plain.length < heartbeatBytes) return 'truncated';
   const flags = plain[2] ?? 0;
-  if (flags > (agentFlag | rttFlag | calmFlag)) return 'bad-value';
-  const length = heartbeatBytes + 2 * plain.readUInt16BE(33);
+  if (flags > (agentFlag | rttFlag | calmFlag | skippedFlag | missesFlag)) return 'bad-value';
+  const listAt = heartbeatBytes + ((flags & skippedFlag) === 0 ? 0 : skippedBytes);
+  const length = listAt + 2 * plain.readUInt16BE(33);
   if (plain.length !== length) return plain.length < length ? 'truncated' : 'trailing-bytes';
-  const hears: NodeId[] = [];
-  const marks: { witness?: true; learner?: true; pauseMs?: number } = {};
-  for (let at = heartbeatBytes; at < length; at += 2) {
-    const number = plain.readUInt16BE(at);
-    const node = numbers.nameOf(number);
-    if (node !== undefined)
-      hears.push(node); // An unknown one joined just now: not an error.
-    else if (number === witnessMark) marks.witness = true;
-    else if (number === learnerMark) marks.learner = true;
-    else if (number > marksFrom) marks.pauseMs = (number - marksFrom) * pauseUnitMs;
-  }
-  return {
+  const listed: NodeId[] = [];
+  const packet: { -readonly [K in keyof HeartbeatPacket]: HeartbeatPacket[K] } = {
     kind: 'heartbeat',
     incarnation: plain.readUIntBE(3, 6),
     run: plain.readUInt32BE(9),
     sequence: plain.readUIntBE(13, 6),
     configuration: plain.readUIntBE(19, 6),
     peerRun: plain.readUInt32BE(25),
-    hears,
+    hears: listed,
     agent: (flags & agentFlag) !== 0,
     rttMs: (flags & rttFlag) === 0 ? undefined : plain.readUInt32BE(29) / 1000,
     calm: (flags & calmFlag) !== 0,
-    ...marks,
   };
+  if (listAt > heartbeatBytes) packet.skipped = plain.readUIntBE(heartbeatBytes, skippedBytes);
+  for (let at = listAt; at < length; at += 2) {
+    const number = plain.readUInt16BE(at);
+    const node = numbers.nameOf(number);
+    if (node !== undefined)
+      listed.push(node); // An unknown one joined just now: not an error.
+    else if (number === witnessMark) packet.witness = true;
+    else if (number === learnerMark) packet.learner = true;
+    else if (number > marksFrom) packet.pauseMs = (number - marksFrom) * pauseUnitMs;
+  }
+  if ((flags & missesFlag) !== 0) packet.hears = numbers.allExcept(listed);
+  return packet;
 }
 
 function decodeAck(plain: Buffer): AckPacket | PacketProblem {

@@ -14,6 +14,8 @@ import { type KnownPeer, KnownPeersFile, knownPeer, publicKeyOf } from './known-
 
 /** A new node meets all its peers within a moment: the heart gets their secrets together. */
 const gatherMs = 10;
+/** A report of many peers takes longer, so it is made less often. */
+const gatherPerPeerMs = 0.25;
 
 export interface PairSecretsOptions {
   readonly node: Pick<NodeFile, 'clusterId' | 'number'>;
@@ -74,7 +76,8 @@ export class PairSecrets {
     if (known?.fingerprint === met.fingerprint && known.publicKey === met.publicKey) return;
     this.#known.set(member.number, met);
     this.#store();
-    this.#timer ??= setTimeout(() => this.#report(), gatherMs);
+    const waitMs = Math.max(gatherMs, gatherPerPeerMs * this.#peers.length);
+    this.#timer ??= setTimeout(() => this.#report(), waitMs);
   }
 
   /** Waits until the file is written. */

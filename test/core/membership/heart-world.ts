@@ -41,6 +41,8 @@ export interface WorldOptions {
   readonly bend?: (packet: Packet, from: NodeId, to: NodeId) => Packet;
   readonly onLeaseLost?: 'stop' | 'keep';
   readonly witnesses?: readonly string[];
+  /** As from feature level 12 on, and as with more than 16 nodes. */
+  readonly mode?: { readonly takesTurns?: true; readonly isLarge?: true };
   /** A bug: each heart believes that it was started this much earlier. */
   readonly startedAgoMs?: number;
 }
@@ -356,7 +358,14 @@ export class HeartWorld {
     this.say(host, { kind: 'hello', promises: [...host.promises.values()], floor: 0 });
     const onLeaseLost = this.options.onLeaseLost ?? 'stop';
     const role = this.options.witnesses?.includes(host.id) ? { witness: true as const } : {};
-    this.say(host, { kind: 'configure', peers, timing, onLeaseLost, ...role });
+    this.say(host, {
+      kind: 'configure',
+      peers,
+      timing,
+      onLeaseLost,
+      ...role,
+      ...this.options.mode,
+    });
     this.say(host, { kind: 'voters', configuration: this.configuration, voters: this.voters });
     this.say(host, { kind: 'applied', index: 10, members });
     this.say(host, { kind: 'guard', version: 1, entries: [] });

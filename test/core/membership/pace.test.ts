@@ -1,33 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { Packet } from '../../../src/core/membership/packet.ts';
 import { nodeId } from '../../../src/model/ids.ts';
-import { HeartWorld, type Host, type WorldOptions } from './heart-world.ts';
+import { HeartWorld, type WorldOptions } from './heart-world.ts';
+import { calmed, notesOf, type Sent } from './watched-world.ts';
 
 const options: WorldOptions = { nodes: ['a', 'b', 'w'], witnesses: ['w'] };
 
-interface Sent {
-  readonly at: number;
-  readonly from: string;
-  readonly to: string;
-  readonly packet: Packet;
-}
-
 /** Two nodes and a witness that have calmed down, and every packet since then. */
 function calmWorld(more: Partial<WorldOptions> = {}): { world: HeartWorld; sent: Sent[] } {
-  const world = new HeartWorld({ ...options, ...more });
-  const sent: Sent[] = [];
-  const { carry } = world;
-  world.carry = (from, to, link, packet) => {
-    sent.push({ at: world.now, from, to, packet });
-    return carry(from, to, link, packet);
-  };
-  world.runFor(12_000);
-  sent.length = 0;
-  return { world, sent };
-}
-
-function notesOf(host: Host, kind: string): readonly number[] {
-  return host.notes.filter(({ note }) => note.kind === kind).map(({ at }) => at);
+  return calmed(new HeartWorld({ ...options, ...more }));
 }
 
 function cut(world: HeartWorld, one: string, other: string): void {

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { NODES_MAX } from '../../../src/core/store/members.ts';
 import { type ClusterConfig, defaultMeta } from '../../../src/model/config.ts';
 import { instanceId, type NodeId, nodeId, resourceId } from '../../../src/model/ids.ts';
 import { datagramBytesMax, sealBytes } from '../../../src/runtime/net/datagram-seal.ts';
@@ -53,35 +52,40 @@ describe('a node that is admitted', () => {
     expect(made.state.member(gamma)?.number).toBe((first?.number ?? 0) + 1);
   });
 
-  it('is refused beyond the number of nodes that a heartbeat has room for, and keeps its token', () => {
-    const made = world();
-    for (const node of [alpha, beta])
-      made.apply({ kind: 'program', node, version: '2', level: 11 });
-    made.apply({ kind: 'raise-level', level: 11, by: 'ann' });
-    for (let number = 3; number <= NODES_MAX; number += 1) {
-      made.apply({
-        kind: 'add-node',
-        node: nodeId(`n${number}`),
-        addresses: [],
-        tokenId: undefined,
+  it.each([
+    [11, 500],
+    [12, 1000],
+  ])(
+    'is refused at level %i beyond the %i nodes that a heartbeat has room for, and keeps its token',
+    (level, limit) => {
+      const made = world();
+      for (const node of [alpha, beta]) made.apply({ kind: 'program', node, version: '2', level });
+      made.apply({ kind: 'raise-level', level, by: 'ann' });
+      for (let number = 3; number <= limit; number += 1) {
+        made.apply({
+          kind: 'add-node',
+          node: nodeId(`n${number}`),
+          addresses: [],
+          tokenId: undefined,
+        });
+      }
+      expect(made.state.members()).toHaveLength(limit);
+      expect(sealBytes + packetBytesMax(limit)).toBeLessThanOrEqual(datagramBytesMax);
+      token(made, 9e12);
+      const admit = { kind: 'add-node', node: gamma, addresses: [], tokenId: 'one' } as const;
+      expect(made.apply(admit)).toMatchObject({
+        kind: 'refused',
+        message: expect.stringContaining(`at most ${limit} nodes`),
       });
-    }
-    expect(made.state.members()).toHaveLength(500);
-    expect(sealBytes + packetBytesMax(NODES_MAX)).toBeLessThanOrEqual(datagramBytesMax);
-    token(made, 9e12);
-    const admit = { kind: 'add-node', node: gamma, addresses: [], tokenId: 'one' } as const;
-    expect(made.apply(admit)).toMatchObject({
-      kind: 'refused',
-      message: expect.stringContaining('at most 500 nodes'),
-    });
-    made.apply({
-      kind: 'remove-node',
-      node: nodeId('n3'),
-      newDatagramSecret: undefined,
-      by: 'ann',
-    });
-    expect(made.apply(admit)).toEqual({ kind: 'applied', changed: true });
-  });
+      made.apply({
+        kind: 'remove-node',
+        node: nodeId('n3'),
+        newDatagramSecret: undefined,
+        by: 'ann',
+      });
+      expect(made.apply(admit)).toEqual({ kind: 'applied', changed: true });
+    },
+  );
 
   it('uses up its token, which then admits nobody else', () => {
     const made = world();

@@ -68,8 +68,17 @@ describe('local channel', () => {
     let sent = 0;
     for (; ends.length === 0 && sent < 1000; sent += 1) channel.send({ text });
     expect(ends).toEqual(['stuck']);
-    expect(sent * 10_000).toBeGreaterThan(1 << 20);
-    expect(sent * 10_000).toBeLessThan(4 << 20);
+    expect(sent * 10_000).toBeGreaterThan(8 << 20);
+    expect(sent * 10_000).toBeLessThan(9 << 20);
+  });
+
+  it('keeps only the newest of the messages that replace each other while the other side is behind', async () => {
+    const { channel, received, ends } = echo();
+    const text = 'x'.repeat(300_000);
+    for (let at = 1; at <= 100; at += 1) channel.sendNewest({ text: `${at} ${text}` });
+    await until(() => JSON.stringify(received.at(-1) ?? '').includes('"100 x'));
+    expect(received.length).toBeLessThan(20);
+    expect(ends).toEqual([]);
   });
 
   it('drops a process that sends something else than messages', async () => {

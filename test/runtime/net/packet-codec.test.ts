@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AckRefusal, Packet } from '../../../src/core/membership/packet.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';
+import { datagramBytesMax, sealBytes } from '../../../src/runtime/net/datagram-seal.ts';
 import { NodeNumbers } from '../../../src/runtime/net/node-numbers.ts';
 import {
   decodePacket,
@@ -32,9 +33,16 @@ const heartbeats: fc.Arbitrary<Packet> = fc.record({
 
 /** With the marks of a witness, of a node without a vote, and of a slow heartbeat, or without. */
 const markedHeartbeats: fc.Arbitrary<Packet> = fc
-  .tuple(heartbeats, fc.boolean(), fc.boolean(), fc.integer({ min: 0, max: 254 }))
-  .map(([packet, isWitness, isLearner, units]) => ({
+  .tuple(
+    heartbeats,
+    fc.boolean(),
+    fc.boolean(),
+    fc.integer({ min: 0, max: 254 }),
+    fc.option(uint48),
+  )
+  .map(([packet, isWitness, isLearner, units, skipped]) => ({
     ...packet,
+    ...(skipped === null ? {} : { skipped }),
     ...(isWitness ? { witness: true } : {}),
     ...(isLearner ? { learner: true } : {}),
     ...(units > 0 ? { pauseMs: units * 100 } : {}),
@@ -106,6 +114,20 @@ describe('packet codec', () => {
     );
   });
 
+  it.each([0, 7, 499, 500, 501, 700, 999])(
+    'fits a heartbeat that hears %i of 1000 nodes into a datagram',
+    (count) => {
+      const all = Array.from({ length: 1000 }, (_, at) => nodeId(`n${1000 + at}`));
+      const many = new NodeNumbers(all.map((node, at): [NodeId, number] => [node, 60 * at + 1]));
+      const marks = { witness: true, learner: true, pauseMs: 8000, skipped: 3 } as const;
+      const packet = { ...heartbeat, ...marks, hears: all.slice(1, count + 1) };
+      const out = Buffer.alloc(datagramBytesMax - sealBytes);
+      const length = encodePacket(packet, many, out, 0);
+      expect(decodePacket(out.subarray(0, length), many)).toEqual(packet);
+      if (count === 999) expect(length).toBeLessThan(50);
+    },
+  );
+
   it('refuses a packet that is cut off at any byte', () => {
     fc.assert(
       fc.property(packets, (packet) => {
@@ -152,7 +174,7 @@ describe('packet codec', () => {
   it.each([
     ['another version', 0, 2, 'unknown-version'],
     ['an unknown kind', 1, 3, 'unknown-kind'],
-    ['an unknown flag', 2, 8, 'bad-value'],
+    ['an unknown flag', 2, 32, 'bad-value'],
     ['a count that is too large', 33, 0xff, 'truncated'],
   ])('refuses a heartbeat with %s', (_what, at, value, problem) => {
     const bytes = encoded(heartbeat);

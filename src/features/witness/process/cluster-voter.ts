@@ -32,6 +32,7 @@ import {
 } from '../../../runtime/identity/node-file.ts';
 import type { Urgency } from '../../../runtime/journal.ts';
 import type { LocalLink } from '../../../runtime/net/datagram-link.ts';
+import type { DatagramKey } from '../../../runtime/net/datagram-seal.ts';
 import { Datagrams } from '../../../runtime/net/datagrams.ts';
 import { datagramConfiguration } from '../../../runtime/net/heart-network.ts';
 import { PairSecrets } from '../../../runtime/net/pair-secrets.ts';
@@ -82,6 +83,7 @@ export class ClusterVoter {
   readonly #clock = new AlarmClock();
   readonly #wall = new WallWatch(this.#clock.clock);
   readonly #datagrams: Datagrams;
+  readonly #keys = new Map<string, DatagramKey>();
   readonly #pairs: PairSecrets;
   readonly #streams: Streams;
   readonly #heart: Driver<HeartInput, HeartEffect>;
@@ -129,7 +131,7 @@ export class ClusterVoter {
       stateDirectory: directories.state,
       onNetwork: (network) =>
         this.#guard(() =>
-          this.#datagrams.configure(datagramConfiguration(node.clusterId, network)),
+          this.#datagrams.configure(datagramConfiguration(node.clusterId, network, this.#keys)),
         ),
       onTrouble: (text) => options.report('warning', text),
     });

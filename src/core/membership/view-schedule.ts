@@ -1,0 +1,51 @@
+import { addMs, type Instant, instant } from '../../base/instant.ts';
+import { never } from './never.ts';
+
+/** Time between two views without a change: for an agent in another process, and for one in this process (a witness). */
+const periodMs = { usual: 1000, embedded: 10_000 } as const;
+/** A view of many peers takes milliseconds in both processes. So it is repeated less often, … */
+const periodPerPeerMs = 5;
+/** … and above this number of peers the changes within a short time are reported together. */
+const promptPeersMax = 32;
+const gapPerPeerMs = 0.1;
+
+/** When the heart reports its view to the agent: after each change, and regularly with new figures. */
+export class ViewSchedule {
+  readonly #periodMs: number;
+  #routineAt: Instant = never;
+  #earliestAt: Instant = instant(Number.NEGATIVE_INFINITY);
+  #isStale = false;
+
+  constructor(isEmbedded: boolean) {
+    this.#periodMs = isEmbedded ? periodMs.embedded : periodMs.usual;
+  }
+
+  /** When the next view without a change is due. It may wait for the next round of heartbeats. */
+  get routineAt(): Instant {
+    return this.#routineAt;
+  }
+
+  /** When a change that is held back has to be reported. */
+  get due(): Instant {
+    return this.#isStale ? this.#earliestAt : never;
+  }
+
+  changed(): void {
+    this.#isStale = true;
+  }
+
+  /** A new agent needs a view immediately. */
+  restart(now: Instant): void {
+    this.#routineAt = now;
+  }
+
+  isDue(now: Instant): boolean {
+    return now >= this.due || now >= this.#routineAt;
+  }
+
+  sent(peers: number, now: Instant): void {
+    this.#isStale = false;
+    this.#routineAt = addMs(now, Math.max(this.#periodMs, peers * periodPerPeerMs));
+    this.#earliestAt = peers > promptPeersMax ? addMs(now, peers * gapPerPeerMs) : now;
+  }
+}
