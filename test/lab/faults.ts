@@ -1,3 +1,4 @@
+import { type Delay, delayChains } from './delay.ts';
 import { type Direction, type LabPlan, linkNumbers, portName } from './topology.ts';
 
 /** One cable cut, in both directions (the switch's end is down) or in one (packets are dropped). */
@@ -18,14 +19,16 @@ export interface Faults {
   readonly losses: readonly Loss[];
   /** Stations of different groups do not reach each other. Stations in no group reach all. */
   readonly partition: readonly (readonly string[])[];
+  /** Distance is no fault that heals. */
+  readonly delay?: Delay | undefined;
 }
 
 export const noFaults: Faults = { cuts: [], losses: [], partition: [] };
 
 /** Whether nothing is wrong with the network. */
 export function isHealthy(faults: Faults): boolean {
-  const { cuts, losses, partition } = faults;
-  return cuts.length === 0 && losses.length === 0 && partition.length === 0;
+  const { cuts, losses, partition, delay } = faults;
+  return cuts.length + losses.length + partition.length === 0 && delay === undefined;
 }
 
 /** The faults with one more cut. Cutting `in` and then `out` is not the same as `both`: the link stays up. */
@@ -41,7 +44,7 @@ export function withLoss(faults: Faults, loss: Loss): Faults {
 
 /** The faults without cuts and losses of a cable, of all cables of a host, or (no host) without any fault. */
 export function healed(faults: Faults, host?: string, link?: number): Faults {
-  if (host === undefined) return noFaults;
+  if (host === undefined) return { ...noFaults, delay: faults.delay };
   const stays = (cut: Cut): boolean =>
     cut.host !== host || (link !== undefined && cut.link !== link);
   return { ...faults, cuts: faults.cuts.filter(stays), losses: faults.losses.filter(stays) };
@@ -63,6 +66,7 @@ export function rulesetFor(plan: LabPlan, faults: Faults, ports: ReadonlySet<str
   for (const station of plan.hosts) {
     for (const link of linkNumbers(plan)) {
       if (!ports.has(portName(station, link))) continue;
+      if (faults.delay !== undefined) lines.push(...delayChains(plan, faults.delay, station, link));
       for (const direction of ['in', 'out'] as const) {
         lines.push(...chainFor(faults, station, link, direction));
       }

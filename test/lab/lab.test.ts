@@ -123,6 +123,29 @@ describe('one lab', () => {
     expect(await arriving(alpha, beta, 0)).toBe(1);
   });
 
+  test('a delay slows the way between sites, and faults act as without it', async () => {
+    // A refused connection takes one round trip.
+    const roundTripMs = async (from: Host, to: Host): Promise<number> => {
+      const script = `use Time::HiRes 'time'; use IO::Socket::INET;
+        for (1..3) { $t = time; IO::Socket::INET->new('${to.address(0)}:9'); print 1000 * (time - $t), " " }`;
+      const { stdout } = await from.exec(['perl', '-e', script]);
+      return Math.min(...stdout.trim().split(' ').map(Number));
+    };
+    await lab.delay([['alpha', 'gamma'], ['beta']], 200);
+    expect(await roundTripMs(alpha, beta)).toBeGreaterThan(199);
+    expect(await roundTripMs(alpha, beta)).toBeLessThan(300);
+    expect(await roundTripMs(alpha, gamma)).toBeLessThan(100);
+    await lab.partition([['alpha'], ['beta']]);
+    await arriving(alpha, beta, 0);
+    const before = await datagramsAt(beta);
+    await roundTripMs(gamma, beta);
+    expect(await datagramsAt(beta)).toBe(before);
+    await lab.heal();
+    expect(await roundTripMs(beta, alpha)).toBeGreaterThan(199);
+    await lab.delay([]);
+    expect(await roundTripMs(alpha, beta)).toBeLessThan(100);
+  });
+
   test('loss takes about the share of packets that it says', async () => {
     await lab.loss('beta', 0, 30);
     const arrived = await arriving(alpha, beta, 0, 400);

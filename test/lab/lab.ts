@@ -310,6 +310,25 @@ export class Lab {
     await this.#changeFaults((faults) => ({ ...faults, partition: groups }));
   }
 
+  /**
+   * Puts hosts on sites with this round trip between them, on all paths. Hosts on no site are near to all. Replaces an
+   * earlier delay; `[]` ends it, and `heal` does not. Needs root.
+   */
+  async delay(sites: readonly (readonly string[])[], roundTripMs = 0): Promise<void> {
+    const all = sites.flat();
+    for (const host of all) this.host(host);
+    if (new Set(all).size !== all.length) throw new LabUsageError('a host is on two sites');
+    if (!(roundTripMs >= 0 && roundTripMs <= 10_000)) {
+      throw new LabUsageError(`round trip of ${roundTripMs} ms: want 0 to 10000`);
+    }
+    const used = sites.filter((site) => site.length > 0);
+    const delay = used.length > 1 && roundTripMs > 0 ? { sites: used, roundTripMs } : undefined;
+    if (delay !== undefined && !this.#context.privileged) throw new LabError('a delay needs root');
+    await this.#changeFaults((faults) => ({ ...faults, delay: undefined }));
+    await this.#wiring.replaceDelayLine(delay);
+    await this.#changeFaults((faults) => ({ ...faults, delay }));
+  }
+
   /** Undoes cuts and loss of one cable, of all cables of a host, or (no arguments) every fault of the network. */
   async heal(host?: string, link?: number): Promise<void> {
     if (host !== undefined) this.host(host);

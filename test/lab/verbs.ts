@@ -125,6 +125,12 @@ const verbs: Readonly<Record<string, Verb>> = {
     options: {},
     run: partition,
   },
+  delay: {
+    usage: 'delay NAME MILLISECONDS HOST,HOST HOST,…',
+    help: 'put hosts on sites with this round trip between them; 0 ends it',
+    options: {},
+    run: delay,
+  },
   loss: {
     usage: 'loss NAME HOST LINK PERCENT [--direction both|in|out]',
     help: 'lose packets of a cable at random; 0 ends it',
@@ -297,6 +303,13 @@ async function partition(input: Input): Promise<number> {
   input.expect(3, Number.POSITIVE_INFINITY);
   const groups = input.after(1).map((group) => group.split(','));
   await Lab.attach(input.word(0)).partition(groups);
+  return 0;
+}
+
+async function delay(input: Input): Promise<number> {
+  input.expect(2, Number.POSITIVE_INFINITY);
+  const sites = input.after(2).map((site) => site.split(','));
+  await Lab.attach(input.word(0)).delay(sites, numberOf(input.word(1), 'MILLISECONDS'));
   return 0;
 }
 

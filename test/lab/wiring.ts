@@ -1,7 +1,11 @@
+import { join } from 'node:path';
 import { run, runOrThrow } from './command.ts';
+import { type Delay, delayDevices } from './delay.ts';
 import { type Faults, portIsDown, rulesetFor } from './faults.ts';
 import { LabError } from './lab-error.ts';
-import { entering, type LabContext } from './namespaces.ts';
+import { entering, type LabContext, startPart } from './namespaces.ts';
+import { isAlive, labProcesses, signalQuietly } from './processes.ts';
+import { labFile } from './project.ts';
 import {
   bridgeName,
   clientName,
@@ -71,6 +75,33 @@ export class Wiring {
     const lines = linkNumbers(this.#plan).map((link) => `link del ${portName(station, link)}`);
     const argv = this.#inSwitch(['ip', '-force', '-batch', '-']);
     await run(argv, { input: `${lines.join('\n')}\n` });
+  }
+
+  /** Replaces the process that holds frames between sites. Its devices end with it. */
+  async replaceDelayLine(delay: Delay | undefined): Promise<void> {
+    const { directory, cgroup } = this.#context;
+    for (const { pid } of labProcesses(directory).filter(({ part }) => part === 'lines')) {
+      signalQuietly(pid, 'SIGKILL');
+      while (isAlive(pid)) await new Promise((resolve) => setTimeout(resolve, 5));
+    }
+    if (delay === undefined) return;
+    const devices = delayDevices(this.#plan, delay);
+    const line = ['perl', labFile('delay-line.pl'), String(delay.roundTripMs / 2), ...devices];
+    const started = startPart(this.#context, 'lines', {
+      kinds: [],
+      argv: this.#inSwitch(line),
+      console: join(directory, 'console.log'),
+      cgroup,
+    });
+    await started.nextLine();
+    started.release();
+    // On a busy machine the delay is exact only with this priority, which the machine may refuse.
+    await run(['chrt', '--fifo', '--pid', '20', String(started.pid)]);
+    const { mtu } = this.#plan;
+    await this.#ip(
+      this.#switchPid,
+      devices.map((device) => `link set ${device} mtu ${mtu} txqueuelen 10000 up`),
+    );
   }
 
   /** Makes the network as broken as `faults` says, for the hosts that are on. */
