@@ -32,6 +32,14 @@ export function nodeNoteText(note: NodeNote): Line | undefined {
       const text = `no heartbeats from ${note.peer}, and no quorum: continuing alone with the resources that may overlap`;
       return { urgency: 'warning', text };
     }
+    case 'better-place': {
+      const { own, best } = note;
+      const why =
+        best.isWanted && !own.isWanted
+          ? 'it is on the site of `leader-site`'
+          : `it reaches a majority in ${Math.round(best.commitMs)} ms, and this node in ${Math.round(own.commitMs)} ms`;
+      return { urgency: 'notice', text: `transferring leadership to ${best.node}: ${why}` };
+    }
     case 'being-fenced':
       return {
         urgency: 'error',

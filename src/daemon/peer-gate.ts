@@ -196,6 +196,7 @@ export class PeerGate {
       case 'loss':
       case 'pair':
       case 'clock':
+      case 'distances':
       case 'read-request':
       case 'package-offer':
         return message;

@@ -4,6 +4,7 @@ import { problemsOf } from '../api/problems.ts';
 import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { nodesInReach } from '../api/seen-status.ts';
+import { siteViews } from '../api/site-views.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
 import { spanText } from '../model/duration.ts';
 import { highestLoad, loadText } from '../model/load.ts';
@@ -18,6 +19,7 @@ import {
   stateText,
 } from './resource-view.ts';
 import { cut, safeText, wrap } from './safe-text.ts';
+import { siteTable } from './site-table.ts';
 import { remedyLines } from './survival-lines.ts';
 import { type Row, type Table, tableLines } from './table.ts';
 
@@ -45,6 +47,7 @@ export function statusScreen(status: StatusReport, screen: Screen): string {
     ...urgent.slice(0, problemsMax).flatMap((item) => problemLines(item, screen)),
     ...more(urgent.length - problemsMax, 'more problem', screen),
     '',
+    ...siteLines(status, screen),
     ...nodeLines(status, screen),
     ...resourceLines(status, screen),
     '',
@@ -156,6 +159,13 @@ const nodeMoods: Readonly<Record<NodeState, Mood | undefined>> = {
   left: 'dim',
   absent: 'dim',
 };
+
+function siteLines(status: StatusReport, { width, paint }: Screen): readonly string[] {
+  const sites = siteViews(status);
+  if (sites.length < 2) return [];
+  const { head, rows } = siteTable(status, sites);
+  return tableLines(head, rows, width, paint);
+}
 
 /** The table of `holdfast node list`. */
 export function nodeLines(status: StatusReport, { width, paint }: Screen): readonly string[] {

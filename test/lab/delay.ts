@@ -20,7 +20,12 @@ export function delayDevices(plan: LabPlan, { sites }: Delay): readonly string[]
  * Chains that divert a frame from another site, just before it leaves the switch, and put it back when it returns. The
  * partition acts before that, and cuts and losses of the receiver's cable act afterwards.
  */
-export function delayChains(plan: LabPlan, { sites }: Delay, station: string, link: number): string[] {
+export function delayChains(
+  plan: LabPlan,
+  { sites }: Delay,
+  station: string,
+  link: number,
+): string[] {
   if (!sites.flat().includes(station)) return [];
   const far = sites.filter((site) => !site.includes(station)).flat();
   const senders = far.map((other) => stationMac(plan, other, link)).join(', ');

@@ -53,7 +53,10 @@ async function runSeeds(options: SimOptions): Promise<number> {
 
 function fixedOptions(options: SimOptions): string[] {
   const fixed: string[] = [];
-  if (options.nodes !== undefined) fixed.push(`--nodes ${options.nodes}`);
+  const { sites } = options;
+  if (sites !== undefined)
+    fixed.push(`--sites ${sites.sizes.join(',')} --rtt ${sites.roundTripMs}`);
+  else if (options.nodes !== undefined) fixed.push(`--nodes ${options.nodes}`);
   if (options.kinds !== undefined) fixed.push(`--kinds '${options.kinds.join(',')}'`);
   if (options.protection !== undefined) fixed.push(`--protection ${options.protection}`);
   if (options.screensEveryMs !== 'usual') fixed.push(`--screens ${options.screensEveryMs}`);

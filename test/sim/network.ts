@@ -23,6 +23,8 @@ interface SimulatedPath {
   duplication: number;
   delayMs: number;
   jitterMs: number;
+  /** The time of the line between two sites, which is no fault. */
+  readonly distanceMs: number;
   readonly faults: PathQuality[];
 }
 
@@ -40,7 +42,9 @@ export class Network<Packet> {
   readonly #queue: EventQueue;
   readonly #prng: Prng;
   readonly #receive: PacketReceiver<Packet>;
-  readonly #paths: SimulatedPath[] = [];
+  /** Only those that were used: few of them are, in a large cluster. */
+  readonly #paths = new Map<number, SimulatedPath>();
+  readonly #distanceMs: (from: number, to: number) => number;
   readonly #free: PacketFlight<Packet>[] = [];
   readonly #listeners: (() => void)[] = [];
   /** Cables that are unplugged, each as often as a fault says so. */
@@ -52,15 +56,14 @@ export class Network<Packet> {
     prng: Prng,
     size: { readonly hosts: number; readonly links: number },
     receive: PacketReceiver<Packet>,
+    distanceMs: (from: number, to: number) => number = () => 0,
   ) {
     this.#queue = queue;
     this.#prng = prng;
     this.hosts = size.hosts;
     this.links = size.links;
     this.#receive = receive;
-    for (let i = 0; i < size.hosts * size.hosts * size.links; i += 1) {
-      this.#paths.push({ cuts: 0, ...calmPath, faults: [] });
-    }
+    this.#distanceMs = distanceMs;
   }
 
   send(from: number, to: number, link: number, packet: Packet): void {
@@ -124,7 +127,7 @@ export class Network<Packet> {
 
   /** Whether packets between this host and another one arrive, but all their paths lose or delay many of them. */
   isPoor(host: number): boolean {
-    if (this.#paths.every(({ faults }) => faults.length === 0)) return false;
+    if (this.#paths.values().every(({ faults }) => faults.length === 0)) return false;
     const isPoorWay = (from: number, to: number): boolean => {
       const links = Array.from({ length: this.links }, (_, link) => this.#path(from, to, link));
       const open = links.filter(({ cuts }) => cuts === 0);
@@ -156,11 +159,16 @@ export class Network<Packet> {
   /** How long a segment of a stream takes over this path; a lost one is sent again. */
   streamDelayMs(from: number, to: number, link: number): number {
     const path = this.#path(from, to, link);
-    let delay = path.delayMs + path.jitterMs * this.#prng.fraction();
+    let delay = path.distanceMs + path.delayMs + path.jitterMs * this.#prng.fraction();
     for (let retry = 200; this.#prng.fraction() < path.loss && retry < 3000; retry *= 2) {
       delay += retry;
     }
     return delay;
+  }
+
+  /** The round trip between the sites of two hosts; 0 on the same one. */
+  roundTripMs(a: number, b: number): number {
+    return 2 * this.#distanceMs(a, b);
   }
 
   land(flight: PacketFlight<Packet>, packet: Packet): void {
@@ -174,13 +182,19 @@ export class Network<Packet> {
     flight.to = to;
     flight.link = link;
     flight.packet = packet;
-    const delay = path.delayMs + path.jitterMs * this.#prng.fraction();
+    const delay = path.distanceMs + path.delayMs + path.jitterMs * this.#prng.fraction();
     this.#queue.push(flight, this.#queue.now + delay);
   }
 
   #path(from: number, to: number, link: number): SimulatedPath {
-    const path = this.#paths[(link * this.hosts + from) * this.hosts + to];
-    if (path === undefined) throw new RangeError(`no path ${from} → ${to} on link ${link}`);
+    const key = (link * this.hosts + from) * this.hosts + to;
+    const known = this.#paths.get(key);
+    if (known !== undefined) return known;
+    if (from >= this.hosts || to >= this.hosts || link >= this.links) {
+      throw new RangeError(`no path ${from} → ${to} on link ${link}`);
+    }
+    const path = { cuts: 0, ...calmPath, distanceMs: this.#distanceMs(from, to), faults: [] };
+    this.#paths.set(key, path);
     return path;
   }
 }

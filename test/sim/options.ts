@@ -1,11 +1,13 @@
 import { parseArgs } from 'node:util';
 import { allKinds, type PlanWishes, type Profile } from './fault-plan.ts';
 import type { Protection } from './simulation.ts';
+import { type Sites, siteNames } from './sites.ts';
 
 export interface SimOptions extends PlanWishes {
   readonly firstSeed: number;
   readonly seeds: number;
   readonly nodes: number | undefined;
+  readonly sites: Sites | undefined;
   /** Virtual hours to simulate, with as many seeds as that needs; undefined: `seeds` seeds. */
   readonly hours: number | undefined;
   /** The same for minutes of real time. */
@@ -25,12 +27,15 @@ export interface SimOptions extends PlanWishes {
 
 export const usage = `npm run sim -- [--seeds N] [--seed FIRST] [--nodes 1..10] [--profile storm|calm|loss|night]
                 [--hours H] [--minutes M] [--kinds NAME,NAME] [--protection none|lease|fencing|keep|watchdog]
+                [--sites N,N,… [--rtt MS]]
                 [--witness] [--screens MS] [--jobs J] [--json] [--trace] [--freeze] [--stop] [--bugs] [--bug NAME]
                 coordination [--seeds N] [--seed FIRST] [--trace] [--bugs]
                 tasks [--seeds N | --dues N] [--seed FIRST] [--jobs J] [--trace]
 
 Runs whole clusters in virtual time, each under one seed. A failing seed prints one line that replays it.
   --profile  night: an hour of a cluster with all features, with short storms between quiet times
+  --sites    the number of nodes on each site, in place of --nodes
+  --rtt      the round trip between the sites (default: 80)
   --kinds    only these kinds of faults, in a storm
   --protection  what take-overs need: time, or fence devices; keep: a lost lease stops nothing;
              watchdog: time, and watchdogs that reset their hosts
@@ -54,6 +59,8 @@ export function readOptions(args: readonly string[]): SimOptions | string {
         seeds: { type: 'string' },
         seed: { type: 'string' },
         nodes: { type: 'string' },
+        sites: { type: 'string' },
+        rtt: { type: 'string' },
         profile: { type: 'string' },
         protection: { type: 'string' },
         kinds: { type: 'string' },
@@ -70,7 +77,10 @@ export function readOptions(args: readonly string[]): SimOptions | string {
         witness: { type: 'boolean' },
       },
     });
-    const nodes = numberOf(values.nodes, 'nodes');
+    const sites = sitesOf(values.sites, values.rtt);
+    if (sites !== undefined && values.nodes !== undefined)
+      return 'give --sites or --nodes, not both';
+    const nodes = sites?.sizes.reduce((sum, size) => sum + size) ?? numberOf(values.nodes, 'nodes');
     if (nodes !== undefined && (nodes < 1 || nodes > 10)) return '--nodes must be from 1 to 10';
     const screensEveryMs = numberOf(values.screens, 'screens') ?? 'usual';
     if (screensEveryMs !== 'usual' && screensEveryMs < 10) return '--screens must be at least 10';
@@ -87,6 +97,7 @@ export function readOptions(args: readonly string[]): SimOptions | string {
       firstSeed: numberOf(values.seed, 'seed') ?? 1,
       seeds: numberOf(values.seeds, 'seeds') ?? (values.seed === undefined ? 100 : 1),
       nodes,
+      sites,
       profile,
       protection,
       witness: values.witness,
@@ -105,6 +116,18 @@ export function readOptions(args: readonly string[]): SimOptions | string {
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
   }
+}
+
+function sitesOf(text: string | undefined, rtt: string | undefined): Sites | undefined {
+  if (text === undefined && rtt === undefined) return undefined;
+  const sizes = text?.split(',').map(Number) ?? [];
+  const isSound = sizes.every((size) => Number.isInteger(size) && size > 0);
+  if (!isSound || sizes.length < 2 || sizes.length > siteNames.length) {
+    throw new RangeError(
+      `--sites must be 2 to ${siteNames.length} numbers of nodes, such as 2,2,1`,
+    );
+  }
+  return { sizes, roundTripMs: numberOf(rtt, 'rtt') ?? 80 };
 }
 
 function numberOf(text: string | undefined, name: string): number | undefined {

@@ -30,7 +30,8 @@ export async function runMany(
     if (onResult(result)) isEnough = true;
   };
   const { nodes, profile, protection, witness, kinds, freeze, screensEveryMs, jobs } = options;
-  const wishes = { nodes, profile, protection, witness, kinds, freeze, screensEveryMs };
+  const { sites } = options;
+  const wishes = { nodes, sites, profile, protection, witness, kinds, freeze, screensEveryMs };
   if (jobs > 1 && trace === undefined) {
     await inWorkers(new URL('./worker.ts', import.meta.url), wishes, jobs, next, take);
   } else {

@@ -41,6 +41,7 @@ import { SectionLoad } from './section-load.ts';
 import { ServiceDrill, sampleServices } from './service-drill.ts';
 import { simulatedFeatures } from './simulated-feature.ts';
 import { type Protection, Simulation } from './simulation.ts';
+import { longestRoundTripMs, type Sites, withSites } from './sites.ts';
 import { ANSWER_AGE_MS } from './truth/reality.ts';
 import { Workload } from './workload.ts';
 
@@ -60,6 +61,8 @@ const SETTLE_MS = 10_000;
 const RECOVERY_LIMIT_MS = 90_000;
 /** A lost node's services answer again within this, in ms: D + S + m, and what election, commit and start may take. */
 export const TAKEOVER_LIMIT_MS = 2500;
+/** Between sites it may take this number of round trips more. */
+const ROUND_TRIPS_OF_TAKEOVER = 3;
 
 /**
  * A watchdog has to have reset the node for certain before anything starts elsewhere; the one of two nodes that runs
@@ -71,6 +74,8 @@ export interface RunOptions extends PlanWishes {
   readonly seed: number;
   /** 2 to 10; undefined: the seed draws. */
   readonly nodes: number | undefined;
+  /** Undefined: all hosts are in one room. */
+  readonly sites?: Sites | undefined;
   readonly machines: Machines;
   /** Whether the cluster has tasks; undefined: in every third seed. */
   readonly hasTasks?: boolean;
@@ -150,7 +155,7 @@ class Run {
     const hasTasks = !isNight && (options.hasTasks ?? seed % 3 === 0);
     const hasServices = !isNight && (options.services ?? forkPrng(seed, 'services').chance(0.25));
     const sample: ClusterConfig = {
-      ...whole,
+      ...withSites(whole, names, options.sites),
       ...(hasServices || isNight ? { services: sampleServices } : {}),
       ...(hasTasks ? { tasks: sampleTasks } : {}),
     };
@@ -185,6 +190,7 @@ class Run {
       freeze: options.freeze,
       protection,
       hasNtp: this.#hasNtp,
+      sites: options.sites,
     });
     this.#takeover.watch(this.#simulation);
     this.#truth?.watch();
@@ -418,7 +424,8 @@ class Run {
         continue;
       }
       awaySince ??= simulation.now;
-      const limitMs = TAKEOVER_LIMIT_MS + (waitsMs[this.#plan.protection] ?? 0);
+      const farMs = ROUND_TRIPS_OF_TAKEOVER * longestRoundTripMs(this.#options.sites);
+      const limitMs = TAKEOVER_LIMIT_MS + farMs + (waitsMs[this.#plan.protection] ?? 0);
       if (simulation.now - awaySince <= limitMs) continue;
       const text = `${away.join(', ')} not active for more than ${limitMs} ms`;
       simulation.fail('liveness', 'takeover-time', text);

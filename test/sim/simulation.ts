@@ -14,6 +14,7 @@ import { Network } from './network.ts';
 import { type Failure, Observer, Violation } from './observer.ts';
 import { forkPrng } from './random-streams.ts';
 import { hostNames, linkNames } from './sample-cluster.ts';
+import { oneWayMs, type Sites } from './sites.ts';
 import { Streams } from './streams.ts';
 import { World } from './world.ts';
 
@@ -35,6 +36,8 @@ export interface SimulationOptions {
   readonly wallMs?: number;
   /** Whether the wall clocks agree within milliseconds, as with NTP; otherwise they differ by seconds. */
   readonly hasNtp?: boolean;
+  /** Undefined: all hosts are in one room. */
+  readonly sites?: Sites | undefined;
 }
 
 const WALL_MS = 1_700_000_000_000;
@@ -104,7 +107,10 @@ export class Simulation {
       if (options.freeze) deepFreeze(packet);
       this.hosts[to]?.heart?.deliver({ kind: 'packet', from: sender, link: name, packet });
     };
-    this.network = new Network(this.queue, forkPrng(options.seed, 'network'), size, receive);
+    const { sites } = options;
+    const distanceMs = sites && ((from: number, to: number): number => oneWayMs(sites, from, to));
+    const prng = forkPrng(options.seed, 'network');
+    this.network = new Network(this.queue, prng, size, receive, distanceMs);
     this.streams = new Streams<PeerMessage>(
       this.queue,
       this.network,

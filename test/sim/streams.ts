@@ -17,6 +17,7 @@ export interface Paths {
   passes(from: number, to: number, link: number): boolean;
   isWhole(a: number, b: number, link: number): boolean;
   streamDelayMs(from: number, to: number, link: number): number;
+  roundTripMs?(a: number, b: number): number;
 }
 
 interface Connection {
@@ -173,7 +174,9 @@ export class Streams<Message> {
     if (connection.up || connection.waiting || !this.#isWanted(connection)) return;
     if (this.#wholeLink(connection) === undefined) return;
     connection.waiting = true;
-    this.#queue.after(between(this.#prng, 5, 60), () => this.#connect(connection));
+    // TCP, TLS and the welcome take one round trip each.
+    const farMs = 3 * (this.#network.roundTripMs?.(connection.a, connection.b) ?? 0);
+    this.#queue.after(farMs + between(this.#prng, 5, 60), () => this.#connect(connection));
   }
 
   #connect(connection: Connection): void {

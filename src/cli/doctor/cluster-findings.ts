@@ -5,6 +5,7 @@ import { clockDifferenceText } from '../../model/duration.ts';
 import { listText } from '../../model/reason-text.ts';
 import { SYNCHRONIZE_CLOCK } from '../../model/time-sync.ts';
 import type { Examination, ExaminedHost, Finding } from './finding.ts';
+import { siteFindings } from './site-findings.ts';
 
 const CLOCK_WARNING_MS = 500;
 /** A failover has fewer places to go to, or none, whatever the reason. */
@@ -25,6 +26,7 @@ export function clusterFindings(examination: Examination): readonly Finding[] {
     ...sameFindings(hosts),
     ...versionFindings(hosts),
     ...mtuFindings(hosts),
+    ...siteFindings(examination.status),
   ];
 }
 

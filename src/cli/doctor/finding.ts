@@ -14,6 +14,7 @@ export type FindingTopic =
   | 'names'
   | 'ports'
   | 'mtu'
+  | 'sites'
   | 'versions'
   | 'disk'
   | 'processor'

@@ -3,6 +3,7 @@ import { durationText, spanText } from '../../model/duration.ts';
 import { settingOfRule } from '../../model/feature-model.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { allPrimitives, resourceById } from '../../model/resources.ts';
+import { siteOf } from '../../model/sites.ts';
 import type { Examination, Finding } from './finding.ts';
 
 /** A node that starts more programs in a second only to look is busy with that. */
@@ -87,9 +88,11 @@ function placeFindings(
 
 function timeFindings(
   { options }: ClusterConfig,
-  { links }: NonNullable<Examination['status']>,
+  status: NonNullable<Examination['status']>,
 ): readonly Finding[] {
-  const times = links.flatMap(({ up, rttMs }) => (up && rttMs !== undefined ? [rttMs] : []));
+  // Between sites a long round trip is expected, and the leases grow with it.
+  const near = status.links.filter(({ peer }) => siteOf(status, peer) === siteOf(status, status.self));
+  const times = near.flatMap(({ up, rttMs }) => (up && rttMs !== undefined ? [rttMs] : []));
   const slowestMs = Math.max(0, ...times);
   if (slowestMs * ROUNDS <= options.detectMinMs) return [];
   const wanted = durationText(Math.ceil((slowestMs * ROUNDS * 2) / 100) * 100);

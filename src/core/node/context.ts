@@ -1,7 +1,7 @@
 import { addMs, type Instant } from '../../base/instant.ts';
 import type { Command } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
-import type { AgentToHeart, HeartView } from '../membership/heart-protocol.ts';
+import type { AgentToHeart, HeartView, PeerView } from '../membership/heart-protocol.ts';
 import type { RaftInput } from '../raft/contract.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
@@ -48,7 +48,27 @@ export interface NodeContext {
 /** Whether this node's heart hears the peer, and the peer has a working agent. */
 export function isHeard(context: NodeContext, node: NodeId): boolean {
   if (node === context.self) return true;
-  return context.view?.peers.some((peer) => peer.node === node && peer.heard) ?? false;
+  return peerView(context, node)?.heard ?? false;
+}
+
+const peersByName = new WeakMap<HeartView, ReadonlyMap<NodeId, PeerView>>();
+
+/** What the heart reports of a peer; undefined: it does not watch it. */
+export function peerView(
+  { view }: { readonly view: HeartView | undefined },
+  node: NodeId,
+): PeerView | undefined {
+  if (view === undefined) return undefined;
+  const peers = peersByName.get(view) ?? new Map(view.peers.map((peer) => [peer.node, peer]));
+  peersByName.set(view, peers);
+  return peers.get(node);
+}
+
+/** The round trip on the best path to a peer, in ms; undefined: it is not heard, or not measured yet. */
+export function roundTripMs(context: NodeContext, node: NodeId | undefined): number | undefined {
+  const peer = node === undefined ? undefined : peerView(context, node);
+  const times = peer?.heard ? peer.links.flatMap(({ up, rttMs }) => (up ? (rttMs ?? []) : [])) : [];
+  return times.length === 0 ? undefined : Math.min(...times);
 }
 
 export function later(context: NodeContext, ms: number): Instant {

@@ -2,6 +2,7 @@ import { addMs, type Instant } from '../../base/instant.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { HeartView, PeerView } from '../membership/heart-protocol.ts';
 import type { RaftInput } from '../raft/contract.ts';
+import { peerView } from './context.ts';
 
 /** The peers that the heart hears. Raft gets the changes, so that an election need not wait for its timeout. */
 export class HeardPeers {
@@ -25,7 +26,7 @@ export class HeardPeers {
     this.#viewAt = now;
     return view.peers.flatMap((peer): readonly RaftInput[] => {
       const isConnected = this.#hearsMutually(peer);
-      const known = before?.peers.find((other) => other.node === peer.node);
+      const known = peerView({ view: before }, peer.node);
       if (known !== undefined && this.#hearsMutually(known) === isConnected) return [];
       return [{ kind: isConnected ? 'peer-heard' : 'peer-silent', peer: peer.node }];
     });
@@ -33,14 +34,14 @@ export class HeardPeers {
 
   /** When a silent incarnation was last heard. `unknown`: not since the heart started; undefined: it is heard. */
   lastHeard(node: NodeId, incarnation: number): Instant | 'unknown' | undefined {
-    const peer = this.#view?.peers.find((other) => other.node === node);
+    const peer = peerView(this, node);
     if (peer === undefined || this.#viewAt === undefined || peer.heard) return undefined;
     return peer.incarnation === incarnation ? addMs(this.#viewAt, -peer.forMs) : 'unknown';
   }
 
   /** Whether the heart reports that the peer is silent, or that it does not hear this node. */
   isSilent(node: NodeId): boolean {
-    const peer = this.#view?.peers.find((other) => other.node === node);
+    const peer = peerView(this, node);
     return peer !== undefined && !this.#hearsMutually(peer);
   }
 

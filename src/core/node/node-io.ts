@@ -17,6 +17,7 @@ import type { LossNote } from '../membership/loss.ts';
 import type { RaftWrite } from '../raft/contract.ts';
 import type { Entry, RaftSnapshot } from '../raft/entry.ts';
 import type { RaftNote } from '../raft/notes.ts';
+import type { Place } from './leader-place.ts';
 import type { MovedPeer } from './moved-peers.ts';
 import type { PeerMessage } from './peer-message.ts';
 
@@ -207,6 +208,8 @@ export type NodeNote =
   | { readonly kind: 'interim'; readonly peer: NodeId }
   /** The node has learned that it is about to be fenced, and stops its resources. */
   | { readonly kind: 'being-fenced' }
+  /** This node transfers leadership, because another voter is a better place for it. */
+  | { readonly kind: 'better-place'; readonly own: Place; readonly best: Place }
   | { readonly kind: 'loss'; readonly note: LossNote }
   | {
       readonly kind: 'decided';

@@ -19,6 +19,7 @@ import { Connections } from './connections.ts';
 import type { NodeContext, Unstamped } from './context.ts';
 import { CurrentReads } from './current-reads.ts';
 import { DiskQueue } from './disk-queue.ts';
+import { Distances } from './distances.ts';
 import { ExpectedStarts } from './expected-starts.ts';
 import { featureNodes, type PartAround } from './feature-node.ts';
 import { FenceController } from './fence-controller.ts';
@@ -94,6 +95,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   readonly #membership: OwnMembership;
   readonly #leadership: Leadership;
   readonly #witnessRole = new WitnessRole();
+  readonly #distances = new Distances();
   readonly #heartLink: HeartLink;
   readonly #work: OwnWork;
   readonly #interim: InterimWork;
@@ -187,6 +189,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       // A new leader first appends that it leads, and then the requests that have waited for it.
       this.#leadership,
       this.#witnessRole,
+      this.#distances,
       this.#requests,
       this.#heartLink,
       this.#log,
@@ -337,9 +340,12 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'response':
         return this.#requests.response(message.id, message.response, this.#context);
       case 'read-request':
-        return this.#currentReads.fromPeer(from, message.id, this.#context);
       case 'read-index':
-        return this.#currentReads.committed(message.id, message.index);
+      case 'term-request':
+      case 'term-reply':
+        return this.#currentReads.receive(from, message, this.#context);
+      case 'distances':
+        return this.#distances.receive(from, message, this.#context);
       case 'clock':
         return this.#clock.receive(from, message, this.#context);
       default:
@@ -406,6 +412,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#pair.viewChanged(this.#context);
     this.#interim.viewChanged(this.#context);
     this.#expected.viewChanged(this.#context);
+    this.#distances.advance(this.#context); // Raft needs its new rank before it learns of a silent leader.
     for (const input of news) this.#raftStep(input);
   }
 

@@ -4,6 +4,8 @@ import type { MembershipMessage } from '../membership/membership-message.ts';
 import type { PairMessage } from '../membership/pair.ts';
 import type { RaftMessage } from '../raft/messages.ts';
 import type { ClockMessage } from './cluster-clock.ts';
+import type { ReadMessage } from './current-reads.ts';
+import type { DistanceMessage } from './distances.ts';
 
 /** Messages between agents over their streams. Any of them may be lost when a stream breaks. */
 export type PeerMessage =
@@ -22,8 +24,6 @@ export type PeerMessage =
       readonly request: ApiRequest;
     }
   | { readonly kind: 'response'; readonly id: number; readonly response: ApiResponse }
-  /** Asks the leader for the commit index. */
-  | { readonly kind: 'read-request'; readonly id: number }
-  /** The commit index, read after the question arrived. */
-  | { readonly kind: 'read-index'; readonly id: number; readonly index: number }
+  | ReadMessage
+  | DistanceMessage
   | ClockMessage;

@@ -4,7 +4,7 @@ import type { PassedOn } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Outcome } from '../../model/outcome.ts';
 import type { Entry } from '../raft/entry.ts';
-import type { NodeContext } from './context.ts';
+import { type NodeContext, roundTripMs } from './context.ts';
 import { errorResponse } from './next-command.ts';
 import type { Applied, NodePart, Role } from './node-part.ts';
 import { plannedCommand, transferred } from './planned-command.ts';
@@ -82,7 +82,7 @@ export class Requests implements NodePart {
   /** `term`: the one in which the peer took this node for the leader. */
   fromPeer(passedOn: PassedOn, term: number, request: ApiRequest, context: NodeContext): void {
     const asker: Asker = { kind: 'peer', ...passedOn };
-    const isMeant = context.raft.role === 'leader' && termNow(context) === term;
+    const isMeant = context.raft.role === 'leader' && context.raft.term === term;
     const dueAt = addMs(context.now, WRITE_TIMEOUT_MS);
     if (isMeant) this.#lead({ asker, request, dueAt }, context);
     else answer(asker, notLeading, context);
@@ -93,7 +93,8 @@ export class Requests implements NodePart {
     if (found === undefined) return;
     this.#passedOn.delete(id);
     const isRefusal = response.kind === 'error' && response.code === 'no-leader';
-    if (isRefusal) this.#park(found.question, addMs(context.now, RETRY_MS), context);
+    const waitMs = RETRY_MS + (roundTripMs(context, context.raft.leader) ?? 0);
+    if (isRefusal) this.#park(found.question, addMs(context.now, waitMs), context);
     else answer(found.question.asker, response, context);
   }
 
@@ -180,7 +181,7 @@ export class Requests implements NodePart {
     } else {
       const id = this.#nextId;
       this.#nextId += 1;
-      const term = termNow(context);
+      const { term } = context.raft;
       this.#passedOn.set(id, { question, term, isTraceable: true });
       context.send(leader, { kind: 'request', id, term, request: question.request });
     }
@@ -211,7 +212,7 @@ export class Requests implements NodePart {
       passedOn === undefined ? next.command : { ...next.command, passedOn },
     );
     if (index !== undefined) {
-      this.#appended.set(index, { question, term: termNow(context), isTraceable: true });
+      this.#appended.set(index, { question, term: context.raft.term, isTraceable: true });
     } else if (asker.kind === 'peer') {
       answer(asker, notLeading, context);
     } else {
@@ -236,10 +237,6 @@ function mayRepeat(request: ApiRequest): boolean {
 function takesRequests(leader: NodeId | undefined, { state, self }: NodeContext): boolean {
   if (leader === undefined) return false;
   return leader === self || state.member(leader)?.isSharedWitness !== true;
-}
-
-function termNow({ raft, now }: NodeContext): number {
-  return raft.status(now).term;
 }
 
 function outcomeResponse(outcome: Outcome, index: number): ApiResponse {

@@ -1,6 +1,7 @@
 import { sortedBy } from '../../base/order.ts';
 import { type ClusterConfig, defaultNode, type NodeConfig } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { siteOf } from '../../model/sites.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import { VOTERS_MIN } from '../../model/survival.ts';
 import type { RaftConfiguration } from '../raft/entry.ts';
@@ -57,7 +58,7 @@ export function candidatesFor(present: RaftConfiguration, facts: VoterFacts): re
   const isUrgent =
     voters.length < present.voters.length || voters.length < VOTERS_MIN || voters.length % 2 === 0;
   const last = away.at(-1);
-  const emptied = last === undefined ? undefined : siteOf(last, config);
+  const emptied = last === undefined ? undefined : siteOf(config, last);
   const able = members.filter((member) => {
     const { node } = member;
     if (!present.learners.includes(node) || roleOf(node, facts) === 'learner') return false;
@@ -70,7 +71,7 @@ export function candidatesFor(present: RaftConfiguration, facts: VoterFacts): re
       !facts.isInStep(node),
       roleOf(node, facts) === 'auto',
       votesBeside(node, voters, config),
-      emptied !== undefined && siteOf(node, config) !== emptied,
+      emptied !== undefined && siteOf(config, node) !== emptied,
       lossesOf(member),
     ]);
   });
@@ -103,13 +104,9 @@ export function votesBeside(
   voters: readonly NodeId[],
   config: ClusterConfig,
 ): number {
-  const site = siteOf(node, config);
+  const site = siteOf(config, node);
   if (site === undefined) return 0;
-  return voters.filter((voter) => voter !== node && siteOf(voter, config) === site).length;
-}
-
-function siteOf(node: NodeId, config: ClusterConfig): string | undefined {
-  return config.nodes[node]?.attributes.site;
+  return voters.filter((voter) => voter !== node && siteOf(config, voter) === site).length;
 }
 
 function lossesOf({ lossesMs = [] }: MemberStatus): number {

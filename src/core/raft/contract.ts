@@ -64,6 +64,11 @@ export type RaftInput<Data extends SnapshotData = string> =
    * as usual. The follower leaves elections to others as long as it can.
    */
   | { readonly kind: 'patience'; readonly ms: number }
+  /**
+   * The voters are this far apart, in ms: they campaign one after the other, and `rank` of them come before this one.
+   * With a round trip of 0, chance alone keeps them apart.
+   */
+  | { readonly kind: 'distance'; readonly rank: number; readonly roundTripMs: number }
   /** The heart no longer hears a peer, or hears it again. A hint, never a proof. */
   | { readonly kind: 'peer-silent'; readonly peer: NodeId }
   | { readonly kind: 'peer-heard'; readonly peer: NodeId }

@@ -2,9 +2,15 @@ import { addMs, type Instant, latest, msBetween } from '../../base/instant.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { RaftSettings } from './settings.ts';
 
+/** Between two ranks: the request of the first one has arrived before the second one would begin. */
+const ROUND_TRIPS_PER_RANK = 1.5;
+/** From a granted pre-vote until the first message of the new leader, with a reserve. */
+const ROUND_TRIPS_TO_LEAD = 3;
+
 /**
  * For a node that does not lead: when it last heard a leader, and when it will campaign. All randomness of elections
- * is here: timeouts differ so that votes are rarely split (3.4).
+ * is here: timeouts differ so that votes are rarely split (3.4). If the voters are far apart, chance would need long timeouts
+ * for that: there they take turns by their ranks. Safety depends on none of these times.
  */
 export class LeaderWatch {
   readonly #settings: RaftSettings;
@@ -16,6 +22,11 @@ export class LeaderWatch {
   #campaignAt: Instant;
   /** How much longer than others this node waits for a leader, in ms. */
   patienceMs = 0;
+  #rank = 0;
+  /** 0: the voters are near to each other. */
+  #roundTripMs = 0;
+  /** When this node began to wait for its turn, if it does. */
+  #queuedAt: Instant | undefined;
 
   constructor(settings: RaftSettings, prng: Prng, campaignAt: Instant) {
     this.#settings = settings;
@@ -25,6 +36,13 @@ export class LeaderWatch {
 
   get campaignAt(): Instant {
     return this.#campaignAt;
+  }
+
+  /** If voters before this one fall silent while it waits, its turn comes earlier. */
+  setDistance(rank: number, roundTripMs: number): void {
+    this.#rank = rank;
+    this.#roundTripMs = roundTripMs;
+    if (this.#queuedAt !== undefined) this.#campaignBy(addMs(this.#queuedAt, this.#turnMs));
   }
 
   /** A voter that hears its leader refuses candidates, so that a node that returns disturbs no leader (4.2.3). */
@@ -43,8 +61,8 @@ export class LeaderWatch {
   /** A whole election timeout from now. */
   rearm(now: Instant): void {
     const { electionMinMs, electionMaxMs } = this.#settings;
-    const waitMs = this.#prng.integer(electionMinMs, electionMaxMs);
-    this.#campaignAt = addMs(now, this.patienceMs + waitMs);
+    this.#campaignAt = addMs(now, this.patienceMs + this.#waitMs(electionMinMs, electionMaxMs));
+    this.#queuedAt = undefined;
   }
 
   /**
@@ -53,7 +71,8 @@ export class LeaderWatch {
    */
   retry(now: Instant): void {
     const { electionMinMs } = this.#settings;
-    this.#campaignAt = addMs(now, this.#prng.integer(electionMinMs / 10, electionMinMs / 2));
+    this.#campaignAt = addMs(now, this.#waitMs(electionMinMs / 10, electionMinMs / 2));
+    this.#queuedAt = undefined;
   }
 
   /** A pre-vote was refused. If the heart has lost the leader, the others will soon know it too. */
@@ -69,14 +88,13 @@ export class LeaderWatch {
   peerReached(now: Instant): void {
     if (this.#heardAt !== undefined) return;
     const { electionMinMs } = this.#settings;
-    const at = addMs(now, this.#prng.integer(electionMinMs / 20, electionMinMs / 4));
-    if (at < this.#campaignAt) this.#campaignAt = at;
+    this.#campaignBy(addMs(now, this.#waitMs(electionMinMs / 20, electionMinMs / 4)));
   }
 
   /** This node must be elected, because no other can: soon, but not at the same time as an equal one. */
   hurry(now: Instant): void {
-    const at = addMs(now, this.#prng.integer(0, this.#settings.electionMinMs / 10));
-    if (at < this.#campaignAt) this.#campaignAt = at;
+    this.#campaignBy(addMs(now, this.#waitMs(0, this.#settings.electionMinMs / 10)));
+    if (this.#roundTripMs > 0) this.#queuedAt = now;
   }
 
   /** The heart has lost the leader: campaigns immediately, except for a delay that keeps peers apart. */
@@ -90,8 +108,7 @@ export class LeaderWatch {
   /** Campaigns only if none of the others has won by then. */
   #leaveToOthers(now: Instant): void {
     const { electionMinMs } = this.#settings;
-    const at = addMs(now, this.#prng.integer(electionMinMs / 2, electionMinMs));
-    if (at < this.#campaignAt) this.#campaignAt = at;
+    this.#campaignBy(addMs(now, this.#waitMs(electionMinMs / 2, electionMinMs)));
   }
 
   /** The heart hears the leader again: undoes `leaderSilent`. */
@@ -103,7 +120,25 @@ export class LeaderWatch {
 
   /** Another node is about to be elected: leaves it the time. */
   giveWay(now: Instant): void {
-    const until = addMs(now, this.#settings.electionMinMs / 4);
-    this.#campaignAt = latest(this.#campaignAt, until);
+    const waitMs = this.#settings.electionMinMs / 4 + ROUND_TRIPS_TO_LEAD * this.#roundTripMs;
+    this.#campaignAt = latest(this.#campaignAt, addMs(now, waitMs + this.#turnMs));
+    this.#queuedAt = undefined;
+  }
+
+  #campaignBy(at: Instant): void {
+    if (at < this.#campaignAt) this.#campaignAt = at;
+  }
+
+  /** With ranks a little chance remains, because two voters may have different lists. */
+  #waitMs(leastMs: number, mostMs: number): number {
+    if (this.#roundTripMs === 0) return this.#prng.integer(leastMs, mostMs);
+    return (
+      this.#turnMs +
+      this.#prng.integer(leastMs, leastMs + Math.ceil(Math.min(leastMs, this.#roundTripMs) / 2))
+    );
+  }
+
+  get #turnMs(): number {
+    return this.#rank * ROUND_TRIPS_PER_RANK * this.#roundTripMs;
   }
 }

@@ -375,9 +375,10 @@ export class Leadership {
     this.#transfer = undefined;
   }
 
-  #sendHeartbeats(): void {
-    for (const peer of this.#replication.peers) {
-      if (this.#replication.progressOf(peer)?.sparedUntil !== undefined) continue;
+  #sendHeartbeats(to: readonly NodeId[] = this.#replication.peers): void {
+    for (const peer of to) {
+      const progress = this.#replication.progressOf(peer);
+      if (progress === undefined || progress.sparedUntil !== undefined) continue;
       this.#replication.heartbeat(peer, this.#confirmations.round);
     }
   }
@@ -426,7 +427,7 @@ export class Leadership {
   #confirmRound(): void {
     const { log } = this.#core;
     if (log.commit < this.#firstIndex || !this.#confirmations.begin(log.commit)) return;
-    this.#sendHeartbeats();
+    this.#sendHeartbeats(log.configuration.configuration.voters);
     this.#confirmAnswered();
   }
 

@@ -108,6 +108,10 @@ export class Raft<Data extends SnapshotData = string>
     return this.#role.kind === 'follower' ? this.#role.leader : undefined;
   }
 
+  get term(): number {
+    return this.#core.term;
+  }
+
   /** The term that this node leads; undefined if it does not. */
   get leadingTerm(): number | undefined {
     return this.#role.kind === 'leader' ? this.#core.term : undefined;
@@ -176,6 +180,9 @@ export class Raft<Data extends SnapshotData = string>
         return;
       case 'patience':
         this.#watch.patienceMs = input.ms;
+        return;
+      case 'distance':
+        this.#watch.setDistance(input.rank, input.roundTripMs);
         return;
       case 'peer-silent':
         this.#peerSilent(input.peer, now);

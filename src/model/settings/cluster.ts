@@ -98,6 +98,14 @@ export const clusterSettings = {
     means:
       'further host names under which clients ask the HTTP ports of the nodes, with commas between them: `status.example.org, *.dc1.example.org` ([more](services.md#web-pages))',
   },
+  leaderSite: {
+    key: 'leader-site',
+    type: 'text',
+    maxLength: 200,
+    otherwise: 'where a majority of the voters is nearest',
+    since: 12,
+    means: 'the site of the leader, while a voter there works ([more](sites.md#the-leader))',
+  },
   withoutQuorum: {
     key: 'without-quorum',
     choice: ['stop', 'freeze', 'ignore', 'demote', 'fence'],

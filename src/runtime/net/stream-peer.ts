@@ -28,6 +28,8 @@ interface LinkCandidate {
 /** Round trips closer than this count as equal: the order of the configuration decides. */
 const rttFactor = 1.5;
 const rttSlackMs = 1;
+/** A call takes one round trip each for TCP, TLS, `welcome` and `use`. */
+const roundTripsOfCall = 4;
 
 /**
  * The connections to one peer. Both nodes may call; the one with the smaller name, the *chooser*, says with `use` which
@@ -71,7 +73,18 @@ export class StreamPeer {
   }
 
   start(): void {
-    this.#retryIn(this.#chooser ? 0 : this.#limits.yieldMs);
+    this.#retryIn(this.#chooser ? 0 : this.#yieldMs);
+  }
+
+  /** How much longer a call takes than in one building, in ms. */
+  get distanceMs(): number {
+    const times = [...this.#links.values()].map(({ rttMs }) => rttMs ?? 0);
+    return roundTripsOfCall * Math.max(0, ...times);
+  }
+
+  /** The time that the chooser's call needs. */
+  get #yieldMs(): number {
+    return this.#limits.yieldMs + this.distanceMs;
   }
 
   get active(): StreamConnection | undefined {
@@ -141,7 +154,7 @@ export class StreamPeer {
    */
   accepted(connection: StreamConnection): void {
     this.#connections.add(connection);
-    const crossed = performance.now() - this.#activatedAtMs < this.#limits.yieldMs;
+    const crossed = performance.now() - this.#activatedAtMs < this.#yieldMs;
     if (this.#chooser && this.#active !== undefined && crossed) {
       connection.finish('replaced');
       return;
@@ -161,7 +174,7 @@ export class StreamPeer {
     if (this.#active !== connection) {
       // One that never came into use: without another way there would be no next attempt.
       const idle = this.#active ?? this.#dial ?? this.#retry;
-      if (idle === undefined) this.#retryIn(this.#limits.yieldMs);
+      if (idle === undefined) this.#retryIn(this.#yieldMs);
       return;
     }
     this.#active = undefined;
@@ -169,7 +182,8 @@ export class StreamPeer {
     if (this.#closed) return;
     this.#callbacks.onDown(end);
     // Both ends see it at about the same time: one connects immediately, the other if that fails.
-    const patience = end === 'link-down' ? 2 * this.#limits.retryMinMs : this.#limits.yieldMs;
+    const patience =
+      end === 'link-down' ? 2 * this.#limits.retryMinMs + this.distanceMs : this.#yieldMs;
     this.#retryIn(this.#chooser ? 0 : patience);
   }
 
@@ -201,7 +215,7 @@ export class StreamPeer {
   #cameUp(): void {
     this.#attempts = 0;
     if (this.#active !== undefined || this.#dial !== undefined) return;
-    this.#retryIn(this.#chooser ? 0 : this.#limits.yieldMs);
+    this.#retryIn(this.#chooser ? 0 : this.#yieldMs);
   }
 
   #wentDown(link: LinkId): void {

@@ -322,7 +322,7 @@ export class Streams {
         this.#counters.dialFailed += 1;
         peer.dialFailed(refused);
       });
-    const timer = setTimeout(() => fail(false), this.#limits.dialMs);
+    const timer = setTimeout(() => fail(false), this.#limits.dialMs + peer.distanceMs);
     socket.on('error', ({ code }: NodeJS.ErrnoException) => {
       if (open && code === 'ECONNREFUSED') this.#settings.onGone?.(peer.node);
     });

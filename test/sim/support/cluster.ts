@@ -31,12 +31,14 @@ import {
   withWitness,
 } from '../sample-cluster.ts';
 import { type Protection, Simulation } from '../simulation.ts';
+import { type Sites, withSites } from '../sites.ts';
 
 export interface ClusterShape {
   /** Beside those that the protection brings. */
   readonly devices?: readonly FenceDevice[];
   readonly seed?: number;
   readonly nodes?: number;
+  readonly sites?: Sites;
   readonly driftMax?: number;
   readonly protection?: Protection;
   /** The last of three or more nodes is a witness. */
@@ -74,7 +76,7 @@ export class Cluster {
     const plain = shape.tasks === undefined ? bare : { ...bare, tasks: shape.tasks };
     const protectedConfig = withDevices(protect(plain, protection, names), shape.devices);
     const whole = shape.witness ? withWitness(protectedConfig, names.slice(-3)) : protectedConfig;
-    const config = shape.change?.(whole, names) ?? whole;
+    const config = withSites(shape.change?.(whole, names) ?? whole, names, shape.sites);
     this.takeover = new TakeoverChecker(protection, config);
     this.#calm = new CalmChecker(names, protection === 'pair');
     this.tasks = new TaskChecker(shape.tasks ?? []);
@@ -104,6 +106,7 @@ export class Cluster {
       ],
       driftMax,
       trace,
+      sites: shape.sites,
       freeze: true,
       protection,
     });
