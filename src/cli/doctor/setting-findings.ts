@@ -91,7 +91,9 @@ function timeFindings(
   status: NonNullable<Examination['status']>,
 ): readonly Finding[] {
   // Between sites a long round trip is expected, and the leases grow with it.
-  const near = status.links.filter(({ peer }) => siteOf(status, peer) === siteOf(status, status.self));
+  const near = status.links.filter(
+    ({ peer }) => siteOf(status, peer) === siteOf(status, status.self),
+  );
   const times = near.flatMap(({ up, rttMs }) => (up && rttMs !== undefined ? [rttMs] : []));
   const slowestMs = Math.max(0, ...times);
   if (slowestMs * ROUNDS <= options.detectMinMs) return [];

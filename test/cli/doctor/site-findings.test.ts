@@ -53,7 +53,10 @@ test('a floating address cannot move to a site with another network', () => {
 
 test('`leader-site` must name a site with a voter', () => {
   const status = on('north', 'south', 'west');
-  const asking = (leaderSite: string) => ({ ...status, options: { ...status.options, leaderSite } });
+  const asking = (leaderSite: string) => ({
+    ...status,
+    options: { ...status.options, leaderSite },
+  });
   expect(texts(asking('west'))).toEqual([]);
   expect(texts(asking('wset'))).toEqual([expect.stringContaining('no voter is on site wset')]);
 });
