@@ -37,6 +37,8 @@ interface WriteRequest<State, Command, Leader, Args extends Arguments> extends D
 export interface WriteAround<Leader> {
   readonly leader: Leader | undefined;
   readonly config: ClusterConfig;
+  /** The feature level of the cluster. */
+  readonly level: number;
   readonly wallMs: number;
   /** The user or client. */
   readonly by: string;

@@ -76,7 +76,11 @@ describe('a program', () => {
     const path = '/v1/agent/service/maintenance/cart';
     expect(await node.put(`${path}?enable=true&reason=disk`)).toBe('200');
     const [check] = await node.json<Rows>('/v1/health/checks/cart');
-    expect(check).toMatchObject({ CheckID: '_service_maintenance:cart', Output: 'disk' });
+    expect(check).toMatchObject({
+      CheckID: '_service_maintenance:cart',
+      Output: 'disk',
+      Notes: 'disk',
+    });
     expect(await node.passing('cart')).toEqual([]);
     expect(await node.put(`${path}?enable=false`)).toBe('200');
     expect(await node.passing('cart')).toEqual(['cart']);

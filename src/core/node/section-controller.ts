@@ -115,7 +115,8 @@ export class SectionController implements NodePart {
       return refuse('not-found', 'no section has such a request');
     }
     const leader = this.#leading.get(section.name)?.leader;
-    const write = spec.write(state.sections.of(section), body, { leader, config, wallMs, by });
+    const around = { leader, config, level: state.level, wallMs, by };
+    const write = spec.write(state.sections.of(section), body, around);
     switch (write.kind) {
       case 'append':
         return append(entryFor(section, write.command, by));

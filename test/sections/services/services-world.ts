@@ -77,7 +77,7 @@ export class ServicesWorld extends StoreWorld {
     const spec = services.requests[request];
     const { config } = this.state;
     if (spec?.kind !== 'write' || config === undefined) throw new Error(`no write ${request}`);
-    const around = { leader: undefined, config, wallMs: 0, by: 'ann' };
+    const around = { leader: undefined, config, level: this.state.level, wallMs: 0, by: 'ann' };
     const write = spec.write(this.state.sections.of(services), body, around);
     if (write.kind === 'refuse') return write.message;
     if (write.kind === 'unchanged') return false;

@@ -2,6 +2,7 @@ import { addMs, earliest, type Instant } from '../../../base/instant.ts';
 import { textHash } from '../../../base/text-hash.ts';
 import type { ServiceStatus } from '../model/catalog.ts';
 import type { CheckKind } from '../model/registration.ts';
+import { ThresholdCounter } from './threshold-counter.ts';
 
 /** A check that this node performs, as the cluster has it. */
 export interface CheckOrder {
@@ -40,6 +41,8 @@ export class WatchedCheck {
   #dueAt: Instant | undefined;
   /** Results in a row that differ from the status. */
   #differing = 0;
+  /** Counts instead, for a check with thresholds of its own. */
+  #counter: ThresholdCounter | undefined;
   /** The status that the cluster has taken from this node. */
   #taken: { readonly status: ServiceStatus; readonly at: Instant } | undefined;
   /** This process has a result of its own. */
@@ -69,6 +72,12 @@ export class WatchedCheck {
   probed(result: CheckResult, now: Instant): void {
     const { kind, fall, rise } = this.order;
     if (kind.kind === 'heartbeat') return;
+    if (this.#counter !== undefined) {
+      const status = this.#counter.count(result.status, this.result.status);
+      if (status !== undefined) this.#become({ ...result, status });
+      this.#dueAt = addMs(now, kind.everyMs);
+      return;
+    }
     const isSame = result.status === this.result.status;
     this.#differing = isSame ? 0 : this.#differing + 1;
     const isDecided = this.#differing >= (result.status === 'passing' ? rise : fall);
@@ -118,6 +127,8 @@ export class WatchedCheck {
   #begin(now: Instant, isNew: boolean): void {
     const { kind, key } = this.order;
     this.#differing = 0;
+    const thresholds = kind.kind === 'heartbeat' ? undefined : kind.thresholds;
+    this.#counter = thresholds && new ThresholdCounter(thresholds, isNew);
     if (kind.kind === 'heartbeat') this.#dueAt = addMs(now, kind.ttlMs);
     // Thousands of probes do not begin together.
     else this.#dueAt = isNew ? now : addMs(now, textHash(key) % kind.everyMs);

@@ -60,6 +60,8 @@ export interface ServiceInstance {
   readonly tags: readonly string[];
   readonly meta: Readonly<Record<string, string>>;
   readonly weights: ServiceWeights;
+  /** A program has registered it with `EnableTagOverride`. */
+  readonly tagOverride?: true;
   /** The worst of its checks, and critical while its node is no member. Clients get only those that are not critical. */
   readonly status: ServiceStatus;
   readonly checks: readonly ServiceCheck[];
@@ -81,4 +83,9 @@ export interface ServiceCheck {
   readonly status: ServiceStatus;
   /** Why, as a sentence or as the check printed it. */
   readonly output: string;
+}
+
+/** Clients ask for services, tags and nodes without regard to case, by HTTP as by DNS. */
+export function isSameName(a: string, b: string): boolean {
+  return a.toLowerCase() === b.toLowerCase();
 }

@@ -4,6 +4,9 @@ import type { ServiceStatus, ServiceWeights } from './catalog.ts';
 /** From this feature level on, programs can join a service of the configuration only if it says so. */
 export const CLOSED_LEVEL = 11;
 
+/** From this feature level on, registrations have `thresholds` and `tagOverride`, and closed names are closed in any case. */
+export const DETAILS_LEVEL = 12;
+
 /** An instance of a service that a program has registered on its node. */
 export interface Registration {
   readonly node: NodeId;
@@ -17,6 +20,8 @@ export interface Registration {
   readonly meta: Readonly<Record<string, string>>;
   readonly weights: ServiceWeights;
   readonly checks: readonly RegisteredCheck[];
+  /** Consul's `EnableTagOverride`. Clients read it back; it has no effect, because only the node changes its registrations. */
+  readonly tagOverride?: true;
 }
 
 /** How its node finds out whether it works. Only changes of the status are in the log, never single heartbeats. */
@@ -51,7 +56,12 @@ export type ProbeKind = (
 ) & {
   readonly everyMs: number;
   readonly timeoutMs: number;
+  /** Absent: each result counts immediately. */
+  readonly thresholds?: Thresholds;
 };
+
+/** Results in a row after which a check has each status: successes for `passing`, failures for the others. */
+export type Thresholds = Readonly<Record<ServiceStatus, number>>;
 
 /** Requests that change nothing: a check must not make a node do something elsewhere. */
 export const checkMethods: readonly string[] = ['GET', 'HEAD', 'OPTIONS'];

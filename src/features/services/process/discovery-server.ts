@@ -8,6 +8,7 @@ import { AlarmClock } from '../../../runtime/time/alarm-clock.ts';
 import { type DiscoveryFile, listenOf, localSocket } from '../model/discovery.ts';
 import { AgentLink } from './agent/agent-link.ts';
 import { CatalogCopy } from './agent/catalog-copy.ts';
+import { CurrentCatalog } from './agent/current-catalog.ts';
 import { saveCatalog, savedCatalog } from './agent/saved-catalog.ts';
 import { OwnServices } from './checks/own-services.ts';
 import { BlockingReads } from './consul/blocking-reads.ts';
@@ -66,7 +67,7 @@ export class DiscoveryServer {
       view: this.#copy,
       servers: () => coordinationServers(this.#file, this.#copy.catalog),
     });
-    this.#reads = new BlockingReads(this.#copy);
+    this.#reads = new BlockingReads(this.#copy, new CurrentCatalog(this.#link, this.#copy));
     this.#http = new DiscoveryHttp({
       begin: (...asked) => this.#reads.begin(...asked),
       parts: this.#parts(),

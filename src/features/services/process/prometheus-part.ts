@@ -1,4 +1,4 @@
-import type { ServiceInstance } from '../model/catalog.ts';
+import { isSameName, type ServiceInstance } from '../model/catalog.ts';
 import type { CatalogCopy } from './agent/catalog-copy.ts';
 import { type Route, read, routed } from './consul/routes.ts';
 import type { HttpAnswer, HttpPart } from './http/call.ts';
@@ -25,7 +25,7 @@ export function prometheusPart(copy: CatalogCopy): HttpPart {
   };
   const routes: readonly Route[] = [
     read(path, () => answer(() => true)),
-    read(`${path}/*`, (_, service) => answer((instance) => instance.service === service)),
+    read(`${path}/*`, (_, service) => answer((instance) => isSameName(instance.service, service))),
   ];
   return routed(routes);
 }

@@ -44,7 +44,9 @@ export function catalogOf(input: CatalogInput): Omit<Catalog, 'version'> {
     name,
     isOfCluster: of !== undefined,
   }));
-  const taken = new Set((config.services ?? []).filter(isShut).map(({ name }) => name));
+  const taken = new Set(
+    (config.services ?? []).filter(isShut).map(({ name }) => name.toLowerCase()),
+  );
   const served = servedParts(config);
   const byResource = served.length === 0 ? undefined : new FactsByResource(facts);
   const probes = addressProbes(config, facts.members);
@@ -53,7 +55,7 @@ export function catalogOf(input: CatalogInput): Omit<Catalog, 'version'> {
       byResource === undefined ? [] : clusterInstances(item, byResource, members),
     ),
     ...[...services.registrations.values()]
-      .filter(({ registration }) => !taken.has(registration.service))
+      .filter(({ registration }) => !taken.has(registration.service.toLowerCase()))
       .map((held) => registeredInstance(held, members)),
     ...outsideInstances(input, probes),
   ].map((instance) => withMaintenance(instance, services.maintenance));

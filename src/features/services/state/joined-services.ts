@@ -1,5 +1,6 @@
 import type { SectionEntry } from '../../../sections/section.ts';
-import { CLOSED_LEVEL } from '../model/registration.ts';
+import { isSameName } from '../model/catalog.ts';
+import { CLOSED_LEVEL, DETAILS_LEVEL } from '../model/registration.ts';
 import type { ServiceConfig } from '../model.ts';
 import { addItem, type ServicesState } from './services-state.ts';
 
@@ -26,7 +27,9 @@ export function closedText(
   name: string,
   { config, level }: Entry,
 ): string | undefined {
-  const service = config?.services?.find((item) => item.name === name);
+  const service = config?.services?.find((item) =>
+    level < DETAILS_LEVEL ? item.name === name : isSameName(item.name, name),
+  );
   if (level < CLOSED_LEVEL || service === undefined || service.open === true) return undefined;
   if (isKeptOpen(state, service)) return undefined;
   return `the service ${name} is declared in the configuration, so programs cannot register instances of it: use another name, or give it \`open: true\` there`;

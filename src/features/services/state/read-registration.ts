@@ -8,6 +8,7 @@ import {
   checkMethods,
   type RegisteredCheck,
   type Registration,
+  type Thresholds,
 } from '../model/registration.ts';
 
 /** Largest registration, as JSON in characters: the log and every node hold a copy of it. */
@@ -16,6 +17,7 @@ const CHECKS_MAX = 16;
 export const LIST_MAX = 64;
 const TEXT_MAX = 255;
 const OUTPUT_MAX = 500;
+const THRESHOLD_MAX = 1_000_000;
 const DAY_MS = 86_400_000;
 
 export const statuses: readonly ServiceStatus[] = ['passing', 'warning', 'critical'];
@@ -26,9 +28,24 @@ export function registrationOf({
   id,
   service,
   address,
+  tagOverride,
   ...more
-}: Omit<Registration, 'address'> & { readonly address: string | undefined }): Registration {
-  return { node, id, service, ...(address === undefined ? {} : { address }), ...more };
+}: Omit<Registration, 'address' | 'tagOverride'> & {
+  readonly address: string | undefined;
+  readonly tagOverride: boolean;
+}): Registration {
+  const place = address === undefined ? {} : { address };
+  return { node, id, service, ...place, ...more, ...(tagOverride ? { tagOverride } : {}) };
+}
+
+/** The registration without what older versions do not know. */
+export function withoutDetails({ tagOverride: _, ...registration }: Registration): Registration {
+  const checks = registration.checks.map((check) => {
+    if (check.kind.kind === 'heartbeat') return check;
+    const { thresholds: _unknown, ...kind } = check.kind;
+    return { ...check, kind };
+  });
+  return { ...registration, checks };
 }
 
 export function sizeFault(registration: Registration): string | undefined {
@@ -86,6 +103,9 @@ function kindOf(kind: Values, at: string): CheckKind {
   const pace = {
     everyMs: whole(kind.everyMs, `${at}.everyMs`, 100, DAY_MS),
     timeoutMs: whole(kind.timeoutMs, `${at}.timeoutMs`, 10, DAY_MS),
+    ...(kind.thresholds === undefined
+      ? {}
+      : { thresholds: thresholdsOf(kind.thresholds, `${at}.thresholds`) }),
   };
   if (kind.kind === 'tcp') {
     const host = hostOf(kind.host, `${at}.host`);
@@ -102,6 +122,13 @@ function kindOf(kind: Values, at: string): CheckKind {
     );
   }
   return { kind: 'http', url, method, headers: textsOf(headers, `${at}.headers`), ...pace };
+}
+
+function thresholdsOf(value: unknown, at: string): Thresholds {
+  const given = readMap(value, at);
+  const count = (status: ServiceStatus): number =>
+    whole(given[status], `${at}.${status}`, 1, THRESHOLD_MAX);
+  return { passing: count('passing'), warning: count('warning'), critical: count('critical') };
 }
 
 export function weightsOf(value: unknown): ServiceWeights {

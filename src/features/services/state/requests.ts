@@ -4,6 +4,7 @@ import {
   type SectionRequest,
   writeRequest,
 } from '../../../sections/section-request.ts';
+import { DETAILS_LEVEL } from '../model/registration.ts';
 import type { ServicesCommand } from './apply-services.ts';
 import {
   checksOf,
@@ -17,6 +18,7 @@ import {
   statuses,
   textsOf,
   weightsOf,
+  withoutDetails,
 } from './read-registration.ts';
 import {
   deregistered,
@@ -65,11 +67,15 @@ export const requests: Readonly<Record<string, SectionRequest<ServicesState, Ser
       meta: { read: textsOf, default: {} },
       weights: { read: weightsOf, default: {} },
       checks: { read: checksOf, default: [] },
+      tagOverride: { type: 'flag', default: false },
     },
     means: '`done`. It replaces the registration with the same `node` and `id`',
     check: (args) => sizeFault(registrationOf(args)),
     text: () => undefined,
-    write: (state, args, { config }) => registered(state, registrationOf(args), config),
+    write(state, args, { config, level }) {
+      const given = registrationOf(args);
+      return registered(state, level < DETAILS_LEVEL ? withoutDetails(given) : given, config);
+    },
   }),
   deregister: writeRequest({
     role: 'register',

@@ -3,7 +3,7 @@ import { addressText } from '../../../model/address-port.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { SectionWrite } from '../../../sections/section-request.ts';
-import type { ServiceStatus } from '../model/catalog.ts';
+import { isSameName, type ServiceStatus } from '../model/catalog.ts';
 import type { Registration } from '../model/registration.ts';
 import type { ServicesCommand } from './apply-services.ts';
 import { outputOf } from './read-registration.ts';
@@ -59,12 +59,12 @@ export function registered(
   config: ClusterConfig,
 ): Write {
   const { service, node } = registration;
-  const own = config.services?.find(({ name, of }) => name === service && of !== undefined);
-  if (own !== undefined) {
+  const declared = config.services?.filter(({ name }) => isSameName(name, service)) ?? [];
+  if (declared.some(({ of }) => of !== undefined)) {
     const message = `the cluster itself runs the service ${service}, so programs cannot register instances of it`;
     return { kind: 'refuse', code: 'conflict', message, hint: 'use another name' };
   }
-  if (config.services?.some(({ name, open }) => name === service && open === false)) {
+  if (declared.some(({ open }) => open === false)) {
     const message = `the service ${service} has \`open: false\`, so programs cannot register instances of it`;
     return { kind: 'refuse', code: 'conflict', message, hint: 'use another name' };
   }

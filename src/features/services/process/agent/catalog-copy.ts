@@ -1,7 +1,12 @@
 import { type Instant, msBetween } from '../../../../base/instant.ts';
 import { isSameData } from '../../../../base/same-data.ts';
 import type { NodeId } from '../../../../model/ids.ts';
-import type { Catalog, CatalogNode, ServiceInstance } from '../../model/catalog.ts';
+import {
+  type Catalog,
+  type CatalogNode,
+  isSameName,
+  type ServiceInstance,
+} from '../../model/catalog.ts';
 import type { CatalogView } from '../catalog-view.ts';
 import { type SavedIndices, TopicIndices } from './topic-indices.ts';
 
@@ -13,7 +18,7 @@ export interface SavedCatalog {
   readonly confirmedAt: Instant;
 }
 
-/** Topics of `indexOfTopic` beside `service:NAME` and `node:NAME`. */
+/** Topics of `indexOfTopic` beside `service:NAME` and `node:NAME`. Names have no case. */
 export const namesTopic = 'names';
 export const nodesTopic = 'nodes';
 
@@ -22,6 +27,7 @@ export class CatalogCopy implements CatalogView {
   readonly #now: () => Instant;
   readonly #listeners = new Set<() => void>();
   #catalog: Catalog | undefined;
+  /** By their names in lower case. */
   #services: ReadonlyMap<string, readonly ServiceInstance[]> = new Map();
   #nodes: ReadonlyMap<NodeId, CatalogNode> = new Map();
   #indices: TopicIndices;
@@ -52,11 +58,6 @@ export class CatalogCopy implements CatalogView {
     return this.#index;
   }
 
-  /** The services, in the order of their names. */
-  get names(): readonly string[] {
-    return [...this.#services.keys()];
-  }
-
   indexOf(service: string): number {
     return this.indexOfTopic(`service:${service}`);
   }
@@ -66,11 +67,17 @@ export class CatalogCopy implements CatalogView {
   }
 
   instancesOf(service: string): readonly ServiceInstance[] {
-    return this.#services.get(service) ?? [];
+    return this.#services.get(service.toLowerCase()) ?? [];
   }
 
   nodeOf(node: NodeId | undefined): CatalogNode | undefined {
     return node === undefined ? undefined : this.#nodes.get(node);
+  }
+
+  /** The node that a client means. */
+  nodeNamed(name: string): CatalogNode | undefined {
+    const isMeant = ({ node }: CatalogNode): boolean => isSameName(node, name);
+    return this.nodeOf(name as NodeId) ?? this.#catalog?.nodes.find(isMeant);
   }
 
   onChange(listener: () => void): () => void {
@@ -140,7 +147,7 @@ export class CatalogCopy implements CatalogView {
 
   #has(topic: string): boolean {
     const [kind, name] = topic.split(':', 2);
-    return kind !== 'service' || this.#services.has(name ?? '');
+    return kind !== 'service' || this.instancesOf(name ?? '').length > 0;
   }
 
   #compare(name: string, old: readonly ServiceInstance[], changedNodes: ReadonlySet<NodeId>): void {
@@ -164,18 +171,22 @@ export class CatalogCopy implements CatalogView {
     this.#nodes = new Map(catalog.nodes.map((node) => [node.node, node]));
     const services = new Map<string, ServiceInstance[]>();
     for (const instance of catalog.instances) {
-      const list = services.get(instance.service);
-      if (list === undefined) services.set(instance.service, [instance]);
+      const name = instance.service.toLowerCase();
+      const list = services.get(name);
+      if (list === undefined) services.set(name, [instance]);
       else list.push(instance);
     }
     this.#services = services;
   }
 }
 
-/** All tags of a service; undefined: it has no instance. */
-export function tagsOf(instances: readonly ServiceInstance[]): readonly string[] | undefined {
-  if (instances.length === 0) return undefined;
-  return [...new Set(instances.flatMap(({ tags }) => tags))].sort();
+/** The services of these instances, each with all its tags. */
+export function tagsOf(instances: readonly ServiceInstance[]): Record<string, readonly string[]> {
+  return Object.fromEntries(
+    Map.groupBy(instances, ({ service }) => service)
+      .entries()
+      .map(([name, own]) => [name, [...new Set(own.flatMap(({ tags }) => tags))].sort()]),
+  );
 }
 
 /** The fresh catalog with the former objects where they are equal: so changes are found without comparing everything. */

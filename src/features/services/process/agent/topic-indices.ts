@@ -9,7 +9,7 @@ export interface SavedIndices {
 /** Topics that are gone and have an index nevertheless, because clients may still wait for them. */
 const REMOVED_MAX = 10_000;
 
-/** The index of each result that clients can wait for: it grows when that result changes, and with no other change. */
+/** The index of each result that clients can wait for: it grows when that result changes, and with no other change. Topics have no case. */
 export class TopicIndices {
   readonly #first: number;
   #removed: number;
@@ -18,15 +18,15 @@ export class TopicIndices {
   constructor({ first, removed, changed }: SavedIndices) {
     this.#first = first;
     this.#removed = removed;
-    this.#changed = new Map(changed);
+    this.#changed = new Map(changed.map(([topic, index]) => [topic.toLowerCase(), index]));
   }
 
   of(topic: string, isThere: boolean): number {
-    return this.#changed.get(topic) ?? (isThere ? this.#first : this.#removed);
+    return this.#changed.get(topic.toLowerCase()) ?? (isThere ? this.#first : this.#removed);
   }
 
   touch(topic: string, index: number): void {
-    this.#changed.set(topic, index);
+    this.#changed.set(topic.toLowerCase(), index);
   }
 
   /** Bounds the memory for topics that come and go. A client that waits for a removed one gets an answer without news. */

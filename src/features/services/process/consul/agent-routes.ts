@@ -1,10 +1,11 @@
 import type { CheckResult } from '../../core/watched-check.ts';
-import type { ServiceInstance, ServiceStatus } from '../../model/catalog.ts';
+import { isSameName, type ServiceInstance, type ServiceStatus } from '../../model/catalog.ts';
 import type { HttpAnswer, HttpCall } from '../http/call.ts';
 import { Refusal } from '../http/refusal.ts';
 import { type ConsulContext, needRole } from './context.ts';
 import { fieldsOf } from './fields.ts';
 import { readFilter } from './filter.ts';
+import { flagIn } from './query-flags.ts';
 import { readCheck, readService } from './read-service.ts';
 import { type Handler, type Route, read, write } from './routes.ts';
 import type { Row } from './rows.ts';
@@ -38,7 +39,8 @@ export function agentRoutes(context: ConsulContext): readonly Route[] {
     write(
       '/v1/agent/service/maintenance/*',
       change(({ query }, id) => {
-        const isOn = switchIn(query);
+        const isOn = flagIn(query, 'enable');
+        if (isOn === undefined) throw new Refusal(400, 'Missing value for enable: true or false');
         return registrar.maintain(id, isOn ? query.get('reason') || 'no reason given' : undefined);
       }),
     ),
@@ -90,6 +92,11 @@ function readRoutes({ copy, node, rows, own }: ConsulContext): readonly Route[] 
       const { status, output }: CheckResult = own.resultOf(instance, check.id) ?? check;
       return [check.id, rows.check(instance, { ...check, status, output })];
     });
+  const healthRow = (instance: ServiceInstance): Row => ({
+    AggregatedStatus: instance.status,
+    Service: rows.service(instance),
+    Checks: rows.serviceChecks(instance),
+  });
   return [
     read('/v1/agent/self', () => {
       const found = copy.nodeOf(node);
@@ -100,6 +107,9 @@ function readRoutes({ copy, node, rows, own }: ConsulContext): readonly Route[] 
         status: 200,
         body: {
           Config: { ...name, Server: true, Revision: '', Version: API_VERSION },
+          DebugConfig: { ...name, ServerMode: true, Version: API_VERSION },
+          // As with Consul's `disable_coordinates`.
+          Coord: null,
           Member: { Name: node, Addr: Address, Port: 8301, Tags: {}, Status: 1 },
           Stats: {},
           Meta: found.attributes,
@@ -123,12 +133,15 @@ function readRoutes({ copy, node, rows, own }: ConsulContext): readonly Route[] 
       ),
     ),
     read('/v1/agent/checks', (call) => mapOf(call, here().flatMap(checksOf))),
-    read('/v1/agent/health/service/id/*', (_, id) =>
-      healthOf(here().filter((item) => item.id === id)),
-    ),
-    read('/v1/agent/health/service/name/*', (_, service) =>
-      healthOf(here().filter((item) => item.service === service)),
-    ),
+    read('/v1/agent/health/service/id/*', (call, id) => {
+      const found = here().filter((item) => item.id === id);
+      const none = { AggregatedStatus: 'critical', Service: null, Checks: null };
+      return healthOf(call, found, found.map(healthRow)[0] ?? none);
+    }),
+    read('/v1/agent/health/service/name/*', (call, service) => {
+      const found = here().filter((item) => isSameName(item.service, service));
+      return healthOf(call, found, found.map(healthRow));
+    }),
     read('/v1/agent/service/*', (_, id) => {
       const found = here().find((instance) => instance.id === id);
       if (found !== undefined) return { status: 200, body: rows.service(found) };
@@ -137,12 +150,21 @@ function readRoutes({ copy, node, rows, own }: ConsulContext): readonly Route[] 
   ];
 }
 
-/** The worst status as a code, for load balancers that look at nothing else. */
-function healthOf(instances: readonly ServiceInstance[]): HttpAnswer {
-  if (instances.length === 0) return { status: 404, body: 'no such service on this node' };
+/** The worst status as a code, for load balancers that look at nothing else, with `json` or as a word. */
+function healthOf(
+  { query, headers }: HttpCall,
+  instances: readonly ServiceInstance[],
+  json: object,
+): HttpAnswer {
+  const isText = query.get('format') === 'text' || String(headers.accept).startsWith('text/plain');
+  const answer = (status: number, text: string): HttpAnswer => ({
+    status,
+    body: isText ? text : json,
+  });
+  if (instances.length === 0) return answer(404, 'no such service on this node');
   const has = (status: ServiceStatus): boolean => instances.some((item) => item.status === status);
-  if (has('critical')) return { status: 503, body: 'critical' };
-  return has('warning') ? { status: 429, body: 'warning' } : { status: 200, body: 'passing' };
+  if (has('critical')) return answer(503, 'critical');
+  return has('warning') ? answer(429, 'warning') : answer(200, 'passing');
 }
 
 /** Heartbeats. They end in this process, whatever comes of them. */
@@ -180,11 +202,4 @@ function holderOf({ own, node }: ConsulContext, check: string): string {
   if (holder !== undefined) return holder.id;
   const message = `Unknown check ID "${check.slice(0, 100)}": no program on ${node} has registered it. It is the ID, not the name`;
   throw new Refusal(404, message);
-}
-
-function switchIn(query: URLSearchParams): boolean {
-  const text = query.get('enable');
-  if (text === 'true' || text === '1') return true;
-  if (text === 'false' || text === '0') return false;
-  throw new Refusal(400, 'Missing value for enable: true or false');
 }

@@ -1,9 +1,11 @@
 import { type CatalogCopy, namesTopic, nodesTopic } from '../agent/catalog-copy.ts';
+import type { CurrentCatalog } from '../agent/current-catalog.ts';
 import type { HttpAnswer, HttpCall } from '../http/call.ts';
 import { Refusal } from '../http/refusal.ts';
 import { waitedHeader } from '../http/waiting-room.ts';
 import { otherDatacenter } from './datacenters.ts';
 import { parseGoDuration } from './go-duration.ts';
+import { isConsistent } from './query-flags.ts';
 
 interface Waiting {
   readonly after: number;
@@ -32,13 +34,15 @@ const notYet =
  */
 export class BlockingReads {
   readonly #copy: CatalogCopy;
+  readonly #current: CurrentCatalog;
   readonly #waiting = new Set<Waiting>();
   /** The answers by question. */
   readonly #written = new Map<string, Written>();
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(copy: CatalogCopy) {
+  constructor(copy: CatalogCopy, current: CurrentCatalog) {
     this.#copy = copy;
+    this.#current = current;
     copy.onChange(() => {
       this.#written.clear();
       this.#look(performance.now());
@@ -48,7 +52,7 @@ export class BlockingReads {
   /** Waits for news about a request; returns how to end that. Undefined: there is an answer, or the request is wrong. */
   begin(path: string, query: URLSearchParams, resume: () => void): (() => void) | undefined {
     const wait = waitOf(query);
-    const index = watchedIndex(this.#copy, path);
+    const index = watchedIndex(this.#copy, path, query);
     if (wait === undefined || index === undefined || this.#copy.catalog === undefined) {
       return undefined;
     }
@@ -63,15 +67,17 @@ export class BlockingReads {
     return () => this.#waiting.delete(waiting);
   }
 
-  async answer(call: HttpCall, body: () => object): Promise<HttpAnswer> {
+  async answer(call: HttpCall, body: () => object | null): Promise<HttpAnswer> {
     if (this.#copy.catalog === undefined) throw new Refusal(500, notYet);
     const { path, query, headers } = call;
     // Refuses wrong values.
     indexIn(query);
     waitIn(query);
+    const needsQuorum = isConsistent(query);
     if (headers[waitedHeader] === undefined) await this.#wait(call);
-    const index = watchedIndex(this.#copy, path)?.() ?? this.#copy.index;
-    const ageMs = Math.round(this.#copy.ageMs);
+    if (needsQuorum) await this.#current.confirm().catch(refuseOld);
+    const index = watchedIndex(this.#copy, path, query)?.() ?? this.#copy.index;
+    const ageMs = needsQuorum ? 0 : Math.round(this.#copy.ageMs);
     return {
       status: 200,
       headers: {
@@ -101,7 +107,7 @@ export class BlockingReads {
   }
 
   /** A change wakes thousands of clients with the same question: its answer is written once. */
-  #textOf({ path, query }: HttpCall, index: number, body: () => object): Buffer {
+  #textOf({ path, query }: HttpCall, index: number, body: () => object | null): Buffer {
     const question = new URLSearchParams(query);
     for (const key of ['index', 'wait', 'token']) question.delete(key);
     const key = `${path}?${question}`;
@@ -126,9 +132,16 @@ export class BlockingReads {
   }
 }
 
+function refuseOld({ message }: Error): never {
+  throw new Refusal(
+    500,
+    `No cluster leader: ${message}. Without ?consistent this node answers with its last list`,
+  );
+}
+
 /** `index=N`: the client waits for a newer result than this. 0: it wants the present one. */
 export function indexIn(query: URLSearchParams): number {
-  const text = query.get('index') ?? '0';
+  const text = query.get('index') || '0';
   if (/^\d{1,15}$/.test(text)) return Number(text);
   throw new Refusal(400, 'Invalid index: it must be a whole number');
 }
@@ -153,8 +166,16 @@ function waitOf(query: URLSearchParams): { after: number; waitMs: number } | und
 }
 
 /** The index of the answer to a path, which grows when that answer changes; undefined: clients cannot wait for it. */
-function watchedIndex(copy: CatalogCopy, path: string): (() => number) | undefined {
-  if (path === '/v1/catalog/services') return () => copy.indexOfTopic(namesTopic);
+function watchedIndex(
+  copy: CatalogCopy,
+  path: string,
+  query: URLSearchParams,
+): (() => number) | undefined {
+  if (path === '/v1/catalog/services') {
+    // Any change of an instance or a node can change what a filter leaves.
+    const isFiltered = Boolean(query.get('filter')) || query.has('node-meta');
+    return () => (isFiltered ? copy.index : copy.indexOfTopic(namesTopic));
+  }
   if (path === '/v1/catalog/nodes') return () => copy.indexOfTopic(nodesTopic);
   const [, kind, name = ''] = /^\/v1\/((?:catalog|health)\/[a-z-]+)\/(.+)$/s.exec(path) ?? [];
   switch (kind) {

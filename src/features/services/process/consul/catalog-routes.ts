@@ -1,9 +1,10 @@
 import type { NodeId } from '../../../../model/ids.ts';
-import type { CatalogNode, ServiceInstance } from '../../model/catalog.ts';
-import { tagsOf } from '../agent/catalog-copy.ts';
+import { type CatalogNode, isSameName, type ServiceInstance } from '../../model/catalog.ts';
+import { type CatalogCopy, tagsOf } from '../agent/catalog-copy.ts';
 import type { HttpAnswer, HttpCall } from '../http/call.ts';
 import { Refusal } from '../http/refusal.ts';
-import type { ConsulContext } from './context.ts';
+import { type ConsulContext, needRole } from './context.ts';
+import { type Fields, fieldsOf } from './fields.ts';
 import { readFilter } from './filter.ts';
 import { type Route, read, write } from './routes.ts';
 import type { Row } from './rows.ts';
@@ -19,20 +20,17 @@ export function catalogRoutes(context: ConsulContext): readonly Route[] {
     nodes()
       .filter(({ isMember }) => isMember)
       .map(({ address }) => `${address.includes(':') ? `[${address}]` : address}:8300`);
-  const plain = (body: () => object): HttpAnswer => {
+  const plain = (body: () => unknown): HttpAnswer => {
     if (copy.catalog === undefined) throw new Refusal(500, 'No cluster leader');
-    return { status: 200, body: body() };
+    const headers = { 'content-type': 'application/json' };
+    return { status: 200, headers, body: JSON.stringify(body()) };
   };
   const refused = (): never => {
     throw new Refusal(403, otherWay);
   };
   return [
     // Clients only look whether there is an answer. Which node leads is of no use to them: each one serves them.
-    read('/v1/status/leader', () => {
-      const [first = ''] = plain(peers).body as readonly string[];
-      const headers = { 'content-type': 'application/json' };
-      return { status: 200, headers, body: JSON.stringify(first) };
-    }),
+    read('/v1/status/leader', () => plain(() => peers()[0] ?? '')),
     read('/v1/status/peers', () => plain(peers)),
     read('/v1/catalog/datacenters', () => plain(() => [rows.datacenter])),
     read('/v1/catalog/nodes', (call) => {
@@ -42,11 +40,14 @@ export function catalogRoutes(context: ConsulContext): readonly Route[] {
         listOf(call, () => found().map((node) => rows.node(node))),
       );
     }),
-    read('/v1/catalog/services', (call) =>
-      reads.answer(call, () =>
-        Object.fromEntries(copy.names.map((name) => [name, tagsOf(copy.instancesOf(name)) ?? []])),
-      ),
-    ),
+    read('/v1/catalog/services', (call) => {
+      const filter = readFilter(call.query);
+      const isAsked = (instance: ServiceInstance): boolean =>
+        filter?.(rows.catalogService(instance)) ?? true;
+      return reads.answer(call, () =>
+        tagsOf(onAskedNodes(call, copy.catalog?.instances ?? [], copy).filter(isAsked)),
+      );
+    }),
     read('/v1/catalog/service/*', (call, service) =>
       reads.answer(
         call,
@@ -56,33 +57,48 @@ export function catalogRoutes(context: ConsulContext): readonly Route[] {
       ),
     ),
     read('/v1/catalog/node/*', (call, node) =>
-      ofNode(call, node, context, (found, own) => ({
-        Node: found,
-        Services: Object.fromEntries(own.map((item) => [item.id, rows.service(item)])),
-      })),
+      ofNode(call, node, context, (Node, own) =>
+        Node === null
+          ? null
+          : { Node, Services: Object.fromEntries(own.map((row) => [row.ID, row])) },
+      ),
     ),
     read('/v1/catalog/node-services/*', (call, node) =>
-      ofNode(call, node, context, (found, own) => ({
-        Node: found,
-        Services: own.map((item) => rows.service(item)),
-      })),
+      ofNode(call, node, context, (Node, own) => ({ Node, Services: Node === null ? null : own })),
     ),
-    write('/v1/catalog/register', refused),
+    write('/v1/catalog/register', (call) => {
+      needRole(call, 'register');
+      return isKnownAlready(fieldsOf(call.body), copy) ? plain(() => true) : refused();
+    }),
     write('/v1/catalog/deregister', refused),
   ];
 }
 
+/** Whether a registration names only a node of the cluster with its address. Some clients send that at each start. */
+function isKnownAlready(body: Fields, copy: CatalogCopy): boolean {
+  if (copy.catalog === undefined) throw new Refusal(500, 'No cluster leader');
+  const node = copy.nodeNamed(body.text('Node') ?? '');
+  const datacenter = body.text('Datacenter') ?? copy.catalog.cluster;
+  const hasMore =
+    ['Service', 'Check', 'Checks'].some((key) => body.has(key)) ||
+    Object.entries(body.map('NodeMeta')).some(([key, value]) => node?.attributes[key] !== value);
+  const isHere = isSameName(datacenter, copy.catalog.cluster);
+  return node !== undefined && node.address === body.text('Address') && isHere && !hasMore;
+}
+
+/** `bodyOf` gets `null` for an unknown node, which clients in Go test for. */
 function ofNode(
   call: HttpCall,
   name: string,
   { copy, reads, rows }: ConsulContext,
-  bodyOf: (node: Row, own: readonly ServiceInstance[]) => object,
+  bodyOf: (node: Row | null, services: readonly Row[]) => object | null,
 ): Promise<HttpAnswer> {
+  const filter = readFilter(call.query) ?? ((): boolean => true);
   return reads.answer(call, () => {
-    const node = copy.nodeOf(name as NodeId);
-    if (node === undefined) return {};
-    const own = copy.catalog?.instances.filter((item) => item.node === name) ?? [];
-    return bodyOf(rows.node(node), own);
+    const found = copy.nodeNamed(name);
+    if (found === undefined) return bodyOf(null, []);
+    const own = copy.catalog?.instances.filter(({ node }) => node === found.node) ?? [];
+    return bodyOf(rows.node(found), own.map((item) => rows.service(item)).filter(filter));
   });
 }
 
@@ -94,12 +110,20 @@ export function chosen(
 ): readonly ServiceInstance[] {
   const { query } = call;
   const tags = query.getAll('tag').filter((tag) => tag !== '');
-  const isAsked = withMeta(call);
-  const found = copy
-    .instancesOf(service)
-    .filter((instance) => tags.every((tag) => instance.tags.includes(tag)))
-    .filter(({ node }) => isAsked(copy.nodeOf(node)));
+  const found = onAskedNodes(call, copy.instancesOf(service), copy).filter((instance) =>
+    tags.every((tag) => instance.tags.some((own) => isSameName(own, tag))),
+  );
   return order(found, query.get('near'));
+}
+
+/** What is on the nodes that `?node-meta=` leaves. */
+export function onAskedNodes<Item extends { readonly node: NodeId | undefined }>(
+  call: HttpCall,
+  items: readonly Item[],
+  copy: CatalogCopy,
+): readonly Item[] {
+  const isAsked = withMeta(call);
+  return items.filter(({ node }) => isAsked(copy.nodeOf(node)));
 }
 
 /** `?node-meta=KEY:VALUE`: only nodes with this attribute; all must match. */

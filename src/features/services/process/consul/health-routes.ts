@@ -1,7 +1,8 @@
 import type { NodeId } from '../../../../model/ids.ts';
 import { Refusal } from '../http/refusal.ts';
-import { chosen, listOf } from './catalog-routes.ts';
+import { chosen, listOf, onAskedNodes } from './catalog-routes.ts';
 import type { ConsulContext } from './context.ts';
+import { flagIn } from './query-flags.ts';
 import { type Route, read } from './routes.ts';
 import type { Row } from './rows.ts';
 
@@ -18,8 +19,7 @@ export function healthRoutes(context: ConsulContext): readonly Route[] {
   ];
   return [
     read('/v1/health/service/*', (call, service) => {
-      const passing = call.query.get('passing');
-      const isPassing = passing !== null && passing !== 'false' && passing !== '0';
+      const isPassing = flagIn(call.query, 'passing', true) ?? false;
       return reads.answer(
         call,
         listOf(call, () =>
@@ -33,14 +33,19 @@ export function healthRoutes(context: ConsulContext): readonly Route[] {
       reads.answer(
         call,
         listOf(call, () =>
-          copy.instancesOf(service).flatMap((instance) => rows.serviceChecks(instance)),
+          onAskedNodes(call, copy.instancesOf(service), copy).flatMap((instance) =>
+            rows.serviceChecks(instance),
+          ),
         ),
       ),
     ),
     read('/v1/health/node/*', (call, node) =>
       reads.answer(
         call,
-        listOf(call, () => checksOn(node as NodeId)),
+        listOf(call, () => {
+          const found = copy.nodeNamed(node);
+          return found === undefined ? [] : checksOn(found.node);
+        }),
       ),
     ),
     read('/v1/health/state/*', (call, state) => {
@@ -51,8 +56,10 @@ export function healthRoutes(context: ConsulContext): readonly Route[] {
         listOf(call, () => {
           const { nodes = [], instances = [] } = copy.catalog ?? {};
           const all = [
-            ...nodes.flatMap(({ node }) => rows.nodeChecks(node)),
-            ...instances.flatMap((instance) => rows.serviceChecks(instance)),
+            ...onAskedNodes(call, nodes, copy).flatMap(({ node }) => rows.nodeChecks(node)),
+            ...onAskedNodes(call, instances, copy).flatMap((instance) =>
+              rows.serviceChecks(instance),
+            ),
           ];
           return state === 'any' ? all : all.filter(({ Status }) => Status === state);
         }),

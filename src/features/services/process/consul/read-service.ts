@@ -1,10 +1,14 @@
+import { nameWords } from '../../../../model/config-file/texts.ts';
 import { durationText } from '../../../../model/duration.ts';
+import { isName } from '../../../../model/ids.ts';
+import { nameFault } from '../../../../model/name-fault.ts';
 import type { ServiceStatus } from '../../model/catalog.ts';
 import {
   type CheckKind,
   checkMethods,
   type RegisteredCheck,
   type Registration,
+  type Thresholds,
 } from '../../model/registration.ts';
 import { Refusal } from '../http/refusal.ts';
 import { Fields } from './fields.ts';
@@ -32,6 +36,9 @@ const otherKinds = ['GRPC', 'H2PING', 'UDP', 'AliasNode', 'AliasService', 'OSSer
 export function readService(body: Fields): GivenService {
   const service = body.text('Name');
   if (service === undefined) throw new Refusal(400, 'Missing service name');
+  if (!isName(service)) {
+    throw new Refusal(400, `${nameFault(service, 'service')}: use ${nameWords}`);
+  }
   const id = body.text('ID') ?? service;
   const address = body.text('Address');
   const weights = body.fields('Weights');
@@ -48,6 +55,7 @@ export function readService(body: Fields): GivenService {
     meta: textsIn(body.map('Meta')),
     weights: { passing: weights?.whole('Passing') ?? 1, warning: weights?.whole('Warning') ?? 1 },
     checks: checks.map((check, i) => readCheck(check, usualId(i), `Service '${service}' check`)),
+    ...(body.get('EnableTagOverride') === true ? { tagOverride: true } : {}),
   };
 }
 
@@ -86,16 +94,36 @@ function kindOf(check: Fields): CheckKind {
     throw new Refusal(400, 'a check needs TTL, or HTTP or TCP with Interval');
   }
   if (everyMs === undefined) throw new Refusal(400, 'the check has no Interval, such as 10s');
-  const pace = { everyMs, timeoutMs: timeIn(check, 'Timeout') ?? TIMEOUT_MS };
+  const pace = {
+    everyMs,
+    timeoutMs: timeIn(check, 'Timeout') ?? TIMEOUT_MS,
+    ...thresholdsIn(check),
+  };
   if (url === undefined) return { kind: 'tcp', ...placeOf(tcp ?? ''), ...pace };
   const method = (check.text('Method') ?? 'GET').toUpperCase();
   if (!checkMethods.includes(method)) {
     throw new Refusal(
       400,
-      `Method must be one of ${checkMethods.join(', ')}: checks change nothing`,
+      `Method must be one of ${checkMethods.join(', ')}: checks change nothing. For other methods let the program report by a check with TTL`,
     );
   }
   return { kind: 'http', url, method, headers: headersIn(check.map('Header')), ...pace };
+}
+
+/** 0 means the default, as in Go. */
+function thresholdsIn(check: Fields): { readonly thresholds?: Thresholds } {
+  const countOf = (key: string): number | undefined => {
+    const count = check.whole(key) ?? 0;
+    if (count < 0) throw new Refusal(400, `${key} must not be negative`);
+    return count === 0 ? undefined : count;
+  };
+  const passing = countOf('SuccessBeforePassing') ?? 1;
+  const critical = countOf('FailuresBeforeCritical') ?? 1;
+  const warning = countOf('FailuresBeforeWarning') ?? critical;
+  if (warning > critical) {
+    throw new Refusal(400, 'FailuresBeforeWarning must not be higher than FailuresBeforeCritical');
+  }
+  return passing === 1 && critical === 1 ? {} : { thresholds: { passing, warning, critical } };
 }
 
 function timeIn(check: Fields, key: string): number | undefined {

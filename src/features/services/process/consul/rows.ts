@@ -7,6 +7,8 @@ export type Row = Readonly<Record<string, unknown>>;
 
 /** Consul reports with this check whether the agent of a node answers. */
 const nodeCheckId = 'serfHealth';
+/** Clients look for the reason of these checks in `Notes`. */
+const maintenanceCheck = /^_(?:service_maintenance:|node_maintenance$)/;
 
 /** Makes the objects of Consul's API from the catalog. */
 export class Rows {
@@ -41,7 +43,8 @@ export class Rows {
     return { ...this.node({ node: address as CatalogNode['node'], address, attributes: {} }) };
   }
 
-  service({ id, service, tags, address, meta, port, weights, createdAt }: ServiceInstance): Row {
+  service(instance: ServiceInstance): Row {
+    const { id, service, tags, address, meta, port, weights, createdAt } = instance;
     return {
       ID: id,
       Service: service,
@@ -50,7 +53,7 @@ export class Rows {
       Meta: meta,
       Port: port,
       Weights: weightsRow(weights),
-      EnableTagOverride: false,
+      EnableTagOverride: instance.tagOverride === true,
       CreateIndex: createdAt,
       ModifyIndex: this.#copy.indexOf(service),
     };
@@ -70,7 +73,7 @@ export class Rows {
       ServiceMeta: meta,
       ServicePort: port,
       ServiceWeights: weightsRow(weights),
-      ServiceEnableTagOverride: false,
+      ServiceEnableTagOverride: instance.tagOverride === true,
       CreateIndex: createdAt,
       ModifyIndex: this.#copy.indexOf(service),
     };
@@ -95,7 +98,7 @@ export class Rows {
       CheckID: id,
       Name: name,
       Status: status,
-      Notes: '',
+      Notes: maintenanceCheck.test(id) ? output : '',
       Output: output,
       ServiceID: instance.id,
       ServiceName: service,

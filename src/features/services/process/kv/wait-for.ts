@@ -1,6 +1,7 @@
 import type { TreeClient } from '../../../coordination/client/tree-client.ts';
 import { ConnectionError } from '../../../coordination/client/tree-error.ts';
 import { indexIn, waitIn } from '../consul/blocking-reads.ts';
+import { isConsistent } from '../consul/query-flags.ts';
 import type { HttpCall } from '../http/call.ts';
 import { root } from './key-path.ts';
 import type { Found } from './key-reads.ts';
@@ -17,34 +18,39 @@ export interface Wanted {
   readonly waitMs: number;
   /** An old result will do. */
   readonly isStale: boolean;
+  /** Also the result of a blocking query must be confirmed by a majority. */
+  readonly isConsistent: boolean;
   readonly signal: AbortSignal;
 }
 
 export function wantedBy({ query, signal }: HttpCall, kind: string): Wanted {
   const isStale = query.has('stale');
-  return { kind, after: indexIn(query), waitMs: waitIn(query), isStale, signal };
+  const modes = { isStale, isConsistent: isConsistent(query) };
+  return { kind, after: indexIn(query), waitMs: waitIn(query), ...modes, signal };
 }
 
 /** Reads, and for a blocking query again after each change until there is news. Undefined: the client has gone. */
 export async function waitFor<T>(
   service: KeyService,
   range: KeyRange,
-  { kind, after, waitMs, isStale, signal }: Wanted,
+  wanted: Wanted,
   read: Reader<T>,
 ): Promise<Found<T> | undefined> {
-  if (after === 0)
-    return await readAgain(service, async (tree) => {
-      // Also what another node has just confirmed to its client.
-      if (!isStale) await tree.sync(root);
-      return await read(tree);
-    });
+  const { kind, after, waitMs, isStale, signal } = wanted;
+  const readCurrent: Reader<T> = async (tree) => {
+    // Also what another node has just confirmed to its client.
+    await tree.sync(root);
+    return await read(tree);
+  };
+  if (after === 0) return await readAgain(service, isStale ? read : readCurrent);
   // Clients that began together do not come back together.
   const deadlineMs = performance.now() + waitMs + (Math.random() * waitMs) / 16;
-  return await service.waiters.until(range, deadlineMs, signal, {
+  const found = await service.waiters.until(range, deadlineMs, signal, {
     kind,
     look: () => readAgain(service, read),
     isNews: ({ index }) => index > after,
   });
+  return found !== undefined && wanted.isConsistent ? await readAgain(service, readCurrent) : found;
 }
 
 /** A read changes nothing, so it is repeated on the next connection. */
