@@ -19,6 +19,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/chaos-checks.test.ts',
   'test/e2e/clock-steps.test.ts',
   'test/e2e/coordination-members.test.ts',
+  'test/e2e/coordination/subject-names.test.ts',
   'test/e2e/coordination/zookeeper-answers.test.ts',
   'test/e2e/copies.test.ts',
   'test/e2e/debian-agents.test.ts',

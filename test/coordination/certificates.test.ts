@@ -27,7 +27,7 @@ async function selfSigned(): Promise<Certificate> {
   const algorithm = { name: 'ECDSA', namedCurve: 'P-256' };
   const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
   const certificate = await X509CertificateGenerator.createSelfSigned({
-    name: [{ C: ['DE'] }, { O: ['Shop + Sons, Inc.'] }, { CN: ['Jörg'] }],
+    name: [{ C: ['DE'] }, { O: ['Shop + Sons, Inc.'] }, { CN: ['Jörg'] }, { E: ['a@b.org'] }],
     signingAlgorithm: { name: 'ECDSA', hash: 'SHA-256' },
     keys,
   });
@@ -40,7 +40,7 @@ async function selfSigned(): Promise<Certificate> {
 }
 
 /** As `X500Principal.getName()` of Java gives it, which ZooKeeper compares. */
-const subject = 'CN=Jörg,O=Shop \\+ Sons\\, Inc.,C=DE';
+const subject = '1.2.840.113549.1.9.1=#16076140622e6f7267,CN=Jörg,O=Shop \\+ Sons\\, Inc.,C=DE';
 
 let service: RunningService;
 let server: ServerProcess;
@@ -86,4 +86,11 @@ test('the subject of a certificate is an identity, if an authority of the servic
   expect(await errorFor(undefined, reading)).toBe(code.notAllowed);
   const sameName = await selfSigned();
   expect(await errorFor(sameName, reading)).toBe(code.notAllowed);
+});
+
+test('an ACL may also have the subject as OpenSSL writes it', async () => {
+  const id = subject.replace(/^[^,]+/, 'emailAddress=a@b.org');
+  const acl = [{ rights: 31, scheme: 'x509', id }];
+  expect(await errorFor(undefined, create('/stored', { acl }))).toBe(0);
+  expect(await errorFor(known, read(op.getData, '/stored'))).toBe(0);
 });

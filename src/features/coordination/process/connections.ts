@@ -16,6 +16,7 @@ import { addressIdentity, certificateIdentity } from '../tree/identities.ts';
 import { textOf } from '../tree/wire.ts';
 import { ClientSocket } from './client-socket.ts';
 import type { TlsMaterial } from './credentials.ts';
+import { subjectNames } from './subject-names.ts';
 
 /** A handshake takes about 2 ms of the processor. */
 const EVERY_MS = 5;
@@ -211,21 +212,12 @@ function endsOf({ remoteAddress, remotePort, localAddress }: Socket): string {
 }
 
 function identitiesOf(socket: TLSSocket): readonly Identity[] {
-  const subject = socket.authorized ? socket.getPeerX509Certificate()?.subject : undefined;
-  return subject === undefined ? [] : [certificateIdentity(subjectName(subject))];
+  const certificate = socket.authorized ? socket.getPeerX509Certificate() : undefined;
+  return certificate === undefined ? [] : subjectNames(certificate).map(certificateIdentity);
 }
 
 function oversizedText(address: string, head: Buffer, bytes: number): string {
   const path = requestPath(head);
   const what = path === '' ? '' : ` for ${textOf(path)}`;
   return `refused a request of ${bytes} bytes${what} from client ${address}; "request-size" in the section "coordination" of the configuration is the limit`;
-}
-
-/**
- * The subject of a certificate as ACLs of the scheme `x509` have it (RFC 2253): the last part first, with commas. `lines`
- * is how Node gives it: one part per line in the order of the certificate, with special characters escaped already.
- */
-function subjectName(lines: string): string {
-  // A part of several attributes has a plus between them; one in a value is escaped.
-  return lines.replaceAll(' + ', '+').split('\n').toReversed().join(',');
 }
