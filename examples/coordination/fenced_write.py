@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes to a database from one machine at a time.
 
-    fenced_write.py /shop/lock stock.db 42
+    fenced_write.py --hosts 192.0.2.1,192.0.2.2,192.0.2.3 /shop/lock stock.db 42
 
 A lock alone does not prevent every overlap: a program that is suspended for longer than its session may write after
 another one has got the lock. So each holder has a fencing token, which grows from holder to holder, and the database
@@ -23,7 +23,7 @@ def main():
     parser.add_argument("database", help="SQLite file")
     parser.add_argument("value")
     parser.add_argument("--work-seconds", type=float, default=0, help="time between lock and write")
-    parser.add_argument("--hosts", default="127.0.0.1:2181")
+    parser.add_argument("--hosts", required=True, help="all servers, such as 192.0.2.1,192.0.2.2,192.0.2.3")
     options = parser.parse_args()
 
     client = KazooClient(hosts=options.hosts, timeout=4)

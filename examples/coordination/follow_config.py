@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Keeps a file equal to a node of the tree, and runs a command after each change.
 
-    follow_config.py /shop/config /etc/shop.conf -- systemctl reload shop
+    follow_config.py --hosts 192.0.2.1,192.0.2.2,192.0.2.3 /shop/config /etc/shop.conf -- systemctl reload shop
 
 To change the configuration of all machines: holdfast tree set /shop/config - < shop.conf
 """
@@ -19,7 +19,7 @@ def main():
     parser.add_argument("path", help="node with the configuration")
     parser.add_argument("file", help="file that the service reads")
     parser.add_argument("command", nargs="+", help="run after each change")
-    parser.add_argument("--hosts", default="127.0.0.1:2181")
+    parser.add_argument("--hosts", required=True, help="all servers, such as 192.0.2.1,192.0.2.2,192.0.2.3")
     options = parser.parse_args()
 
     client = KazooClient(hosts=options.hosts)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs a command on one of several machines.
 
-    run_on_leader.py /shop/leader -- my-service --foreground
+    run_on_leader.py --hosts 192.0.2.1,192.0.2.2,192.0.2.3 /shop/leader -- my-service --foreground
 
 Start it on each machine, in a systemd unit with Restart=always: systemd also ends the command if this program is killed.
 Every copy creates an ephemeral node with a number, and the lowest number leads. Each of the
@@ -34,7 +34,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("path", help="the same on all machines, such as /shop/leader")
     parser.add_argument("command", nargs="+")
-    parser.add_argument("--hosts", default="127.0.0.1:2181")
+    parser.add_argument("--hosts", required=True, help="all servers, such as 192.0.2.1,192.0.2.2,192.0.2.3")
     options = parser.parse_args()
 
     client = KazooClient(hosts=options.hosts, timeout=SESSION_SECONDS)

@@ -2,7 +2,7 @@
 """Runs a wanted number of workers on any number of machines, and replaces those that fail.
 
     holdfast tree create /shop/workers/wanted 6 --parents
-    worker.py /shop/workers -- my-worker --queue orders      # more copies than 6, on several machines
+    worker.py --hosts 192.0.2.1,192.0.2.2,192.0.2.3 /shop/workers -- my-worker --queue orders      # more copies than 6, on several machines
 
 Each copy registers by an ephemeral node with a number. The six with the lowest numbers run the command, the others are
 spares: when a worker or its machine fails, its node disappears, and the next one begins. To see them:
@@ -35,7 +35,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("path")
     parser.add_argument("command", nargs="+")
-    parser.add_argument("--hosts", default="127.0.0.1:2181")
+    parser.add_argument("--hosts", required=True, help="all servers, such as 192.0.2.1,192.0.2.2,192.0.2.3")
     options = parser.parse_args()
 
     changed = threading.Event()

@@ -31,9 +31,18 @@ async function untilServing(count: number): Promise<void> {
   await cluster.until(`${count} servers serve`, (status) => servingNodes(status).length >= count);
 }
 
+function allServers(): readonly string[] {
+  return ['--hosts', cluster.lab.hosts.map((host) => host.address()).join(',')];
+}
+
+/** A `--hosts` in `argv` replaces that of all servers. */
 function unitOf(program: string, ...argv: readonly string[]): Unit {
   const name = program.replace('.py', '');
-  return { name, argv: ['/usr/bin/python3', `/opt/${program}`, ...argv], restart: 'always' };
+  return {
+    name,
+    argv: ['/usr/bin/python3', `/opt/${program}`, ...allServers(), ...argv],
+    restart: 'always',
+  };
 }
 
 /** Names of the hosts on which a command runs. */
@@ -107,7 +116,13 @@ describe('examples/coordination', { timeout: 180_000 }, () => {
 
   it('refuses the write of a program that was suspended for longer than its session', async () => {
     const [host] = cluster.running as [Host];
-    const argv = ['/usr/bin/python3', '/opt/fenced_write.py', '/shop/lock', '/var/tmp/stock.db'];
+    const argv = [
+      '/usr/bin/python3',
+      '/opt/fenced_write.py',
+      ...allServers(),
+      '/shop/lock',
+      '/var/tmp/stock.db',
+    ];
     const late = host.spawn([...argv, 'late', '--work-seconds', '2']);
     await new Promise((resolve) => late.child.stdout?.once('data', resolve));
     late.kill('SIGSTOP');
