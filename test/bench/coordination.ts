@@ -3,6 +3,7 @@ import { leaderKilled } from './coordination/failover.ts';
 import { onHosts } from './coordination/hosts.ts';
 import { large } from './coordination/large.ts';
 import { oldReads } from './coordination/old-reads.ts';
+import { restartUnderLoad } from './coordination/restart.ts';
 import { throughput } from './coordination/throughput.ts';
 import type { BenchOptions } from './options.ts';
 
@@ -16,6 +17,7 @@ export async function coordination(options: BenchOptions): Promise<void> {
   await throughput(options);
   await oldReads(options);
   await leaderKilled(options);
+  await restartUnderLoad(options);
   await large(options);
   await onHosts(options);
 }

@@ -13,20 +13,21 @@ export function settingsFileOf(service: OwnProcess): string {
   return `/run/holdfast/${service}/service.json`;
 }
 
-/**
- * The start of a shell script: its session gets the share of `CPUWeight=20` in the unit of the package, a fifth of the usual
- * one. Linux may weigh whole sessions (`autogroup`) or single processes.
- */
-export const yieldProcessor =
-  '[ ! -e /proc/self/autogroup ] || echo 7 > /proc/self/autogroup; renice -n 7 $$ > /dev/null;';
-
 /** Both units of the package in one: it waits for the file, then runs the service until the file is gone. */
-const script = `${yieldProcessor} ulimit -n "$(ulimit -Hn)"; until [ -e "$1" ]; do sleep 0.1; done; mkdir -p -m 755 "$3"; exec "$0" $4 "$2" "$1"`;
+const script = `ulimit -n "$(ulimit -Hn)"; until [ -e "$1" ]; do sleep 0.1; done; mkdir -p -m 755 "$3"; exec nice -n "$5" "$0" $4 "$2" "$1"`;
+
+function unitText(service: OwnProcess): string {
+  return readFileSync(join(projectRoot, `packaging/holdfast-${service}.service`), 'utf8');
+}
 
 /** The flags of Node.js in the unit of the package. */
 function nodeFlags(service: OwnProcess): string {
-  const unit = readFileSync(join(projectRoot, `packaging/holdfast-${service}.service`), 'utf8');
-  return /^ExecStart=\S+((?: --\S+)*)/m.exec(unit)?.[1] ?? '';
+  return /^ExecStart=\S+((?: --\S+)*)/m.exec(unitText(service))?.[1] ?? '';
+}
+
+/** `Nice=` in the unit of the package. */
+export function nicenessOf(service: OwnProcess): number {
+  return Number(/^Nice=(\S+)/m.exec(unitText(service))?.[1] ?? 0);
 }
 
 export async function serviceUnit(service: OwnProcess): Promise<Unit> {
@@ -43,6 +44,7 @@ export async function serviceUnit(service: OwnProcess): Promise<Unit> {
       program,
       `/run/holdfast-${service}`,
       nodeFlags(service),
+      String(nicenessOf(service)),
     ],
     restart: 'always',
     restartDelayMs: 200,

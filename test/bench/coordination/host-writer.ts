@@ -1,10 +1,16 @@
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { yieldProcessor } from '../../e2e/service-unit.ts';
 import type { Host, HostProcess } from '../../lab/host.ts';
 import { nodePath, projectRoot } from '../../lab/project.ts';
 import { untilReady } from './products.ts';
 import type { WriterLine } from './steady-writer.ts';
+
+/**
+ * The start of a shell script: its session gets a fifth of the usual share of the processors. Linux may weigh whole sessions
+ * (`autogroup`) or single processes.
+ */
+const yieldProcessor =
+  '[ ! -e /proc/self/autogroup ] || echo 7 > /proc/self/autogroup; renice -n 7 $$ > /dev/null;';
 
 export interface WriterLoad {
   readonly connections: number;
@@ -20,7 +26,7 @@ export class HostWriter {
 
   private constructor(host: Host, { connections, inFlight, pauseMs }: WriterLoad) {
     const program = join(projectRoot, 'test/bench/coordination/steady-writer.ts');
-    // Clients have machines of their own: here they must not take more from the cluster than the service does.
+    // Clients have machines of their own: here they must take little from the cluster.
     const yielding = ['setsid', '/bin/sh', '-c', `${yieldProcessor} exec "$0" "$@"`];
     const numbers = [connections, inFlight, pauseMs].map(String);
     this.#running = host.spawn([...yielding, nodePath, program, ...numbers]);
