@@ -9,6 +9,7 @@ export type DebianPackage =
   | 'binutils'
   | 'bridge-utils'
   | 'chromium'
+  | 'cmake'
   | 'curl'
   | 'dbus'
   | 'debootstrap'
@@ -16,11 +17,14 @@ export type DebianPackage =
   | 'default-jre-headless'
   | 'dnsmasq-base'
   | 'dpkg'
+  | 'dpkg-dev'
   | 'e2fsprogs'
   | 'etcd-server'
   | 'faketime'
   | 'fence-agents'
+  | 'g++'
   | 'gcc'
+  | 'golang-go'
   | 'graphviz'
   | 'haproxy'
   | 'hostname'
@@ -31,9 +35,11 @@ export type DebianPackage =
   | 'keepalived'
   | 'kmod'
   | 'libc6-dev'
+  | 'libcppunit-dev'
   | 'libcurator-recipes-java'
   | 'libzookeeper-mt-dev'
   | 'lintian'
+  | 'make'
   | 'man-db'
   | 'mariadb-server'
   | 'ndisc6'
@@ -72,6 +78,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   binutils: ['strip'],
   'bridge-utils': ['brctl'],
   chromium: ['chromium'],
+  cmake: ['cmake'],
   curl: ['curl'],
   dbus: ['dbus-daemon'],
   debootstrap: ['debootstrap'],
@@ -79,11 +86,14 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'default-jre-headless': ['java'],
   'dnsmasq-base': ['dnsmasq'],
   dpkg: ['dpkg-deb'],
+  'dpkg-dev': ['dpkg-source'],
   e2fsprogs: ['mkfs.ext4'],
   'etcd-server': ['etcd'],
   faketime: ['faketime'],
   'fence-agents': ['fence_ipmilan', 'fence_scsi'],
+  'g++': ['g++'],
   gcc: ['gcc'],
+  'golang-go': ['go'],
   graphviz: ['dot'],
   haproxy: ['haproxy'],
   hostname: ['hostname'],
@@ -94,9 +104,11 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   keepalived: ['keepalived'],
   kmod: ['modprobe'],
   'libc6-dev': ['/usr/include/stdio.h'],
+  'libcppunit-dev': ['/usr/include/cppunit/Test.h'],
   'libcurator-recipes-java': ['/usr/share/java/curator-recipes.jar'],
   'libzookeeper-mt-dev': ['/usr/include/zookeeper/zookeeper.h'],
   lintian: ['lintian'],
+  make: ['make'],
   'man-db': ['man'],
   'mariadb-server': ['mariadbd', 'mariadb'],
   ndisc6: ['ndisc6'],
@@ -209,6 +221,19 @@ export const clientPackages: readonly DebianPackage[] = [
   'libc6-dev',
   'libcurator-recipes-java',
   'libzookeeper-mt-dev',
+];
+
+/** To build the test suites of ZooKeeper's clients in C and Go. ZooKeeper itself generates a part of the C client. */
+export const suitePackages: readonly DebianPackage[] = [
+  ...zookeeperPackages,
+  'cmake',
+  'dpkg-dev',
+  'g++',
+  'golang-go',
+  'iproute2',
+  'libcppunit-dev',
+  'make',
+  'util-linux',
 ];
 
 /** For tests of the scripts in docs/fit.md. */

@@ -13,6 +13,7 @@ import {
   machinePackages,
   modelPackages,
   prepare,
+  suitePackages,
   testPackages,
   zookeeperPackages,
 } from './prepare.ts';
@@ -120,6 +121,13 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
         browserPackages,
         databasePackages,
       ].flat(),
+    },
+    {
+      name: 'clients',
+      packages: suitePackages,
+      argv: [process.execPath, 'test/client-suites/main.ts'],
+      minutesMax: 30,
+      count: countByLastLine,
     },
     {
       name: 'models',

@@ -1,0 +1,69 @@
+import { mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { quotedWord } from '../../src/import/quoted-word.ts';
+import { runIn, type Suite, serverScript } from './suite.ts';
+
+/** The groups of tests that talk to a server, by their files. The others use mocks, `reconfig`, or a JAAS file. */
+const groups = {
+  TestClient: 'Zookeeper_simpleSystem',
+  TestMulti: 'Zookeeper_multi',
+  TestClientRetry: 'Zookeeper_clientretry',
+  TestLogClientEnv: 'Zookeeper_logClientEnv',
+  TestReadOnlyClient: 'Zookeeper_readOnly',
+};
+const helpers = [
+  ...['TestDriver', 'Util', 'ThreadingUtil', 'LibCSymTable'],
+  ...['MocksBase', 'LibCMocks', 'PthreadMocks', 'ZKMocks'],
+];
+
+/** ZooKeeper's own client in C, with threads, without TLS and SASL. */
+export const cSuite: Suite = {
+  name: 'C',
+  source: 'zookeeper',
+  async build(source) {
+    const client = join(source, 'zookeeper-client/zookeeper-client-c');
+    const generated = join(client, 'generated');
+    mkdirSync(generated);
+    const records = join(source, 'zookeeper-jute/src/main/resources/zookeeper.jute');
+    const compiler = [
+      '/usr/share/java/zookeeper-jute.jar',
+      'org.apache.jute.compiler.generated.Rcc',
+    ];
+    await runIn(generated, 'java', '-cp', ...compiler, '-l', 'c', records);
+    const without = ['-DWANT_CPPUNIT=OFF', '-DWITH_OPENSSL=OFF', '-DWITH_CYRUS_SASL=OFF'];
+    await runIn(client, 'cmake', '-B', 'built', ...without);
+    await runIn(client, 'cmake', '--build', 'built', '--target', 'zookeeper');
+    const wrapped = ['wrappers.opt', 'wrappers-mt.opt'].flatMap((file) =>
+      readFileSync(join(client, 'tests', file), 'utf8')
+        .trim()
+        .split(/\s+/),
+    );
+    const program = join(client, 'built/zktest');
+    await runIn(
+      client,
+      ...['g++', '-std=c++11', '-w', '-o', program, '-DTHREADED', '-DUSE_STATIC_LIB'],
+      // A shell reads it.
+      `-DZKSERVER_CMD=${JSON.stringify(quotedWord(serverScript))}`,
+      ...['.', 'include', 'generated', 'built/include'].map((path) => `-I${path}`),
+      ...[...helpers, ...Object.keys(groups)].map((name) => `tests/${name}.cc`),
+      ...[
+        'built/libzookeeper.a',
+        'built/libhashtable.a',
+        '-lcppunit',
+        '-ldl',
+        '-pthread',
+        ...wrapped,
+      ],
+    );
+    return Object.values(groups).map((group) => [program, group]);
+  },
+  results: (output) =>
+    [...output.matchAll(/^(Zookeeper_\w+::\w+)(.*)$/gm)].map(([, test = '', rest = '']) => [
+      test,
+      rest.endsWith(' : OK'),
+    ]),
+  differences: {
+    'Zookeeper_multi::testBigAsyncMulti': 'a request above `request-size`',
+    'Zookeeper_readOnly::testReadOnly': 'read-only mode',
+  },
+};

@@ -1,0 +1,28 @@
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runIn, type Suite, serverScript } from './suite.ts';
+
+/** The client in Go. Its tests start groups of servers by `java`, which is `server.sh` here. */
+export const goSuite: Suite = {
+  name: 'Go',
+  source: 'golang-github-samuel-go-zookeeper',
+  async build(source) {
+    const program = join(source, 'zk.test');
+    const settings = ['GO111MODULE=off', 'GOPROXY=off', `GOCACHE=${join(source, 'cache')}`];
+    await runIn(join(source, 'zk'), ...settings, 'go', 'test', '-c', '-vet=off', '-o', program);
+    const [bin, jars] = [join(source, 'bin'), join(source, 'contrib/fatjar')];
+    for (const directory of [bin, jars]) mkdirSync(directory, { recursive: true });
+    symlinkSync(serverScript, join(bin, 'java'));
+    // The tests look whether it exists.
+    writeFileSync(join(jars, 'zookeeper-none-fatjar.jar'), '');
+    return [
+      ['env', `PATH=${bin}:${process.env.PATH}`, `ZOOKEEPER_PATH=${source}`, program, '-test.v'],
+    ];
+  },
+  results: (output) =>
+    [...output.matchAll(/^--- (PASS|FAIL): (\w+)/gm)].map(([, word, test = '']) => [
+      test,
+      word === 'PASS',
+    ]),
+  differences: {},
+};
