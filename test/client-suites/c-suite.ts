@@ -42,6 +42,8 @@ export const cSuite: Suite = {
     await runIn(
       client,
       ...['g++', '-std=c++11', '-w', '-o', program, '-DTHREADED', '-DUSE_STATIC_LIB'],
+      // One of the files lacks it.
+      ...['-include', 'time.h'],
       // A shell reads it.
       `-DZKSERVER_CMD=${JSON.stringify(quotedWord(serverScript))}`,
       ...['.', 'include', 'generated', 'built/include'].map((path) => `-I${path}`),

@@ -64,6 +64,8 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   },
   // ZooKeeper: names that monitoring tools read.
   { file: /^(?:src\/features|test)\/coordination\//, text: /'znode_count'|zk_znode_count/ },
+  // RFC 2253: a component of a domain in the subject of a certificate.
+  { file: /\/subject-names(?:\.test)?\.ts$/, text: /'DC'|DC: / },
   // nginx: the title of its first process.
   { file: /^test\/chaos\/process-watch\.ts$/, text: /nginx: master / },
   // What the first release offered.
