@@ -27,7 +27,23 @@ export function readCib(text: string, nowS: number): PolicyInput {
 
 /** The same for a configuration that is read already. */
 export function directInput(cib: Element, nowS: number): PolicyInput {
-  return policyInput(cib, importConfig(cib, nowS, 'memory').config, nowS);
+  const input = policyInput(cib, importConfig(cib, nowS, 'memory').config, nowS);
+  return { ...input, options: { ...input.options, hasWatchdogFencing: hasWatchdog(cib, nowS) } };
+}
+
+/** Pacemaker counts a watchdog as a fence device even if it has no timeout to wait for, which the import does not. */
+function hasWatchdog(cib: Element, nowS: number): boolean {
+  const source = { index: indexById(cib), nowS: timeOf(cib, nowS), notes: new Notes() };
+  const section = childNamed(childNamed(cib, 'configuration'), 'crm_config');
+  const place = source.notes.at(section);
+  const sets = readPairsNow(
+    section,
+    'cluster_property_set',
+    source,
+    place,
+    'cib-bootstrap-options',
+  );
+  return isTrue(sets.always['have-watchdog']);
 }
 
 /** Whether a file has no state of its nodes, like those that people write: then all count as online. */

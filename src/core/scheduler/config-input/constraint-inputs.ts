@@ -210,7 +210,8 @@ function setInput(set: ResourceSetConfig, id: string, groups: Groups): ResourceS
 }
 
 /** A condition as input of the policy; dates are evaluated at this moment of the wall clock. */
-function testInput(condition: Condition, nowMs: number): Test {
+/** A condition with its dates decided for a moment of the wall clock. */
+export function testInput(condition: Condition, nowMs: number): Test {
   switch (condition.kind) {
     case 'all':
     case 'any':

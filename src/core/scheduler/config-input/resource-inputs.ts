@@ -24,6 +24,7 @@ import type {
   ResourceInput,
 } from '../policy/input.ts';
 import { mergeMeta } from '../policy/merge-meta.ts';
+import { testInput } from './constraint-inputs.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -55,6 +56,10 @@ function resourceInput(
     meta: mergeMeta([shapeMeta(resource), ...variantMetas(resource, nowMs), resource.meta]),
     defaults: defaultsInput(config, primitive, nowMs),
     parameters: primitive === undefined ? {} : parametersInput(primitive, nowMs),
+    variants: (primitive?.variants ?? []).map(({ when, parameters = {} }) => ({
+      test: testInput(when, nowMs),
+      parameters,
+    })),
     operations: primitive === undefined ? [] : operationInputs(config, primitive, nowMs),
     utilization: primitive?.uses ?? {},
     children: partsOf(resource).map((part) => resourceInput(config, part, nowMs)),

@@ -176,7 +176,9 @@ function wordAfter(
   if (node.kind !== 'remote') return downed.has(node) ? 'offline' : wordOf(node, state);
   const { connection } = node;
   if (connection === undefined) return 'offline';
-  const isUp = (resource: Resource): boolean => (places.get(resource)?.size ?? 0) > 0;
+  // What is left on a lost host that could not be fenced is out of reach.
+  const isUp = (resource: Resource): boolean =>
+    [...(places.get(resource)?.keys() ?? [])].some((host) => transition.isOnline(host));
   const isConnected =
     isUp(connection) && (connection.container === undefined || isUp(connection.container));
   if (state.isUnclean && !downed.has(node)) return 'unclean';

@@ -97,10 +97,17 @@ export interface ResourceInput {
   /** The values for settings that neither the resource nor its parents have. */
   readonly defaults: MetaInput;
   readonly parameters: Readonly<Record<string, string>>;
+  /** Parameters that replace those above on some nodes; the first variant that has one decides. */
+  readonly variants?: readonly VariantInput[];
   readonly operations: readonly OperationInput[];
   readonly utilization: Readonly<Record<string, number>>;
   readonly children: readonly ResourceInput[];
   readonly bundle: BundleInput | undefined;
+}
+
+export interface VariantInput {
+  readonly test: Test;
+  readonly parameters: Readonly<Record<string, string>>;
 }
 
 /** The settings that are given for a resource, with the names and types of the configuration. Its parts inherit them. */

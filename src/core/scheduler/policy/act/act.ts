@@ -19,7 +19,7 @@ import { fenceAction, unfence } from './fencing.ts';
 import { createForPrimitive } from './primitive-actions.ts';
 import { createProbes } from './probes.ts';
 import { Propagation } from './propagation.ts';
-import { orderRemoteActions } from './remote-orderings.ts';
+import { fenceUnreachable, orderRemoteActions } from './remote-orderings.ts';
 import type { Transition } from './transition.ts';
 import { type Tie, Workbench } from './workbench.ts';
 
@@ -37,6 +37,7 @@ export function act(assignment: Assignment): Transition {
   const bench = new Workbench(assignment);
   createDemanded(bench);
   applyDefinitionChanges(bench);
+  fenceUnreachable(bench);
   createProbes(bench);
   for (const resource of bench.cluster.resources) createActions(bench, resource);
   orderRemoteActions(bench);
@@ -162,9 +163,10 @@ function applyDefinitionChanges(bench: Workbench): void {
     if (hasOtherAgent && resource.bundlePart === undefined && !resource.isConnection) {
       because(actionFor(bench, resource, 'stop', node, false), resource);
       bench.of(resource).isStartPending = true;
+      if (resource.isFenceDevice) unfence(bench, node);
     }
     for (const change of changes) {
-      if (resource.isFenceDevice && bench.cluster.usesUnfencing) unfence(bench, node);
+      if (resource.isFenceDevice) unfence(bench, node);
       if (change === 'reload') reload(bench, resource, node);
       else because(actionFor(bench, resource, 'start', undefined, false), resource);
     }

@@ -135,4 +135,9 @@ function probeWithCare(bench: Workbench, resource: Resource, node: Node): void {
   const isBlocking = !action.isRunnable && unit.runningOn.length === 0;
   const what = effects.ordered | (isBlocking ? effects.blocksThen : 0);
   tieTasks(bench, action, taskOf(unit, 'start'), what);
+  if (action.isRunnable || isBlocking || unit.kind !== 'clone') return;
+  // Running copies stay. No further one starts, because the node that cannot be probed may have one too.
+  for (const copy of unit.children.filter(({ runningOn }) => runningOn.length === 0)) {
+    tieTasks(bench, action, taskOf(copy, 'start'), effects.ordered | effects.blocksThen);
+  }
 }

@@ -185,6 +185,8 @@ export class Propagation {
     }
     for (const colocation of this.#bench.assignment.colocations.withThis(top)) {
       if (colocation.score < INFINITE) continue;
+      // A rule about a role that the primary never has does not place the dependent, and does not stop it.
+      if (colocation.primaryRole >= roles.unpromoted && !hasRoles(top)) continue;
       if (action.task !== 'start' && colocation.primaryRole !== roles.promoted) continue;
       const task = colocation.dependentRole === roles.promoted ? 'promote' : 'start';
       this.#block(colocation.dependent, task, { kind: 'colocation', colocation, by: action });
@@ -200,6 +202,10 @@ export class Propagation {
     }
     for (const child of resource.children) this.#block(child, task, cause);
   }
+}
+
+function hasRoles(unit: Resource): boolean {
+  return unit.settings.isPromotable || unit.children.some(hasRoles);
 }
 
 export function causesOf(link: Link): { readonly first: Cause; readonly then: Cause } {

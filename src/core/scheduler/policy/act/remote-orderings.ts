@@ -3,6 +3,7 @@ import type { Reason } from '../../../../model/reason.ts';
 import { currentNode } from '../assign/view.ts';
 import { effects } from '../constrain/constraints.ts';
 import type { Node, Resource } from '../read/cluster.ts';
+import { isRemote } from '../read/tree.ts';
 import { roles } from '../roles.ts';
 import type { Action } from './action.ts';
 import { taskOf, tieTasks } from './actions.ts';
@@ -29,6 +30,19 @@ export function orderRemoteActions(bench: Workbench): void {
   }
 }
 
+/** A remote node whose connection has failed for good cannot be probed: only fencing shows that nothing runs there. */
+export function fenceUnreachable(bench: Workbench): void {
+  const { hasRemoteNodes, nodes, options } = bench.cluster;
+  if (!hasRemoteNodes || !options.probes) return;
+  for (const node of nodes) {
+    const { connection } = node;
+    if (connection === undefined || !isRemote(node) || bench.isOnline(node)) continue;
+    if (connectionState(bench, node, connection) === 'failed') {
+      bench.markForFencing(node, gone(node, connection));
+    }
+  }
+}
+
 function startThen(bench: Workbench, first: Resource, then: Action, extra: number): void {
   tieTasks(bench, taskOf(first, 'start'), then, own | blocksThen | extra);
 }
@@ -49,7 +63,7 @@ function connectionState(bench: Workbench, node: Node, connection: Resource): Co
       nextRole === roles.stopped &&
       connection.settings.reconnectMs > 0 &&
       node.wasFenced &&
-      !bench.nodes.of(node).isShuttingDown;
+      !node.isShuttingDown;
     return mayComeBack ? 'unknown' : 'failed';
   }
   if (host === undefined) return 'unknown';

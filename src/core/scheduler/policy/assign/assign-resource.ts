@@ -9,6 +9,7 @@ import { assignInstances } from './assign-instances.ts';
 import type { Board } from './board.ts';
 import { addDependentScores } from './colocated-scores.ts';
 import { compareInstances } from './compare-instances.ts';
+import { laterColocations } from './member-colocations.ts';
 import { placePrimitive } from './place-resource.ts';
 import { chooseRoles } from './promotion.ts';
 import { addPromotionScores } from './promotion-scores.ts';
@@ -109,12 +110,21 @@ function followColocations(board: Board, resource: Resource): void {
         addDependentScores(board, item, resource);
       }
     }
+    if (!isMandatory) continue;
+    for (const item of laterColocations(board, resource))
+      applyThisWith(board, item, resource, true);
   }
 }
 
-function applyThisWith(board: Board, colocation: Colocation, resource: Resource): void {
+/** `isForOther`: the colocation is that of another member of its group, so it must not stop this resource. */
+function applyThisWith(
+  board: Board,
+  colocation: Colocation,
+  resource: Resource,
+  isForOther: boolean = false,
+): void {
   const { primary, score, dependentRole } = colocation;
-  const isSoft = dependentRole >= roles.promoted || (score < 0 && score > -INFINITE);
+  const isSoft = isForOther || dependentRole >= roles.promoted || (score < 0 && score > -INFINITE);
   const state = board.of(resource);
   const before = isSoft ? state.row.slice() : undefined;
   if (board.of(primary).isUnassigned) assign(board, primary, undefined, true);

@@ -4,6 +4,7 @@ import { INFINITE } from '../scores.ts';
 import { colocationAffects } from './apply-colocation.ts';
 import type { Board } from './board.ts';
 import { compareCapacities } from './node-order.ts';
+import { instancesOf } from './view.ts';
 
 /**
  * Bans nodes without capacity for a resource and all that must run with it. If no node has that much, it bans those
@@ -79,7 +80,7 @@ function addUtilization(
     return;
   }
   const parts =
-    resource.kind === 'group' ? resource.children : board.childrenOf(resource).slice(0, 1);
+    resource.kind === 'group' ? resource.children : instancesOf(board, resource).slice(0, 1);
   for (const part of parts) {
     if (board.of(part).isUnassigned && !all.includes(part))
       addUtilization(board, part, all, needed);

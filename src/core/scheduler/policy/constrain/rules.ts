@@ -25,7 +25,7 @@ export function holds(test: Test, node: Node, resource: Resource): boolean {
 function comparisonHolds(test: Comparison, node: Node, resource: Resource): boolean {
   const { sign } = test;
   const actual = node.attributes.get(test.name);
-  const wanted = wantedValue(test, resource);
+  const wanted = wantedValue(test, node, resource);
   const order = compareValues(actual, wanted, test.as ?? guessType(sign, actual, wanted));
   if (sign === '=') return order === 0;
   if (sign === '!=') return order !== 0;
@@ -42,9 +42,23 @@ function comparisonHolds(test: Comparison, node: Node, resource: Resource): bool
   }
 }
 
-function wantedValue({ from, value }: Comparison, resource: Resource): string | undefined {
+function wantedValue(
+  { from, value }: Comparison,
+  node: Node,
+  resource: Resource,
+): string | undefined {
   if (from === 'text') return value;
-  return from === 'with' ? resource.config.parameters[value] : metaText(resource.meta, value);
+  return from === 'with' ? parameterOn(node, resource, value) : metaText(resource.meta, value);
+}
+
+function parameterOn(node: Node, resource: Resource, name: string): string | undefined {
+  const { parameters, variants = [] } = resource.config;
+  // The condition of a variant sees only the parameters that all nodes have.
+  const plain = { ...resource, config: { ...resource.config, variants: [] } };
+  const variant = variants.find(
+    (item) => item.parameters[name] !== undefined && holds(item.test, node, plain),
+  );
+  return (variant?.parameters ?? parameters)[name];
 }
 
 function guessType(sign: ComparisonSign, a: string | undefined, b: string | undefined): ComparedAs {

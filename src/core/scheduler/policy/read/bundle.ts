@@ -66,7 +66,22 @@ function cloneInside(
     ...(spec.promotedMax > 0 ? { promotable: true, promotedMax: spec.promotedMax } : {}),
   };
   const base = part(`${bundle.id}-clone`, bundle);
-  return { ...base, kind: 'clone', meta, children: [inner] };
+  return { ...base, kind: 'clone', meta, children: [withoutUtilization(inner)] };
+}
+
+function withoutUtilization(resource: ResourceInput): ResourceInput {
+  return { ...resource, utilization: {}, children: resource.children.map(withoutUtilization) };
+}
+
+/** The resource inside uses the capacity of the host, so its container is placed with its needs. */
+function utilizationInside(resource: ResourceInput): ResourceInput['utilization'] {
+  const sum = { ...resource.utilization };
+  for (const child of resource.children) {
+    for (const [name, value] of Object.entries(utilizationInside(child))) {
+      sum[name] = (sum[name] ?? 0) + value;
+    }
+  }
+  return sum;
 }
 
 function part(id: string, bundle: DraftResource): ResourceInput {
@@ -129,7 +144,8 @@ function create(
   id: string,
   bundlePart: NonNullable<DraftResource['bundlePart']>,
 ): DraftResource {
-  const resource = createResource(draft, part(id, bundle), bundle, undefined);
+  const utilization = bundlePart === 'container' ? utilizationInside(bundle.config) : {};
+  const resource = createResource(draft, { ...part(id, bundle), utilization }, bundle, undefined);
   resource.bundlePart = bundlePart;
   return resource;
 }
