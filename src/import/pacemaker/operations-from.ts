@@ -151,6 +151,11 @@ function readOperation(element: Element, index: Index, place: Place): OperationF
   }
   const isKnownRole = role === undefined || roleWord(role) !== undefined;
   if (!isKnownRole) place.leftOut(`role=${role} of ${name} is not known`);
+  if (readDuration(interval) === undefined) {
+    place.leftOut(
+      `interval=${interval} of ${name} is not a time: Pacemaker takes it as 0 and never repeats the operation; its units are ms, s, min and h`,
+    );
+  }
   return {
     name,
     interval,

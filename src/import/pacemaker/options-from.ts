@@ -39,6 +39,13 @@ const silent: ReadonlySet<string> = new Set([
   'expected-quorum-votes',
 ]);
 
+const times: ReadonlySet<string> = new Set([
+  'fencing-timeout',
+  'fencing-watchdog-timeout',
+  'priority-fencing-delay',
+  'shutdown-lock-limit',
+]);
+
 const reasons: ReadonlyMap<string, string> = table({
   'batch-limit': 'see `operations-at-once`, which counts for each node',
   'migration-limit': 'migrations wait for what they depend on only',
@@ -58,6 +65,8 @@ const reasons: ReadonlyMap<string, string> = table({
   'default-action-timeout': 'see `defaults: { operations: { timeout } }`',
   'fencing-max-attempts': 'see `attempts` in `fencing:`',
   'fence-reaction': 'a node that learns of its own fencing stops immediately',
+  'fencing-reaction': 'a node that learns of its own fencing stops immediately',
+  'fence-remote-without-quorum': 'see `without-quorum`, which applies to all nodes',
   'no-quorum-panic': 'see `without-quorum`',
   'enable-acl': 'access is by group of the local user',
   'remove-after-stop': 'what was stopped is forgotten',
@@ -124,6 +133,10 @@ class OptionReader {
   /** Notes every option that was not converted. */
   noteRest(): void {
     for (const [name, value] of this.#texts) {
+      // A negative timeout of the watchdog means the one that sbd has.
+      if (times.has(name) && readDuration(value.replace(/^-/, '')) === undefined) {
+        this.#place(name).leftOut(`${name}=${value} is not a time: the default applies`);
+      }
       if (this.#read.has(name) || silent.has(name)) continue;
       const reason = reasons.get(name);
       this.#place(name).leftOut(

@@ -1,27 +1,30 @@
 import { parseDuration } from '../../model/duration.ts';
 import type { Element } from './element.ts';
 
-/** Milliseconds of `10s`, `5min`, `PT1M`; a bare number is seconds. Undefined where Pacemaker understands none. */
+/** Pacemaker looks only at the beginning of a unit, in this order. It has no unit for days or weeks. */
+const units: readonly (readonly [start: string, ms: number])[] = [
+  ['s', 1000],
+  ['ms', 1],
+  ['us', 0.001],
+  ['m', 60_000],
+  ['h', 3_600_000],
+];
+
+/**
+ * Milliseconds of `10s`, `5min`, `PT1M`; a bare number is seconds, and a fraction is dropped. Undefined where Pacemaker
+ * understands none.
+ */
 export function readDuration(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
-  const iso = /^P(?:(\d+)D)?T?(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?$/.exec(text);
+  const iso = /^P(?:(\d+)W)?(?:(\d+)D)?T?(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?$/.exec(text);
   if (iso !== null) {
-    const [, d = '0', h = '0', m = '0', s = '0'] = iso;
-    return (((Number(d) * 24 + Number(h)) * 60 + Number(m)) * 60 + Number(s)) * 1000;
+    const [, w = '0', d = '0', h = '0', m = '0', s = '0'] = iso;
+    const days = Number(w) * 7 + Number(d);
+    return (((days * 24 + Number(h)) * 60 + Number(m)) * 60 + Number(s)) * 1000;
   }
-  const match = /^\s*(\d+)\s*([a-z]*)/i.exec(text);
-  if (match === null) return undefined;
-  const factors: Readonly<Record<string, number>> = {
-    ms: 1,
-    msec: 1,
-    us: 0.001,
-    usec: 0.001,
-    m: 60_000,
-    min: 60_000,
-    h: 3_600_000,
-    hr: 3_600_000,
-  };
-  return Math.round(Number(match[1]) * (factors[(match[2] ?? '').toLowerCase()] ?? 1000));
+  const [, number, unit = ''] = /^\s*\+?(\d+)[\d.]*\s*(.*)/.exec(text.toLowerCase()) ?? [];
+  const [, ms] = units.find(([start]) => (unit || 's').startsWith(start)) ?? [];
+  return number === undefined || ms === undefined ? undefined : Math.round(Number(number) * ms);
 }
 
 /** The nearest duration that a setting can have here. */
