@@ -27,8 +27,15 @@ export function nodeName(
 export function attributesAt(report: LocalReport, place: Place): Readonly<Record<string, string>> {
   if (place.node === undefined) return { ...clusterOptions(report), ...report.shared };
   const node = report.nodes.find((item) => item.node === place.node);
-  if (place.scope === 'incarnation') return node?.transient ?? {};
+  if (place.scope === 'incarnation') return transientOf(report, place.node);
   return { ...node?.configured, ...node?.kept };
+}
+
+/** As in Pacemaker, other nodes no longer see these attributes when a node has left or is lost. */
+export function transientOf(report: LocalReport, name: string): Readonly<Record<string, string>> {
+  const member = report.facts.members.find(({ node }) => node === name);
+  if (member?.presence !== 'joined' && name !== report.self) return {};
+  return report.nodes.find(({ node }) => node === name)?.transient ?? {};
 }
 
 export function attributeAt(report: LocalReport, place: Place, name: string): string | undefined {

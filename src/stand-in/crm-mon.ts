@@ -3,6 +3,8 @@ import { agentName } from '../model/agent-spec.ts';
 import type { PrimitiveConfig, ResourceConfig } from '../model/config.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
 import type { InstanceStatus } from '../model/status.ts';
+import { transientOf } from './attribute-places.ts';
+import { type Section, sectionsOf } from './mon-sections.ts';
 import { optionSpecs, parseOptions, UsageError } from './options.ts';
 import { exit, type StandIn } from './stand-in.ts';
 
@@ -28,35 +30,54 @@ export const crmMon: StandIn = async (argv, context) => {
   const { options } = parseOptions(argv, specs);
   const format = options.get('O') ?? (options.has('X') ? 'xml' : 'text');
   if (format !== 'xml' && format !== 'text') throw new UsageError(`no output as ${format} here`);
-  const report = await context.local();
-  for (const line of format === 'xml' ? xmlLines(report) : textLines(report)) context.print(line);
+  const sections = sectionsOf(options, format === 'xml');
+  const report = onlyNode(await context.local(), options.get('N'));
+  const lines = format === 'xml' ? xmlLines(report, sections) : textLines(report, sections);
+  for (const line of lines) context.print(line);
   return exit.ok;
 };
 
-function xmlLines(report: LocalReport): readonly string[] {
+/** With `--node`, other nodes and their resources are left out. */
+function onlyNode(report: LocalReport, name: string | undefined): LocalReport {
+  if (name === undefined || name === '*') return report;
+  const members = report.facts.members.filter(
+    ({ node }) => node.toLowerCase() === name.toLowerCase(),
+  );
+  return { ...report, facts: { ...report.facts, members } };
+}
+
+function xmlLines(report: LocalReport, sections: ReadonlySet<Section>): readonly string[] {
   const { leader = '', facts, resources, nodes } = report;
+  const element = (section: Section, name: string, lines: readonly string[]): readonly string[] =>
+    sections.has(section) ? [`  <${name}>`, ...lines, `  </${name}>`] : [];
   return [
     '<?xml version="1.0"?>',
     '<pacemaker-result api-version="2.25" request="crm_mon -1 --output-as=xml">',
-    '  <summary>',
-    `    <current_dc present="${leader !== ''}" name="${text(leader)}" with_quorum="${report.quorate}"/>`,
-    `    <nodes_configured number="${facts.members.length}"/>`,
-    '  </summary>',
-    '  <nodes>',
-    ...facts.members.map((member) => `    ${nodeElement(report, member.node)}`),
-    '  </nodes>',
-    '  <resources>',
-    ...resources.flatMap((resource) => resourceLines(report, resource, '    ')),
-    '  </resources>',
-    '  <node_attributes>',
-    ...nodes.flatMap(({ node, transient }) => [
-      `    <node name="${text(node)}">`,
-      ...Object.entries(transient).map(
-        ([name, value]) => `      <attribute name="${text(name)}" value="${text(value)}"/>`,
-      ),
-      '    </node>',
+    ...element('dc', 'summary', [
+      `    <current_dc present="${leader !== ''}" name="${text(leader)}" with_quorum="${report.quorate}"/>`,
+      `    <nodes_configured number="${nodes.length}"/>`,
     ]),
-    '  </node_attributes>',
+    ...element(
+      'nodes',
+      'nodes',
+      facts.members.map((member) => `    ${nodeElement(report, member.node)}`),
+    ),
+    ...element(
+      'resources',
+      'resources',
+      resources.flatMap((resource) => resourceLines(report, resource, '    ')),
+    ),
+    ...element(
+      'attributes',
+      'node_attributes',
+      facts.members.flatMap(({ node }) => [
+        `    <node name="${text(node)}">`,
+        ...Object.entries(transientOf(report, node)).map(
+          ([name, value]) => `      <attribute name="${text(name)}" value="${text(value)}"/>`,
+        ),
+        '    </node>',
+      ]),
+    ),
     '  <status code="0" message="OK"/>',
     '</pacemaker-result>',
   ];
@@ -140,18 +161,33 @@ function numberOf({ facts }: LocalReport, node: NodeId): number {
   return facts.members.find((member) => member.node === node)?.number ?? 0;
 }
 
-function textLines(report: LocalReport): readonly string[] {
+function textLines(report: LocalReport, sections: ReadonlySet<Section>): readonly string[] {
   const { facts, leader, quorate } = report;
-  const online = facts.members.filter(({ presence }) => presence === 'joined');
-  const others = facts.members.filter(({ presence }) => presence !== 'joined');
-  return [
-    `Current DC: ${leader ?? 'NONE'} - partition ${quorate ? 'with' : 'WITHOUT'} quorum`,
-    `Online: [ ${online.map(({ node }) => node).join(' ')} ]`,
-    ...(others.length === 0 ? [] : [`OFFLINE: [ ${others.map(({ node }) => node).join(' ')} ]`]),
-    ...activeOf(report).map(
-      (item) => `  * ${item.instance}\t${roleWord(report, item)} ${item.node}`,
-    ),
+  const list = (title: string, isOnline: boolean): readonly string[] => {
+    const members = facts.members.filter(({ presence }) => (presence === 'joined') === isOnline);
+    return members.length === 0
+      ? []
+      : [`${title}: [ ${members.map(({ node }) => node).join(' ')} ]`];
+  };
+  const lines: readonly (readonly [Section, readonly string[]])[] = [
+    ['dc', [`Current DC: ${leader ?? 'NONE'} - partition ${quorate ? 'with' : 'WITHOUT'} quorum`]],
+    ['nodes', [...list('Online', true), ...list('OFFLINE', false)]],
+    [
+      'resources',
+      activeOf(report).map(
+        (item) => `  * ${item.instance}\t${roleWord(report, item)} ${item.node}`,
+      ),
+    ],
+    ['attributes', facts.members.flatMap(({ node }) => attributeLines(report, node))],
   ];
+  return lines.flatMap(([section, own]) => (sections.has(section) ? own : []));
+}
+
+function attributeLines(report: LocalReport, node: NodeId): readonly string[] {
+  const lines = Object.entries(transientOf(report, node)).map(
+    ([name, value]) => `    * ${name}\t: ${value}`,
+  );
+  return lines.length === 0 ? [] : [`  * Node: ${node}:`, ...lines];
 }
 
 function text(value: string): string {

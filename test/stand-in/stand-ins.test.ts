@@ -195,6 +195,23 @@ describe('the cluster', () => {
     expect(await run('crm_attribute -t crm_config -n nothing -G -q')).toBe('exit 105');
   });
 
+  it('shows a lost node alone, as offline and without its attributes, as the agent of SAP HANA expects', async () => {
+    const score = 'crm_attribute -l reboot -N beta -n score';
+    await run(`${score} -v 100`);
+    commit();
+    const ask = 'crm_mon -1 --include none,nodes --node beta';
+    expect(await run(ask)).toBe('Online: [ beta ]');
+    expect(await run('crm_mon -1 --exclude all --include attributes')).toBe(
+      '  * Node: beta:\n    * score\t: 100',
+    );
+    fake.world.apply({ kind: 'lost', node: beta, incarnation: fake.world.incarnation(beta) });
+    expect(await run(ask)).toBe('OFFLINE: [ beta ]');
+    expect(await run(`${score} -G -q`)).toBe('exit 105');
+    expect(await run('attrd_updater -Q -A -n score')).toBe('exit 105');
+    expect(await run('crm_mon -X --node beta')).not.toMatch(/score|<node name="alpha"|Started/);
+    expect(await run('crm_mon -1 --include nonsense')).toBe('usage');
+  });
+
   it('is shown by crm_mon in the shape that agents look for', async () => {
     fake.world.start(instanceId('web'), beta);
     const xml = await run('crm_mon -1 --output-as=xml');
