@@ -29,6 +29,8 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/fence-troubles.test.ts',
   'test/e2e/fit-scripts.test.ts',
   'test/e2e/history.test.ts',
+  'test/e2e/imports/debian-cron.test.ts',
+  'test/e2e/imports/debian-keepalived.test.ts',
   'test/e2e/ipmi.test.ts',
   'test/e2e/insight.test.ts',
   'test/e2e/keepalived.test.ts',

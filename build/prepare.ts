@@ -10,6 +10,7 @@ export type DebianPackage =
   | 'bridge-utils'
   | 'chromium'
   | 'cmake'
+  | 'cron'
   | 'curl'
   | 'dbus'
   | 'debootstrap'
@@ -79,6 +80,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'bridge-utils': ['brctl'],
   chromium: ['chromium'],
   cmake: ['cmake'],
+  cron: ['cron'],
   curl: ['curl'],
   dbus: ['dbus-daemon'],
   debootstrap: ['debootstrap'],
@@ -235,6 +237,9 @@ export const suitePackages: readonly DebianPackage[] = [
   'make',
   'util-linux',
 ];
+
+/** For tests that compare imported files with the programs that they were written for. */
+export const importPackages: readonly DebianPackage[] = ['cron', 'keepalived', 'gcc', 'libc6-dev'];
 
 /** For tests of the scripts in docs/fit.md. */
 export const databasePackages: readonly DebianPackage[] = ['mariadb-server', 'redis-server'];

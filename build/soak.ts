@@ -10,6 +10,7 @@ import {
   clientPackages,
   type DebianPackage,
   databasePackages,
+  importPackages,
   machinePackages,
   modelPackages,
   prepare,
@@ -120,6 +121,7 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
         clientPackages,
         browserPackages,
         databasePackages,
+        importPackages,
       ].flat(),
     },
     {

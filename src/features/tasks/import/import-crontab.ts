@@ -82,7 +82,7 @@ type ReadSchedule =
   | { readonly kind: 'some'; readonly text: string }
   | { readonly kind: 'none'; readonly reason: string };
 
-/** The schedule as a task has it: `5/10` is a range with a step for some versions of cron, and `FRI-MON` wraps. */
+/** The schedule as a task has it: `5/10` is a range with a step for some versions of cron. */
 function scheduleOf(written: string): ReadSchedule {
   if (written === '@reboot') {
     return { kind: 'none', reason: 'it runs at each boot: make it a systemd unit of that host' };
