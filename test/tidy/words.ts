@@ -27,7 +27,7 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   // mount_namespaces(7): a kind of propagation.
   { file: /^test\/lab\/(?:namespaces\.ts|machine\.sh)$/, text: /--propagation'?,? '?slave/ },
   // fast-check: how often a branch is taken.
-  { file: /^test\/core\//, text: /\bweight: \d/ },
+  { file: /^test\/(?:core|e2e\/imports)\//, text: /\bweight: \w/ },
   // What alarm clocks do.
   { file: /^test\/driver\//, text: /\bring\(\)|\brings\b/ },
   // Pacemaker: names in its configurations.

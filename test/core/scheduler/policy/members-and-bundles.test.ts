@@ -40,7 +40,11 @@ describe('a later member of a group with a mandatory colocation', () => {
   });
 
   test('does not take the group to a node where it cannot run itself', () => {
-    const rules = [prefer('p', 'db', 'c', INFINITE), prefer('q', 'web', 'c', -INFINITE)];
+    const rules = [
+      prefer('a', 'db', 'a', -INFINITE),
+      prefer('b', 'db', 'b', -INFINITE),
+      prefer('c', 'web', 'c', -INFINITE),
+    ];
     expect(places(webWithDb, ...rules)).toEqual({ ip: 'a', db: 'c' });
   });
 
