@@ -44,7 +44,7 @@ export async function bundle(outdir: string = join(root, 'dist')): Promise<Metaf
     chunkNames: '[name]-[hash]',
     minifySyntax: true,
     minifyWhitespace: true,
-    keepNames: true,
+    // Identifiers stay, for stack traces. `keepNames` would add a call of `defineProperty` to each creation of a closure.
     legalComments: 'none',
     // The screens' library would load its developers' tools there, and they are no dependency; ssh2 would be faster with
     // the others, and does without.
