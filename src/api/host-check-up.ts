@@ -39,6 +39,12 @@ export interface HostCheckUp {
     readonly isHeartRealTime: boolean | undefined;
   };
   readonly memory: { readonly totalMb: number; readonly availableMb: number };
+  /** The size of the kernel's ARP or neighbour table, and the number of addresses of all nodes; absent: not known. */
+  readonly neighbours?: {
+    readonly family: 'ipv4' | 'ipv6';
+    readonly limit: number;
+    readonly needed: number;
+  };
   /** The addresses of the node names on that host, and the duration of the slowest look-up. */
   readonly names: {
     readonly addresses: Readonly<Record<string, readonly string[]>>;

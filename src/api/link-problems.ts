@@ -1,3 +1,4 @@
+import { MESH_NODES_MAX } from '../model/cluster-size.ts';
 import { spanText } from '../model/duration.ts';
 import { linkAddressText, sameAddress } from '../model/member-links.ts';
 import { listText } from '../model/reason-text.ts';
@@ -10,15 +11,24 @@ export function linkProblems(status: StatusReport): readonly StatusProblem[] {
   return [...deadLinks(status), ...otherAddresses(status)];
 }
 
+/** In a large cluster a switch that is off is one problem. */
 function deadLinks({ links, peers }: StatusReport): readonly StatusProblem[] {
   const heard = new Set<string>(peers.filter((peer) => peer.heard).map((peer) => peer.node));
-  return links
-    .filter(({ up, peer }) => !up && heard.has(peer))
-    .map(({ link, peer, forMs }) => {
-      const text = `link ${link} to ${peer} has been down for ${spanText(forMs)}; other links to it work`;
-      const about = `${link}/${peer}`;
-      return { severity: 'warning', code: 'link-down', about, text, next: 'holdfast link status' };
-    });
+  const dead = links.filter(({ up, peer }) => !up && heard.has(peer));
+  const problem = (link: string, to: string, about: string, forMs: number): StatusProblem => {
+    const them = about === link ? 'them' : 'it';
+    const text = `link ${link} to ${to} has been down for ${spanText(forMs)}; other links to ${them} work`;
+    return { severity: 'warning', code: 'link-down', about, text, next: 'holdfast link status' };
+  };
+  const byLink = Map.groupBy(dead, ({ link }) => link);
+  return dead.flatMap((item) => {
+    const { link, peer, forMs } = item;
+    const same = byLink.get(link) ?? [];
+    if (same.length <= MESH_NODES_MAX) return [problem(link, peer, `${link}/${peer}`, forMs)];
+    if (item !== same[0]) return [];
+    const leastMs = Math.min(...same.map((other) => other.forMs));
+    return [problem(link, `${same.length} nodes`, link, leastMs)];
+  });
 }
 
 /** A node that came back with other addresses than the configuration has: who reads that would look in the wrong place. */

@@ -13,6 +13,7 @@ import type { InstanceStatus, MemberStatus, Order } from '../model/status.ts';
 import { quorumState } from './quorum.ts';
 import { presentNodes } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';
+import { isUnwatched } from './unwatched-nodes.ts';
 
 /** The instances and unanswered orders of the asked node, as it knows them itself. */
 export interface OwnReport {
@@ -80,7 +81,7 @@ export function nodesInReach(status: StatusReport): readonly MemberStatus[] {
   const sights = sightsOf(status);
   const silent = new Set(status.peers.filter(({ heard }) => !heard).map(({ node }) => node));
   return presentNodes(status).filter(
-    ({ node }) => sights.get(node) === 'known' || !silent.has(node),
+    ({ node }) => sights.get(node) === 'known' || !(silent.has(node) || isUnwatched(status, node)),
   );
 }
 

@@ -1,5 +1,6 @@
 import type { StatusReport } from '../api/requests.ts';
 import { type Sight, seenStatus, sightsOf } from '../api/seen-status.ts';
+import { isUnwatched } from '../api/unwatched-nodes.ts';
 import { sortedBy, sortedTexts } from '../base/order.ts';
 import { primitiveOf } from '../model/ids.ts';
 import { loadIn, type NodeLoad } from '../model/load.ts';
@@ -26,7 +27,7 @@ export interface NodeView {
   /** The asked node has no news of it: `runs` is empty, and it may run anything. */
   readonly runsUnknown?: true;
   readonly sinceMs: number;
-  /** Links to it that are up, of all; undefined for this node itself. */
+  /** Links to it that are up, of all; undefined for this node itself, and if the two exchange no heartbeats. */
   readonly links: { readonly up: number; readonly all: number } | undefined;
   /** The load in percent; without what the node has not reported yet. */
   readonly load: Partial<NodeLoad>;
@@ -51,13 +52,13 @@ function nodeView(status: StatusReport, member: MemberStatus, sight: Sight | und
   return {
     node,
     self: node === status.self,
-    state: stateOf(status, member),
+    state: stateOf(status, member, sight),
     vote: voteOf(status, member),
     runs: here ? sortedTexts(new Set(started.map(runningName))) : [],
     ...(sight === 'unknown' ? { runsUnknown: true } : {}),
     sinceMs: member.sinceMs,
     links:
-      node === status.self
+      node === status.self || isUnwatched(status, node)
         ? undefined
         : { up: links.filter(({ up }) => up).length, all: links.length },
     load: here ? loadIn(member.attributes) : {},
@@ -70,10 +71,15 @@ function runningName({ instance, role }: InstanceStatus): string {
   return role === 'promoted' ? `${primitiveOf(instance)} (promoted)` : primitiveOf(instance);
 }
 
-function stateOf(status: StatusReport, { node, presence }: MemberStatus): NodeState {
+function stateOf(
+  status: StatusReport,
+  { node, presence }: MemberStatus,
+  sight: Sight | undefined,
+): NodeState {
   if (presence !== 'joined') return presence;
   const peer = status.peers.find((item) => item.node === node);
   if (peer !== undefined && !peer.heard) return 'silent';
+  if (sight === 'unknown' && isUnwatched(status, node)) return 'silent';
   const config = Object.hasOwn(status.nodes, node) ? status.nodes[node] : undefined;
   if (status.leaving?.includes(node)) return 'leaving';
   if (config?.maintenance || status.options.maintenance) return 'maintenance';

@@ -1,5 +1,6 @@
 import { string } from '@oclif/core/args';
 import type { LinkReport, NodeLinks, StatusReport } from '../../api/requests.ts';
+import { isLarge, watchesOnlyVoters } from '../../api/unwatched-nodes.ts';
 import { sortedBy } from '../../base/order.ts';
 import { spanText } from '../../model/duration.ts';
 import { linkId } from '../../model/ids.ts';
@@ -52,7 +53,11 @@ class LinkStatus extends ClusterCommand {
 /** `holdfast link status`: the paths as this node sees them. */
 export function linkLines(status: StatusReport, { width, paint }: Screen): readonly string[] {
   if (status.links.length === 0) return [`${status.self} has no links: it is the only node`];
-  const rows = inOrder(status.links).map((link): Row => {
+  const isNotable = ({ peer, up, lossPercent }: LinkReport): boolean =>
+    !isLarge(status) || status.raft.voters.includes(peer) || !up || lossPercent > 0;
+  const shown = status.links.filter(isNotable);
+  const others = status.links.length - shown.length;
+  const rows = inOrder(shown).map((link): Row => {
     const peer = status.facts.members.find(({ node }) => node === link.peer);
     const address = peer?.addresses.find((item) => item.link === link.link);
     return [
@@ -64,6 +69,10 @@ export function linkLines(status: StatusReport, { width, paint }: Screen): reado
   return [
     `links of ${status.self}:`,
     ...tableLines(['PEER', 'LINK', 'STATE', 'FOR', 'RTT', 'LOSS', 'ADDRESS'], rows, width, paint),
+    ...(others === 0 ? [] : [`other links that are up without loss: ${others} (--all lists them)`]),
+    ...(watchesOnlyVoters(status)
+      ? [`${status.self} has no vote, so it exchanges heartbeats only with the voters`]
+      : []),
   ];
 }
 

@@ -40,6 +40,7 @@ export function hostFindings(host: ExaminedHost): readonly Finding[] {
     ...unitFindings(host, say),
     ...linkFindings(host, say),
     ...sourceFindings(host, say),
+    ...neighbourFindings(host, say),
     ...host.checkUp.ways.flatMap((way) => wayFindings(host, way, say)),
     ...nameFindings(host, say),
   ];
@@ -166,6 +167,18 @@ function sourceFindings({ checkUp }: ExaminedHost, say: Say): readonly Finding[]
     const fix = `on this node: sysctl -w net.ipv4.conf.${device}.promote_secondaries=1 && holdfast resource restart ${resource}`;
     return say('fault', 'ports', text, fix);
   });
+}
+
+/** The kernel sends nothing to a host for which the table has no room. Clients need entries too. */
+function neighbourFindings(
+  { checkUp: { neighbours } }: ExaminedHost,
+  say: Say,
+): readonly Finding[] {
+  if (neighbours === undefined || 2 * neighbours.needed <= neighbours.limit) return [];
+  const { family, limit, needed } = neighbours;
+  const text = `its neighbour table (ARP) holds ${limit} addresses, and the nodes have ${needed}: when it is full, nodes are lost`;
+  const fix = `on this node, and in /etc/sysctl.d: sysctl -w net.${family}.neigh.default.gc_thresh3=${4 * needed}`;
+  return [say('warning', 'ports', text, fix)];
 }
 
 function wayFindings({ checkUp, node }: ExaminedHost, way: HostWay, say: Say): readonly Finding[] {

@@ -1,3 +1,4 @@
+import { detectMinMsOf } from '../../model/cluster-size.ts';
 import { type ClusterConfig, INFINITY_SCORE, type Rule } from '../../model/config.ts';
 import { durationText, spanText } from '../../model/duration.ts';
 import { settingOfRule } from '../../model/feature-model.ts';
@@ -96,7 +97,8 @@ function timeFindings(
   );
   const times = near.flatMap(({ up, rttMs }) => (up && rttMs !== undefined ? [rttMs] : []));
   const slowestMs = Math.max(0, ...times);
-  if (slowestMs * ROUNDS <= options.detectMinMs) return [];
+  const { level = 1, members } = status.facts;
+  if (slowestMs * ROUNDS <= detectMinMsOf(options, level, members.length)) return [];
   const wanted = durationText(Math.ceil((slowestMs * ROUNDS * 2) / 100) * 100);
   const text = `the round trip on a link takes ${slowestMs.toFixed(0)} ms, and detect.min is ${durationText(options.detectMinMs)}: nodes may be declared lost without a fault`;
   return [setting('warning', text, `holdfast set detect.min=${wanted}`)];

@@ -1,4 +1,5 @@
 import type { StatusReport } from '../../api/requests.ts';
+import { isUnwatched } from '../../api/unwatched-nodes.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
 import { resourceId } from '../../model/ids.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
@@ -19,7 +20,11 @@ export async function lastLogLines(
 ): Promise<readonly NodeLine[]> {
   const { nodes = [] } = resourceViews(status).find(({ name }) => name === resource) ?? {};
   const heard = status.peers.filter((peer) => peer.heard && peer.agent).map(({ node }) => node);
-  const asked = nodes.filter((node) => [status.self, ...heard].some((other) => other === node));
+  const unwatched = status.facts.members.flatMap(({ node, presence }) =>
+    presence === 'joined' && isUnwatched(status, node) ? [node] : [],
+  );
+  const there = new Set<string>([status.self, ...heard, ...unwatched]);
+  const asked = nodes.filter((node) => there.has(node));
   const filter = { priority: PRIORITY, resource: resourceId(resource) };
   const pages = await Promise.all(
     asked.map(async (node) => {

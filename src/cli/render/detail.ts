@@ -1,6 +1,7 @@
 import { problemsOf } from '../../api/problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { seenStatus, sightsOf } from '../../api/seen-status.ts';
+import { watchesOnlyVoters } from '../../api/unwatched-nodes.ts';
 import { spanText } from '../../model/duration.ts';
 import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import { loadText } from '../../model/load.ts';
@@ -42,7 +43,8 @@ export function nodeDetail(status: StatusReport, name: string, screen: Screen): 
         ...(view.links === undefined
           ? []
           : [['links up', `${view.links.up} of ${view.links.all}`] as const]),
-        ...(peer?.heard !== true
+        // A voter does not report all that it hears to a node without a vote.
+        ...(peer?.heard !== true || watchesOnlyVoters(status)
           ? []
           : [['receives', peer.hears.join(', ') || 'nothing'] as const]),
         ['version', view.version],

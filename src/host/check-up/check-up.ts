@@ -1,8 +1,9 @@
 import { existsSync, readFileSync, statfsSync } from 'node:fs';
-import { connect } from 'node:net';
+import { connect, isIPv6 } from 'node:net';
 import { availableParallelism, hostname, loadavg, release } from 'node:os';
 import { dirname } from 'node:path';
 import type { HostCheckUp, HostWay } from '../../api/host-check-up.ts';
+import { isLargeCluster } from '../../model/cluster-size.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { floatingAddresses } from '../../model/config-file/check-addresses.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
@@ -40,7 +41,7 @@ type OwnLink = HostCheckUp['links'][number];
 /** Looks at this host and measures it; takes about two seconds, most of them waiting. */
 export async function checkUp(view: HostView): Promise<HostCheckUp> {
   const { directories, links } = view;
-  const members = view.facts().members.filter(({ node }) => node !== view.self);
+  const members = await nodesToTry(view);
   const present = await lookAtDevices().catch(() => []);
   const devices = links.map(({ link, host }) => ({ link, host, ...deviceOf(host, present) }));
   const config = view.config();
@@ -74,12 +75,32 @@ export async function checkUp(view: HostView): Promise<HostCheckUp> {
       isHeartRealTime: view.heartPid === undefined ? undefined : isRealTime(view.heartPid),
     },
     memory: memory(),
+    ...neighbours(view),
     names,
     links: devices,
     ways,
     floatingSources: config === undefined ? [] : floatingSources(present, config),
     ...units,
   };
+}
+
+/** In a large cluster each path ends at a voter, and the node at its other end tries it. */
+async function nodesToTry(view: HostView): Promise<readonly MemberStatus[]> {
+  const { members, level = 1 } = view.facts();
+  const others = members.filter(({ node }) => node !== view.self);
+  if (!isLargeCluster(level, members.length)) return others;
+  const answer = await view.ask({ kind: 'status' });
+  const voters = answer.kind === 'status' ? answer.status.raft.voters : [];
+  return others.filter(({ node }) => voters.includes(node));
+}
+
+/** Each node may become a voter, which talks to all addresses of all nodes. */
+function neighbours(view: HostView): Pick<HostCheckUp, 'neighbours'> {
+  const hosts = view.facts().members.flatMap(({ addresses }) => addresses.map(({ host }) => host));
+  const family = hosts.filter(isIPv6).length > hosts.length / 2 ? 'ipv6' : 'ipv4';
+  const limit = readText(`/proc/sys/net/${family}/neigh/default/gc_thresh3`);
+  if (limit === undefined) return {};
+  return { neighbours: { family, limit: Number(limit), needed: hosts.length } };
 }
 
 /** From the heart. If a peer is silent on all paths, this shows nothing about a single one. */

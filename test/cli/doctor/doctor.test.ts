@@ -52,6 +52,13 @@ describe('holdfast doctor', () => {
     expect(end.exitCode).toBe(0);
   });
 
+  test('warns if the addresses of the nodes could fill the ARP table of a host', async () => {
+    spoil('alpha', { neighbours: { family: 'ipv4', limit: 1024, needed: 512 } });
+    spoil('bravo', { neighbours: { family: 'ipv4', limit: 1024, needed: 2000 } });
+    expect(await findings()).toEqual([expect.stringMatching(/^warning ports bravo: .*ARP/)]);
+    expect((await run('doctor')).out).toContain('net.ipv4.neigh.default.gc_thresh3=8000');
+  });
+
   test('gives each problem its fix, also under the name of the first release', async () => {
     hosts = { ...hosts, charlie: undefined };
     const { out } = await run('doctor', '--json');

@@ -1,4 +1,6 @@
 import type { StatusReport } from '../../../api/requests.ts';
+import { isUnwatched } from '../../../api/unwatched-nodes.ts';
+import type { NodeId } from '../../../model/ids.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import { type Done, makeChange } from '../../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
@@ -7,10 +9,13 @@ import { joinCommand } from '../../supposed-commands.ts';
 import { waitUntilJoined } from '../../wait-until-settled.ts';
 
 /** Nodes that stopped with the cluster and whose agents are there: they join by themselves. */
-function comingBack({ facts, peers, self }: StatusReport): readonly MemberStatus[] {
+function comingBack(status: StatusReport): readonly MemberStatus[] {
+  const { facts, peers, self } = status;
   const { halt, members } = facts;
-  const isThere = (node: string): boolean =>
-    node === self || peers.some((peer) => peer.node === node && peer.heard);
+  const isThere = (node: NodeId): boolean =>
+    node === self ||
+    isUnwatched(status, node) ||
+    peers.some((peer) => peer.node === node && peer.heard);
   return members
     .filter(({ presence, sinceMs }) => presence === 'left' && sinceMs >= (halt?.sinceMs ?? 0))
     .filter(({ node }) => isThere(node));

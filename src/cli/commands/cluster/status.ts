@@ -2,6 +2,7 @@ import { problemsOf } from '../../../api/problems.ts';
 import { quorumState } from '../../../api/quorum.ts';
 import type { StatusReport } from '../../../api/requests.ts';
 import type { StatusProblem } from '../../../api/status-problem.ts';
+import { detectMinMsOf } from '../../../model/cluster-size.ts';
 import { durationText } from '../../../model/duration.ts';
 import { type NodeView, nodeViews } from '../../../screen/node-view.ts';
 import { safeText, wrap } from '../../../screen/safe-text.ts';
@@ -47,12 +48,13 @@ function clusterLines(status: StatusReport, screen: Screen): readonly string[] {
     'even-voters',
     'single-node',
   ];
+  const detectMinMs = detectMinMsOf(options, status.facts.level ?? 1, status.facts.members.length);
   const missing = problemsOf(status).filter(({ code }) => protectionCodes.includes(code));
   return [
     `cluster    ${safeText(status.cluster)} (${safeText(status.clusterId)})`,
     `leader     ${raft.leader ?? 'none'}, term ${raft.term}${quorumState(status) === 'quorate' ? '' : ', NOT quorate'}`,
     `lost       after ${seconds(failover.detectMs)} of silence now ` +
-      `(between ${durationText(options.detectMinMs)} and ${durationText(options.detectMaxMs)})`,
+      `(between ${durationText(detectMinMs)} and ${durationText(options.detectMaxMs)})`,
     `take-over  ${options.takeover}, after ${seconds(failover.takeoverMs)}; ` +
       `self-stop ${durationText(options.selfStopMs)}; lease lost: ${options.onLeaseLost}`,
     '',
