@@ -30,6 +30,7 @@ import { heartNoteText } from './heart-note-text.ts';
 import { NetworkMemory } from './network-memory.ts';
 import type { NodeWatchdog } from './node-watchdog.ts';
 import { OutageNotices } from './outage-notices.ts';
+import { PacketBatches } from './packet-batches.ts';
 import { inRealTime } from './real-time.ts';
 import { takeRestartMark } from './restart-mark.ts';
 import { endRun, raiseRun } from './run-number.ts';
@@ -74,6 +75,7 @@ export class HeartProcess {
   // Renewals and removals cannot wait for a turn on a busy processor.
   readonly #addresses = new Addresses(new IpBatch(inRealTime(['ip'])));
   readonly #datagrams: Datagrams;
+  readonly #batches = new PacketBatches();
   readonly #keys = new Map<string, DatagramKey>();
   readonly #agent: AgentProcess;
   readonly #driver: Driver<HeartInput, HeartEffect>;
@@ -113,7 +115,10 @@ export class HeartProcess {
       clusterUuid: node.clusterId,
       run,
       links: numbered(node.links),
-      onPacket: (from, link, packet) => this.#driver.feed({ kind: 'packet', from, link, packet }),
+      onPacket: (from, link, packet) => {
+        this.#batches.arrived();
+        this.#driver.feed({ kind: 'packet', from, link, packet });
+      },
       onCopy: (peer) => this.#agent.send({ kind: 'copied', node: peer }),
     });
     this.#agent = new AgentProcess(
@@ -317,6 +322,8 @@ export class HeartProcess {
       case 'send':
         return this.#datagrams.send(effect.to, effect.link, effect.packet);
       case 'agent':
+        if (effect.message.kind === 'view')
+          this.#batches.configure(effect.message.view.peers.length);
         return this.#agent.send(effect.message);
       case 'start-agent':
         if (!this.#isEnding && !this.#isStopping) this.#agent.start();

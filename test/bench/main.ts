@@ -33,6 +33,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   pair: async () => (await import('./pair.ts')).pair,
   'two-nodes': async () => (await import('./two-nodes.ts')).twoNodes,
   witness: async () => (await import('./witness.ts')).sharedWitness,
+  heart: async () => (await import('./heart.ts')).heartOfVoter,
   scheduler: async () => (await import('./scheduler.ts')).scheduler,
   shutdown: async () => (await import('./shutdown.ts')).shutdown,
   boot: async () => (await import('./boot.ts')).boot,
@@ -54,6 +55,7 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   agents: machinePackages,
   coordination: [...demoPackages, 'etcd-server', ...zookeeperPackages],
   tasks: [...demoPackages, ...machinePackages],
+  heart: [],
   scheduler: [],
   simulator: [],
 };

@@ -559,6 +559,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
       this.#isStopping = false;
       this.#out.push({ kind: 'may-end', leaseMs: 0 });
     }
+    if (this.#announced === undefined) return;
     const { timing } = this.#configure ?? {};
     const isAwaited = ({ heard, isSlow, node }: PeerWatch): boolean =>
       heard && !isSlow && !this.#handOver.hasAnswered(node);

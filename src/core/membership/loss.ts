@@ -8,6 +8,7 @@ import type { MembershipSend, PromiseResponse } from './membership-message.ts';
 import { never, sooner } from './never.ts';
 import type { Incarnation } from './packet.ts';
 
+/** This time and the next three are for a LAN: each grows by two round trips to the farthest voter. */
 const resendMs = 250;
 /** Delay after a round that was given up, before the next one about the same member. */
 const patienceMs = 300;
@@ -97,6 +98,8 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
   readonly #incarnations = new Map<NodeId, Incarnation>();
   /** When this node learned of a member's present incarnation, if there was an earlier one. */
   readonly #arrivedAt = new Map<NodeId, Instant>();
+  /** Two round trips to the farthest voter that is heard, in whole ms. */
+  #distanceMs = 0;
   #effects: LossEffect[] = [];
 
   /**
@@ -183,6 +186,8 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
     this.#peers.clear();
     this.#heardBy.clear();
     for (const peer of view.peers) this.#peers.set(peer.node, peer);
+    const roundTripsMs = this.#voters.map((voter) => roundTripMs(this.#peers.get(voter)));
+    this.#distanceMs = Math.floor(2 * Math.max(0, ...roundTripsMs));
     this.#noteStrangers(now);
   }
 
@@ -288,11 +293,12 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
   /** When the next round about a member may begin after one that was given up. */
   #againAt(node: NodeId): Instant {
     const arrivedAt = this.#arrivedAt.get(node);
-    const arrived = arrivedAt === undefined ? instant(0) : addMs(arrivedAt, arrivalMs);
+    const arrived =
+      arrivedAt === undefined ? instant(0) : addMs(arrivedAt, arrivalMs + this.#distanceMs);
     const givenUpAt = this.#givenUpAt.get(node);
     if (givenUpAt === undefined) return arrived;
     const patience = this.#aliveByOthers(node) ? heardPatienceMs : patienceMs;
-    return latest(arrived, addMs(givenUpAt, patience));
+    return latest(arrived, addMs(givenUpAt, patience + this.#distanceMs));
   }
 
   /**
@@ -311,7 +317,7 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
 
   /** A little after the beginning of a round: do the others' heartbeats say that a majority hears the node? */
   #heardSince(node: NodeId, begunAt: Instant, now: Instant): boolean {
-    return msBetween(begunAt, now) > patienceMs && this.#aliveByOthers(node);
+    return msBetween(begunAt, now) > patienceMs + this.#distanceMs && this.#aliveByOthers(node);
   }
 
   /** The node is there and asks for no lease: its agent has been gone for too long, or it has yet to join again. */
@@ -352,7 +358,7 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
   }
 
   #ask(round: Round, now: Instant): void {
-    round.resendAt = addMs(now, resendMs);
+    round.resendAt = addMs(now, resendMs + this.#distanceMs);
     const message = { ...named(round), kind: 'promise-request' } as const;
     for (const voter of this.#voters) {
       // No node makes a statement about itself (R4).
@@ -383,6 +389,12 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
   #note(note: LossNote): void {
     this.#effects.push({ kind: 'note', note });
   }
+}
+
+/** On the fastest link that is up; 0 if there is none. */
+function roundTripMs(peer: PeerView | undefined): number {
+  const times = (peer?.links ?? []).flatMap(({ up, rttMs }) => (up ? (rttMs ?? []) : []));
+  return times.length === 0 ? 0 : Math.min(...times);
 }
 
 function named({ node, incarnation, term, round }: HeldPromise): HeldPromise {

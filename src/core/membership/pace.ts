@@ -74,7 +74,7 @@ export class Pace {
     const mayBeSlow = isCalm && now >= this.#fullUntil;
     for (const peer of peers.list) {
       // A witness has to ask a worker that sends slowly whether it is alive.
-      if (!this.#isWitness && this.isWorker(peer, lease)) {
+      if (!(this.#isWitness && peer.isSlow) && this.isWorker(peer, lease)) {
         peer.slowDown(workerPauseMs(timing));
         continue;
       }

@@ -86,6 +86,20 @@ describe('workers of a large cluster', () => {
     expectNo(world, 'peer-silent', 'lease-ended');
   });
 
+  it('have all links and leases again after a time of heavy loss and stalls', () => {
+    const { world } = large(10);
+    const { carry, prng } = world;
+    world.carry = () => (prng.chance(0.7) ? undefined : prng.integer(0, 300));
+    for (const name of ['a', 'w1', 'w2']) world.freeze(name, 3000);
+    world.runFor(20_000);
+    world.carry = carry;
+    world.runFor(3000);
+    for (const host of world.hosts.values()) {
+      expect(world.leaseStands(host)).toBe(true);
+      expect(peersOf(host).flatMap(({ links }) => links.filter(({ up }) => !up))).toEqual([]);
+    }
+  });
+
   it('learn within a round that the agent of a voter is down', () => {
     const { world } = large();
     world.stopAgent('a', false);

@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { isLargeCluster } from '../../../model/cluster-size.ts';
 import { nodeId } from '../../../model/ids.ts';
 import type { NodeDirectories } from '../../../model/node-directories.ts';
 import { journal } from '../../../runtime/journal.ts';
@@ -21,8 +22,8 @@ const restartMs: readonly number[] = [1000, 5000, 30_000, 60_000];
 /** A voter that has worked for this long fails for a new reason. */
 const STEADY_MS = 300_000;
 const LOOK_MS = 1000;
-/** Packets and messages in that time: ten times those of a cluster with the shortest intervals and several paths. */
-const FLOOD_ARRIVALS = 3000;
+/** Packets and messages in that time: far more than a cluster sends with the shortest intervals and several paths. */
+const FLOOD_ARRIVALS = { usual: 3000, large: 30_000 } as const;
 /** Name of a directory while its cluster is being joined. */
 const JOINING = '.joining-';
 
@@ -76,7 +77,9 @@ export class Witness {
   #endFloods(): void {
     for (const place of this.#places.values()) {
       const arrivals = place.voter?.arrivals ?? 0;
-      const isFlood = arrivals - place.arrivals > FLOOD_ARRIVALS;
+      const state = place.voter?.state;
+      const isLarge = state !== undefined && isLargeCluster(state.level, state.members().length);
+      const isFlood = arrivals - place.arrivals > FLOOD_ARRIVALS[isLarge ? 'large' : 'usual'];
       place.arrivals = arrivals;
       if (isFlood) place.voter?.fail(new Error('too many packets arrived: its ports are closed'));
     }
