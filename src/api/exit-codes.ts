@@ -50,7 +50,10 @@ export const exitCodeTable: readonly (readonly [code: number, meaning: string])[
   [69, 'the agent is not running on this node, or does not answer'],
   [70, 'a bug in holdfast'],
   [74, 'the disk of the node is faulty or full'],
-  [75, 'the configuration was changed at the same time, or the file is for another cluster'],
+  [
+    75,
+    'the configuration was changed at the same time, or the file is for another cluster; lock: lost',
+  ],
   [77, 'no permission'],
   [105, 'no such node, resource or rule'],
   [106, 'no quorum: too few voters are reachable'],

@@ -23,7 +23,7 @@ type CommandGroup = readonly [subject: HelpSubject, words: readonly string[]];
 
 const general: readonly (readonly [subject: HelpSubject, words: string])[] = [
   ['resources', 'resource group clone template tag rule defaults ticket'],
-  ['nodes', 'node run attribute link quorum fence leave drill agent'],
+  ['nodes', 'node run lock attribute link quorum fence leave drill agent'],
   ['cluster', 'cluster config apply set maintenance simulate backup import'],
   ['state', 'status why top events logs timeline relations graph audit'],
   ['tools', 'doctor report check metrics query wait decision replay completion'],

@@ -175,6 +175,7 @@ const trials: Readonly<Record<string, Trial>> = {
   'service deregister': { elsewhere: discovery },
   'service watch': { elsewhere: discovery },
   'tree watch': { elsewhere: service },
+  lock: { elsewhere: 'needs real servers: test/e2e/coordination/lock.test.ts' },
   'cluster create': { elsewhere: ssh },
   'cluster init': { elsewhere: ownFiles },
   'cluster join': { elsewhere: ownFiles },

@@ -10,6 +10,7 @@ export const featureCommands: FeatureCommands = {
     'tree export': () => import('./cli/export.ts'),
     'tree import': () => import('./cli/import.ts'),
     'tree reset': () => import('./cli/reset.ts'),
+    lock: () => import('./cli/lock.ts'),
   },
   subject: 'cluster',
   topics: {
@@ -18,7 +19,7 @@ export const featureCommands: FeatureCommands = {
       '',
       'It runs on the voters of the cluster, or on the nodes in coordination.nodes, as the unit holdfast-coordination. A majority of them must run: with three nodes one may fail, with one or two none. To let it survive a failure, add a third node to the cluster, or name three nodes there.',
       '',
-      'holdfast tree ls, get, set and others show and change the data. holdfast backup create saves it, holdfast backup restore FILE --tree restores it, and holdfast tree reset begins with an empty tree.',
+      'holdfast tree ls, get, set and others show and change the data. holdfast lock runs a command under a lock. holdfast backup create saves it, holdfast backup restore FILE --tree restores it, and holdfast tree reset begins with an empty tree.',
     ],
   },
   waitAfterChange: async (...args) =>

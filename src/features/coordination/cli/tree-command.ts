@@ -50,26 +50,33 @@ export abstract class TreeCommand extends ClusterCommand {
     flags: TreeFlags,
     work: (tree: TreeClient) => Promise<T>,
   ): Promise<T> {
-    const server = flags.server === undefined ? await this.#ownServer() : parseServer(flags.server);
+    const [server] = await this.servers(flags);
     return await withTreeAt(server, flags['auth-file'], work);
   }
 
-  async #ownServer(): Promise<TreeServer> {
+  /** The server to use, then others that serve. */
+  protected async servers(flags: TreeFlags): Promise<readonly [TreeServer, ...TreeServer[]]> {
+    if (flags.server !== undefined) return [parseServer(flags.server)];
     let status: StatusReport;
     try {
       status = await this.client.status();
     } catch (error) {
       // The service does not need the agent.
       if (!(error instanceof ClusterError)) throw error;
-      return { host: '127.0.0.1', port: coordinationSettings.port.default };
+      return [{ host: '127.0.0.1', port: coordinationSettings.port.default }];
     }
     const { coordination, self, facts } = status;
     if (coordination === undefined) throw noService();
     const { port, servers } = coordination;
-    if (servers.some(({ node }) => node === self)) return { host: '127.0.0.1', port };
-    const [other] = servingNodes(status);
-    const address = facts.members.find(({ node }) => node === other?.node)?.addresses[0];
-    return { host: address?.host ?? '127.0.0.1', port };
+    const others = servingNodes(status)
+      .filter(({ node }) => node !== self)
+      .flatMap(({ node }) => facts.members.find((it) => it.node === node)?.addresses[0] ?? [])
+      .map(({ host }) => ({ host, port }));
+    const [other, ...rest] = others;
+    const isServer = servers.some(({ node }) => node === self);
+    return isServer || other === undefined
+      ? [{ host: '127.0.0.1', port }, ...others]
+      : [other, ...rest];
   }
 }
 
@@ -95,7 +102,7 @@ export async function withTreeAt<T>(
   }
 }
 
-async function commandError(error: unknown): Promise<unknown> {
+export async function commandError(error: unknown): Promise<unknown> {
   const { ConnectionError, TreeError } = await import('../client/tree-error.ts');
   if (error instanceof ConnectionError) {
     const hint = 'holdfast status; journalctl -u holdfast-coordination -e';

@@ -56,10 +56,10 @@ export class TreeConnection {
   }
 
   /** Rejects with a `ConnectionError` if the server does not answer, or has no quorum. */
-  static open(server: TreeServer): Promise<TreeConnection> {
+  static open(server: TreeServer, withinMs: number = CONNECT_MS): Promise<TreeConnection> {
     return new Promise((resolve, reject) => {
       const connection = new TreeConnection(connect(server), server);
-      const timer = setTimeout(() => connection.#end('it does not answer'), CONNECT_MS);
+      const timer = setTimeout(() => connection.#end('it does not answer'), withinMs);
       const failed = (error: Error): void => {
         clearTimeout(timer);
         reject(error);
@@ -127,6 +127,11 @@ export class TreeConnection {
       ).catch(() => {});
     }
     this.#end('closed');
+  }
+
+  /** Ends the connection without waiting for the server. Open requests fail with this reason. */
+  abandon(reason: string): void {
+    this.#end(reason);
   }
 
   #ping(): void {
