@@ -48,6 +48,7 @@ export type DebianPackage =
   | 'nginx'
   | 'openipmi'
   | 'openssh-client'
+  | 'openssl'
   | 'pacemaker-resource-agents'
   | 'patroni'
   | 'perl'
@@ -57,6 +58,7 @@ export type DebianPackage =
   | 'psmisc'
   | 'python3'
   | 'python3-consul'
+  | 'python3-etcd'
   | 'python3-kazoo'
   | 'redis-server'
   | 'resource-agents'
@@ -118,6 +120,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   nginx: ['nginx'],
   openipmi: ['ipmi_sim'],
   'openssh-client': ['ssh', 'ssh-keygen'],
+  openssl: ['openssl'],
   'pacemaker-resource-agents': ['/usr/lib/ocf/resource.d/pacemaker/Stateful'],
   patroni: ['patroni'],
   perl: ['perl'],
@@ -127,6 +130,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   psmisc: ['fuser'],
   python3: ['python3'],
   'python3-consul': ['/usr/lib/python3/dist-packages/consul/base.py'],
+  'python3-etcd': ['/usr/lib/python3/dist-packages/etcd/client.py'],
   'python3-kazoo': ['/usr/lib/python3/dist-packages/kazoo/client.py'],
   'redis-server': ['redis-server', 'redis-cli'],
   'resource-agents': ['/usr/lib/ocf/resource.d/heartbeat/Dummy'],
@@ -216,6 +220,9 @@ export const testPackages: readonly DebianPackage[] = [
 /** For tests that compare the coordination service with ZooKeeper. */
 export const zookeeperPackages: readonly DebianPackage[] = ['default-jre-headless', 'zookeeper'];
 
+/** For tests that compare the interface of etcd with etcd, and use it with Patroni. */
+export const etcdPackages: readonly DebianPackage[] = ['etcd-server', 'openssl', 'python3-etcd'];
+
 /** For tests of the coordination service with clients of ZooKeeper in C and Java. */
 export const clientPackages: readonly DebianPackage[] = [
   'default-jdk-headless',
@@ -278,6 +285,7 @@ export async function prepare(options: PrepareOptions): Promise<readonly DebianP
   const complaint = await withoutStartingServices(() => install(wanted));
   // They are wanted in the hosts of the lab only, not on the ports of this machine.
   for (const name of [
+    'etcd',
     'nginx',
     'haproxy',
     'postgresql',

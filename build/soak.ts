@@ -10,6 +10,7 @@ import {
   clientPackages,
   type DebianPackage,
   databasePackages,
+  etcdPackages,
   importPackages,
   machinePackages,
   modelPackages,
@@ -118,6 +119,7 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
       packages: [
         testPackages,
         zookeeperPackages,
+        etcdPackages,
         clientPackages,
         browserPackages,
         databasePackages,

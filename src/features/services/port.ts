@@ -14,6 +14,8 @@ import {
   discoveryPlace,
   type TokenRole,
 } from './model/discovery.ts';
+import type { EtcdFile } from './model/etcd.ts';
+import { readEtcdFile } from './port/etcd-file.ts';
 
 export interface DiscoveryKeeperOptions {
   readonly directories: NodeDirectories;
@@ -42,6 +44,9 @@ export class DiscoveryKeeper implements Port {
   /** The file that was read, and why it cannot be used. */
   #tokensOf: string | undefined;
   #tokenTrouble: string | undefined;
+  /** A text says why its files cannot be used. */
+  #etcd: EtcdFile | string | undefined;
+  #etcdOf: object | undefined;
   #looks = 0;
 
   constructor(options: DiscoveryKeeperOptions) {
@@ -57,7 +62,8 @@ export class DiscoveryKeeper implements Port {
   /** Problems of this node, for its status. */
   get trouble(): readonly string[] {
     const tokens = this.#file.exists ? this.#tokenTrouble : undefined;
-    return [this.#file.failure, tokens].filter((text) => text !== undefined);
+    const etcd = this.#file.exists && typeof this.#etcd === 'string' ? this.#etcd : undefined;
+    return [this.#file.failure, tokens, etcd].filter((text) => text !== undefined);
   }
 
   /** Call it every second. */
@@ -72,14 +78,19 @@ export class DiscoveryKeeper implements Port {
     const { directories, self, clusterId, config } = this.#options;
     const settings = config()?.discovery;
     if (settings === undefined) return undefined;
-    const { tokens, ...others } = settings;
+    const { tokens, etcd, ...others } = settings;
     if (tokens !== this.#tokensOf || this.#looks % TOKENS_EVERY === 0) this.#readTokens(tokens);
+    if (etcd !== this.#etcdOf || this.#looks % TOKENS_EVERY === 0) {
+      this.#etcdOf = etcd;
+      this.#etcd = etcd && readEtcdFile(etcd, clusterId);
+    }
     this.#looks += 1;
     return {
       clusterId,
       node: self,
       ...others,
       tokens: this.#tokens,
+      etcd: typeof this.#etcd === 'string' ? undefined : this.#etcd,
       httpNames: config()?.options.httpNames,
       coordinationPort: config()?.coordination?.port,
       runDirectory: directories.run,

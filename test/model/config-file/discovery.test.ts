@@ -23,6 +23,8 @@ describe('discovery in the file', () => {
     const all = 'listen: [eth1], http-port: 80, dns-port: 53, domain: shop.example, page: false';
     for (const section of [
       'discovery: {}',
+      'discovery: { etcd: {} }',
+      `discovery: { etcd: { port: 2479, listen: [eth1], remote-writes: true, users: /users, tls: { certificate: /c, key: /k }, advertise: ['https://[2001:db8::1]:2479'] } }`,
       `discovery: { ${all}, tokens: /etc/holdfast/tokens }`,
     ]) {
       const config = configOf(section);
@@ -39,6 +41,21 @@ describe('discovery in the file', () => {
       "discovery.domain: 'Shop' is no domain",
       'discovery.tokens: must be the absolute path of a file',
     ]);
+  });
+
+  test('`etcd` has its own mistakes, and needs feature level 12', () => {
+    const wrong = "port: 8500, users: users, tls: { key: /k }, advertise: ['http://alpha:2379']";
+    expect(faults(`discovery: { etcd: { ${wrong} } }`).toSorted()).toEqual([
+      "discovery.etcd.advertise.0: 'http://alpha:2379' must be https://HOST:PORT",
+      'discovery.etcd.port: 8500 is already the `http-port` of this service',
+      'discovery.etcd.tls: needs `certificate` and `key`',
+      'discovery.etcd.users: must be the absolute path of a file',
+    ]);
+    expect(readForCluster('cluster: demo\ndiscovery: { etcd: {} }\n', { level: 11 })).toMatchObject(
+      {
+        problems: [{ message: 'needs feature level 12, and the cluster has level 11' }],
+      },
+    );
   });
 
   test('needs nodes that know it, and is a service in the list of changes', () => {

@@ -49,4 +49,51 @@ export const discoverySettings = {
     default: true,
     means: 'whether browsers get a page with the status of the cluster',
   },
+  etcd: {
+    since: 12,
+    map: {
+      port: { integer: [1, 65_535], default: 2379, means: 'TCP port for clients of etcd' },
+      listen: {
+        type: 'list',
+        default: [],
+        means:
+          'where other machines reach this port: IP addresses, networks or devices. `listen` of `discovery:` does not open it',
+      },
+      remoteWrites: {
+        key: 'remote-writes',
+        type: 'flag',
+        default: false,
+        means: '`true`: other machines may also change keys without a password or a certificate',
+      },
+      users: {
+        type: 'text',
+        otherwise: 'clients need no password',
+        means:
+          'path of a file on each node with a line `NAME:PASSWORD` for each user. Every client must log in, and may then read and change all keys',
+      },
+      tls: {
+        map: {
+          certificate: {
+            type: 'text',
+            means: 'path of the certificate (PEM) that clients see, on each node',
+          },
+          key: { type: 'text', means: 'path of its private key' },
+          authority: {
+            type: 'text',
+            otherwise: 'clients need no certificate',
+            means:
+              'path of the certificates of the authorities that sign clients. Every client needs such a certificate, and may then read and change all keys',
+          },
+        },
+        means: 'the port speaks only TLS',
+      },
+      advertise: {
+        type: 'list',
+        default: [],
+        means:
+          'URLs of the nodes for the list of members, such as `https://alpha.example.org:2379`. Without it the list has their addresses in the cluster',
+      },
+    },
+    means: 'a port with the [JSON interface of etcd 3](etcd.md), for Patroni',
+  },
 } as const;

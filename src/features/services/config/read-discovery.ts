@@ -36,12 +36,31 @@ export function readDiscovery(value: unknown, root: Place): DiscoveryConfig | un
     [
       [['http-port'], httpPort],
       [['dns-port'], dnsPort],
+      [['etcd', 'port'], config.etcd?.port],
     ],
     place,
   );
   checkPath(tokens, 'file', place.in('tokens'));
+  if (config.etcd !== undefined) checkEtcd(config.etcd, place.in('etcd'));
   if (!domainPattern.test(domain)) {
     place.in('domain').add(`'${shown(domain)}' is no domain`, 'such as consul or services.example');
   }
   return config;
+}
+
+function checkEtcd(etcd: NonNullable<DiscoveryConfig['etcd']>, place: Place): void {
+  const { listen, users, tls, advertise } = etcd;
+  checkListen(listen, place);
+  checkPath(users, 'file', place.in('users'));
+  for (const [key, path] of Object.entries(tls ?? {}))
+    checkPath(path, 'file', place.in('tls', key));
+  if (tls !== undefined && (tls.certificate === undefined || tls.key === undefined)) {
+    place.in('tls').add('needs `certificate` and `key`');
+  }
+  const scheme = tls === undefined ? 'http' : 'https';
+  for (const [i, url] of advertise.entries()) {
+    if (new RegExp(`^${scheme}://[\\w.:[\\]-]+:\\d{1,5}$`).test(url) && URL.canParse(url)) continue;
+    const hint = `such as ${scheme}://alpha.example.org:${etcd.port}`;
+    place.in('advertise', i).add(`'${shown(url)}' must be ${scheme}://HOST:PORT`, hint);
+  }
 }

@@ -4,6 +4,7 @@ import type { NodeDirectories } from '../../../model/node-directories.ts';
 import type { Complete } from '../../../model/settings/setting.ts';
 import { readSettingsFile, settingsFileText } from '../../../model/settings-file.ts';
 import type { discoverySettings } from '../config/discovery-settings.ts';
+import type { EtcdFile } from './etcd.ts';
 
 /** `discovery:` of the configuration, with its defaults. */
 export type DiscoveryConfig = Complete<typeof discoverySettings>;
@@ -29,12 +30,14 @@ const FORMAT = 1;
  * What the process of the discovery service knows of the configuration. The agent writes it as a JSON file, replaces the
  * file as a whole when something changes, and removes it when the cluster no longer has the service.
  */
-export interface DiscoveryFile extends Omit<DiscoveryConfig, 'tokens'> {
+export interface DiscoveryFile extends Omit<DiscoveryConfig, 'tokens' | 'etcd'> {
   readonly format: typeof FORMAT;
   readonly clusterId: string;
   /** This node. */
   readonly node: NodeId;
   readonly tokens: readonly TokenRole[];
+  /** Undefined: the port for clients of etcd is closed. */
+  readonly etcd?: EtcdFile | undefined;
   /** The option `http-names`. */
   readonly httpNames?: string | undefined;
   /** Port of the coordination service on its nodes, which keeps keys and locks; undefined: the cluster does not have it. */

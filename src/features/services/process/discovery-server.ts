@@ -17,6 +17,7 @@ import { datacentersPart } from './consul/datacenters.ts';
 import { Registrar } from './consul/registrar.ts';
 import { Rows } from './consul/rows.ts';
 import { type DnsService, startDns } from './dns/dns-service.ts';
+import { EtcdService } from './etcd/etcd-service.ts';
 import type { HttpPart } from './http/call.ts';
 import { closedText, httpParts } from './http/open-parts.ts';
 import { DiscoveryHttp } from './http/server.ts';
@@ -43,6 +44,7 @@ export class DiscoveryServer {
   readonly #keys: KeyService;
   readonly #roundTrips: RoundTrips;
   #dns: DnsService | undefined;
+  #etcd: EtcdService | undefined;
   readonly #listeners = new Listeners();
   #addresses: readonly HostAddress[] = [];
   #saving: NodeJS.Timeout | undefined;
@@ -117,6 +119,7 @@ export class DiscoveryServer {
     if (this.#dns === undefined)
       this.#dns = startDns(this.#copy, settings, this.#roundTrips.between);
     else this.#dns.follow(settings);
+    this.#followEtcd(file);
   }
 
   end(): void {
@@ -127,7 +130,20 @@ export class DiscoveryServer {
     this.#dns?.close();
     this.#roundTrips.stop();
     void this.#keys.close();
+    void this.#etcd?.close();
     this.#save();
+  }
+
+  #followEtcd({ etcd, clusterId, node: self }: DiscoveryFile): void {
+    if (etcd === undefined) {
+      void this.#etcd?.close();
+      this.#etcd = undefined;
+    } else if (this.#etcd === undefined) {
+      const nodes = () => this.#copy.catalog?.nodes ?? [];
+      const servers = () => coordinationServers(this.#file, this.#copy.catalog);
+      const parts = { clusterId, self, nodes, servers, journal: new RareJournal() };
+      this.#etcd = new EtcdService(parts, etcd);
+    } else this.#etcd.follow(etcd);
   }
 
   /** Each part answers its own paths. */

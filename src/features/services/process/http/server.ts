@@ -24,7 +24,7 @@ const READ_MAX_BYTES = 1 << 24;
  * Reads the body of a request within the memory budget of its client. `take` gets the body, or its size if that is above the
  * limit. A body that is not needed is read and dropped.
  */
-function readBody(
+export function readBody(
   request: IncomingMessage,
   guest: Guest,
   isNeeded: boolean,
@@ -48,7 +48,7 @@ function readBody(
 const httpPlaces: Places = { all: 20_000, address: 1000 };
 
 /** Counts the requests of each client that wait for their answer. One connection can carry many of them. */
-class ClientLoad {
+export class ClientLoad {
   readonly #counts = new Map<string, number>();
 
   /** False if the limit is reached; otherwise one more is open until `leave`. */

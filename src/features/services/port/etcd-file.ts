@@ -1,0 +1,52 @@
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { createSecureContext } from 'node:tls';
+import { readSecurely } from '../../../runtime/pki/secure-files.ts';
+import type { DiscoveryConfig } from '../model/discovery.ts';
+import { type EtcdFile, type EtcdTls, tokenHash, userToken } from '../model/etcd.ts';
+
+type EtcdConfig = NonNullable<DiscoveryConfig['etcd']>;
+
+/** Reads the passwords and certificates. A text says why they cannot be used: the port must stay closed then. */
+export function readEtcdFile(config: EtcdConfig, clusterId: string): EtcdFile | string {
+  const { users, tls, ...others } = config;
+  try {
+    return {
+      ...others,
+      users: users === undefined ? undefined : usersIn(users, clusterId),
+      tls: tls && tlsOf(tls),
+    };
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    return `the port for clients of etcd is closed on this node: ${reason}`;
+  }
+}
+
+function usersIn(path: string, clusterId: string): readonly string[] {
+  const lines = readSecurely(path, 'secret')
+    .replace(/^\uFEFF/, '')
+    .split(/\r?\n/);
+  return lines.flatMap((line, at) => {
+    if (line.trim() === '' || line.startsWith('#')) return [];
+    const [, name, password] = /^([^:\s]+):(.+)$/.exec(line) ?? [];
+    if (name === undefined || password === undefined) {
+      throw new Error(`line ${at + 1} of ${path} must be NAME:PASSWORD`);
+    }
+    return [tokenHash(userToken(clusterId, name, password))];
+  });
+}
+
+function tlsOf(paths: NonNullable<EtcdConfig['tls']>): EtcdTls {
+  const read = (path = ''): string => readFileSync(path, 'utf8');
+  const [certificate, key] = [read(paths.certificate), read(paths.key)];
+  const authority = paths.authority === undefined ? undefined : read(paths.authority);
+  try {
+    createSecureContext({ cert: certificate, key });
+    for (const text of [certificate, authority ?? certificate]) new X509Certificate(text);
+    if (key === '') throw new Error('the key is empty');
+  } catch (error) {
+    const files = Object.values(paths).join(', ');
+    throw new Error(`${files} must be PEM files, and the key that of the certificate (${error})`);
+  }
+  return { certificate, key, authority };
+}

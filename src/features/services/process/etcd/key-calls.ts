@@ -1,0 +1,38 @@
+import type { Call, CallAnswer } from './call.ts';
+import type { Work } from './etcd-store.ts';
+import { evaluate, type Outcome } from './evaluate.ts';
+import type { Message } from './message.ts';
+import { type Operation, readTransaction, type Transaction } from './read-transaction.ts';
+
+export async function answerTransaction(call: Call): Promise<CallAnswer> {
+  const { succeeded, revision, answers } = await perform(call, readTransaction(call.request));
+  const responses = answers.map(({ kind, revision: at, fields }) => ({
+    [`response_${kind}`]: { header: { revision: at }, ...fields },
+  }));
+  return { header: call.header(revision), succeeded, responses };
+}
+
+/** The call for a single operation. */
+export function answerOne(
+  read: (request: Message) => Operation,
+): (call: Call) => Promise<CallAnswer> {
+  return async (call) => {
+    const transaction = { compare: [], success: [read(call.request)], failure: [] };
+    const { revision, answers } = await perform(call, transaction);
+    return { header: call.header(revision), ...answers[0]?.fields };
+  };
+}
+
+/** Also a read that would accept old data gets the newest. */
+function perform({ store, checkWrite }: Call, transaction: Transaction): Promise<Outcome> {
+  const { success, failure } = transaction;
+  if ([...success, ...failure].some(({ kind }) => kind !== 'range')) {
+    checkWrite();
+    return store.once((replica, signal) => replica.perform(transaction, signal));
+  }
+  const read: Work<Outcome> = async (replica) => {
+    await replica.refresh();
+    return evaluate(replica.keys, transaction);
+  };
+  return store.repeatable(read);
+}
