@@ -1,10 +1,10 @@
-# /etc/patroni/config.yml: a PostgreSQL of Debian 12, managed by Patroni. Only `name` and the addresses differ from node to node.
+# /etc/patroni/config.yml: a PostgreSQL of Debian 12, managed by Patroni. Only `name`, `listen` and `connect_address` differ from node to node.
 scope: shop
 name: alpha
 
 zookeeper:
-  # The server on this node. Its sessions survive the failure of other servers.
-  hosts: ['127.0.0.1:2181']
+  # All servers: with only one, its restart can stop the primary.
+  hosts: ['192.0.2.1:2181', '192.0.2.2:2181', '192.0.2.3:2181']
 
 restapi:
   listen: 192.0.2.1:8008
@@ -15,6 +15,8 @@ bootstrap:
     ttl: 30
     loop_wait: 5
     retry_timeout: 10
+    # A commit is confirmed when a standby has it, and only that standby can be promoted.
+    synchronous_mode: true
     postgresql:
       use_pg_rewind: true
   initdb:

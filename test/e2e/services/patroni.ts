@@ -1,22 +1,29 @@
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import type { Host } from '../../lab/host.ts';
 import type { TestCluster } from '../cluster.ts';
+
+export const asPostgres: readonly string[] = [
+  'setpriv',
+  '--reuid=postgres',
+  '--regid=postgres',
+  '--init-groups',
+];
 
 /** Starts Patroni with a configuration for alpha, which gets the name and the addresses of the host. */
 export async function startPatroni(host: Host, configuration: string): Promise<void> {
   const text = configuration
     .replace('name: alpha', `name: ${host.name}`)
-    .replaceAll('10.77.0.1:', `${host.address(0)}:`)
-    .replaceAll('10.77.0.1,', `${host.address(0)},`);
+    .replaceAll(/(?<=(?:listen|connect_address): )10\.77\.0\.1/g, host.address(0));
   await host.writeFile('/etc/patroni/config.yml', text);
   const directory = ['install', '-d', '-o', 'postgres', '-g', 'postgres'];
   await host.execOrThrow([...directory, '/var/lib/postgresql/15', '/run/postgresql']);
-  const setpriv = ['setpriv', '--reuid=postgres', '--regid=postgres', '--init-groups'];
   await host.startUnit({
     name: 'patroni',
-    argv: [...setpriv, '/usr/bin/patroni', '/etc/patroni/config.yml'],
+    argv: [...asPostgres, '/usr/bin/patroni', '/etc/patroni/config.yml'],
     env: { HOME: '/var/lib/postgresql' },
     restart: 'always',
+    // As in Debian's unit: PostgreSQL outlives a Patroni that is paused.
+    killMode: 'process',
   });
 }
 
@@ -27,8 +34,25 @@ interface PatroniMember {
 }
 
 async function patroniMembers(host: Host): Promise<readonly PatroniMember[]> {
-  const argv = ['patronictl', '-c', '/etc/patroni/config.yml', 'list', '--format', 'json'];
-  return JSON.parse(await host.execOrThrow(argv)) as readonly PatroniMember[];
+  return JSON.parse(await patronictl(host, 'list', '--format', 'json')) as readonly PatroniMember[];
+}
+
+export function patronictl(host: Host, ...words: readonly string[]): Promise<string> {
+  const argv = ['patronictl', '-c', '/etc/patroni/config.yml', ...words];
+  return host.execOrThrow(argv, { timeoutMs: 120_000 });
+}
+
+/** The name of the synchronous standby, once all databases run: only that one can be promoted. */
+export async function untilStandby(cluster: TestCluster, primary: Host): Promise<string> {
+  const standby = async (): Promise<string> => {
+    const members = await patroniMembers(primary);
+    const running = members.filter(({ State }) => /running|streaming/.test(State));
+    expect(running).toHaveLength(cluster.running.length);
+    const found = running.find(({ Role }) => Role === 'Sync Standby');
+    expect(found).toBeDefined();
+    return found?.Member ?? '';
+  };
+  return await vi.waitFor(standby, { timeout: 120_000, interval: 2000 });
 }
 
 /** The host on which Patroni answers that it runs the primary. */
@@ -51,14 +75,14 @@ export async function untilPrimary(cluster: TestCluster): Promise<Host> {
   await expect
     .poll(async () => (await Promise.all(cluster.running.map(ask))).filter(Boolean).length, {
       timeout: 120_000,
+      interval: 500,
     })
     .toBe(1);
   return found as Host;
 }
 
 export async function sql(host: Host, statement: string): Promise<string> {
-  const setpriv = ['setpriv', '--reuid=postgres', '--regid=postgres', '--init-groups'];
-  return await host.execOrThrow([...setpriv, 'psql', '-X', '-A', '-t', '-c', statement]);
+  return await host.execOrThrow([...asPostgres, 'psql', '-X', '-A', '-t', '-c', statement]);
 }
 
 /** The host of the primary, once all databases have a table `orders` with the number 42. */
@@ -66,10 +90,6 @@ export async function replicated(cluster: TestCluster): Promise<Host> {
   const first = await untilPrimary(cluster);
   await sql(first, 'create table orders (number integer)');
   await sql(first, 'insert into orders values (42)');
-  await expect
-    .poll(async () =>
-      (await patroniMembers(first)).filter(({ State }) => /running|streaming/.test(State)),
-    )
-    .toHaveLength(cluster.lab.hosts.length);
+  await untilStandby(cluster, first);
   return first;
 }

@@ -1,0 +1,3 @@
+import { testPatroniFaults } from './patroni-faults.ts';
+
+testPatroniFaults({ name: 'tree-pg' });
