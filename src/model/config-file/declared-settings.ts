@@ -174,7 +174,9 @@ export function settingsBody<T extends Settings>(
     const value = values[name];
     if (value === undefined || isSame(value, usual[name])) continue;
     const written = writtenValue(setting, value, usual[name]);
-    if (isEmpty(written)) continue;
+    // A map without a default turns something on, even if it is empty.
+    const isSwitch = 'map' in setting && setting.default === undefined;
+    if (isEmpty(written) && !isSwitch) continue;
     const [key = name, part] = pathOf(name, setting);
     body[key] = part === undefined ? written : { ...Object(body[key]), [part]: written };
   }

@@ -23,7 +23,7 @@ describe('discovery in the file', () => {
     const all = 'listen: [eth1], http-port: 80, dns-port: 53, domain: shop.example, page: false';
     for (const section of [
       'discovery: {}',
-      'discovery: { etcd: {} }',
+      'discovery: { etcd: {} }\ncoordination: { tls: {} }',
       `discovery: { etcd: { port: 2479, listen: [eth1], remote-writes: true, users: /users, tls: { certificate: /c, key: /k }, advertise: ['https://[2001:db8::1]:2479'] } }`,
       `discovery: { ${all}, tokens: /etc/holdfast/tokens }`,
     ]) {
