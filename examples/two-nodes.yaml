@@ -6,4 +6,5 @@ resources:
   web: { agent: "systemd:nginx" }
 groups:
   # It writes no shared data, so that either node may continue alone with it: docs/two-nodes.md
-  site: { members: [ip, web], overlap: allowed }
+  # nginx runs on both, and only the address moves.
+  site: { members: [ip, web], overlap: allowed, warm-standby: true }

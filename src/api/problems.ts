@@ -9,6 +9,7 @@ import type { MemberStatus } from '../model/status.ts';
 import { isStateless } from '../model/survival.ts';
 import { unsteadyNodes } from '../model/unsteady.ts';
 import { type Unstoppable, unstoppable } from '../model/unstoppable.ts';
+import { placedMembers } from '../model/warm-standby.ts';
 import { clockProblems } from './clock-problems.ts';
 import { downProblem } from './down-problem.ts';
 import { featureStatuses } from './feature-status.ts';
@@ -321,7 +322,7 @@ function protectionProblems(status: StatusReport): readonly StatusProblem[] {
 function needsFencing(resource: ResourceConfig): boolean {
   if (resource.kind === 'primitive') return resource.agent.kind !== 'address';
   return resource.kind === 'group'
-    ? resource.members.some(needsFencing)
+    ? placedMembers(resource).some(needsFencing)
     : resource.of !== undefined && needsFencing(resource.of);
 }
 

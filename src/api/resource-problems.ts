@@ -14,6 +14,7 @@ import { chainTo, settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf } from '../model/resources.ts';
 import type { InstanceStatus, MemberStatus } from '../model/status.ts';
 import { mayOverlap } from '../model/takeover-needs.ts';
+import { unboundServers } from '../model/warm-standby.ts';
 import { banProblems } from './ban-problems.ts';
 import { copyProblems } from './copy-problems.ts';
 import { awaitsPromotion } from './primary-problems.ts';
@@ -31,10 +32,18 @@ export function resourceProblems(status: StatusReport): readonly StatusProblem[]
   // By old facts nothing can be said about what runs on other nodes.
   const isOld = isOutdated(status) && status.facts.members.length > 1;
   return [
+    ...unboundProblems(status),
     ...instanceProblems(status),
     ...planned.filter(({ code }) => !isOld || code !== 'resource-not-running'),
     ...banProblems(status),
   ];
+}
+
+/** They come first, because their command also repairs the failures that are reported below them. */
+function unboundProblems(status: StatusReport): readonly StatusProblem[] {
+  return unboundServers(status, status.facts).map(({ resource, node, text, command }) =>
+    problem('critical', 'needs-floating-address', resource, text, `on ${node}: ${command}`),
+  );
 }
 
 function instanceProblems(status: StatusReport): readonly StatusProblem[] {

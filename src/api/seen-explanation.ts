@@ -5,6 +5,7 @@ import { settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf, resourceById } from '../model/resources.ts';
 import { type InstanceStatus, works } from '../model/status.ts';
 import { mayOverlap } from '../model/takeover-needs.ts';
+import { isWarm } from '../model/warm-standby.ts';
 import type { StatusReport } from './requests.ts';
 import { isOutdated, seenStatus, sightsOf } from './seen-status.ts';
 
@@ -43,7 +44,10 @@ export function seenExplanation(
   }
   const here = own.length > 0 ? `a part of it runs on ${self}` : `it does not run on ${self}`;
   const fact = isHere ? `it runs on ${self}` : here;
-  const isOnlyHere = isHere && own.every(({ instance }) => isExclusive(instance));
+  // A warm standby is where its addresses are.
+  const isPlace = ({ instance }: InstanceStatus): boolean =>
+    !isWarm(config) || isExclusive(instance);
+  const isOnlyHere = isHere && own.filter(isPlace).every(({ instance }) => isExclusive(instance));
   if (!status.raft.quorate || isOutdated(status)) {
     const text = status.raft.quorate
       ? `${self} has no current decision about ${resource}`
@@ -59,7 +63,7 @@ export function seenExplanation(
   const silent = status.facts.members
     .filter(({ node, presence }) => presence === 'joined' && sights.get(node) === 'unknown')
     .map(({ node }) => node)
-    .filter((node) => logged.some((item) => item.node === node));
+    .filter((node) => logged.some((item) => item.node === node && isPlace(item)));
   if (silent.length === 0) return planned;
   const text = `${resource} last ran on ${listText(silent)}, which is silent or being fenced; ${fact}`;
   return say('unknown', text, 'holdfast status');

@@ -41,6 +41,7 @@ export type CoreProblemCode =
   | 'resource-degraded'
   | 'resource-unfit'
   | 'node-barred'
+  | 'needs-floating-address'
   | 'resource-not-running'
   | 'not-promoted'
   | 'copies-differ'

@@ -1,7 +1,8 @@
 import type { StatusReport } from '../api/requests.ts';
 import type { ControlClient } from '../client/control-client.ts';
-import { primitiveOf } from '../model/ids.ts';
+import { primitiveOf, resourceId } from '../model/ids.ts';
 import { withSafeAdvice } from '../model/pgsql-agent.ts';
+import { warmGroupOf } from '../model/warm-standby.ts';
 import { partsOf, type ResourceView, resourceViews } from '../screen/resource-view.ts';
 import { type ChangeOptions, type ChangeResult, type Done, finish, makeChange } from './change.ts';
 import { checkKnown, resourceNames } from './known-names.ts';
@@ -72,5 +73,7 @@ function checkPlace(
 }
 
 function viewOf(status: StatusReport, resource: string): ResourceView | undefined {
-  return resourceViews(status).find(({ name }) => name === resource);
+  // A server of a warm standby has the place of its group.
+  const placed = warmGroupOf(status, resourceId(resource))?.id ?? resource;
+  return resourceViews(status).find(({ name }) => name === placed);
 }

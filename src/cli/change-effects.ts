@@ -6,6 +6,7 @@ import { primitiveOf } from '../model/ids.ts';
 import type { PlannedAction } from '../model/plan.ts';
 import { primitivesOf } from '../model/resources.ts';
 import type { Failure } from '../model/status.ts';
+import { isWarm, serversOf } from '../model/warm-standby.ts';
 import { partsOf, resourceViews } from '../screen/resource-view.ts';
 import { missingResources } from './missing-resources.ts';
 
@@ -138,9 +139,10 @@ export class ChangeEffects {
     if (failed.length === 0) return [];
     const views = resourceViews(this.#now).filter((view) => view.state === 'running');
     return this.#now.resources.flatMap((clone) => {
-      if (clone.kind !== 'clone') return [];
-      const { max = Number.POSITIVE_INFINITY } = clone;
-      return namesOf(clone).flatMap((resource) => {
+      if (clone.kind !== 'clone' && !isWarm(clone)) return [];
+      const max = (clone.kind === 'clone' ? clone.max : undefined) ?? Number.POSITIVE_INFINITY;
+      const names = isWarm(clone) ? serversOf(clone).map(({ id }) => id) : namesOf(clone);
+      return names.flatMap((resource) => {
         const failure = failed.findLast(({ instance }) => primitiveOf(instance) === resource);
         const copies = views.find(({ name }) => name === resource)?.nodes.length ?? max;
         if (failure === undefined || copies >= max) return [];

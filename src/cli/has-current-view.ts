@@ -2,6 +2,7 @@ import type { StatusReport } from '../api/requests.ts';
 import { isRunAlone } from '../api/seen-explanation.ts';
 import { resourceId } from '../model/ids.ts';
 import { chainSettings, chainTo } from '../model/resource-settings.ts';
+import { warmGroupOf } from '../model/warm-standby.ts';
 
 /**
  * Whether this node knows the present state of its own resources. Without a lease its view is old: it has stopped its
@@ -16,5 +17,8 @@ export function hasCurrentView(
   if (status.lease.standing || isRunAlone(status, resourceId(resource))) return true;
   const chain = chainTo(status.resources, resourceId(resource));
   const onLeaseLost = chainSettings(status, chain).onLeaseLost ?? status.options.onLeaseLost;
-  return onLeaseLost === 'keep' || (!isPromoted && chain.some(({ kind }) => kind === 'clone'));
+  const isCopy =
+    chain.some(({ kind }) => kind === 'clone') ||
+    warmGroupOf(status, resourceId(resource)) !== undefined;
+  return onLeaseLost === 'keep' || (!isPromoted && isCopy);
 }

@@ -87,6 +87,8 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'resource-started-outside':
     'a resource runs on a node where the cluster has not started it, perhaps a second time.',
   'node-barred': 'a resource failed repeatedly on a node and is not started there for a while.',
+  'needs-floating-address':
+    'a server of a warm standby listens on an address that its node does not have.',
   'resource-degraded': 'a resource runs, and its agent reports a problem.',
   'resource-unfit': 'a copy does not meet its conditions (fit).',
   'resource-not-running': 'a resource should run and does not.',

@@ -69,6 +69,7 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
 
   colocation: 'dependency',
   group: 'dependency',
+  'warm-standby': 'dependency',
   order: 'dependency',
   'order-cycle': 'dependency',
   serialized: 'dependency',

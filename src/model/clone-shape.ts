@@ -2,6 +2,7 @@ import type { CloneConfig, ClusterConfig } from './config.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
 import { nodesThatMayRun } from './may-run.ts';
 import { primitivesOf } from './resources.ts';
+import { warmGroupOf } from './warm-standby.ts';
 
 /** The settings of a clone that its agent gets (OCF: meta attributes), and what its copies may be. */
 export interface CloneShape {
@@ -27,7 +28,7 @@ export function cloneShapeOf(
     (resource): resource is CloneConfig =>
       resource.kind === 'clone' && primitivesOf(resource).some((item) => item.id === primitive),
   );
-  if (clone === undefined) return undefined;
+  if (clone === undefined) return warmShapeOf(config, primitive, members);
   const { promotable, maxPerNode, interleave, unique = false, notify = false } = clone;
   return {
     clone: clone.id,
@@ -40,6 +41,19 @@ export function cloneShapeOf(
     notify,
     interleave,
   };
+}
+
+/** The servers of a warm standby are copies that are alike, one on each node. */
+function warmShapeOf(
+  config: ClusterConfig,
+  primitive: ResourceId,
+  members: readonly NodeId[],
+): CloneShape | undefined {
+  const group = warmGroupOf(config, primitive);
+  if (group === undefined) return undefined;
+  const copies = Math.max(1, nodesThatMayRun(config, group, members).length);
+  const alike = { promoted: 0, promotedPerNode: 0, unique: false, notify: false };
+  return { clone: group.id, copies, perNode: 1, interleave: true, ...alike };
 }
 
 /**

@@ -3,7 +3,7 @@ import type { Condition } from './condition.ts';
 import type { FencingConfig } from './fencing.ts';
 import type { NodeId, ResourceId } from './ids.ts';
 import { clusterSettings } from './settings/cluster.ts';
-import type { bundleSettings, cloneSettings } from './settings/copies.ts';
+import type { bundleSettings, cloneSettings, groupSettings } from './settings/copies.ts';
 import { nodeSettings } from './settings/nodes.ts';
 import type { guestSettings, monitorSettings } from './settings/operations.ts';
 import { resourceSettings } from './settings/resources.ts';
@@ -83,7 +83,7 @@ export interface GuestConfig extends Omit<Complete<typeof guestSettings>, 'node'
 }
 
 /** Members run together on one node, start in this order and stop in the reverse one. */
-export interface GroupConfig {
+export interface GroupConfig extends Complete<typeof groupSettings> {
   readonly kind: 'group';
   readonly id: ResourceId;
   readonly members: readonly PrimitiveConfig[];

@@ -1,6 +1,6 @@
 import type { ClusterConfig, ClusterOptions, DefaultsConfig, ResourceConfig } from './config.ts';
 import { unfitCopies } from './fitness.ts';
-import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
+import { type InstanceId, isExclusive, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
 import { nextStep } from './next-step.ts';
 import { nextTryText } from './next-try.ts';
 import { holdsOf, type Obstacle, obstaclesOf } from './obstacles.ts';
@@ -8,7 +8,8 @@ import type { Assignment, Placement, PlannedAction } from './plan.ts';
 import type { Reason } from './reason.ts';
 import { listText, reasonText, refusalsText } from './reason-text.ts';
 import { primitivesOf, resourceById } from './resources.ts';
-import type { ClusterStatus, InstanceStatus } from './status.ts';
+import { type ClusterStatus, type InstanceStatus, works } from './status.ts';
+import { isWarm, unboundServers } from './warm-standby.ts';
 
 /** The input for explanations. The status report of the control API contains all of it except the scores. */
 export interface ExplainInput {
@@ -52,9 +53,13 @@ export function explain(input: ExplainInput, resource: ResourceId): Explanation 
   const unfit = unfitCopies(input.facts)
     .filter(({ instance }) => primitives.includes(primitiveOf(instance)))
     .map(({ text }) => text);
-  if (unfit.length === 0) return found;
-  const { state, reason, causes, command } = found;
-  const text = [found.statement, ...unfit].join('. ');
+  const [unbound] = unboundServers(input, input.facts).filter((item) =>
+    primitives.includes(item.resource),
+  );
+  if (unfit.length === 0 && unbound === undefined) return found;
+  const { state, reason, causes } = found;
+  const command = unbound === undefined ? found.command : `on ${unbound.node}: ${unbound.command}`;
+  const text = [found.statement, ...unfit, ...(unbound ? [unbound.text] : [])].join('. ');
   return { ...explained(state, reason, text, command), causes };
 }
 
@@ -77,12 +82,55 @@ function explainPlace(input: ExplainInput, resource: ResourceId): Explanation | 
     const text = `the cluster was stopped by ${halt.by}, so ${resource} does not run`;
     return explained('stopped', undefined, text, 'holdfast cluster start');
   }
+  if (isWarm(config)) return explainWarm(input, resource, own);
   const isClone = own.some((item) => item.instance.includes(':'));
   const cases = own.map((item) => explainInstance(input, item));
   const worst = mostUrgent(isClone ? cases.filter((item) => !isSpare(item)) : cases);
   if (worst !== undefined && worst.state !== 'running') return worst;
   if (own.length === 1 && worst !== undefined) return worst;
   return explainAll(resource, own, cases, input.actions);
+}
+
+/** A group with a warm standby is where its addresses are. Its servers on other nodes are only named. */
+function explainWarm(
+  input: ExplainInput,
+  group: ResourceId,
+  own: readonly Assignment[],
+): Explanation {
+  const addresses = own.filter(({ instance }) => isExclusive(instance));
+  const copies = own.filter(({ instance }) => !isExclusive(instance));
+  const servers = [...new Set(copies.map(({ resource }) => resource))];
+  const working = input.facts.instances.filter((item) => works(item) && isJoined(input, item.node));
+  const ready = input.facts.members
+    .map(({ node }) => node)
+    .filter((node) =>
+      servers.every((id) =>
+        working.some((it) => it.node === node && primitiveOf(it.instance) === id),
+      ),
+    );
+  const place = addresses[0]?.node;
+  const cases = addresses.map((item) => explainInstance(input, item));
+  // The servers are the cause only where those that the addresses need do not work.
+  const needed = place === undefined || ready.includes(place) ? [] : copies;
+  const ofServers = needed
+    .filter(({ node }) => node === place || node === undefined)
+    .map((item) => explainInstance(input, item))
+    .filter((item) => !isSpare(item));
+  const worst = mostUrgent([...ofServers, ...cases]);
+  if (worst !== undefined && worst.state !== 'running') return worst;
+  const found = explainAll(group, addresses, cases, input.actions);
+  const others = ready.filter((node) => node !== place);
+  const standby =
+    others.length === 0
+      ? 'No other node is ready as its warm standby'
+      : `Its warm standby is ready on ${listText(others)}`;
+  const command = others.length === 0 ? `holdfast why ${servers[0]}` : undefined;
+  return explained(
+    found.state,
+    found.reason,
+    `${found.statement}. ${standby}`,
+    found.command ?? command,
+  );
 }
 
 /** A copy that the clone does not need is no trouble. */

@@ -96,6 +96,7 @@ const steps: Steps = {
 
   colocation: colocationStep,
   group: ({ waitsFor }) => look(`why ${waitsFor}`),
+  'warm-standby': ({ member }) => look(`why ${member}`),
   order: ({ first }) => look(`why ${first}`),
   'order-cycle': ({ resource }) => look(`rule list ${resource}`),
   serialized: ({ first, then }, resource) => look(`why ${resource === first ? then : first}`),

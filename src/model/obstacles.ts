@@ -351,6 +351,8 @@ export function neededBy(reason: Reason): ResourceId | undefined {
       return reason.first;
     case 'group':
       return reason.waitsFor;
+    case 'warm-standby':
+      return reason.member;
     case 'colocation':
       return reason.score > 0 ? reason.primary : undefined;
     default:

@@ -3,6 +3,7 @@ import { beyondLease } from './beyond-lease.ts';
 import type { ClusterConfig, PrimitiveConfig } from './config.ts';
 import type { ResourceId } from './ids.ts';
 import { chainTo } from './resource-settings.ts';
+import { warmGroupOf } from './warm-standby.ts';
 
 type Resources = Pick<ClusterConfig, 'resources'>;
 
@@ -23,6 +24,7 @@ export function outlasting(
 
 /** Whether two nodes must not run a resource: true for all except interchangeable copies of clones. */
 export function mustRunOnce({ resources }: Resources, id: ResourceId): boolean {
+  if (warmGroupOf({ resources }, id) !== undefined) return false;
   return chainTo(resources, id).every(
     (part) => part.kind !== 'clone' || part.unique === true || part.promotable !== undefined,
   );

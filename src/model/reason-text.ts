@@ -110,6 +110,8 @@ const texts: Texts = {
 
   colocation: colocationText,
   group: ({ group, member, waitsFor }) => `${member} needs ${waitsFor} in group ${group}`,
+  'warm-standby': ({ group, member, node }) =>
+    `${member} of group ${group} does not work on ${node}`,
   order: orderText,
   'order-cycle': ({ resource }) => `the order rules of ${resource} form a cycle`,
   serialized: ({ id, first, then }) =>

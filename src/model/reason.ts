@@ -20,6 +20,15 @@ export type Reason =
   | { readonly rule: 'should-run'; readonly resource: ResourceId }
   | { readonly rule: 'intended-stop'; readonly resource: ResourceId }
   | { readonly rule: 'removed'; readonly resource: ResourceId }
+  /** A server of a group with a warm standby does not work on the node, so the addresses do not belong there. */
+  | {
+      readonly rule: 'warm-standby';
+      readonly group: ResourceId;
+      readonly member: ResourceId;
+      readonly node: NodeId;
+      /** By how much other nodes are preferred; undefined: the node is excluded. */
+      readonly score?: number;
+    }
   | { readonly rule: 'node-lost'; readonly node: NodeId }
   | { readonly rule: 'node-left'; readonly node: NodeId }
   | { readonly rule: 'node-standby'; readonly node: NodeId }

@@ -1,6 +1,7 @@
 import { type ClusterConfig, INFINITY_SCORE, type ResourceConfig, type Rule } from './config.ts';
 import type { ResourceId } from './ids.ts';
 import { ruleSentence } from './rule-text.ts';
+import { addressesOf, isWarm, serversOf } from './warm-standby.ts';
 
 /** One resource has to do with another one: it follows it, or keeps away from it. */
 export interface Relation {
@@ -21,12 +22,15 @@ export function relationsOf({ resources, rules }: Configured): readonly Relation
   return [...resources.flatMap(groupRelations), ...rules.flatMap(ruleRelations)];
 }
 
-/** Each member follows the one before it. */
+/** Each member follows the one before it; the addresses of a warm standby come last. */
 function groupRelations(resource: ResourceConfig): readonly Relation[] {
   if (resource.kind === 'clone') return groupRelations(resource.of);
   if (resource.kind !== 'group') return [];
-  return resource.members.slice(1).flatMap(({ id: dependent }, i) => {
-    const primary = resource.members[i]?.id;
+  const members = isWarm(resource)
+    ? [...serversOf(resource), ...addressesOf(resource)]
+    : resource.members;
+  return members.slice(1).flatMap(({ id: dependent }, i) => {
+    const primary = members[i]?.id;
     if (primary === undefined) return [];
     const text = `${dependent} starts after ${primary}, on the same node (group ${resource.id})`;
     return [{ dependent, primary, kind: 'needs', text, rule: undefined }];

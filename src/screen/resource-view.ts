@@ -7,6 +7,7 @@ import type { PrimitiveConfig, ResourceConfig } from '../model/config.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
 import { chainSettings, partsOf as partsOfResource } from '../model/resource-settings.ts';
 import { type InstanceStatus, type Order, works } from '../model/status.ts';
+import { addressesOf, isWarm, type WarmGroup } from '../model/warm-standby.ts';
 
 /** How a resource is, in one word of the glossary. */
 export type ResourceState =
@@ -76,7 +77,8 @@ function viewsOf(
     return [primitiveView(status, resource, holders.length, held)];
   }
   const parts = partsOfResource(resource).flatMap((part) => viewsOf(status, part, chain));
-  const views = [holderView(resource, holders.length, parts, held), ...parts];
+  const whole = holderView(resource, holders.length, parts, held);
+  const views = [isWarm(resource) ? warmView(resource, whole, parts) : whole, ...parts];
   if (!lacksPrimary(status, resource)) return views;
   return views.map((view) => ({ ...view, lacksPrimary: true }));
 }
@@ -189,6 +191,23 @@ function holderView(
     sinceMs: undefined,
     ...held,
   };
+}
+
+/** A group with a warm standby is where its addresses are, and as well as its members are there. */
+function warmView(
+  group: WarmGroup,
+  whole: ResourceView,
+  parts: readonly ResourceView[],
+): ResourceView {
+  const names: readonly string[] = addressesOf(group).map(({ id }) => id);
+  const addresses = parts.filter(({ name }) => names.includes(name));
+  const { stoppedByWish, managed } = whole;
+  const { state, nodes } = holderView(group, whole.depth, addresses, { stoppedByWish, managed });
+  if (state !== 'running' || whole.runningOn.length > 0) {
+    return { ...whole, state: state === 'stopped' ? whole.state : state, nodes };
+  }
+  // Servers may run on other nodes only.
+  return { ...whole, state: whole.state === 'running' ? 'stopped' : whole.state, nodes };
 }
 
 /** The state of a resource for people. */

@@ -7,7 +7,7 @@ import { discoverySettings } from '../../src/features/services/config/discovery-
 import { serviceSettings } from '../../src/features/services/config/settings.ts';
 import { taskSettings } from '../../src/features/tasks/config/settings.ts';
 import { clusterSettings } from '../../src/model/settings/cluster.ts';
-import { cloneSettings } from '../../src/model/settings/copies.ts';
+import { cloneSettings, groupSettings } from '../../src/model/settings/copies.ts';
 import { nodeSettings } from '../../src/model/settings/nodes.ts';
 import { monitorSettings } from '../../src/model/settings/operations.ts';
 import { resourceSettings } from '../../src/model/settings/resources.ts';
@@ -22,6 +22,7 @@ const tables: Readonly<Record<string, Settings>> = {
   nodes: nodeSettings,
   resources: resourceSettings,
   monitors: monitorSettings,
+  groups: groupSettings,
   clones: cloneSettings,
   coordination: coordinationSettings,
   discovery: discoverySettings,

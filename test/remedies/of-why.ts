@@ -249,6 +249,11 @@ export const ofDoctor: readonly RemedyCase[] = [
     shows: /here/,
   },
   {
+    doctor: /a failover of site waits for the start of web/,
+    cause: ['resource set site overlap=allowed'],
+    proposes: 'holdfast resource set site warm-standby=true',
+  },
+  {
     doctor: /settings for delta/,
     config: 'nodes: { delta: { standby: true } }',
     before: () => vi.stubEnv('VISUAL', 'sed -i /delta/d'),

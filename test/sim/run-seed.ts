@@ -87,6 +87,8 @@ export interface RunOptions extends PlanWishes {
   readonly freeze: boolean;
   /** Whether clients follow the list of services; undefined: the seed draws. */
   readonly services?: boolean | undefined;
+  /** Whether the group has a warm standby; undefined: the seed draws. */
+  readonly warmStandby?: boolean | undefined;
   /** Mean time between two looks at the screens of all nodes, in ms. `usual`: as the profile has it. Undefined: never. */
   readonly screensEveryMs?: number | 'usual' | undefined;
 }
@@ -148,7 +150,11 @@ class Run {
     const size = protection === 'pair' ? 2 : drawn;
     const names = hostNames.slice(0, size);
     const hasOverlap = protection === 'none' && (size === 2 || seed % 2 === 0);
-    const resources = drawResources(prng, hasOverlap);
+    const resources = drawResources(
+      prng,
+      hasOverlap,
+      options.warmStandby ?? forkPrng(seed, 'warm').chance(0.3),
+    );
     const plain = protect(sampleConfig(resources), protection, names);
     const hasWitness = options.witness ?? forkPrng(seed, 'witness').chance(0.5);
     const whole = hasWitness ? withWitness(plain, names) : plain;

@@ -63,8 +63,9 @@ export function primitive(
 }
 
 /** A floating address with a web server behind it, as a group. */
-export function frontGroup(meta: Partial<MetaConfig> = {}): ResourceConfig {
+export function frontGroup(meta: Partial<MetaConfig> = {}, isWarm = false): ResourceConfig {
   return {
+    ...(isWarm ? { warmStandby: true } : {}),
     kind: 'group',
     id: resourceId('front'),
     members: [
@@ -149,10 +150,14 @@ export function cachesClone(): ResourceConfig {
   };
 }
 
-/** The resources of a run: the group, which may overlap or not, two single ones, and sometimes a clone. */
-export function drawResources(prng: Prng, mayOverlap: boolean): readonly ResourceConfig[] {
+/** The resources of a run: the group, which may overlap and have a warm standby, two single ones, and sometimes a clone. */
+export function drawResources(
+  prng: Prng,
+  mayOverlap: boolean,
+  isWarm = false,
+): readonly ResourceConfig[] {
   const resources: ResourceConfig[] = [
-    frontGroup(mayOverlap ? { overlap: 'allowed' } : {}),
+    frontGroup(mayOverlap ? { overlap: 'allowed' } : {}, isWarm),
     primitive('db', { kind: 'process' }, { restarts: prng.integer(0, 3) }),
     primitive('backup', { kind: 'systemd', unit: 'backup' }),
   ];

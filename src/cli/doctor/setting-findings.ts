@@ -1,10 +1,15 @@
 import { detectMinMsOf } from '../../model/cluster-size.ts';
 import { type ClusterConfig, INFINITY_SCORE, type Rule } from '../../model/config.ts';
+import { warmStandbyFault } from '../../model/config-file/check-warm-standby.ts';
 import { durationText, spanText } from '../../model/duration.ts';
 import { settingOfRule } from '../../model/feature-model.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
+import { nodesThatMayRun } from '../../model/may-run.ts';
+import { listText } from '../../model/reason-text.ts';
 import { allPrimitives, resourceById } from '../../model/resources.ts';
 import { siteOf } from '../../model/sites.ts';
+import { isStateless } from '../../model/survival.ts';
+import { isWarm, serversOf } from '../../model/warm-standby.ts';
 import type { Examination, Finding } from './finding.ts';
 
 /** A node that starts more programs in a second only to look is busy with that. */
@@ -27,6 +32,7 @@ export function settingFindings({
     ...timeFindings(config, status),
     ...monitorFindings(config),
     ...protectionFindings(config),
+    ...warmFindings(config, nodes),
     ...nodeFindings(config, nodes),
     ...cloudFindings(config, hosts),
   ];
@@ -144,6 +150,18 @@ function protectionFindings({ options, fencing, resources }: ClusterConfig): rea
   const text =
     'there are fence devices, but resources start elsewhere without waiting for a confirmed fencing';
   return [setting('note', text, 'holdfast set takeover=fencing')];
+}
+
+/** Groups whose servers may run twice already, and are still started only after a failure. */
+function warmFindings(config: ClusterConfig, nodes: readonly NodeId[]): readonly Finding[] {
+  return config.resources.flatMap((group) => {
+    if (group.kind !== 'group' || isWarm(group) || !isStateless(group, config)) return [];
+    const isSpread = nodesThatMayRun(config, group, nodes).length > 1;
+    if (!isSpread || warmStandbyFault(group) !== undefined) return [];
+    const servers = listText(serversOf(group).map(({ id }) => id));
+    const text = `a failover of ${group.id} waits for the start of ${servers}; with a warm standby on every node only the address moves`;
+    return [setting('note', text, `holdfast resource set ${group.id} warm-standby=true`)];
+  });
 }
 
 function nodeFindings(config: ClusterConfig, nodes: readonly NodeId[]): readonly Finding[] {

@@ -14,6 +14,7 @@ import { settingsOf } from '../../model/resource-settings.ts';
 import { allPrimitives } from '../../model/resources.ts';
 import { isAlive } from '../../model/status.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
+import { warmGroupOf } from '../../model/warm-standby.ts';
 import { Executor } from '../executor/executor.ts';
 import type { Duties, ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
 import { schedule } from '../scheduler/schedule.ts';
@@ -259,8 +260,11 @@ export class InterimWork implements NodePart {
 
   /** Whether this part may ever start an instance. */
   mayOverlap(instance: InstanceId, { config, level }: ClusterState): boolean {
-    if (config === undefined || !isExclusive(instance)) return false;
-    const settings = this.#settingsIn(config).get(primitiveOf(instance));
+    if (config === undefined) return false;
+    const id = primitiveOf(instance);
+    // An address of a warm standby is of no use without its servers.
+    if (!isExclusive(instance) && warmGroupOf(config, id) === undefined) return false;
+    const settings = this.#settingsIn(config).get(id);
     return settings !== undefined && mayOverlap(settings, level);
   }
 
@@ -354,7 +358,7 @@ export class InterimWork implements NodePart {
   /** `isStopped`: the heart stops all that runs here. */
   #end(context: NodeContext, isStopped = false): void {
     const { incarnation } = context;
-    this.#events.end(isStopped ? this.#running(context) : [], context);
+    this.#events.end(isStopped ? this.#running(context).filter(isExclusive) : [], context);
     const nothing = { orders: [], owned: [], absent: [], notices: [] };
     const gate = { gateOpen: false, gateShut: false };
     this.take(

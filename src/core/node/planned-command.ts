@@ -8,6 +8,7 @@ import { linkAddressText, sameAddress } from '../../model/member-links.ts';
 import { resourceById } from '../../model/resources.ts';
 import { SHARED_WITNESS_LEVEL } from '../../model/shared-witness.ts';
 import type { MemberAddress, MemberStatus } from '../../model/status.ts';
+import { placedMembers, warmGroupOf } from '../../model/warm-standby.ts';
 import { tokens, tokenTrouble } from '../../sections/tokens/tokens.ts';
 import { explainPlacement } from '../scheduler/explain-placement.ts';
 import { moveRefusal } from '../scheduler/move-refusal.ts';
@@ -223,10 +224,13 @@ function moveCommand(request: Extract<ApiRequest, { kind: 'move' }>, context: No
 /** The best node for a resource, other than the one where it runs. */
 function otherNode(resource: ResourceId, context: NodeContext): NodeId | undefined {
   const { config } = context.state;
-  const found = config === undefined ? undefined : resourceById(config, resource);
+  const found =
+    config === undefined
+      ? undefined
+      : (warmGroupOf(config, resource) ?? resourceById(config, resource));
   const first =
     found?.kind === 'group'
-      ? found.members[0]?.id
+      ? placedMembers(found)[0]?.id
       : found?.kind === 'primitive'
         ? found.id
         : undefined;

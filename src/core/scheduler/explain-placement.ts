@@ -31,7 +31,7 @@ function weighed(considered: Considered, parts: ReadonlySet<ResourceId>): readon
     const part = partOf(situation, instance);
     const verdict = considered.verdicts[instance.index];
     if (verdict === undefined || !parts.has(part.primitive.id)) return [];
-    const candidates = candidatesOf(situation, answer, verdict, instance);
+    const candidates = considered.written(candidatesOf(situation, answer, verdict, instance));
     const node = verdict.node === undefined ? undefined : nodeAt(situation, verdict.node).id;
     return [{ instance: instance.id, resource: part.primitive.id, node, candidates }];
   });

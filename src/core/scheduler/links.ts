@@ -40,7 +40,8 @@ export function readLinks(situation: Situation): Links {
 
 type Order = Pick<OrderRule, 'id' | 'first' | 'then' | 'strength' | 'symmetrical'>;
 
-function ordersOf(rule: Rule): readonly Order[] {
+/** The pairs of resources that a rule orders. */
+export function ordersOf(rule: Rule): readonly Order[] {
   if (rule.kind === 'order') return [rule];
   if (rule.kind !== 'order-sets') return [];
   const { id, strength, symmetrical } = rule;

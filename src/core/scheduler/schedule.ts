@@ -33,12 +33,14 @@ type WishDone = Plan['wishesDone'][number];
  */
 export function schedule(snapshot: Snapshot): Plan {
   const considered = consider(snapshot);
-  const { situation } = considered;
+  const { situation, written } = considered;
   const { notes } = considered.answer.copies;
   return {
     assignments: situation.instances.map((instance) => assignmentOf(considered, instance)),
-    actions: sequenceActions(planActions(considered)),
-    wishesDone: wishesDone(considered),
+    actions: sequenceActions(planActions(considered)).map((action) =>
+      action.action === 'probe' ? action : written(action),
+    ),
+    wishesDone: written(wishesDone(considered)),
     bans: situation.limits.flatMap(({ kind, reason }) =>
       kind === 'ban' && isFailureBan(reason) ? [reason] : [],
     ),
@@ -51,7 +53,10 @@ function isFailureBan(reason: Reason): reason is FailureBan {
   return reason.rule === 'too-many-failures' || reason.rule === 'unusable';
 }
 
-function assignmentOf({ situation, verdicts }: Considered, instance: Instance): Assignment {
+function assignmentOf(
+  { situation, verdicts, written }: Considered,
+  instance: Instance,
+): Assignment {
   const verdict = verdicts[instance.index];
   if (verdict === undefined) throw new RangeError(`no verdict for ${instance.id}`);
   return {
@@ -62,7 +67,7 @@ function assignmentOf({ situation, verdicts }: Considered, instance: Instance): 
     ...(verdict.notPromoted === undefined ? {} : { notPromoted: verdict.notPromoted }),
     // Computed when it is read, like the reason of the verdict.
     get reason() {
-      return verdict.reason;
+      return written(verdict.reason);
     },
   };
 }

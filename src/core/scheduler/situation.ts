@@ -135,9 +135,12 @@ function findOrphans(units: Units, nodes: readonly NodeView[], facts: Facts): re
 }
 
 function orphanReason(units: Units, primitive: ResourceId, instance: InstanceId): Reason {
-  const clone = units.spans.get(primitive)?.unit.clone;
+  const unit = units.spans.get(primitive)?.unit;
+  if (unit === undefined) return { rule: 'removed', resource: primitive };
+  const { clone } = unit;
+  // It has become a copy, or is none any more.
   if (clone === undefined || !instance.includes(':')) {
-    return { rule: 'removed', resource: primitive };
+    return { rule: 'config-changed', resource: primitive };
   }
   return { rule: 'clone-limit', resource: clone.id, max: clone.max ?? clone.maxPerNode };
 }

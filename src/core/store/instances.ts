@@ -1,3 +1,4 @@
+import { cloneShapeOf } from '../../model/clone-shape.ts';
 import type { Command } from '../../model/command.ts';
 import { defaultSettings } from '../../model/config.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
@@ -281,17 +282,28 @@ export function recallCopies(state: State, atMs: number): void {
   );
   for (const [key, { id }] of state.definitions) {
     const isKnown = state.instances.has(key) || asked.has(key);
-    if (isKnown || primitiveById(state.config, id) !== undefined) continue;
+    if (isKnown) continue;
     const { instance, node } = fromInstanceKey(key);
     if (isExclusive(instance)) {
-      state.definitions.delete(key);
+      if (primitiveById(state.config, id) === undefined) state.definitions.delete(key);
       continue;
     }
+    if (isCopyConfigured(state, instance)) continue;
     const reason = 'may have gone on while its node was away';
     const failed: Failure = { instance, node, action: 'monitor', exitCode: 1, reason, atMs };
     const owned = { role: 'started', assignment: undefined, blocked: undefined } as const;
     state.instances.set(key, { instance, node, ...owned, failed, sinceMs: atMs });
   }
+}
+
+/** From this feature level on, a copy also counts as removed if its resource remains without copies. */
+const UNCLONED_LEVEL = 12;
+
+/** Whether the configuration still has copies like this one, so that it is found by a probe. */
+export function isCopyConfigured({ config, level }: State, instance: InstanceId): boolean {
+  const id = primitiveOf(instance);
+  if (config === undefined || primitiveById(config, id) === undefined) return false;
+  return level < UNCLONED_LEVEL || cloneShapeOf(config, id) !== undefined;
 }
 
 export function unprobedCopies(state: State, node: NodeId): readonly InstanceId[] {

@@ -16,6 +16,7 @@ import { tokens, tokenTrouble } from '../../sections/tokens/tokens.ts';
 import { record } from './event-log.ts';
 import { endFencing, fencedAlone, fenceLost } from './fencing.ts';
 import { joinedWhileHalted } from './halt.ts';
+import { isCopyConfigured } from './instances.ts';
 import { noteAllInterrupted } from './interrupted.ts';
 import { dropListener } from './notified.ts';
 import { sharedWitness } from './shared-witness.ts';
@@ -368,8 +369,7 @@ function takeStartsForDone(state: State, node: NodeId): void {
  * that is not configured is not probed: if it were not known to have run, it would run forever.
  */
 function isUnconfiguredCopy(state: State, { instance, role }: InstanceStatus): boolean {
-  const isConfigured = primitiveById(state.config, primitiveOf(instance)) !== undefined;
-  return role !== 'stopped' && !isExclusive(instance) && !isConfigured;
+  return role !== 'stopped' && !isExclusive(instance) && !isCopyConfigured(state, instance);
 }
 
 /** Deletes the instances on a node, except those that it keeps, and all requests to the node. */

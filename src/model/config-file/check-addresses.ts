@@ -84,11 +84,16 @@ function ownersOf({ nodes }: ClusterConfig, members: NodeAddresses): ReadonlyMap
   );
 }
 
-function floatingOf({ id, agent, parameters }: PrimitiveConfig): readonly FloatingAddress[] {
-  const [name, deviceName] = parametersOf[agentName(agent)] ?? [];
-  if (name === undefined || deviceName === undefined) return [];
-  // Behind a load balancer each server has its address on the loopback device.
-  if (parameters[deviceName] === 'lo') return [];
+/** Whether it puts an address on a network. Behind a load balancer each server has its address on the loopback device. */
+export function isFloatingAddress({ agent, parameters }: PrimitiveConfig): boolean {
+  const [, deviceName] = parametersOf[agentName(agent)] ?? [];
+  return deviceName !== undefined && parameters[deviceName] !== 'lo';
+}
+
+function floatingOf(primitive: PrimitiveConfig): readonly FloatingAddress[] {
+  const { id, agent, parameters } = primitive;
+  const [name] = parametersOf[agentName(agent)] ?? [];
+  if (name === undefined || !isFloatingAddress(primitive)) return [];
   const list = readAddressList(parameters[name] ?? '');
   if (typeof list === 'string') return [];
   const path = ['resources', id, 'with', name];

@@ -24,6 +24,7 @@ import { operationSettings } from '../settings/operations.ts';
 import { complete } from '../settings/setting.ts';
 import { writesSharedData } from '../shared-data.ts';
 import { checkLeaseLost, sectionOf } from './check-lease-lost.ts';
+import { checkWarmStandby } from './check-warm-standby.ts';
 import type { ConfigProblem } from './config-problem.ts';
 import { readSettings, shapeOf } from './declared-settings.ts';
 import { featureConfigs, featureKeys } from './feature-config.ts';
@@ -200,6 +201,7 @@ function readWhole(
   const nodes = readNodes(top.nodes, root);
   const defaults = readDefaults(top.defaults, root);
   const { resources, names, templates } = readResources(top, defaults, root);
+  checkWarmStandby(resources, root);
   const fencing = readFencing(top.fencing, root);
   const tags = readTags(top.tags, names, root);
   const rules = readRules(top.rules, names, resources, root);

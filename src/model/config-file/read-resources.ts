@@ -10,7 +10,7 @@ import type {
 } from '../config.ts';
 import { resourceId } from '../ids.ts';
 import { primitivesOf } from '../resources.ts';
-import { cloneSettings } from '../settings/copies.ts';
+import { cloneSettings, groupSettings } from '../settings/copies.ts';
 import { complete } from '../settings/setting.ts';
 import { readSettings } from './declared-settings.ts';
 import { entriesOf, readFields, readMap } from './fields.ts';
@@ -150,6 +150,7 @@ function readGroups(
       kind: 'group',
       id: resourceId(name),
       members,
+      ...complete(groupSettings, readSettings(groupSettings, fields, place)),
       meta,
       ...(variants.length === 0 ? {} : { variants }),
       ...(inside === undefined ? {} : { inside: resourceId(inside) }),

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { bundleSettings, cloneSettings } from '../settings/copies.ts';
+import { bundleSettings, cloneSettings, groupSettings } from '../settings/copies.ts';
 import { guestSettings, monitorSettings, operationSettings } from '../settings/operations.ts';
 import { resourceSettings } from '../settings/resources.ts';
 import { mapOf, shapeOf } from './declared-settings.ts';
@@ -67,6 +67,7 @@ export const groupShape: Shape & Named<'inside'> & { readonly members: z.ZodArra
   members: z.array(name).min(1).meta({
     description: 'run together on one node; start in this order, stop in the reverse one',
   }),
+  ...shapeOf(groupSettings),
   variants,
 };
 

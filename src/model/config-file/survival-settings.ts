@@ -11,7 +11,13 @@ import {
 import { optionPlace, optionsByPath } from './option-paths.ts';
 
 /** Keys of a resource that decide whether, and when, another node takes it over. */
-const takeoverKeys: readonly string[] = ['overlap', 'on-lease-lost', 'needs', 'accept-split-brain'];
+const takeoverKeys: readonly string[] = [
+  'overlap',
+  'warm-standby',
+  'on-lease-lost',
+  'needs',
+  'accept-split-brain',
+];
 
 /** Options that are temporary settings, or that belong to a service which the file may remove. */
 const otherOptions = /^(?:maintenance|stop-all$|coordination\.|discovery\.)/;
@@ -50,7 +56,8 @@ export function passedDown(
   const { written } = kept;
   if (kept.isTemporary || written.kind !== 'keys' || hasPlace(file, written.place)) return [kept];
   const [section = '', name = ''] = written.place;
-  if (section !== 'groups' && section !== 'clones') return [kept];
+  const isInherited = !Object.hasOwn(written.values, 'warm-standby');
+  if ((section !== 'groups' && section !== 'clones') || !isInherited) return [kept];
   const { members, of } = mapAt(present, section, name);
   return [members ?? of ?? []].flat().flatMap((member) => {
     const part = String(member);

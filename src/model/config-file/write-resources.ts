@@ -16,7 +16,7 @@ import type {
   VariantConfig,
 } from '../config.ts';
 import { durationText } from '../duration.ts';
-import { bundleSettings, cloneSettings } from '../settings/copies.ts';
+import { bundleSettings, cloneSettings, groupSettings } from '../settings/copies.ts';
 import { guestSettings, monitorSettings, operationSettings } from '../settings/operations.ts';
 import { resourceSettings } from '../settings/resources.ts';
 import { usualValues } from '../settings/setting.ts';
@@ -41,6 +41,7 @@ export function resourceSections(config: ClusterConfig): Plain {
           members: resource.members.map((member) => member.id),
           ...unless('inside', resource.inside, undefined),
           ...metaBody(resource.meta),
+          ...settingsBody(groupSettings, resource, usualValues(groupSettings)),
           ...variantsBody(resource.variants),
         };
         return;

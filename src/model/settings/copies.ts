@@ -157,3 +157,16 @@ export const bundleSettings = {
     means: 'program that runs in the container instead of that of the image',
   },
 } as const;
+
+/** Settings of a group, beside those that it shares with other resources. */
+export const groupSettings = {
+  warmStandby: {
+    key: 'warm-standby',
+    type: 'flag',
+    default: false,
+    omitted: true,
+    since: 12,
+    means:
+      '`true`: all members except the floating addresses run on every node, so that a failover only moves the addresses ([more](two-nodes.md#warm-standby)). Only for services that write no shared data',
+  },
+} as const;

@@ -32,6 +32,7 @@ import { World } from './world.ts';
  *   group site ip web [stopped …]          of primitives given before
  *   clone proxies proxy [max=2] [per-node=2] [together] [unique] [promotable] [keep-promoted] [replace-after=60]     of a primitive or group given before
  *   set web stopped …            changes the meta of a resource; `set web` alone takes that back
+ *   warm site [off]              switches the warm standby of a group
  *   delete web
  *   prefer ID web alpha SCORE    location; SCORE may be inf or -inf
  *   with ID web ip SCORE         colocation: web with ip
@@ -117,7 +118,7 @@ export class Script {
         });
         return undefined;
       case 'clock':
-        world.wallMs += Number.parseInt(first, 10) * 1000;
+        world.wallMs += Number.parseFloat(first) * 1000;
         return undefined;
       case 'settle':
         return world.settle().join('\n') || 'nothing to do';
@@ -148,6 +149,14 @@ export class Script {
         return this.#clone(first, second, args.slice(2));
       case 'set':
         return this.#setMeta(first, metaOf(args.slice(1)));
+      case 'warm':
+        return this.#configure({
+          resources: world.config.resources.map((item) =>
+            item.id === first && item.kind === 'group'
+              ? { ...item, warmStandby: second === 'off' ? undefined : true }
+              : item,
+          ),
+        });
       case 'delete':
         return this.#configure({
           resources: world.config.resources.filter((item) => item.id !== first),

@@ -88,6 +88,7 @@ function runWith(bug: Bug | undefined, seed: number, like = bug): RunResult {
       witness: like?.witness,
       services: like?.services,
       screensEveryMs: like?.screensEveryMs,
+      warmStandby: false,
       hasTasks: like?.hasTasks ?? false,
       machines: installed?.machines ?? realMachines,
       trace: undefined,

@@ -3,6 +3,12 @@ import { canonicalJson } from '../../../src/base/canonical-json.ts';
 import type { ResourceConfig } from '../../../src/model/config.ts';
 import { type InstanceId, instanceId, primitiveOf } from '../../../src/model/ids.ts';
 import { primitivesOf } from '../../../src/model/resources.ts';
+import {
+  isWarm,
+  placedMembers,
+  serversOf,
+  type WarmGroup,
+} from '../../../src/model/warm-standby.ts';
 import { isTaskRun } from '../features/tasks.ts';
 import { Violation } from '../observer.ts';
 import type { Simulation } from '../simulation.ts';
@@ -98,9 +104,23 @@ function missingService(
       );
       if (active.length === 0) return `${instance} is active nowhere`;
       if (owner?.node !== active[0]) return `${instance} is active on ${active[0]}, unknown to all`;
+      const cold = isWarm(resource) ? coldServer(simulation, resource, instance) : undefined;
+      if (cold !== undefined) return cold;
     }
   }
   return undefined;
+}
+
+/** A server of a warm standby that does not run beside its address. */
+function coldServer(
+  simulation: Simulation,
+  group: WarmGroup,
+  address: InstanceId,
+): string | undefined {
+  const [host = 0] = simulation.world.activeOn(address);
+  const running = simulation.world.running(host).map(primitiveOf);
+  const cold = serversOf(group).find(({ id }) => !running.includes(id));
+  return cold && `${address} is on ${simulation.names[host]} without ${cold.id}`;
 }
 
 /** A leader requests a fencing immediately; nothing is overdue before it could. */
@@ -127,6 +147,7 @@ export function checkFailedStops(report: StatusReport): void {
 /** What of a resource may run once, and should run. */
 export function exclusiveInstances(resource: ResourceConfig): readonly InstanceId[] {
   if (resource.kind === 'clone' || resource.meta.targetRole === 'stopped') return [];
-  if (resource.kind === 'group') return resource.members.map((member) => instanceId(member.id));
+  if (resource.kind === 'group')
+    return placedMembers(resource).map((member) => instanceId(member.id));
   return [instanceId(resource.id)];
 }

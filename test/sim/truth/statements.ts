@@ -13,6 +13,7 @@ import { chainTo } from '../../../src/model/resource-settings.ts';
 import { primitivesOf, resourceById } from '../../../src/model/resources.ts';
 import { works } from '../../../src/model/status.ts';
 import { timelineOf } from '../../../src/model/timeline.ts';
+import { warmGroupOf } from '../../../src/model/warm-standby.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
 import { checkedCluster } from '../../../src/screen/plugin-result.ts';
 import { resourceViews } from '../../../src/screen/resource-view.ts';
@@ -272,6 +273,7 @@ export function primitivesIn(status: StatusReport, name: string): readonly strin
 }
 
 function isSingle(status: StatusReport, name: string): boolean {
+  if (warmGroupOf(status, name as ResourceId) !== undefined) return false;
   return chainTo(status.resources, name as ResourceId).every(({ kind }) => kind !== 'clone');
 }
 

@@ -18,6 +18,7 @@ import { Names } from './names.ts';
 import { readinessWishes } from './readiness-wishes.ts';
 import { statusPart } from './status-part.ts';
 import { unpromotableCopies } from './unfit-copies.ts';
+import { warmWishes } from './warm-addresses.ts';
 
 /** The decision of the policy about a live cluster, with the cluster's own names. */
 export interface Answer {
@@ -29,7 +30,7 @@ export interface Answer {
   /** Units that would move, but wait until they are probed everywhere; with the nodes that are not probed yet. */
   readonly waiting: ReadonlyMap<number, readonly NodeId[]>;
   readonly copies: DesiredCopies;
-  /** When the configuration changes its meaning because of the time; wall clock, ms. */
+  /** When the answer changes because of the time; wall clock, ms. */
   readonly recheckAtMs: number | undefined;
 }
 
@@ -71,7 +72,10 @@ export function askPolicy(
     const placements = placementsByInstance(situation, decision, names);
     const early = movesTooEarly(situation, ties, placements, held);
     if (early.size === 0) {
-      const { recheckAtMs } = config;
+      const times = [config.recheckAtMs, warmWishes(situation).recheckAtMs].flatMap(
+        (at) => at ?? [],
+      );
+      const recheckAtMs = times.length === 0 ? undefined : Math.min(...times);
       return { decision, names, placements, moves, waiting, copies, recheckAtMs };
     }
     for (const [unit, nodes] of early) waiting.set(unit, nodes);
@@ -123,6 +127,7 @@ function inputFor(
       ...unfencingBans(situation),
       ...connectionWishes(situation),
       ...readinessWishes(situation),
+      ...warmWishes(situation).bans,
       ...wishes,
     ],
   };

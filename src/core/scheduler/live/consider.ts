@@ -3,6 +3,7 @@ import { desiredCopies } from '../desired-copies.ts';
 import { readLinks } from '../links.ts';
 import { readSituation, type Situation } from '../situation.ts';
 import { readTies, type Ties } from '../ties.ts';
+import { asWritten, splitWarmGroups } from '../warm-split.ts';
 import { type Answer, askPolicy } from './ask-policy.ts';
 import { indexSteps, type JudgeInput, reachVerdicts } from './judge.ts';
 import type { Verdict } from './verdict.ts';
@@ -12,13 +13,16 @@ export interface Considered extends JudgeInput {
   readonly situation: Situation;
   readonly answer: Answer;
   readonly ties: Ties;
+  /** Gives reasons the names of the configuration, before they leave the scheduler. */
+  readonly written: <T>(value: T) => T;
   /** The verdicts by instance. */
   readonly verdicts: readonly Verdict[];
 }
 
 /** Reads the facts, asks the policy, and decides about each instance. */
 export function consider(given: Snapshot): Considered {
-  const copies = desiredCopies(given);
+  const split = splitWarmGroups(given);
+  const copies = desiredCopies(split);
   const { snapshot } = copies;
   const situation = readSituation(snapshot);
   const ties = readTies(situation);
@@ -26,5 +30,6 @@ export function consider(given: Snapshot): Considered {
   const answer = askPolicy(snapshot, situation, ties, copies);
   const steps = indexSteps(situation, answer);
   const input = { situation, links, answer, steps };
-  return { ...input, ties, verdicts: reachVerdicts(input) };
+  const written = split === given ? <T>(value: T): T => value : asWritten;
+  return { ...input, ties, written, verdicts: reachVerdicts(input) };
 }

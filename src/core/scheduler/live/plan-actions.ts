@@ -35,6 +35,7 @@ import { formerOwners, mustWaitFor, needsProofOf } from './lost-owners.ts';
 import { type OrphanDraft, orphanDrafts } from './orphan-actions.ts';
 import { nextRestored } from './restorable.ts';
 import type { Verdict } from './verdict.ts';
+import { notWarm, serversOn, type WarmUnits, warmUnits } from './warm-addresses.ts';
 
 export interface ActionInput {
   readonly situation: Situation;
@@ -90,6 +91,7 @@ class Work {
       for (const first of link.first.instances) this.#guardStop(link, first);
       for (const then of link.then.instances) this.#guardRestart(link, then);
     }
+    for (const units of warmUnits(situation)) this.#orderWarm(units);
     this.#dropImplied();
     const all = [this.#orphans.map((orphan) => orphan.draft), ...this.#ofInstance].flat();
     return { all, before: this.#before, blocked: this.#blocked, marks: this.#pad.marks() };
@@ -372,6 +374,30 @@ class Work {
       for (const promotion of promotions) {
         this.#wait(promotion, ...under);
         if (reason !== undefined) this.#blocked.set(promotion, reason);
+      }
+    }
+  }
+
+  /** The addresses of a warm standby come to a node after its servers, and leave before them. */
+  #orderWarm(units: WarmUnits): void {
+    const { situation } = this.#input;
+    const draftsOf = ({ index }: Instance): readonly Draft[] => this.#ofInstance[index] ?? [];
+    const copies = units.servers.parts.flatMap(({ instances }) => instances.flatMap(draftsOf));
+    for (const draft of units.addresses.parts.flatMap(({ instances }) =>
+      instances.flatMap(draftsOf),
+    )) {
+      const stops = copies.filter(
+        (it) => it.action === 'stop' && it.node === draft.node && !it.inFlight,
+      );
+      if (draft.action === 'stop') for (const stop of stops) this.#wait(stop, draft);
+      if (draft.action !== 'start' || draft.inFlight) continue;
+      const node = situation.nodeIndex.get(draft.node) ?? -1;
+      for (const copy of serversOn(units, node)) {
+        const own = draftsOf(copy);
+        this.#wait(draft, ...own);
+        const isComing = own.some(({ action }) => action === 'start' || action === 'probe');
+        if (isComing || localAt(copy.locals, node).state === 'started') continue;
+        this.#blocked.set(draft, notWarm(situation, units, copy));
       }
     }
   }

@@ -43,7 +43,13 @@ export class WhyPlaced {
     if (cause !== undefined) return cause;
     const { reason } = placement;
     if (reason.rule === 'moved-by-hand') return reason;
-    const isRule = ['location', 'colocation', 'not-connected', 'not-ready'].includes(reason.rule);
+    const isRule = [
+      'location',
+      'colocation',
+      'not-connected',
+      'not-ready',
+      'warm-standby',
+    ].includes(reason.rule);
     const from = nodeAt(this.#situation, former).id;
     const to = nodeAt(this.#situation, node).id;
     return { rule: 'better-node', from, to, because: isRule ? reason : undefined };

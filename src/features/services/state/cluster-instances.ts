@@ -47,7 +47,7 @@ export class FactsByResource {
   }
 
   /** Every node where something of the service runs, starts or may still run. */
-  copiesOf({ parts, hasCopies }: ServedParts): readonly ServedCopy[] {
+  copiesOf({ parts, hasCopies, onlyWith }: ServedParts): readonly ServedCopy[] {
     const copies = new Map<
       string,
       { node: NodeId; number: string; parts: Map<ResourceId, CopyPart> }
@@ -71,7 +71,10 @@ export class FactsByResource {
         copy.set(part, { instance, status: copy.get(part)?.status, order });
       }
     }
-    return [...copies.values()].map(({ node, number, parts: found }) => ({
+    const serving = [...copies.values()].filter(
+      (copy) => onlyWith === undefined || copy.parts.has(onlyWith),
+    );
+    return serving.map(({ node, number, parts: found }) => ({
       node,
       number,
       parts: parts.map(

@@ -81,6 +81,7 @@ const failures: ReadonlySet<Reason['rule']> = new Set([
   'failure-stops',
   'failure-standby',
   'not-connected',
+  'warm-standby',
 ]);
 
 /** Whether a reason is a decision, and not the effect of a failure on that node. */

@@ -3,6 +3,7 @@ import { floatingAddresses } from '../../../model/config-file/check-addresses.ts
 import type { ResourceId } from '../../../model/ids.ts';
 import { chainTo } from '../../../model/resource-settings.ts';
 import { primitivesOf } from '../../../model/resources.ts';
+import { isWarm } from '../../../model/warm-standby.ts';
 import type { ServedRole, ServiceConfig } from '../model.ts';
 
 /** A service that the cluster runs, with the primitives behind it. */
@@ -13,6 +14,8 @@ export interface ServedParts {
   readonly parts: readonly ResourceId[];
   /** The floating address of the same group; undefined: clients use the address of the node. */
   readonly address: string | undefined;
+  /** Of a warm standby: the address, without which a node with running servers is no instance of the service. */
+  readonly onlyWith: ResourceId | undefined;
   readonly isPromotable: boolean;
   /** Whether a node may run several copies, which have names of their own then. */
   readonly hasCopies: boolean;
@@ -45,6 +48,7 @@ function allParts({ services = [], resources }: ClusterConfig): readonly ServedP
         role,
         parts: [...new Set([...served, ...(carrier === undefined ? [] : [carrier])])],
         address: floating?.address,
+        onlyWith: isWarm(group) ? carrier : undefined,
         isPromotable: clone?.promotable !== undefined,
         hasCopies: (clone?.maxPerNode ?? 1) > 1,
       },

@@ -145,6 +145,8 @@ function strengthOf(reason: Reason): number {
     case 'not-connected':
     case 'not-ready':
       return reason.score;
+    case 'warm-standby':
+      return reason.score ?? 0;
     case 'group':
       return INFINITE;
     default:

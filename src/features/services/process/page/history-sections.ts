@@ -8,6 +8,7 @@ import { listText } from '../../../../model/reason-text.ts';
 import { primitivesOf } from '../../../../model/resources.ts';
 import { servingOf } from '../../../../model/timeline.ts';
 import type { Stretch } from '../../../../model/timeline-track.ts';
+import { addressesOf, isWarm } from '../../../../model/warm-standby.ts';
 import { eventMoods } from '../../../../screen/event-moods.ts';
 import { resourceViews } from '../../../../screen/resource-view.ts';
 import type { ClusterAnswer } from './cluster-view.ts';
@@ -37,7 +38,9 @@ export function failoverSection({ status, events }: ClusterAnswer): Html {
   const failovers = failoversOf(
     status.resources.map((resource) => ({
       name: resource.id,
-      stretches: primitivesOf(resource).flatMap(({ id }) => serving.get(id) ?? []),
+      stretches: (isWarm(resource) ? addressesOf(resource) : primitivesOf(resource)).flatMap(
+        ({ id }) => serving.get(id) ?? [],
+      ),
     })),
   );
   const [first] = events;

@@ -1,0 +1,168 @@
+/**
+ * Keeps the addresses of a warm standby on nodes whose servers work. No rule says that, because a rule would take the
+ * addresses away for every restart of a server:
+ *
+ *  - A node whose servers do not work gets no address, unless the address is nowhere and no node works yet.
+ *  - A node keeps its address without working servers while no other node works, and otherwise for as long as a move takes.
+ */
+
+import { copyKey, leftOutCopies } from '../../../model/fitness.ts';
+import type { Reason, ReasonOf } from '../../../model/reason.ts';
+import { isWarm } from '../../../model/warm-standby.ts';
+import { localAt } from '../facts.ts';
+import type { NodeView } from '../nodes.ts';
+import { currentPlaces, placesOf } from '../places.ts';
+import type { BanInput } from '../policy/input.ts';
+import type { Situation } from '../situation.ts';
+import type { Instance, Part, Unit } from '../units.ts';
+import { copiesName } from '../warm-split.ts';
+
+/** Time for the restart of a failed server: a move would not bring clients back sooner. */
+export const RESTART_GRACE_MS = 250;
+/** Servers that start simultaneously do not race for the address: the preferred node may be this much slower. */
+export const START_GRACE_MS = 2000;
+/** Stronger than usual preferences and readiness, and weaker than a missing connection. */
+const WORKING_SCORE = 50_000;
+
+/** The two units of a group with a warm standby. */
+export interface WarmUnits {
+  readonly addresses: Unit;
+  readonly servers: Unit;
+}
+
+export interface WarmWishes {
+  readonly bans: readonly BanInput[];
+  /** When a node has had its time; wall clock, ms. */
+  readonly recheckAtMs: number | undefined;
+}
+
+export function warmUnits({ config, spans }: Situation): readonly WarmUnits[] {
+  return config.resources.filter(isWarm).flatMap(({ id }) => {
+    const [addresses, servers] = [spans.get(id)?.unit, spans.get(copiesName(id))?.unit];
+    return addresses === undefined || servers === undefined ? [] : [{ addresses, servers }];
+  });
+}
+
+/** The copies of the servers that belong to a node, without those that are stopped on request. */
+export function serversOn({ servers }: WarmUnits, node: number): readonly Instance[] {
+  const end = servers.parts.findIndex(({ intended }) => intended !== undefined);
+  const parts = end < 0 ? servers.parts : servers.parts.slice(0, end);
+  return parts.flatMap(({ instances }) => instances.filter(({ home }) => home === node));
+}
+
+/** The reason of an address that is kept from a node by this copy. */
+export function notWarm(
+  situation: Situation,
+  { addresses }: WarmUnits,
+  copy: Instance,
+): ReasonOf<'warm-standby'> {
+  const member = situation.parts[copy.part]?.primitive.id ?? addresses.id;
+  const node = situation.nodes[copy.home ?? -1]?.id;
+  if (node === undefined) throw new RangeError(`${copy.id} has no node`);
+  return { rule: 'warm-standby', group: addresses.id, member, node };
+}
+
+export function warmWishes(situation: Situation): WarmWishes {
+  const all = warmUnits(situation).map((units) => wishesOf(situation, units));
+  const times = all.flatMap(({ recheckAtMs }) => recheckAtMs ?? []);
+  return {
+    bans: all.flatMap(({ bans }) => bans),
+    recheckAtMs: times.length === 0 ? undefined : Math.min(...times),
+  };
+}
+
+/** The servers of one node. */
+interface Standby {
+  readonly node: NodeView;
+  /** The first server that does not work; undefined: all do. */
+  readonly missing: Instance | undefined;
+  /** When the last of them started; wall clock, ms. */
+  readonly sinceMs: number;
+  /** The newest failure of one of them; wall clock, ms. */
+  readonly failedMs: number;
+  /** After their failures they are banned here, or their next start waits. */
+  readonly isDelayed: boolean;
+}
+
+function wishesOf(situation: Situation, units: WarmUnits): WarmWishes {
+  const { wallMs } = situation;
+  const { parts } = units.addresses;
+  const resource = parts[0]?.primitive.id ?? units.addresses.id;
+  const holders = new Set(parts.flatMap(({ instances }) => instances.flatMap(placesOf)));
+  const standbys = standbysOf(situation, units);
+  const working = standbys.filter(({ missing }) => missing === undefined);
+  const firstMs = Math.min(...working.map(({ sinceMs }) => sinceMs));
+  const bans = [...stickinessOfServers(situation, units)];
+  const times: number[] = [];
+  for (const { node, missing, failedMs, isDelayed } of standbys) {
+    if (missing === undefined) continue;
+    const isHolder = holders.has(node.index);
+    const isUnprobed = localAt(missing.locals, node.index).state === 'unknown';
+    if (isHolder ? working.length === 0 || isUnprobed : working.length + holders.size === 0) {
+      if (isHolder || !isBanned(situation, units, node)) continue;
+    }
+    const restartedMs = isHolder ? failedMs + RESTART_GRACE_MS : 0;
+    const untilMs = Math.max(restartedMs, firstMs + START_GRACE_MS);
+    // A time far ahead comes from a wall clock that was set back.
+    const hasTime = wallMs < untilMs && untilMs <= wallMs + START_GRACE_MS;
+    if (hasTime && !isDelayed && (isHolder || holders.size === 0)) {
+      times.push(untilMs);
+      continue;
+    }
+    const reason = notWarm(situation, units, missing);
+    // Only a preference: if other rules keep the address from the nodes that work, it stays.
+    const score = WORKING_SCORE;
+    const better = working.map(({ node: { id } }): BanInput => {
+      return { resource, node: id, score, reason: { ...reason, score }, isHabit: true };
+    });
+    bans.push(...(isHolder ? better : [{ resource, node: node.id, reason }]));
+  }
+  return { bans, recheckAtMs: times.length === 0 ? undefined : Math.min(...times) };
+}
+
+function standbysOf(situation: Situation, units: WarmUnits): readonly Standby[] {
+  const { facts, limits, nodes } = situation;
+  const leftOut = leftOutCopies(facts);
+  const names = new Set(units.servers.parts.flatMap((it) => it.instances.map(({ id }) => id)));
+  const statuses = facts.instances.filter(({ instance }) => names.has(instance));
+  const failures = facts.failures.filter(({ instance }) => names.has(instance));
+  const open = nodes.filter(({ presence, refusal }) => presence === 'joined' && !refusal);
+  return open.map((node): Standby => {
+    const isHere = (item: { readonly node: string }): boolean => item.node === node.id;
+    const missing = serversOn(units, node.index).find(({ id, locals }) => {
+      const { state, order } = localAt(locals, node.index);
+      const isUnfit = leftOut.has(copyKey({ instance: id, node: node.id }));
+      return state !== 'started' || order?.action === 'stop' || isUnfit;
+    });
+    return {
+      node,
+      missing,
+      sinceMs: Math.max(0, ...statuses.filter(isHere).map(({ sinceMs }) => sinceMs)),
+      failedMs: Math.max(0, ...failures.filter(isHere).map(({ atMs }) => atMs)),
+      isDelayed: limits.some((limit) => isHere(limit) && isServer(units, limit.primitive)),
+    };
+  });
+}
+
+function isBanned({ limits }: Situation, units: WarmUnits, { id }: NodeView): boolean {
+  return limits.some(
+    ({ kind, node, primitive }) => kind === 'ban' && node === id && isServer(units, primitive),
+  );
+}
+
+function isServer({ servers }: WarmUnits, id: string): boolean {
+  return servers.parts.some(({ primitive }) => primitive.id === id);
+}
+
+/** A group stays on its node with the stickiness of all members, so `warm-standby` does not change what `prefer` does. */
+function stickinessOfServers({ nodes }: Situation, units: WarmUnits): readonly BanInput[] {
+  const [first] = units.addresses.parts;
+  const score = units.servers.parts.reduce((sum: number, part: Part) => sum + part.stickiness, 0);
+  if (first === undefined || score <= 0) return [];
+  return first.instances.flatMap(currentPlaces).flatMap((index) => {
+    const node = nodes[index]?.id;
+    if (node === undefined) return [];
+    const reason: Reason = { rule: 'stickiness', node, score };
+    return [{ resource: first.primitive.id, node, score, reason, isHabit: true }];
+  });
+}
