@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { PackageFiles } from '../../build/package.ts';
+import { primitiveOf } from '../../src/model/ids.ts';
 import { floatingIp, TestCluster, webConfig } from '../e2e/cluster.ts';
 import type { Host } from '../lab/host.ts';
 import { PowerController } from '../lab/power-controller.ts';
@@ -21,16 +22,26 @@ export async function benchCluster(
   return await machineCluster(name, 3, siteConfig(profile, agent));
 }
 
+/** An address of a pair that must never be on two nodes. */
+export const exclusiveIp = '10.77.0.101';
+
+/** Two nodes with the first example of README, and an exclusive address. */
+export async function pairCluster(profile: Profile, agent: WebAgent): Promise<TestCluster> {
+  const name = `pair${process.pid % 1_000_000}`;
+  const config = siteConfig(profile, agent)
+    .replace('[ip, web] }', '[ip, web], overlap: allowed, warm-standby: true }')
+    .replace('groups:', `  data: { agent: address, with: { ip: ${exclusiveIp}/24 } }\ngroups:`);
+  if (agent !== 'process') return await machineCluster(name, 2, config);
+  return await TestCluster.up({ name, hosts: 2, config });
+}
+
 /** Hosts booted by systemd, each with its own installation of the package. */
-export async function machineCluster(
-  name: string,
-  hosts: number,
-  config: string,
-): Promise<TestCluster> {
+async function machineCluster(name: string, hosts: number, config: string): Promise<TestCluster> {
   packages ??= new TestPackages();
   made ??= packages.current();
   const { deb } = await made;
   const { lab } = await MachineCluster.up(name, deb, { hosts }, config);
+  for (const host of lab.hosts) poweredOn.add(host);
   return TestCluster.on(lab);
 }
 
@@ -39,7 +50,7 @@ let packages: TestPackages | undefined;
 let made: Promise<PackageFiles> | undefined;
 
 /** A floating address and a web server, as one exclusive group. */
-export function siteConfig(profile: Profile, agent: WebAgent): string {
+function siteConfig(profile: Profile, agent: WebAgent): string {
   if (agent === 'process') return webConfig(profile);
   const parameters = agent.startsWith('ocf:')
     ? ', with: { configfile: /etc/nginx/nginx.conf }'
@@ -79,8 +90,8 @@ export async function fencedCluster(
   return { cluster, power };
 }
 
-/** When each host was powered on last, as far as this process did it. */
-const poweredOnAt = new WeakMap<Host, number>();
+/** Hosts that this process has powered on, and whose hearts may not be past their start yet. */
+const poweredOn = new WeakSet<Host>();
 
 /** Powers every host on that is off, and undoes the faults of the network. */
 export async function repair(cluster: TestCluster): Promise<void> {
@@ -90,7 +101,7 @@ export async function repair(cluster: TestCluster): Promise<void> {
 }
 
 export async function powerOn(host: Host): Promise<void> {
-  poweredOnAt.set(host, performance.now());
+  poweredOn.add(host);
   await host.powerOn();
 }
 
@@ -107,27 +118,28 @@ export async function untilSteady(cluster: TestCluster): Promise<void> {
   await repair(cluster);
   await cluster.untilCalm(patienceMs);
   await cleanUp(cluster);
-  const started = cluster.lab.hosts.map((host) => poweredOnAt.get(host) ?? 0);
-  const leftMs = Math.max(...started) + startSilenceMs - performance.now();
-  if (leftMs > 0) await pause(leftMs);
+  // Counted from now: a machine has to boot before its heart starts.
+  if (cluster.lab.hosts.filter((host) => poweredOn.delete(host)).length > 0)
+    await pause(startSilenceMs);
   await cluster.untilCalm(patienceMs);
 }
 
 /** Has the site run on the leader, or on another host where `onLeader` is false. */
 export async function placeSite(cluster: TestCluster, onLeader: boolean): Promise<void> {
   const leader = await cluster.leader();
-  if (((await cluster.activeHost()) === leader) === onLeader) return;
+  if (((await cluster.activeHost('ip')) === leader) === onLeader) return;
   const to = onLeader ? leader : cluster.running.find((other) => other !== leader);
   await moveSite(cluster, to);
 }
 
 export async function moveSite(cluster: TestCluster, to: Host | undefined): Promise<void> {
   await cluster.post('/v1/resources/site/move', { to: to?.name });
-  await cluster.until('the site is there', ({ facts }) =>
-    facts.instances.some(
-      ({ instance, node, role }) => instance === 'web' && node === to?.name && role === 'started',
-    ),
-  );
+  await cluster.until('the site is there', ({ facts }) => {
+    const there = facts.instances.filter(
+      ({ node, role }) => node === to?.name && role === 'started',
+    );
+    return ['ip', 'web'].every((id) => there.some(({ instance }) => primitiveOf(instance) === id));
+  });
 }
 
 /** The process of the agent on a host, as the host numbers it. */

@@ -1,8 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { floatingIp, type TestCluster } from '../e2e/cluster.ts';
-import type { Host } from '../lab/host.ts';
 import { gapAfter, type ObserverReport } from '../lab/observation.ts';
-import type { ObserverHandle } from '../lab/observer-handle.ts';
 import {
   agentPid,
   benchCluster,
@@ -12,18 +10,16 @@ import {
   powerOn,
   untilSteady,
 } from './bench-cluster.ts';
+import { killResource, moveAway, powerOffActive, type Watched } from './faults.ts';
 import { measurement, type Target } from './measurement.ts';
-import type { BenchOptions, Profile, WebAgent } from './options.ts';
+import { type BenchOptions, isWanted, type Profile, type WebAgent } from './options.ts';
 
 const mark = 'fault';
 const patienceMs = 30_000;
 const quietMs = 2000;
 
 /** One run of a scenario. */
-interface Run {
-  readonly cluster: TestCluster;
-  readonly observer: ObserverHandle;
-  readonly active: Host;
+interface Run extends Watched {
   /** Counts from 0; scenarios that have variants alternate by it. */
   readonly number: number;
 }
@@ -31,8 +27,8 @@ interface Run {
 interface Scenario {
   readonly metric: string;
   readonly target: Readonly<Record<Profile, Target>>;
-  /** With nginx as systemd runs it, and the default times. */
-  readonly unitTarget?: Target;
+  /** With nginx as systemd runs it. */
+  readonly unitTarget?: Readonly<Record<Profile, Target>>;
   /** Before the observation begins. */
   readonly prepare?: (cluster: TestCluster) => Promise<void>;
   /** Does the harm and waits until the service answers for good. */
@@ -46,33 +42,37 @@ const powerOffTarget: Scenario['target'] = {
   default: { medianMost: 1400, maxMost: 2500 },
   fast: { medianMost: 600 },
 };
+const unitPowerOffTarget: Scenario['target'] = {
+  default: { medianMost: 1100 },
+  fast: { medianMost: 500 },
+};
 const unnoticed = both({ maxMost: 50 });
 
 const scenarios: readonly Scenario[] = [
   {
     metric: 'power-off, leader kept',
     target: powerOffTarget,
-    unitTarget: { medianMost: 1300 },
+    unitTarget: unitPowerOffTarget,
     prepare: (cluster) => placeSite(cluster, false),
     act: powerOffActive,
   },
   {
     metric: 'power-off, leader lost',
     target: powerOffTarget,
-    unitTarget: { medianMost: 1300 },
+    unitTarget: unitPowerOffTarget,
     prepare: (cluster) => placeSite(cluster, true),
     act: powerOffActive,
   },
   {
     metric: 'resource killed',
     target: both({ medianMost: 300 }),
-    unitTarget: { medianMost: 300 },
+    unitTarget: both({ medianMost: 100 }),
     act: killResource,
   },
   {
     metric: 'planned move',
     target: both({ medianMost: 300 }),
-    unitTarget: { medianMost: 600 },
+    unitTarget: both({ medianMost: 250 }),
     act: moveAway,
   },
   // How long a client waits on this machine as it is now: what the rows after it are to be compared with.
@@ -107,11 +107,11 @@ const fencedScenarios: readonly Scenario[] = [
 /** The gaps that a client sees, for each kind of fault. */
 export async function failover(options: BenchOptions): Promise<void> {
   for (const profile of options.profiles) {
-    if (scenarios.some((scenario) => isWanted(scenario, options))) {
+    if (scenarios.some((scenario) => isWanted(scenario.metric, options))) {
       for (const agent of options.agents) await plainFailover(profile, agent, options);
     }
     if (!options.agents.includes('process')) continue;
-    if (fencedScenarios.some((scenario) => isWanted(scenario, options))) {
+    if (fencedScenarios.some((scenario) => isWanted(scenario.metric, options))) {
       await fencedFailover(profile, options);
     }
   }
@@ -125,10 +125,9 @@ async function plainFailover(
   const cluster = await benchCluster(profile, agent);
   try {
     for (const scenario of scenarios) {
-      if (!isWanted(scenario, options)) continue;
-      const isUnit = agent === 'systemd:nginx' && profile === 'default';
+      if (!isWanted(scenario.metric, options)) continue;
       const built = agent === 'process' ? scenario.target[profile] : undefined;
-      const target = isUnit ? scenario.unitTarget : built;
+      const target = agent === 'systemd:nginx' ? scenario.unitTarget?.[profile] : built;
       await repeat(cluster, scenario, conditions(profile, agent), target, options);
     }
   } finally {
@@ -140,17 +139,13 @@ async function fencedFailover(profile: Profile, options: BenchOptions): Promise<
   const { cluster, power } = await fencedCluster(profile);
   try {
     for (const scenario of fencedScenarios) {
-      if (!isWanted(scenario, options)) continue;
+      if (!isWanted(scenario.metric, options)) continue;
       await repeat(cluster, scenario, profile, scenario.target[profile], options);
     }
   } finally {
     await power.stop();
     await cluster.down();
   }
-}
-
-function isWanted({ metric }: Scenario, { only }: BenchOptions): boolean {
-  return only.length === 0 || only.some((text) => metric.includes(text));
 }
 
 async function repeat(
@@ -203,28 +198,9 @@ function answerAfter(report: ObserverReport, label: string): number {
   return gap === undefined ? 0 : gap.startMs + gap.durationMs - atMs;
 }
 
-async function powerOffActive({ observer, active }: Run): Promise<void> {
-  await active.powerOff();
-  await observer.waitForAnswer({ notFrom: active.name, timeoutMs: patienceMs });
-}
-
 /** The device switches it off while it is frozen. */
 async function freezeActive({ observer, active }: Run): Promise<void> {
   await active.freeze();
-  await observer.waitForAnswer({ notFrom: active.name, timeoutMs: patienceMs });
-}
-
-async function killResource({ cluster, observer, active }: Run): Promise<void> {
-  const since = await cluster.lastEvent();
-  await active.execOrThrow(['pkill', '-KILL', 'nginx']);
-  // The killed one may still have answered: its failure is in the history before the next one is waited for.
-  await cluster.untilEvent(({ what }) => what.kind === 'failed' && what.instance === 'web', since);
-  await observer.waitForAnswer({ timeoutMs: patienceMs });
-}
-
-async function moveAway({ cluster, observer, active }: Run): Promise<void> {
-  const to = cluster.running.find((host) => host !== active);
-  await cluster.post('/v1/resources/site/move', { to: to?.name });
   await observer.waitForAnswer({ notFrom: active.name, timeoutMs: patienceMs });
 }
 

@@ -1,4 +1,5 @@
 import type { Host } from '../lab/host.ts';
+import type { Lab } from '../lab/lab.ts';
 
 const pollMs = 4;
 
@@ -9,8 +10,31 @@ export interface JournalLine {
   readonly wallMs: number;
 }
 
-/** Notes when lines come into the journals of hosts: the lines themselves have no time. */
-export class JournalWatch {
+/** Begins now. The result ends the watch, and has the lines of the hosts that are on then, oldest first. */
+export function watchJournals(lab: Lab): () => Promise<readonly JournalLine[]> {
+  const isOn = ({ state }: Host): boolean => state === 'on';
+  if (!lab.hasMachines) {
+    const watch = new JournalWatch(lab.hosts);
+    return async () => watch.stop().filter(({ host }) => isOn(lab.host(host)));
+  }
+  const sinceMs = Date.now();
+  return async () => {
+    const all = await Promise.all(lab.hosts.filter(isOn).map((host) => journalOf(host, sinceMs)));
+    return all.flat().sort((a, b) => a.wallMs - b.wallMs);
+  };
+}
+
+async function journalOf(host: Host, sinceMs: number): Promise<readonly JournalLine[]> {
+  const wanted = ['--unit=holdfast', `--since=@${sinceMs / 1000}`];
+  const all = await host.execOrThrow(['journalctl', '--quiet', '--output=short-unix', ...wanted]);
+  return all
+    .split('\n')
+    .filter((text) => /^\d/.test(text))
+    .map((text) => ({ host: host.name, text, wallMs: Number.parseFloat(text) * 1000 }));
+}
+
+/** Notes when lines come into the logs of hosts without systemd: those lines have no time. */
+class JournalWatch {
   readonly #hosts: readonly Host[];
   readonly #seen = new Map<Host, number>();
   readonly #lines: JournalLine[] = [];

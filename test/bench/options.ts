@@ -27,5 +27,9 @@ export interface BenchOptions {
   readonly report: (measurement: Measurement) => void;
 }
 
+export function isWanted(metric: string, { only }: BenchOptions): boolean {
+  return only.length === 0 || only.some((text) => metric.includes(text));
+}
+
 /** Measures; throws where the promise of one owner is broken or nothing could be measured. */
 export type Bench = (options: BenchOptions) => Promise<void>;

@@ -1,15 +1,14 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { missingConnections } from '../../src/model/connections.ts';
-import { floatingIp, TestCluster } from '../e2e/cluster.ts';
-import { conditions, machineCluster, placeSite, siteConfig, untilSteady } from './bench-cluster.ts';
+import { floatingIp, type TestCluster } from '../e2e/cluster.ts';
+import { conditions, exclusiveIp, pairCluster, placeSite, untilSteady } from './bench-cluster.ts';
+import { type Fault, killResource, moveAway } from './faults.ts';
 import { KeepalivedPair } from './keepalived-pair.ts';
 import { measurement, type Target } from './measurement.ts';
-import type { BenchOptions, Profile, WebAgent } from './options.ts';
+import { type BenchOptions, isWanted, type Profile, type WebAgent } from './options.ts';
 import { gapMs, gapOfPowerOff, mark } from './power-off-gap.ts';
 import { saturate } from './saturation.ts';
 
-/** An address that must never be on two nodes. */
-const exclusiveIp = '10.77.0.101';
 const patienceMs = 30_000;
 /** How long the paths are cut, and how long is watched whether something moves that should not. */
 const cutMs = 3000;
@@ -17,8 +16,8 @@ const watchedMs = 4000;
 
 /** Times of the first goal of two nodes: a client should wait less than with keepalived. */
 const powerOffTarget: Readonly<Record<Profile, Target>> = {
-  default: { medianMost: 600 },
-  fast: { medianMost: 250 },
+  default: { medianMost: 500 },
+  fast: { medianMost: 200 },
 };
 
 interface Scenario {
@@ -41,6 +40,16 @@ const scenarios: readonly Scenario[] = [
     metric: 'power-off of the active node, the other one votes',
     target: powerOffTarget,
     measure: (cluster) => powerOff(cluster, false),
+  },
+  {
+    metric: 'resource killed',
+    target: both({ medianMost: 100 }),
+    measure: (cluster) => gapOf(cluster, killResource),
+  },
+  {
+    metric: 'planned move',
+    target: both({ medianMost: 250 }),
+    measure: (cluster) => gapOf(cluster, moveAway),
   },
   {
     metric: 'all paths cut and healed: time with two owners',
@@ -76,10 +85,6 @@ export async function pair(options: BenchOptions): Promise<void> {
   for (const seconds of ['1', '0.1']) await keepalivedPair(seconds, { ...options, runs });
 }
 
-function isWanted(metric: string, { only }: BenchOptions): boolean {
-  return only.length === 0 || only.some((text) => metric.includes(text));
-}
-
 function pairName(): string {
   return `pair${process.pid % 1_000_000}`;
 }
@@ -92,16 +97,7 @@ async function holdfastPair(
   const wanted = scenarios.filter(({ metric }) => isWanted(metric, options));
   const isSaturated = options.only.includes(saturated);
   if (wanted.length === 0 && !isSaturated) return;
-  const config = siteConfig(profile, agent)
-    .replace('[ip, web] }', '[ip, web], overlap: allowed }')
-    .replace(
-      'resources:\n',
-      `resources:\n  data: { agent: address, with: { ip: ${exclusiveIp}/24 } }\n`,
-    );
-  const cluster =
-    agent === 'process'
-      ? await TestCluster.up({ name: pairName(), hosts: 2, config })
-      : await machineCluster(pairName(), 2, config);
+  const cluster = await pairCluster(profile, agent);
   const where = conditions(profile, agent);
   try {
     for (const scenario of wanted) await repeat(cluster, scenario, profile, where, options);
@@ -135,7 +131,17 @@ async function repeat(
 async function powerOff(cluster: TestCluster, isVoter: boolean): Promise<number> {
   await placeSite(cluster, isVoter);
   await cluster.untilCalm(patienceMs);
-  return await gapOfPowerOff(cluster.lab, (await cluster.activeHost()).name);
+  return await gapOfPowerOff(cluster.lab, (await cluster.activeHost('ip')).name);
+}
+
+async function gapOf(cluster: TestCluster, fault: Fault): Promise<number> {
+  const active = await cluster.activeHost('ip');
+  const observer = await cluster.lab.observe({ address: floatingIp, gapFloorMs: 1 });
+  await observer.waitForAnswer();
+  await observer.mark(mark);
+  await fault({ cluster, observer, active });
+  await cluster.untilCalm(patienceMs);
+  return gapMs(await observer.stop());
 }
 
 /** From the end of the cut until one node alone has the address. The exclusive one must never have two. */
@@ -166,7 +172,7 @@ async function unplug(cluster: TestCluster): Promise<number> {
   await cluster.until('all connections are steady', ({ facts }) =>
     facts.members.every(({ attributes }) => missingConnections(attributes).length === 0),
   );
-  const active = await cluster.activeHost();
+  const active = await cluster.activeHost('ip');
   const observer = await cluster.lab.observe({ address: floatingIp });
   await observer.waitForAnswer();
   await observer.mark(mark);

@@ -1,23 +1,28 @@
 import type { ClusterEvent, Happening } from '../../src/model/event.ts';
+import { primitiveOf } from '../../src/model/ids.ts';
 import { floatingIp, type TestCluster } from '../e2e/cluster.ts';
 import { gapAfter, type ObserverReport } from '../lab/observation.ts';
-import { benchCluster, conditions, placeSite, untilSteady } from './bench-cluster.ts';
-import { type JournalLine, JournalWatch } from './journal-watch.ts';
+import { benchCluster, conditions, pairCluster, placeSite, untilSteady } from './bench-cluster.ts';
+import { type Fault, killResource, moveAway, powerOffActive } from './faults.ts';
+import { type JournalLine, watchJournals } from './journal-watch.ts';
 import { measurement } from './measurement.ts';
-import type { BenchOptions } from './options.ts';
+import { type BenchOptions, isWanted, type Profile, type WebAgent } from './options.ts';
+import { type UnitTimes, unitTimes } from './unit-times.ts';
 
-/** All that tells of one failover; times are of the wall clock, ms. */
+/** All records of one outage; times are of the wall clock, ms. */
 interface Story {
   readonly active: string;
   readonly events: readonly ClusterEvent[];
   readonly lines: readonly JournalLine[];
   readonly report: ObserverReport;
+  /** Of nginx on the host that answers afterwards, if systemd has started it for that. */
+  readonly unit: UnitTimes | undefined;
 }
 
-/** When a phase ended, or undefined where the story does not tell. */
+/** When a phase ended, or undefined where the story does not have it. */
 type Phase = (story: Story) => number | undefined;
 
-/** In their order; each counts from the last answer of the host whose power went. */
+/** In their order; each counts from the last answer before the outage. */
 const phases: Readonly<Record<string, Phase>> = {
   'silence seen by one': (story) => lineAt(story, /no heartbeats from \S+ on any link/),
   'silence seen by all': (story) => lastLineAt(story, /no heartbeats from \S+ on any link/),
@@ -26,71 +31,138 @@ const phases: Readonly<Record<string, Phase>> = {
   'first promise': (story) => lineAt(story, /ignores heartbeats from/),
   'last promise': (story) => lastLineAt(story, /ignores heartbeats from/),
   'majority gathered': (story) => lineAt(story, /no heartbeats reach a majority/),
+  'continues alone': (story) => lineAt(story, /continuing alone/),
   'lost, by the log': (story) => eventAt(story, (what) => what.kind === 'node-lost'),
   'down, by the log': (story) => eventAt(story, (what) => what.kind === 'node-down'),
-  'address ordered': (story) => eventAt(story, isOf('ordered', 'ip')),
-  'address announced': announcedAt,
-  'address started': (story) => eventAt(story, isOf('done', 'ip')),
-  'web server ordered': (story) => eventAt(story, isOf('ordered', 'web')),
+  'failure, by the log': (story) => eventAt(story, (what) => what.kind === 'failed'),
+  'stop of the web server ordered': (story) => eventAt(story, isOf('ordered', 'stop', 'web')),
+  'web server stopped': (story) => eventAt(story, isOf('done', 'stop', 'web')),
+  'address removed': (story) => eventAt(story, isOf('done', 'stop', 'ip')),
+  'address ordered': (story) => eventAt(story, isOf('ordered', 'start', 'ip')),
+  'address checked and announced': announcedAt,
+  'address started': (story) => eventAt(story, isOf('done', 'start', 'ip')),
+  'web server ordered': (story) => eventAt(story, isOf('ordered', 'start', 'web')),
+  'D-Bus: systemd begins the start': ({ unit }) => unit?.beganMs,
+  'ExecStartPre ended': ({ unit }) => unit?.preparedMs,
   'first answer': answeredAt,
-  'web server started': (story) => eventAt(story, isOf('done', 'web')),
+  'unit ready': ({ unit }) => unit?.activeMs,
+  'web server started': (story) => eventAt(story, isOf('done', 'start', 'web')),
 };
 
-/** Where the time of a failover goes. */
+interface Scenario {
+  readonly name: string;
+  /** Whether the site is on the leader. */
+  readonly isOnLeader: boolean;
+  readonly fault: Fault;
+}
+
+/** Three nodes with an exclusive group. */
+const ofThree: readonly Scenario[] = [
+  { name: 'leader kept', isOnLeader: false, fault: powerOffActive },
+  { name: 'leader lost', isOnLeader: true, fault: powerOffActive },
+  { name: 'resource killed', isOnLeader: false, fault: killResource },
+  { name: 'planned move', isOnLeader: false, fault: moveAway },
+];
+
+/** The first example of README. */
+const ofPair: readonly Scenario[] = [
+  { name: 'pair, voter kept', isOnLeader: false, fault: powerOffActive },
+  { name: 'pair, voter lost', isOnLeader: true, fault: powerOffActive },
+  { name: 'pair, server killed', isOnLeader: false, fault: killResource },
+  { name: 'pair, address moved', isOnLeader: false, fault: moveAway },
+];
+
+/** Where the time of an outage goes. */
 export async function phasesOfFailover(options: BenchOptions): Promise<void> {
   for (const profile of options.profiles) {
     for (const agent of options.agents) {
-      const cluster = await benchCluster(profile, agent);
-      const where = conditions(profile, agent);
-      try {
-        for (const leaderToo of [false, true]) await tell(cluster, where, leaderToo, options);
-      } finally {
-        await cluster.down();
-      }
+      await onCluster(benchCluster, ofThree, profile, agent, options);
+      await onCluster(pairCluster, ofPair, profile, agent, options);
     }
   }
 }
 
-async function tell(
-  cluster: TestCluster,
-  where: string,
-  leaderToo: boolean,
+async function onCluster(
+  make: (profile: Profile, agent: WebAgent) => Promise<TestCluster>,
+  scenarios: readonly Scenario[],
+  profile: Profile,
+  agent: WebAgent,
   options: BenchOptions,
 ): Promise<void> {
-  const stories: Story[] = [];
-  for (let number = 0; number < options.runs; number += 1) {
-    stories.push(await live(cluster, leaderToo));
-    options.progress(`${where} · leader ${leaderToo ? 'lost' : 'kept'} · ${number + 1}`);
+  const wanted = scenarios.filter(({ name }) => isWanted(name, options));
+  if (wanted.length === 0) return;
+  const cluster = await make(profile, agent);
+  try {
+    for (const scenario of wanted) {
+      await repeat(cluster, scenario, `${conditions(profile, agent)}, ${scenario.name}`, options);
+    }
+  } finally {
+    await cluster.down();
   }
-  for (const [phase, find] of Object.entries(phases)) {
-    const samples = stories.flatMap((story) => {
-      const atMs = find(story);
-      return atMs === undefined ? [] : [atMs - faultAt(story)];
-    });
+}
+
+async function repeat(
+  cluster: TestCluster,
+  scenario: Scenario,
+  where: string,
+  options: BenchOptions,
+): Promise<void> {
+  const runs: ReadonlyMap<string, number>[] = [];
+  for (let number = 1; number <= options.runs; number += 1) {
+    const times = timesOf(await live(cluster, scenario));
+    runs.push(times);
+    // A median hides that runs differ in kind.
+    const each = [...times].map(([phase, ms]) => `${phase} ${Math.round(ms)}`);
+    options.progress(`${where} · ${number}/${options.runs}: ${each.join('; ')}`);
+  }
+  for (const phase of Object.keys(phases)) {
+    const samples = runs.flatMap((times) => times.get(phase) ?? []);
     if (samples.length === 0) continue;
-    const metric = `${phase} (${where}, leader ${leaderToo ? 'lost' : 'kept'})`;
+    const metric = `${phase} (${where})`;
     options.report(measurement({ name: 'phases', metric, unit: 'ms' }, samples));
   }
 }
 
-async function live(cluster: TestCluster, leaderToo: boolean): Promise<Story> {
+function timesOf(story: Story): ReadonlyMap<string, number> {
+  return new Map(
+    Object.entries(phases).flatMap(([phase, find]) => {
+      const atMs = find(story);
+      return atMs === undefined ? [] : [[phase, atMs - faultAt(story)] as const];
+    }),
+  );
+}
+
+async function live(cluster: TestCluster, { isOnLeader, fault }: Scenario): Promise<Story> {
   await untilSteady(cluster);
-  await placeSite(cluster, leaderToo);
+  await placeSite(cluster, isOnLeader);
   await cluster.untilCalm(30_000);
-  const active = await cluster.activeHost();
+  const active = await cluster.activeHost('ip');
   const since = await cluster.lastEvent();
   const observer = await cluster.lab.observe({ address: floatingIp });
   await observer.waitForAnswer();
-  const watch = new JournalWatch(cluster.lab.hosts.filter((host) => host !== active));
+  const beganMs = Date.now();
+  const linesSince = watchJournals(cluster.lab);
   await observer.mark('fault');
-  await active.powerOff();
-  await observer.waitForAnswer({ notFrom: active.name, timeoutMs: 30_000 });
-  await cluster.untilEvent(({ what }) => isOf('done', 'web')(what), since);
-  const lines = watch.stop();
+  await fault({ cluster, observer, active });
+  const serving = await servingHost(cluster);
   const report = await observer.stop();
   if (report.overlaps.length > 0) throw new Error(JSON.stringify(report.overlaps));
-  const events = await cluster.events(undefined, since);
-  return { active: active.name, events, lines, report };
+  const times = cluster.lab.hasMachines ? await unitTimes(serving, 'nginx') : undefined;
+  return {
+    active: active.name,
+    events: await cluster.events(undefined, since),
+    lines: await linesSince(),
+    report,
+    unit: times !== undefined && times.beganMs > beganMs ? times : undefined,
+  };
+}
+
+/** The host with the site, once all its starts have ended. A node that continues alone knows that only of itself. */
+async function servingHost(cluster: TestCluster): Promise<TestCluster['running'][number]> {
+  const [only, other] = cluster.running;
+  if (only !== undefined && other === undefined) return only;
+  await cluster.until('all has started', ({ settled }) => settled);
+  return await cluster.activeHost('ip');
 }
 
 /** The last answer before the gap. */
@@ -113,8 +185,13 @@ function eventAt({ events }: Story, holds: (what: Happening) => boolean): number
   return events.find(({ what }) => holds(what))?.atMs;
 }
 
-function isOf(kind: 'ordered' | 'done', instance: string): (what: Happening) => boolean {
-  return (what) => what.kind === kind && what.action === 'start' && what.instance === instance;
+function isOf(
+  kind: 'ordered' | 'done',
+  action: 'start' | 'stop',
+  resource: string,
+): (what: Happening) => boolean {
+  return (what) =>
+    what.kind === kind && what.action === action && primitiveOf(what.instance) === resource;
 }
 
 function lineAt({ lines }: Story, pattern: RegExp): number | undefined {
