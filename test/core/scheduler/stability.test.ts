@@ -191,6 +191,27 @@ describe('what once went to and fro', () => {
     expect(starts).toEqual(['start db on delta']);
   });
 
+  test('a resource that a failure drives away does not take the node that another one prefers', () => {
+    const home = { resource: resourceId('db'), node: nodeId('delta'), score: INFINITY_SCORE };
+    const world = newWorld(
+      clusterOf({
+        placement: 'balanced',
+        memory: [2, 2, 3, 3],
+        resources: [using('ip', 1), using('db', 3)],
+        rules: [
+          { kind: 'location', id: 'home', ...home },
+          afterSet('then', ['ip'], ['db'], 'optional'),
+        ],
+      }),
+    );
+    expect(startsOf([...round(world), ...round(world)])).toEqual(['start ip on charlie']);
+    for (const order of [...world.state.orders()]) world.answer(order, { exitCode: 5, reason: '' });
+    expect(startsOf(carryOut(world, 40)).toSorted()).toEqual([
+      'start db on delta',
+      'start ip on alpha',
+    ]);
+  });
+
   test('what waits for another does not take the room that this is moved to', () => {
     const world = newWorld(
       clusterOf({

@@ -1,5 +1,5 @@
 import { type MissingConnection, missingConnections } from '../../../model/connections.ts';
-import type { NodeId } from '../../../model/ids.ts';
+import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import type { Reason } from '../../../model/reason.ts';
 import { devicesToUnfence } from '../../../model/unfencing.ts';
@@ -109,7 +109,7 @@ function inputFor(
     (constraint) => !isWithinOne(situation, constraint) && !pullsInVain(situation, constraint),
   );
   // A resource keeps its place between stop and start; a group without room for all its members has none yet.
-  const settled = unitsIn(situation, currentPlaces);
+  const settled = unitsIn(situation, (instance) => allowedPlaces(situation, instance));
   const known = asTheyAre(situation, resources);
   const countsCapacity = config.options.placement !== 'default';
   return {
@@ -243,6 +243,18 @@ function unitsIn(
     if (isIn) found.add(unit.id);
   }
   return found;
+}
+
+/** A node that a failure has banned is not its place: it must not choose a new one before units with a better claim. */
+function allowedPlaces(situation: Situation, instance: Instance): readonly number[] {
+  const places = currentPlaces(instance);
+  const isBanned = situation.limits.some(
+    ({ kind, primitive, node }) =>
+      kind === 'ban' &&
+      primitive === primitiveOf(instance.id) &&
+      places.some((place) => nodeAt(situation, place).id === node),
+  );
+  return isBanned ? [] : places;
 }
 
 /** Units that stay come first, so that the remaining capacity is known when others are placed. */
