@@ -55,6 +55,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/services/nginx-pair.test.ts',
   'test/e2e/services/postgresql.test.ts',
   'test/e2e/status-page.test.ts',
+  'test/e2e/tickets.test.ts',
   'test/e2e/unfencing.test.ts',
   'test/e2e/votes.test.ts',
   'test/e2e/witness.test.ts',

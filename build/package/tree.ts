@@ -96,6 +96,7 @@ const plainFiles: Readonly<Record<string, string>> = {
   'packaging/holdfast-discovery.path': 'usr/lib/systemd/system/holdfast-discovery.path',
   'packaging/holdfast-discovery.service': 'usr/lib/systemd/system/holdfast-discovery.service',
   'packaging/holdfast-witness.service': 'usr/lib/systemd/system/holdfast-witness.service',
+  'packaging/holdfast-arbiter.service': 'usr/lib/systemd/system/holdfast-arbiter.service',
   'packaging/holdfast.sysusers': 'usr/lib/sysusers.d/holdfast.conf',
   'packaging/completion/holdfast.bash': 'usr/share/bash-completion/completions/holdfast',
   'packaging/completion/_holdfast': 'usr/share/zsh/vendor-completions/_holdfast',

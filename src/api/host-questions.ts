@@ -17,6 +17,8 @@ export type HostQuestion =
     }
   /** The parts of a run that failed on that node. */
   | { readonly kind: 'task-failures'; readonly task: ResourceId; readonly run: number }
+  /** For the leader: the ballot of another site, and the question of a node for the lease of a ticket. */
+  | { readonly kind: 'site-ballot' | 'site-lease'; readonly question: unknown }
   /** Waits until the node has applied this entry of the log, up to a time. */
   | { readonly kind: 'applied'; readonly index: number; readonly waitMs: number }
   | { readonly kind: 'journal'; readonly query: JournalQuery }
@@ -47,6 +49,8 @@ export const questionLevels: Readonly<Record<HostQuestion['kind'], number>> = {
   'task-output': 7,
   'task-failures': 9,
   lacks: 11,
+  'site-ballot': 12,
+  'site-lease': 12,
 };
 
 export const powerActions = ['leave', 'reboot', 'poweroff'] as const;

@@ -33,7 +33,7 @@ const verbs: Readonly<Record<string, string>> = {
   tag: 'list add remove',
   attribute: 'list',
   rule: 'list prefer avoid never only together apart order add delete',
-  ticket: 'list grant revoke standby',
+  ticket: 'list standby',
   config: 'show history rollback edit check diff schema',
   fence: 'status test history create set levels delete confirm',
   import: 'keepalived pacemaker',

@@ -13,12 +13,13 @@ export async function confirmOff(
   node: string,
   typed: string | undefined,
   question: string | undefined,
+  what: string = 'machine',
 ): Promise<void> {
   if (typed !== undefined && typed !== node) {
     throw new UserError('unsafe', `--typed says ${typed}, not ${node}: nothing was changed`);
   }
   if (typed !== undefined || question === undefined) return;
-  await confirm(question, node, false, `check the machine, then add --typed ${node}`);
+  await confirm(question, node, false, `check the ${what}, then add --typed ${node}`);
 }
 
 /** Asks at the terminal to type a name. Without a terminal `--yes` is required. */

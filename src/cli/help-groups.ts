@@ -25,7 +25,7 @@ const general: readonly (readonly [subject: HelpSubject, words: string])[] = [
   ['resources', 'resource group clone template tag rule defaults ticket'],
   ['nodes', 'node run lock attribute link quorum fence leave drill agent'],
   ['cluster', 'cluster config apply set maintenance simulate backup import'],
-  ['state', 'status why top events logs timeline relations graph audit'],
+  ['state', 'status why top events logs timeline relations graph audit arbiter'],
   ['tools', 'doctor report check metrics query wait decision replay completion'],
 ];
 

@@ -5,4 +5,5 @@ export { featureConfig as coordination } from './coordination/config.ts';
 export { featureConfig as farms } from './farms/config.ts';
 export { featureConfig as fit } from './fit/config.ts';
 export { featureConfig as services } from './services/config.ts';
+export { featureConfig as sites } from './sites/config.ts';
 export { featureConfig as tasks } from './tasks/config.ts';

@@ -5,4 +5,5 @@ export { featureNode as coordination } from './coordination/node.ts';
 export { featureNode as farms } from './farms/node.ts';
 export { featureNode as fit } from './fit/node.ts';
 export { featureNode as services } from './services/node.ts';
+export { featureNode as sites } from './sites/node.ts';
 export { featureNode as tasks } from './tasks/node.ts';

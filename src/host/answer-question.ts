@@ -46,6 +46,9 @@ export async function answerQuestion(
       return { kind: 'task-output', text: undefined };
     case 'task-failures':
       return { kind: 'task-failures', parts: [] };
+    case 'site-ballot':
+    case 'site-lease':
+      return { kind: 'site-reply', answer: undefined };
     case 'applied':
       return { kind: 'applied', index: await appliedIndex(question, view) };
     case 'journal': {

@@ -5,6 +5,7 @@ import { coordinationSettings } from '../../src/features/coordination/config/set
 import { farmSettings } from '../../src/features/farms/config/settings.ts';
 import { discoverySettings } from '../../src/features/services/config/discovery-settings.ts';
 import { serviceSettings } from '../../src/features/services/config/settings.ts';
+import { siteSettings, ticketSettings } from '../../src/features/sites/model.ts';
 import { taskSettings } from '../../src/features/tasks/config/settings.ts';
 import { clusterSettings } from '../../src/model/settings/cluster.ts';
 import { cloneSettings, groupSettings } from '../../src/model/settings/copies.ts';
@@ -29,6 +30,8 @@ const tables: Readonly<Record<string, Settings>> = {
   services: serviceSettings,
   farms: farmSettings,
   tasks: taskSettings,
+  sites: siteSettings,
+  tickets: ticketSettings,
 };
 
 function row([key, setting]: readonly [string, Setting]): string {

@@ -78,8 +78,12 @@ ${fencing}`;
 export class TestCluster {
   readonly lab: Lab;
 
-  private constructor(lab: Lab) {
+  /** Undefined: all hosts of the lab. */
+  readonly #names: readonly string[] | undefined;
+
+  private constructor(lab: Lab, names?: readonly string[]) {
     this.lab = lab;
+    this.#names = names;
   }
 
   /** Makes a lab, sets a cluster up on it and waits until all nodes are voters (or the best odd number of them). */
@@ -104,6 +108,17 @@ export class TestCluster {
     return new TestCluster(lab);
   }
 
+  /** Sets a cluster up on some hosts of a lab. */
+  static async among(lab: Lab, hosts: readonly string[], config: string): Promise<TestCluster> {
+    const cluster = new TestCluster(lab, hosts);
+    await cluster.#setUp({ name: lab.name, config });
+    return cluster;
+  }
+
+  get hosts(): readonly Host[] {
+    return this.lab.hosts.filter(({ name }) => this.#names?.includes(name) ?? true);
+  }
+
   async down(): Promise<void> {
     await this.lab.down();
   }
@@ -114,7 +129,7 @@ export class TestCluster {
 
   /** Hosts that are on, whatever they believe. */
   get running(): readonly Host[] {
-    return this.lab.hosts.filter((host) => host.state === 'on');
+    return this.hosts.filter((host) => host.state === 'on');
   }
 
   /** What one node says; undefined while its agent does not answer. */
@@ -251,10 +266,10 @@ export class TestCluster {
   }
 
   async #setUp(options: ClusterOptions & { readonly config: string }): Promise<void> {
-    const { config, unit = agentUnit, joinAtOnce = this.lab.hosts.length } = options;
-    const [first, ...others] = this.lab.hosts;
+    const { config, unit = agentUnit, joinAtOnce = this.hosts.length } = options;
+    const [first, ...others] = this.hosts;
     if (first === undefined) throw new Error('a cluster needs a host');
-    await Promise.all(this.lab.hosts.map((host) => installWeb(host)));
+    await Promise.all(this.hosts.map((host) => installWeb(host)));
     const init = ['cluster', 'init', nameIn(config), ...linkFlags(first), '--file=-'];
     await holdfast(first, init, { input: config });
     await startAgent(first, await unit(first));

@@ -20,6 +20,9 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'holdfast farm drain': 'test/e2e/farms.test.ts',
   'holdfast node add': 'test/machines/create.test.ts',
   'holdfast resource reinit': 'test/machines/postgresql.test.ts',
+  'holdfast site join': 'test/e2e/tickets.test.ts',
+  'holdfast site remove': 'test/e2e/tickets.test.ts',
+  'holdfast site status': 'test/e2e/tickets.test.ts',
   'holdfast task list': 'test/machines/tasks.test.ts',
   'holdfast tree reset': 'test/e2e/coordination-members.test.ts',
   'holdfast witness list': 'test/e2e/witness.test.ts',
@@ -27,6 +30,11 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'problem needs-floating-address': 'test/machines/warm-standby.test.ts',
   'problem node-absent': 'test/machines/remedies.test.ts',
   'problem version-skew': 'test/machines/remedies.test.ts',
+  'problem site-not-joined': 'test/e2e/tickets.test.ts',
+  'problem site-silent': 'test/e2e/tickets.test.ts',
+  'problem sites-differ': 'test/e2e/tickets.test.ts',
+  'problem site-unfit': 'test/e2e/tickets.test.ts',
+  'problem ticket-unheld': 'test/e2e/tickets.test.ts',
   'problem farm-drained': 'test/e2e/farms.test.ts',
 };
 

@@ -90,6 +90,7 @@ export const floors: readonly Floor[] = [
     imports: [...ground, 'features/farms/core', 'driver', 'runtime'],
     isPure: false,
   },
+  { folder: 'features/sites/arbiter', imports: [...ground, 'runtime'], isPure: false },
   { folder: 'host', imports: [...ground, 'api', 'runtime'], isPure: false },
   { folder: 'client', imports: [...ground, 'api'], isPure: false },
   {
@@ -186,6 +187,7 @@ export const floors: readonly Floor[] = [
         'features/coordination/client',
       ],
       'features/tasks/calendar',
+      'features/sites/arbiter',
     ],
     packages: ['@oclif/core'],
     isPure: false,

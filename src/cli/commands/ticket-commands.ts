@@ -1,6 +1,6 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
-import { makeChange } from '../change.ts';
+import { type ChangeOptions, makeChange } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
@@ -13,7 +13,7 @@ const sentences = {
   revoked: 'is revoked: resources that need it must not run here',
 } as const;
 
-/** `ticket grant`, `ticket standby` and `ticket revoke`. */
+/** `ticket standby`, and the base of `ticket grant` and `ticket revoke`, which also know of other sites. */
 export abstract class TicketCommand extends ChangeCommand {
   static override args: ArgInput<{ ticket: string }> = {
     ticket: string({ description: 'ticket, as named in a rule', required: true }),
@@ -23,9 +23,12 @@ export abstract class TicketCommand extends ChangeCommand {
 
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(TicketCommand);
-    const { ticket } = args;
+    return await this.set(args.ticket, changeOptions(flags));
+  }
+
+  /** Sets the ticket in this cluster alone. */
+  protected async set(ticket: string, options: ChangeOptions): Promise<ChangeReport> {
     const { state } = this;
-    const options = changeOptions(flags);
     const set = { ticket, granted: state !== 'revoked', standby: state === 'standby' };
     const write = () =>
       options.dryRun
@@ -52,18 +55,6 @@ class TicketList extends ClusterCommand {
   }
 }
 
-class TicketGrant extends TicketCommand {
-  static override summary = 'Grant a ticket: resources that need it may run here.';
-  static override examples = ['ticket grant berlin --wait'];
-  protected override readonly state = 'granted';
-}
-
-class TicketRevoke extends TicketCommand {
-  static override summary = 'Revoke a ticket: resources that need it stop, or as the rule says.';
-  static override examples = ['ticket revoke berlin --wait'];
-  protected override readonly state = 'revoked';
-}
-
 class TicketStandby extends TicketCommand {
   static override summary = 'Keep a ticket, but stop the resources that need it.';
   static override examples = ['ticket standby berlin --wait'];
@@ -72,7 +63,5 @@ class TicketStandby extends TicketCommand {
 
 export const commands: Readonly<Record<string, CommandClass>> = {
   list: TicketList,
-  grant: TicketGrant,
-  revoke: TicketRevoke,
   standby: TicketStandby,
 };

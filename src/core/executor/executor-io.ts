@@ -27,7 +27,13 @@ export interface OrderedWork {
   readonly work: Work | undefined;
   /** The order begins this long after it has arrived, because clients of the instance need the time to leave; undefined: 0. */
   readonly delayMs?: number;
+  readonly veto?: Veto | undefined;
 }
+
+/** Keeps an order from beginning: for now, or with this answer. `cancelled`: a former agent may have begun it. */
+export type Veto =
+  | { readonly kind: 'wait' }
+  | { readonly kind: 'refused' | 'cancelled'; readonly reason: string };
 
 /** A copy of a clone and its node, as agents receive it. */
 export interface CopyPlace {

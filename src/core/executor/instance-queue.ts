@@ -317,7 +317,7 @@ export class InstanceQueue {
   #beginOrder({ mayBegin, hasRoom, now, nextId }: Turn): ExecutorEffect[] {
     const waiting = this.#waiting;
     assert(waiting !== undefined, 'executor: an order waits');
-    const { order, work } = waiting;
+    const { order, work, veto } = waiting;
     if (work === undefined) {
       this.#waiting = undefined;
       this.#answered = order.id;
@@ -331,8 +331,15 @@ export class InstanceQueue {
       };
       return [{ kind: 'answer', order, result }];
     }
+    if (veto !== undefined && veto.kind !== 'wait') {
+      this.#waiting = undefined;
+      const exitCode = veto.kind === 'refused' ? 0 : 1; // See `isWithdrawn`.
+      const silent = { exitCode, stdout: '', stderr: '', durationMs: 0 };
+      return this.#answer(order, { ...silent, status: veto.kind, reason: veto.reason });
+    }
     if (this.#delayedUntil !== undefined && now < this.#delayedUntil) return [];
     this.#delayedUntil = undefined;
+    if (veto !== undefined) return [];
     const operation = orderedOperation(nextId(), order, work);
     // R11: an exclusive instance starts only inside an open gate. The order waits, because the lease may still come.
     if (!mayBegin(order, beginnings.includes(order.action) && operation.exclusive)) return [];

@@ -14,7 +14,7 @@ import type { Reports } from './reports.ts';
 
 /** What a feature adds to the agent's machine. Only `part` has memory; the other methods read the applied state. */
 export interface FeatureNode extends Ranked {
-  part?(around: PartAround): NodePart;
+  part?(around: PartAround): NodePart | readonly NodePart[];
   /** Its fields of the status report; none if the cluster does not use the feature. */
   report?(context: NodeContext): Partial<StatusReport>;
   /** Clients can wait for changes of this. */
@@ -36,6 +36,8 @@ export interface PartAround {
   readonly currentReads: CurrentReads;
   /** Whether processes may start: the gate of the incarnation is open, and the heart knows how to stop them. */
   readonly mayStart: (incarnation: number) => boolean;
+  /** Kills all resources of this incarnation, and joins again. False: it has ended already. */
+  readonly rejoin: (incarnation: number, context: NodeContext) => boolean;
   /** Number of processors of this host. */
   readonly processors: number;
 }

@@ -157,6 +157,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       reports: this.#reports,
       currentReads: this.#currentReads,
       mayStart: (incarnation) => this.#gates.isOpen(incarnation) && this.#heartLink.isGuarded,
+      rejoin: (incarnation, context) => this.#membership.rejoin(incarnation, context),
       processors: start.processors ?? 1,
     };
     this.#loss = new LossController(self, disk, this.#detectMaxMs(), now);
@@ -194,6 +195,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       this.#heartLink,
       this.#log,
     ];
+    this.#work.obey(this.#parts);
     this.#clients = this.#makeClients();
     this.#context = this.#makeContext();
   }

@@ -4,6 +4,7 @@ import type { Command } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Outcome } from '../../model/outcome.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
+import type { Veto } from '../executor/executor-io.ts';
 import type { Entry } from '../raft/entry.ts';
 import type { NodeContext } from './context.ts';
 
@@ -25,6 +26,8 @@ export interface NodePart {
     respond: (response: ApiResponse) => void,
     context: NodeContext,
   ): boolean;
+  /** The orders for this node that must not begin now, by their ids. */
+  vetoes?(context: NodeContext): readonly (readonly [order: number, Veto])[];
   /** Runs at the end of each step: compares the applied state with what was done about it. */
   advance?(context: NodeContext): void;
 }

@@ -117,6 +117,14 @@ export class OwnMembership {
     this.#phase = { kind: 'alone' };
   }
 
+  /** Ends this incarnation immediately, also without a quorum (R12). False: it is ending or has ended. */
+  rejoin(incarnation: number, context: NodeContext): boolean {
+    if (!('incarnation' in this.#phase) || this.#phase.incarnation !== incarnation) return false;
+    this.#putDown('join', incarnation, context);
+    context.changed();
+    return true;
+  }
+
   endAlone(context: NodeContext): void {
     this.#putDown('join', 0, context);
   }

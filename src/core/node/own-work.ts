@@ -26,6 +26,7 @@ export class OwnWork implements NodePart {
   readonly #history: Pick<LocalHistory, 'carriedOut' | 'dated'>;
   /** The inputs from which the executor's present duties were computed. */
   #reportedFrom: readonly unknown[] = [];
+  #vetoers: readonly NodePart[] = [];
 
   constructor(
     { firstOperation, processors }: NodeStart,
@@ -46,6 +47,11 @@ export class OwnWork implements NodePart {
     this.#history = history;
   }
 
+  /** From now on these parts are asked before an order begins. */
+  obey(parts: readonly NodePart[]): void {
+    this.#vetoers = parts.filter((part) => part.vetoes !== undefined);
+  }
+
   assertInvariants(): void {
     this.#executor.assertInvariants();
   }
@@ -63,7 +69,9 @@ export class OwnWork implements NodePart {
     const { state, self, incarnation } = context;
     const gateOpen = this.#gates.isOpen(incarnation) && this.#heartLink.isGuarded;
     const gateShut = this.#gates.isShut(incarnation);
+    const vetoes = this.#vetoers.flatMap((part) => part.vetoes?.(context) ?? []);
     const basis = [
+      vetoes.map(([order, { kind }]) => `${order} ${kind}`).join(),
       state,
       state.changed,
       state.configVersion,
@@ -76,7 +84,10 @@ export class OwnWork implements NodePart {
     if (basis.every((item, at) => item === this.#reportedFrom[at])) return;
     this.#reportedFrom = basis;
     const duties = dutiesOf(state, self, incarnation, { gateOpen, gateShut }, this.#processors);
-    this.take({ kind: 'duties', duties: this.#withoutInterim(duties, context) }, context);
+    const byOrder = new Map(vetoes);
+    const orders = duties.orders.map((item) => ({ ...item, veto: byOrder.get(item.order.id) }));
+    const own = this.#withoutInterim({ ...duties, orders }, context);
+    this.take({ kind: 'duties', duties: own }, context);
   }
 
   /** The duties without the instances for which the interim part is responsible at present. The log may still ask what runs. */

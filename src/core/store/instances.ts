@@ -15,6 +15,7 @@ import { listenersTo } from './notices.ts';
 import { PendingOrders, whyNotOrdered } from './order-guard.ts';
 import {
   failureOf,
+  isWithdrawn,
   neverBegan,
   type StampedAnswer,
   statusAfter,
@@ -93,6 +94,11 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
   state.orders.delete(answered.id);
   const before = state.instances.get(instanceKey(answered.instance, answered.node));
   const next = statusAfter(answered, before, command);
+  if (isWithdrawn(command)) {
+    if (next !== undefined && answered.action !== 'promote') setInstance(state, next);
+    voidAfter(state, answered, failureOf(answered, command));
+    return applied;
+  }
   if (next === undefined) {
     state.instances.delete(instanceKey(answered.instance, answered.node));
     return applied;

@@ -48,6 +48,11 @@ export function neverBegan(result: StampedAnswer): boolean {
   return result.status === 'refused' || result.status === 'not-installed';
 }
 
+/** The node has declined the order because its reason is gone, such as a ticket. That is no failure. Since feature level 12. */
+export function isWithdrawn({ status, exitCode }: StampedAnswer): boolean {
+  return status === 'refused' && exitCode === 0;
+}
+
 export function succeeded({ status, exitCode }: StampedAnswer): boolean {
   return status === 'done' && exitCode === 0;
 }

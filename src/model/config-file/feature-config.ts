@@ -17,6 +17,8 @@ export interface FeatureConfig extends Ranked {
   readonly keys: readonly FeatureKey[];
   /** Reads its keys and reports their errors. The result is a part of the configuration. */
   read?(file: Plain, around: ReadAround, root: Place): Partial<ClusterConfig>;
+  /** Reports the errors that only the whole configuration shows. */
+  check?(config: ClusterConfig, root: Place): void;
   /** The feature's keys as they are written, without default values. */
   write?(config: ClusterConfig): Plain;
   /** Like `read`, but before all else is read: for a feature that adds resources and rules to the file. */

@@ -221,7 +221,7 @@ function readWhole(
     checkLeaseLost(resources, options, fencing, root);
     checkOverlap(resources, defaults, root);
   }
-  return {
+  const config: ClusterConfig = {
     name,
     options,
     nodes,
@@ -233,6 +233,8 @@ function readWhole(
     ...(fencing === undefined ? {} : { fencing }),
     ...ofFeatures,
   };
+  for (const feature of featureConfigs) feature.check?.(config, root);
+  return config;
 }
 
 /** The file with the resources and rules that features make, and what each feature has read for that. */

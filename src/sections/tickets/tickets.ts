@@ -54,6 +54,11 @@ function set(
     return { kind: 'refuse', code: 'not-found', message: `no rule names a ticket ${ticket}`, hint };
   }
   const granted = wanted !== 'revoked';
+  const isShared = config.tickets?.some(({ id }) => id === ticket) === true;
+  if (isShared && !(granted && state.get(ticket)?.granted === true)) {
+    const message = `the sites decide together which of them has ticket ${ticket}`;
+    return { kind: 'refuse', code: 'conflict', message, hint: 'holdfast site status' };
+  }
   const standby = wanted === 'standby';
   return { kind: 'append', command: { kind: 'ticket', ticket, granted, standby, by } };
 }

@@ -1,0 +1,15 @@
+import type { FeatureCommands } from '../../cli/feature-commands.ts';
+import { loadVerbs } from '../../cli/load-verbs.ts';
+
+export const featureCommands: FeatureCommands = {
+  noun: 'site',
+  commands: {
+    ...loadVerbs('site', 'status token join remove drill', () => import('./cli/site-commands.ts')),
+    ...loadVerbs('arbiter', 'run status token remove', () => import('./cli/arbiter.ts')),
+    ...loadVerbs('ticket', 'grant revoke move', () => import('./cli/ticket-commands.ts')),
+  },
+  subject: 'state',
+  after: { list: 'quorum' },
+  isWrittenInFile: true,
+  doubts: async (...args) => (await import('./cli/ticket-doubts.ts')).ticketDoubts(...args),
+};

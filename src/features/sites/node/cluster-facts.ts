@@ -1,0 +1,146 @@
+import { sortedTexts } from '../../../base/order.ts';
+import type { ClusterState } from '../../../core/store/cluster-state.ts';
+import type { ClusterConfig } from '../../../model/config.ts';
+import { unfitText } from '../../../model/fitness.ts';
+import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { settingsOf } from '../../../model/resource-settings.ts';
+import { complete } from '../../../model/settings/setting.ts';
+import {
+  type ClusterStatus,
+  type InstanceStatus,
+  type Order,
+  works,
+} from '../../../model/status.ts';
+import { TEXT_MAX } from '../model/messages.ts';
+import type { Electorate } from '../model/records.ts';
+import { dataOf, type TicketUsers, usersOf } from '../model/ticket-resources.ts';
+import { type TicketTimes, ticketTimes } from '../model/ticket-times.ts';
+import { type TicketConfig, ticketSettings } from '../model.ts';
+import { sites } from '../state.ts';
+import type { LocalState, TicketFacts } from './site-view.ts';
+import { GAVE_UP_MS } from './ticket-course.ts';
+
+/** Those in `tickets:`, and those that this site still claims. */
+export function sharedTickets(state: ClusterState): readonly string[] {
+  const records = [...state.sections.of(sites).records.values()];
+  const claimed = records.filter(({ claim }) => claim !== undefined).map(({ ticket }) => ticket);
+  return [...new Set([...(state.config?.tickets ?? []).map(({ id }) => id), ...claimed])];
+}
+
+export function electorateOf({ sites: all = [] }: ClusterConfig): Electorate {
+  return {
+    voters: sortedTexts(all.map(({ id }) => id)),
+    clusters: sortedTexts(all.filter(({ arbiter }) => !arbiter).map(({ id }) => id)),
+  };
+}
+
+export function timesOf(config: ClusterConfig, facts: ClusterStatus, id: string): TicketTimes {
+  const written = config.tickets?.find((ticket) => ticket.id === id);
+  return ticketTimes(config, written ?? { id, ...complete(ticketSettings, {}) }, facts.members);
+}
+
+export function localState({ tickets = [] }: ClusterStatus, name: string): LocalState {
+  const status = tickets.find(({ ticket }) => ticket === name);
+  if (status?.granted !== true) return 'revoked';
+  return status.standby ? 'standby' : 'granted';
+}
+
+/** Whether an instance may be doing what needs the ticket. */
+export function isUsing(users: TicketUsers, { instance, role }: InstanceStatus): boolean {
+  const user = users.get(primitiveOf(instance));
+  return user !== undefined && (user.isPromotedOnly ? role === 'promoted' : role !== 'stopped');
+}
+
+/** Whether an order begins what needs the ticket. */
+export function beginsUse(users: TicketUsers, { instance, action }: Order): boolean {
+  const user = users.get(primitiveOf(instance));
+  const isStart = action === 'start' || action === 'migrate-from';
+  return user !== undefined && (action === 'promote' || (isStart && !user.isPromotedOnly));
+}
+
+export function ticketFacts(
+  state: ClusterState,
+  config: ClusterConfig,
+  ticket: string,
+  wallMs: number,
+): TicketFacts {
+  const facts = state.facts();
+  const users = usersOf(config, ticket);
+  const written = config.tickets?.find(({ id }) => id === ticket);
+  const local = localState(facts, ticket);
+  const using = facts.instances.filter((status) => isUsing(users, status));
+  const outlasts = facts.members.some(({ outlasting = [] }) =>
+    outlasting.some((id) => users.has(id)),
+  );
+  const running = new Set(using.filter(works).map(({ instance }) => primitiveOf(instance)));
+  const isMissing = (id: ResourceId): boolean => !running.has(id) && isWanted(config, id, users);
+  const isComplete = ![...users.keys()].some(isMissing);
+  const obstacle = obstacleOf(config, facts, users);
+  const gaveUpMs = state.sections.of(sites).records.get(ticket)?.gaveUpMs;
+  const hasGivenUp = gaveUpMs !== undefined && Math.abs(wallMs - gaveUpMs) < GAVE_UP_MS;
+  const unfit =
+    obstacle ??
+    (written && staleData(config, facts, written)) ??
+    (hasGivenUp ? 'the resources did not run there in the last 10 minutes' : undefined);
+  return {
+    ...{ ticket, config: written, local, times: timesOf(config, facts, ticket) },
+    isActive: using.length > 0 || outlasts || facts.orders.some((it) => beginsUse(users, it)),
+    isFailing: local === 'granted' && !isComplete && !config.options.maintenance,
+    isBusy: facts.orders.some(({ instance }) => users.has(primitiveOf(instance))),
+    canRun: obstacle === undefined,
+    readiness: {
+      ticket,
+      isManual: written?.failover !== 'automatic',
+      unfit: unfit?.slice(0, TEXT_MAX),
+      lag: written && allowedLag(config, written),
+      isRunning: local === 'granted' && isComplete,
+    },
+  };
+}
+
+/** Not if a person has stopped it, or has taken it out of the care of the cluster. */
+function isWanted(config: ClusterConfig, id: ResourceId, users: TicketUsers): boolean {
+  const { targetRole, managed, maintenance } = settingsOf(config, id);
+  const isHeldBack = targetRole === 'unpromoted' && users.get(id)?.isPromotedOnly === true;
+  return targetRole !== 'stopped' && !isHeldBack && managed && !maintenance;
+}
+
+/** Why this cluster would not start the resources. */
+function obstacleOf(
+  config: ClusterConfig,
+  { members, halt }: ClusterStatus,
+  users: TicketUsers,
+): string | undefined {
+  if (users.size === 0) return 'no rule names the ticket';
+  if (halt !== undefined) return 'the cluster is stopped';
+  if (config.options.maintenance) return 'the cluster is in maintenance';
+  const hasNode = members.some(({ node, presence }) => {
+    const settings = config.nodes[node];
+    const isOut = settings?.standby || settings?.maintenance || settings?.role === 'witness';
+    return presence === 'joined' && isOut !== true;
+  });
+  return hasNode ? undefined : 'no node can run resources';
+}
+
+/** Why the copy of the data is not fit. */
+function staleData(
+  config: ClusterConfig,
+  { instances, members }: ClusterStatus,
+  ticket: TicketConfig,
+): string | undefined {
+  const joined = new Set(members.filter((it) => it.presence === 'joined').map(({ node }) => node));
+  for (const { id } of dataOf(config, ticket)) {
+    const copies = instances.filter(
+      (status) => primitiveOf(status.instance) === id && works(status) && joined.has(status.node),
+    );
+    const [first] = copies;
+    if (first === undefined) return `${id} does not run`;
+    if (first.unfit === undefined || copies.some(({ unfit }) => unfit === undefined)) continue;
+    return `${id} is not fit: ${unfitText(first.unfit)}`;
+  }
+  return undefined;
+}
+
+function allowedLag(config: ClusterConfig, ticket: TicketConfig): string | undefined {
+  return dataOf(config, ticket).flatMap(({ id }) => settingsOf(config, id).fit?.lag ?? [])[0];
+}
