@@ -16,6 +16,10 @@ async function main(args: readonly string[]): Promise<number> {
     const { simulateGroups } = await import('./coordination/simulate-groups.ts');
     return simulateGroups(args.slice(1));
   }
+  if (args[0] === 'tickets') {
+    const { simulateTickets } = await import('./tickets/simulate-tickets.ts');
+    return simulateTickets(args.slice(1));
+  }
   if (args[0] === 'tasks') {
     const { simulateTasks } = await import('./tasks/simulate-tasks.ts');
     return simulateTasks(args.slice(1));

@@ -1,0 +1,72 @@
+import { between } from '../random-streams.ts';
+import { type GroupShape, SimGroup } from './sim-group.ts';
+import type { SimSite } from './sim-site.ts';
+import { siteFailures, troubles } from './site-faults.ts';
+import { type PortBug, TicketWorld } from './ticket-world.ts';
+
+export const FAILURES_PER_SEED = 20;
+
+export interface TicketRun {
+  readonly failure: string | undefined;
+  readonly takeovers: number;
+  readonly virtualMs: number;
+}
+
+const shapes: readonly GroupShape[] = [
+  { clusters: 2, arbiters: 1 },
+  { clusters: 2, arbiters: 1 },
+  { clusters: 2, arbiters: 1 },
+  { clusters: 3, arbiters: 0 },
+  { clusters: 3, arbiters: 2 },
+];
+/** The longest hold of any seed, twice, and the time for a change of `sites:`. */
+const RECOVERY_MS = 180_000;
+
+/** One seed: sites fail one after the other, usually the one with the ticket, each amid other troubles. */
+export function runTickets(seed: number, bug?: PortBug, trace?: (line: string) => void): TicketRun {
+  const world = new TicketWorld(seed, bug, trace);
+  const { prng, queue } = world;
+  const profile = prng.pick(['default', 'fast'] as const);
+  const group = new SimGroup(world, { ...prng.pick(shapes), ticket: { profile } });
+  const names = group.sites.map(({ name }) => name);
+  // Each seed has only some kinds of trouble, so that these meet more often.
+  const kinds = prng.shuffle(Object.keys(troubles)).slice(0, prng.integer(2, 8));
+  let lastRepairMs = 0;
+  const begin = (all: typeof troubles, kind: string, site: SimSite, ms: number): void => {
+    world.note(() => `-- ${site.name} ${kind} for ${Math.round(ms)} ms`);
+    const repair = all[kind]?.(group, site, ms);
+    if (repair !== undefined) queue.after(ms, repair);
+    lastRepairMs = Math.max(lastRepairMs, queue.now + ms);
+  };
+  if (group.untilActive(['paris'], 10_000) === undefined) world.failure ??= 'no first grant';
+  for (let count = 0; count < FAILURES_PER_SEED && world.failure === undefined; count += 1) {
+    const site = (prng.chance(0.9) && group.holder) || prng.pick(group.sites);
+    const { holdMs } = site.times;
+    const [leadMs, ms] = [between(prng, 0, 6000), holdMs * between(prng, 0.2, 2)];
+    for (let left = prng.integer(0, 5); left > 0; left -= 1) {
+      queue.after(between(prng, 0, leadMs + ms), () =>
+        begin(troubles, prng.pick(kinds), prng.pick(group.sites), holdMs * between(prng, 0.05, 2)),
+      );
+    }
+    world.run(leadMs);
+    begin(siteFailures, prng.pick(Object.keys(siteFailures)), site, ms);
+    world.run(ms);
+    group.untilActive(names, holdMs);
+  }
+  world.run(Math.max(0, lastRepairMs - queue.now) + 1);
+  recover(group);
+  return { failure: world.failure, takeovers: world.takeovers, virtualMs: queue.now };
+}
+
+/** After the last repair the resource runs on one site and stays there, and the logs are at rest. */
+function recover(group: SimGroup): void {
+  const { world, sites } = group;
+  const endMs = world.queue.now + RECOVERY_MS;
+  const mark = (): string => [group.holder?.name, ...sites.map(({ index }) => index)].join();
+  while (world.failure === undefined) {
+    const before = mark();
+    world.run(20_000);
+    if (group.holder !== undefined && mark() === before) return;
+    if (world.queue.now > endMs) world.failure ??= `no rest after the last repair: ${mark()}`;
+  }
+}

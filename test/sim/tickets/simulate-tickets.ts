@@ -1,0 +1,62 @@
+import { parseArgs } from 'node:util';
+import { exitCodes } from '../report.ts';
+import { FAILURES_PER_SEED, runTickets } from './run-tickets.ts';
+import { huntTicketBug, ticketBugs } from './ticket-bugs.ts';
+
+const usage = `npm run sim -- tickets [--failures N] [--seed FIRST] [--trace] [--bugs]
+
+Lets sites fail that share an automatic ticket: ${FAILURES_PER_SEED} failures in each seed, by default 10000 in all.
+  --trace    print the faults and log entries
+  --bugs     put deliberate bugs in, and report the seed that finds each; --failures limits each search`;
+
+function runSeeds(first: number, seeds: number, isTraced: boolean): number {
+  const began = process.cpuUsage();
+  let [takeovers, virtualMs, failed, doubles] = [0, 0, 0, 0];
+  for (let seed = first; seed < first + seeds; seed += 1) {
+    const run = runTickets(seed, undefined, isTraced ? console.log : undefined);
+    takeovers += run.takeovers;
+    virtualMs += run.virtualMs;
+    if (run.failure === undefined) continue;
+    failed += 1;
+    if (run.failure.startsWith('two sites')) doubles += 1;
+    console.log(`FAIL ${run.failure}\n  npm run sim -- tickets --seed ${seed} --trace`);
+  }
+  const seconds = (process.cpuUsage(began).user / 1e6).toFixed(1);
+  const hours = (virtualMs / 3_600_000).toFixed(1);
+  console.log(`${seeds} seeds, ${failed} with a failure`);
+  console.log(
+    `${seeds * FAILURES_PER_SEED} failures of sites, ${takeovers} takeovers, ${doubles} times two sites; ${hours} h in ${seconds} s of a processor`,
+  );
+  if (doubles > 0) return exitCodes.safety;
+  return failed > 0 ? exitCodes.liveness : exitCodes.ok;
+}
+
+function huntBugs(seeds: number): number {
+  const missed = ticketBugs.filter((bug) => {
+    const seed = huntTicketBug(bug, seeds);
+    console.log(`${bug.rule} ${bug.name}: ${seed === undefined ? 'NOT FOUND' : `seed ${seed}`}`);
+    return seed === undefined;
+  });
+  return missed.length === 0 ? exitCodes.ok : exitCodes.safety;
+}
+
+/** `npm run sim -- tickets`. Returns the exit code. */
+export function simulateTickets(args: readonly string[]): number {
+  const text = { type: 'string' } as const;
+  const flag = { type: 'boolean', default: false } as const;
+  const options = { failures: text, seed: text, trace: flag, bugs: flag };
+  let values: ReturnType<typeof parseArgs<{ options: typeof options }>>['values'] | undefined;
+  try {
+    ({ values } = parseArgs({ args: [...args], options }));
+  } catch {
+    // The usage follows.
+  }
+  const first = Number(values?.seed ?? 1);
+  const failures = Number(values?.failures ?? (values?.seed === undefined ? 10_000 : 1));
+  if (values === undefined || !Number.isInteger(first) || !(failures >= 1)) {
+    console.error(usage);
+    return exitCodes.usage;
+  }
+  const seeds = Math.ceil(failures / FAILURES_PER_SEED);
+  return values.bugs ? huntBugs(seeds) : runSeeds(first, seeds, values.trace);
+}
