@@ -47,10 +47,10 @@ test('a file that cannot be used closes the port instead of opening it to everyo
     writeFileSync(users, text, { mode: 0o600 });
     return readEtcdFile({ ...usual, users, ...more }, 'test');
   };
-  const file = read('\uFEFF# shop\r\n\r\npatroni:a:b é\r\n') as EtcdFile;
+  const file = read('\uFEFF# shop\r\n\r\npatroni:a:b é \r\n') as EtcdFile;
   expect(JSON.stringify(file)).not.toContain(logIn(file, 'test', 'patroni', 'a:b é'));
-  expect(() => logIn(read('') as EtcdFile, 'test', '', '')).toThrow('authentication failed');
+  expect(read('')).toContain('has no line NAME:PASSWORD');
   expect(read('patroni secret')).toMatch(/closed on this node: line 1 .* NAME:PASSWORD/);
   expect(read('', { users: `${users}-missing` })).toContain('closed on this node');
-  expect(read('', { tls: { certificate: users, key: users } })).toContain('must be PEM files');
+  expect(read('a:b', { tls: { certificate: users, key: users } })).toContain('must be PEM files');
 });

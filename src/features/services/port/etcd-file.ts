@@ -24,16 +24,18 @@ export function readEtcdFile(config: EtcdConfig, clusterId: string): EtcdFile | 
 
 function usersIn(path: string, clusterId: string): readonly string[] {
   const lines = readSecurely(path, 'secret')
-    .replace(/^\uFEFF/, '')
-    .split(/\r?\n/);
-  return lines.flatMap((line, at) => {
-    if (line.trim() === '' || line.startsWith('#')) return [];
+    .split(/\r\n?|\n/)
+    .map((line) => line.trim());
+  const users = lines.flatMap((line, at) => {
+    if (line === '' || line.startsWith('#')) return [];
     const [, name, password] = /^([^:\s]+):(.+)$/.exec(line) ?? [];
     if (name === undefined || password === undefined) {
       throw new Error(`line ${at + 1} of ${path} must be NAME:PASSWORD`);
     }
     return [tokenHash(userToken(clusterId, name, password))];
   });
+  if (users.length === 0) throw new Error(`${path} has no line NAME:PASSWORD`);
+  return users;
 }
 
 function tlsOf(paths: NonNullable<EtcdConfig['tls']>): EtcdTls {

@@ -120,6 +120,9 @@ function refusalOf(error: unknown): unknown {
   }
   if (!(error instanceof TreeError)) return error;
   if (error.reason === 'full') return new EtcdError('exhausted', error.message);
-  const hint = error.reason === 'other' ? '; the change may be larger than its `request-size`' : '';
+  const hint =
+    error.reason === 'other'
+      ? '. Probably the change is larger than its `request-size`: change fewer keys with each request'
+      : '';
   return new EtcdError('internal', `coordination service: ${error.message}${hint}`);
 }
