@@ -59,11 +59,12 @@ export const cSuite: Suite = {
     );
     return Object.values(groups).map((group) => [program, group]);
   },
+  // Some tests print their log between their name and their result.
   results: (output) =>
-    [...output.matchAll(/^(Zookeeper_\w+::\w+)(.*)$/gm)].map(([, test = '', rest = '']) => [
-      test,
-      rest.endsWith(' : OK'),
-    ]),
+    output.split(/^(?=Zookeeper_\w+::)/m).flatMap((text) => {
+      const test = /^Zookeeper_\w+::\w+?(?=Log Message|\W)/.exec(text)?.[0];
+      return test === undefined ? [] : [[test, / : elapsed \d+ : OK$/m.test(text)] as const];
+    }),
   differences: {
     'Zookeeper_multi::testBigAsyncMulti': 'a request above `request-size`',
     'Zookeeper_readOnly::testReadOnly': 'read-only mode',

@@ -123,8 +123,7 @@ export class ClientRequests {
       return;
     }
     const isProof = request.operation === op.auth || request.operation === op.sasl;
-    const zxid = isProof ? 0 : this.#tree.zxid;
-    this.#answer(client, request.xid, zxid, error, request.record ?? record);
+    if (!isProof) this.#answer(client, request.xid, this.#tree.zxid, error, record);
     if (request.operation === op.closeSession) this.end(client);
     this.#answered(client, request, now);
     this.#advance(client, now);
@@ -271,12 +270,10 @@ export class ClientRequests {
       return true;
     }
     client.identities = [...known, ...added];
-    if (added.length === 0 || client.isReader) {
-      this.#answer(client, request.xid, 0, 0, proof.record);
-      return true;
-    }
+    // As in ZooKeeper the answer waits for no disk. Later requests wait until the session has the identities.
+    this.#answer(client, request.xid, 0, 0, proof.record);
+    if (added.length === 0 || client.isReader) return true;
     this.#parts.batches.identify(client, client.identities);
-    request.record = proof.record;
     request.stage = 'logged';
     return false;
   }

@@ -18,8 +18,6 @@ export interface ClientRequest {
   frame: Buffer;
   /** The request is not done, and this error is its answer: it was too large, or needs a leader. */
   readonly refusal: number | undefined;
-  /** The record of its answer, where the log does not give it. */
-  record?: WireWriter | undefined;
 }
 
 export type ClientStage =

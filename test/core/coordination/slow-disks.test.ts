@@ -14,3 +14,16 @@ test.each([
   expect(writer.ask(op.create, createRecord('/a', 'x', 0))?.error).toBe(0);
   expect(reader.ask(op.getData, readRecord('/a', false))?.error).toBe(0);
 });
+
+test('a proof is answered before the disks have it, and the next request waits for them', () => {
+  const group = new SmallGroup(false);
+  const client = group.connect();
+  for (const node of [alpha, bravo, charlie]) group.slowDisk(node, 1000);
+  const proof = client.ask(op.auth, (out) => {
+    out.int(0);
+    out.data('digest');
+    out.data('ann:secret');
+  });
+  expect(proof?.error).toBe(0);
+  expect(client.ask(op.getData, readRecord('/', false)), 'while it is not logged').toBeUndefined();
+});
