@@ -1,4 +1,4 @@
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runIn, type Suite, serverScript } from './suite.ts';
 
@@ -7,6 +7,7 @@ export const goSuite: Suite = {
   name: 'Go',
   source: 'golang-github-samuel-go-zookeeper',
   async build(source) {
+    repair(join(source, 'zk'));
     const program = join(source, 'zk.test');
     const settings = ['GO111MODULE=off', 'GOPROXY=off', `GOCACHE=${join(source, 'cache')}`];
     await runIn(join(source, 'zk'), ...settings, 'go', 'test', '-c', '-vet=off', '-o', program);
@@ -26,3 +27,16 @@ export const goSuite: Suite = {
     ]),
   differences: {},
 };
+
+/** Without these changes the tests fail with Debian's Go and ZooKeeper too. No test itself is changed. */
+function repair(directory: string): void {
+  copyFileSync(join(import.meta.dirname, 'repairs.go'), join(directory, 'repairs.go'));
+  const changes = [
+    ['server_help.go', /_, ok := FLWSrvr\((\w+), .*/g, 'ok := allServe($1)'],
+    ['structs.go', /(\w+)\.Error\(\) == ".*out of range"/g, 'isOutOfRange($1)'],
+  ] as const;
+  for (const [file, pattern, replacement] of changes) {
+    const path = join(directory, file);
+    writeFileSync(path, readFileSync(path, 'utf8').replaceAll(pattern, replacement));
+  }
+}
