@@ -25,14 +25,23 @@ export const goSuite: Suite = {
       test,
       word === 'PASS',
     ]),
-  differences: {},
+  differences: {
+    TestAuth: 'it reads an ACL without the right to, which ZooKeeper 3.8 refuses too',
+  },
 };
 
-/** Without these changes the tests fail with Debian's Go and ZooKeeper too. No test itself is changed. */
+/** The client is older than Debian's Go and ZooKeeper, and its helpers have races. No test itself is changed. */
 function repair(directory: string): void {
   copyFileSync(join(import.meta.dirname, 'repairs.go'), join(directory, 'repairs.go'));
   const changes = [
     ['server_help.go', /_, ok := FLWSrvr\((\w+), .*/g, 'ok := allServe($1)'],
+    // Tests go on immediately after these calls. They fail if the client has not noticed the end, or finds no server yet.
+    ['server_java.go', /return (srv\.cmd\.Wait\(\))/g, 'defer letClientsNotice()\n\treturn $1'],
+    [
+      'server_help.go',
+      /(StartAllServers\(\) error \{)/g,
+      '$1\n\tdefer tc.waitForStart(100, 100*time.Millisecond)',
+    ],
     ['structs.go', /(\w+)\.Error\(\) == ".*out of range"/g, 'isOutOfRange($1)'],
   ] as const;
   for (const [file, pattern, replacement] of changes) {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { bundle } from '../../build/bundle.ts';
 import { endText } from '../../src/base/program-end.ts';
 import { runProgram } from '../../src/programs/run-program.ts';
+import { nicenessOf } from '../e2e/service-unit.ts';
 import { cSuite } from './c-suite.ts';
 import { DebianSources } from './debian-source.ts';
 import { goSuite } from './go-suite.ts';
@@ -26,6 +27,7 @@ const env = {
   SERVERS: join(directory, 'servers'),
   NODE: process.execPath,
   PROGRAM: join(directory, 'dist/coordination.js'),
+  NICENESS: String(nicenessOf('coordination')),
   TMPDIR: directory,
 };
 const counts = { passed: 0, failed: 0 };
@@ -48,7 +50,7 @@ async function run(
     for (const [test, passed] of found) {
       const difference = differences[test];
       if (difference === undefined) report(passed, `${name}: ${test}`);
-      else report(!passed, `${name}: ${test} must fail by a known difference: ${difference}`);
+      else report(!passed, `${name}: ${test} is known to fail: ${difference}`);
     }
     // A failed test gives 1. Anything else has ended the program before its last test.
     const expected = found.every(([, passed]) => passed) ? 0 : 1;

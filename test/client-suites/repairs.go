@@ -21,3 +21,7 @@ func allServe(servers []string) bool {
 func isOutOfRange(e error) bool {
 	return strings.Contains(e.Error(), "slice bounds out of range")
 }
+
+func letClientsNotice() {
+	time.Sleep(500 * time.Millisecond)
+}

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Starts and stops the coordination service where the test suites of ZooKeeper's clients would do so with ZooKeeper.
-# SERVERS is a directory with a file for each server of a group (see server-files.ts); NODE and PROGRAM run the service.
+# SERVERS is a directory with a file for each server of a group (see server-files.ts); NODE, PROGRAM and NICENESS run the service.
 set -eu
 
 # serve GROUP-SIZE NUMBER DATA PORT PEER-PORT CONNECTIONS READ-ONLY
@@ -8,7 +8,7 @@ serve() {
   mkdir -p "$3"
   sed -e "s|@DATA@|$3|; s|\"@PORT@\"|$4|; s|\"@PEER_PORT@\"|$5|; s|\"@CONNECTIONS@\"|$6|; s|\"@READ_ONLY@\"|$7|" \
     "$SERVERS/$1-$2.json" > "$3/service.json"
-  exec "$NODE" "$PROGRAM" "$3/service.json" >> "$SERVERS/journal" 2>&1
+  exec nice -n "$NICENESS" "$NODE" "$PROGRAM" "$3/service.json" >> "$SERVERS/journal" 2>&1
 }
 
 # The Go client calls `java -jar FILE server zoo.cfg`, and kills that process.
