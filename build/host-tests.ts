@@ -40,6 +40,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/insight.test.ts',
   'test/e2e/keepalived.test.ts',
   'test/e2e/kept.test.ts',
+  'test/e2e/many-nodes.test.ts',
   'test/e2e/notices.test.ts',
   'test/e2e/other-name.test.ts',
   'test/e2e/readiness.test.ts',

@@ -52,9 +52,9 @@ export function presentNodes({ facts, leaving = [] }: Members): readonly MemberS
 
 /** Members that were there once and are away, or on their way out. */
 function goneNodes(status: Members): readonly MemberStatus[] {
-  const present = presentNodes(status);
+  const present = new Set(presentNodes(status));
   return status.facts.members.filter(
-    (member) => member.presence !== 'absent' && !present.includes(member),
+    (member) => member.presence !== 'absent' && !present.has(member),
   );
 }
 

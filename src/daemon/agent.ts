@@ -383,7 +383,7 @@ export class Agent {
 
   /** The voters of the applied log: a set that is not committed may never come into force. */
   #voters(): readonly NodeId[] {
-    const status = this.#machine.raft.status(this.#clock.now());
+    const status = this.#machine.raft.configurationStatus();
     return status.configurationIndex > status.commit ? [] : status.configuration.voters;
   }
 
@@ -473,9 +473,10 @@ export class Agent {
   #peersChanged(peers: readonly PeerAddress[], secrets: ClusterSecrets): void {
     this.#membership = { peers, secrets };
     this.#streams.configure(
-      peers.map(({ node, addresses, fingerprint }) => ({
+      peers.map(({ node, addresses, fingerprint, isWorker = false }) => ({
         node,
         addresses,
+        isWorker,
         ...(fingerprint === undefined ? {} : { fingerprints: [fingerprint] }),
       })),
     );

@@ -1,6 +1,7 @@
 import { apiError } from '../api/api-error.ts';
 import { questionLevels } from '../api/host-questions.ts';
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
+import { MESH_NODES_MAX } from '../model/cluster-size.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { MemberStatus } from '../model/status.ts';
 
@@ -41,6 +42,9 @@ const LEVEL = 2;
 /** Questions of one kind that are answered at the same time, so that those that wait for news delay no others. */
 const ANSWERS_MAX = 8;
 
+/** In a large cluster this node may have to connect to each of the others first. */
+const CALL_MS = 10;
+
 interface Asked {
   readonly node: NodeId;
   readonly respond: (response: ApiResponse) => void;
@@ -73,8 +77,9 @@ export class PeerQuestions {
     request: NodeQuestion,
     timeoutMs: number,
   ): Promise<ReadonlyMap<NodeId, ApiResponse>> {
+    const waitMs = timeoutMs + (nodes.length > MESH_NODES_MAX ? CALL_MS * nodes.length : 0);
     const answers = nodes.map(
-      async (node) => [node, await this.ask(node, request, timeoutMs)] as const,
+      async (node) => [node, await this.ask(node, request, waitMs)] as const,
     );
     return new Map(await Promise.all(answers));
   }

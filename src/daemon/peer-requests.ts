@@ -182,7 +182,8 @@ export class PeerRequests {
     const { self, state, peers } = this.#options;
     const nodes = peers().filter(({ isSharedWitness }) => isSharedWitness !== true);
     const isKnown = state().level >= SHARED_WITNESS_LEVEL || nodes.length < peers().length;
-    return isKnown ? nodes.map(({ node }) => node).filter((node) => node !== self) : [];
+    const asked = nodes.filter(({ node, isWorker }) => node !== self && isWorker !== true);
+    return isKnown ? asked.map(({ node }) => node) : [];
   }
 
   disconnected(peer: NodeId): void {

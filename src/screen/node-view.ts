@@ -39,15 +39,27 @@ export interface NodeView {
 export function nodeViews(report: StatusReport): readonly NodeView[] {
   const status = seenStatus(report);
   const sights = sightsOf(status);
+  const links = Map.groupBy(status.links, ({ peer }) => peer);
+  const started = Map.groupBy(status.facts.instances.filter(isAlive), ({ node }) => node);
   return sortedBy(status.facts.members, ({ node }) => node).map((member) =>
-    nodeView(status, member, sights.get(member.node)),
+    nodeView(
+      status,
+      member,
+      sights.get(member.node),
+      links.get(member.node),
+      started.get(member.node),
+    ),
   );
 }
 
-function nodeView(status: StatusReport, member: MemberStatus, sight: Sight | undefined): NodeView {
+function nodeView(
+  status: StatusReport,
+  member: MemberStatus,
+  sight: Sight | undefined,
+  links: StatusReport['links'] = [],
+  started: readonly InstanceStatus[] = [],
+): NodeView {
   const { node } = member;
-  const links = status.links.filter(({ peer }) => peer === node);
-  const started = status.facts.instances.filter((item) => item.node === node && isAlive(item));
   const here = sight === 'known';
   return {
     node,

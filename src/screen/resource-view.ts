@@ -6,7 +6,7 @@ import { agentName } from '../model/agent-spec.ts';
 import type { PrimitiveConfig, ResourceConfig } from '../model/config.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
 import { chainSettings, partsOf as partsOfResource } from '../model/resource-settings.ts';
-import { type InstanceStatus, type Order, works } from '../model/status.ts';
+import { type InstanceStatus, type MemberStatus, type Order, works } from '../model/status.ts';
 import { addressesOf, isWarm, type WarmGroup } from '../model/warm-standby.ts';
 
 /** How a resource is, in one word of the glossary. */
@@ -45,11 +45,20 @@ export interface ResourceView {
 interface Seen extends StatusReport {
   readonly sights: ReadonlyMap<NodeId, Sight>;
   readonly isOld: boolean;
+  readonly members: ReadonlyMap<NodeId, MemberStatus>;
+  readonly instancesOf: ReadonlyMap<string, readonly InstanceStatus[]>;
 }
 
 /** The resources of a cluster with their state, in the order of the configuration. */
 export function resourceViews(report: StatusReport): readonly ResourceView[] {
-  const status = { ...seenStatus(report), sights: sightsOf(report), isOld: isOutdated(report) };
+  const seen = seenStatus(report);
+  const status = {
+    ...seen,
+    sights: sightsOf(report),
+    isOld: isOutdated(report),
+    members: new Map(seen.facts.members.map((member) => [member.node, member])),
+    instancesOf: Map.groupBy(seen.facts.instances, ({ instance }) => primitiveOf(instance)),
+  };
   return status.resources.flatMap((resource) => viewsOf(status, resource, []));
 }
 
@@ -89,9 +98,9 @@ function primitiveView(
   depth: number,
   held: Held,
 ): ResourceView {
-  const facts = status.facts.instances.filter(({ instance }) => primitiveOf(instance) === id);
+  const facts = status.instancesOf.get(id) ?? [];
   const all = status.facts.orders.filter(({ instance }) => primitiveOf(instance) === id);
-  const members = new Map(status.facts.members.map((member) => [member.node, member]));
+  const { members } = status;
   const isKnown = ({ node }: { readonly node: NodeId }): boolean =>
     status.sights.get(node) === 'known';
   const isUnknown = (node: NodeId): boolean =>

@@ -6,10 +6,12 @@ import type { StatusReport } from '../api/requests.ts';
 import { nodesInReach } from '../api/seen-status.ts';
 import { siteViews } from '../api/site-views.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
+import { MESH_NODES_MAX } from '../model/cluster-size.ts';
 import { spanText } from '../model/duration.ts';
 import { highestLoad, loadText } from '../model/load.ts';
 import { counted, listText } from '../model/reason-text.ts';
-import { type NodeState, nodeViews } from './node-view.ts';
+import { briefOf } from './brief-tables.ts';
+import { type NodeState, type NodeView, nodeViews } from './node-view.ts';
 import type { Mood, Paint } from './paint.ts';
 import {
   placesText,
@@ -34,29 +36,86 @@ export interface Screen {
 /** Number of problems shown in full; the others are only counted. */
 const PROBLEMS_SHOWN = 4;
 const NOTES_SHOWN = 3;
+/** A large cluster: the lines of its screen without the prompt, those for problems, and the nodes named for a resource. */
+const BRIEF = { lines: 23, problemLines: 6, places: 3 } as const;
 
-/** `holdfast status`: problems first, then nodes, then resources. Fits 80 × 24 for a small cluster. */
+/** `holdfast status`: problems first, then nodes, then resources. Fits 80 × 24 for a small cluster, and for a large one, of which it shows less. */
 export function statusScreen(status: StatusReport, screen: Screen): string {
   const problems = problemsOf(status);
   const urgent = problems.filter(({ severity }) => severity !== 'note');
   const notes = problems.filter(({ severity }) => severity === 'note');
-  const problemsMax = screen.all ? urgent.length : PROBLEMS_SHOWN;
-  const notesMax = screen.all ? notes.length : NOTES_SHOWN;
-  const lines = [
+  const isBrief = !screen.all && status.facts.members.length > MESH_NODES_MAX;
+  const problemsMax = screen.all
+    ? urgent.length
+    : isBrief
+      ? fitting(urgent, screen)
+      : PROBLEMS_SHOWN;
+  const notesMax = screen.all ? notes.length : isBrief ? 1 : NOTES_SHOWN;
+  const above = [
     headLine(status, urgent.length, screen),
     ...urgent.slice(0, problemsMax).flatMap((item) => problemLines(item, screen)),
     ...more(urgent.length - problemsMax, 'more problem', screen),
     '',
-    ...siteLines(status, screen),
-    ...nodeLines(status, screen),
-    ...resourceLines(status, screen),
+    ...siteLines(status, isBrief, screen),
+  ];
+  const below = [
     '',
-    ...notes.slice(0, notesMax).flatMap((note) => noteLines(note, screen)),
+    ...notes
+      .slice(0, notesMax)
+      .flatMap((note) => (isBrief ? briefNote(note, screen) : noteLines(note, screen))),
     ...more(notes.length - notesMax, 'more note', screen),
     ...featureLines(status, screen),
     failoverLine(status, screen),
   ];
-  return lines.join('\n');
+  const tables = isBrief
+    ? briefLines(status, BRIEF.lines - above.length - below.length, screen)
+    : [...nodeLines(status, screen), ...resourceLines(status, screen)];
+  return [...above, ...tables, ...below].join('\n');
+}
+
+/** The number of problems that fit into their part of the screen; at least one. */
+function fitting(problems: readonly StatusProblem[], screen: Screen): number {
+  let lines = 0;
+  const beyond = problems.findIndex((item) => {
+    lines += problemLines(item, screen).length;
+    return lines > BRIEF.problemLines;
+  });
+  return beyond < 0 ? problems.length : Math.max(1, beyond);
+}
+
+function briefNote({ text }: StatusProblem, { width, paint }: Screen): readonly string[] {
+  const lines = wrap(`note: ${safeText(text)}`, width);
+  const [first = '', ...rest] = lines;
+  return [first, ...(rest.length > 0 ? [cut(rest.join(' '), width)] : [])].map((line) =>
+    paint('dim', line),
+  );
+}
+
+/** The nodes and resources of a large cluster, as far as they fit into this number of lines. */
+function briefLines(
+  status: StatusReport,
+  lines: number,
+  { width, paint }: Screen,
+): readonly string[] {
+  const brief = briefOf(status, nodeViews(status), resourceViews(status), lines);
+  const linesOf = ({ head, rows }: Table, rest: string | undefined): readonly string[] => [
+    ...(rows.length === 0 ? [] : tableLines(head, rows, width, paint)),
+    ...(rest === undefined ? [] : [paint('dim', cut(`  ${rest}`, width))]),
+  ];
+  const resources = brief.resources.map((view) => ({ ...view, nodes: fewNodes(view) }));
+  return [
+    ...linesOf(nodeTable(status, brief.nodes), brief.nodesLeftOut),
+    ...linesOf(resourceTable(status, resources), brief.resourcesLeftOut),
+    ...(resources.length === 0 ? [paint('dim', noResources)] : []),
+  ];
+}
+
+/** Of a clone with many copies only the promoted ones are named. */
+function fewNodes({ nodes, promoted }: ResourceView): readonly string[] {
+  if (nodes.length <= BRIEF.places) return nodes;
+  return [
+    promoted.length === 0 ? `${nodes.length} nodes` : `and ${nodes.length - promoted.length} more`,
+  ];
 }
 
 /** The first line: name, whether all is well, how many nodes. */
@@ -160,9 +219,13 @@ const nodeMoods: Readonly<Record<NodeState, Mood | undefined>> = {
   absent: 'dim',
 };
 
-function siteLines(status: StatusReport, { width, paint }: Screen): readonly string[] {
+function siteLines(
+  status: StatusReport,
+  isBrief: boolean,
+  { width, paint }: Screen,
+): readonly string[] {
   const sites = siteViews(status);
-  if (sites.length < 2) return [];
+  if (sites.length < 2 && !isBrief) return [];
   const { head, rows } = siteTable(status, sites);
   return tableLines(head, rows, width, paint);
 }
@@ -177,8 +240,11 @@ export function nodeLines(status: StatusReport, { width, paint }: Screen): reado
  * Of the load only the highest figure: the screen has no room for more. New columns go to the end, because scripts read
  * them by position.
  */
-export function nodeTable(status: StatusReport): Table {
-  const rows = nodeViews(status).map(
+export function nodeTable(
+  status: StatusReport,
+  views: readonly NodeView[] = nodeViews(status),
+): Table {
+  const rows = views.map(
     (node): Row => [
       node.self ? `${node.node} (here)` : node.node,
       { text: node.state, mood: nodeMoods[node.state] },

@@ -42,6 +42,8 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   services: async () => (await import('./services.ts')).servicesAndFarms,
   flood: async () => (await import('./flood.ts')).flood,
   tasks: async () => (await import('./tasks.ts')).tasks,
+  sites: async () => (await import('./sites.ts')).sites,
+  nodes: async () => (await import('./nodes.ts')).manyNodes,
   simulator: async () => (await import('./simulator.ts')).simulator,
 };
 
@@ -57,6 +59,7 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   tasks: [...demoPackages, ...machinePackages],
   heart: [],
   scheduler: [],
+  nodes: [],
   simulator: [],
 };
 

@@ -592,12 +592,11 @@ export class Host {
   }
 
   #setPeers(peers: readonly PeerAddress[]): void {
-    const numbers: number[] = [];
-    for (const { node } of peers) {
-      const number = this.#world.indexOf(node);
-      if (number !== undefined && number !== this.index) numbers.push(number);
-    }
-    this.#world.streams.setPeers(this.index, numbers);
+    const numbersOf = (some: readonly PeerAddress[]): number[] =>
+      some.flatMap(({ node }) => (node === this.id ? [] : (this.#world.indexOf(node) ?? [])));
+    const isWorker = peers.some((peer) => peer.node === this.id && peer.isWorker === true);
+    const called = isWorker ? peers.filter((peer) => peer.isWorker !== true) : peers;
+    this.#world.streams.setPeers(this.index, numbersOf(peers), numbersOf(called));
   }
 
   #leave(reason: string): void {
@@ -662,7 +661,7 @@ export class Host {
 export function addressesOf(index: number, links: readonly LinkId[]): MemberAddress[] {
   return links.map((link, number) => ({
     link: linkId(link),
-    host: `10.0.${number}.${index + 1}`,
+    host: `10.${Math.floor(index / 250)}.${number}.${(index % 250) + 1}`,
     port: 7000,
   }));
 }

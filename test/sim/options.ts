@@ -25,7 +25,7 @@ export interface SimOptions extends PlanWishes {
   readonly stop: boolean;
 }
 
-export const usage = `npm run sim -- [--seeds N] [--seed FIRST] [--nodes 1..10] [--profile storm|calm|loss|night]
+export const usage = `npm run sim -- [--seeds N] [--seed FIRST] [--nodes 1..50] [--profile storm|calm|loss|night]
                 [--hours H] [--minutes M] [--kinds NAME,NAME] [--protection none|lease|fencing|keep|watchdog]
                 [--sites N,N,… [--rtt MS]]
                 [--witness] [--screens MS] [--jobs J] [--json] [--trace] [--freeze] [--stop] [--bugs] [--bug NAME]
@@ -81,7 +81,7 @@ export function readOptions(args: readonly string[]): SimOptions | string {
     if (sites !== undefined && values.nodes !== undefined)
       return 'give --sites or --nodes, not both';
     const nodes = sites?.sizes.reduce((sum, size) => sum + size) ?? numberOf(values.nodes, 'nodes');
-    if (nodes !== undefined && (nodes < 1 || nodes > 10)) return '--nodes must be from 1 to 10';
+    if (nodes !== undefined && (nodes < 1 || nodes > 50)) return '--nodes must be from 1 to 50';
     const screensEveryMs = numberOf(values.screens, 'screens') ?? 'usual';
     if (screensEveryMs !== 'usual' && screensEveryMs < 10) return '--screens must be at least 10';
     const profile = values.profile;

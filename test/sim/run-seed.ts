@@ -72,7 +72,7 @@ const waitsMs: Partial<Readonly<Record<Protection, number>>> = { watchdog: 2000,
 
 export interface RunOptions extends PlanWishes {
   readonly seed: number;
-  /** 2 to 10; undefined: the seed draws. */
+  /** 2 to 50; undefined: the seed draws. */
   readonly nodes: number | undefined;
   /** Undefined: all hosts are in one room. */
   readonly sites?: Sites | undefined;

@@ -36,6 +36,7 @@ export const hostNames: readonly NodeId[] = [
   'hotel',
   'india',
   'juliet',
+  ...Array.from({ length: 990 }, (_, at) => `node${String(at + 11).padStart(4, '0')}`),
 ].map((name) => nodeId(name));
 
 export const linkNames: readonly LinkId[] = [linkId('net0'), linkId('net1')];

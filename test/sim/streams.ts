@@ -1,4 +1,5 @@
 import type { Prng } from '../../src/base/prng.ts';
+import { MESH_NODES_MAX } from '../../src/model/cluster-size.ts';
 import type { EventQueue } from './event-queue.ts';
 import { between } from './random-streams.ts';
 
@@ -35,7 +36,9 @@ interface Connection {
 
 interface End<Message> {
   readonly handler: StreamEnd<Message>;
+  /** The hosts whose calls it accepts, and those that it calls. */
   peers: ReadonlySet<number>;
+  called: ReadonlySet<number>;
 }
 
 /**
@@ -48,7 +51,9 @@ export class Streams<Message> {
   readonly #seal: ((message: Message) => void) | undefined;
   readonly #prng: Prng;
   readonly #ends: (End<Message> | undefined)[] = [];
-  readonly #connections: Connection[] = [];
+  /** Those that an end has ever wanted, and the same for each host. */
+  readonly #connections = new Map<number, Connection>();
+  readonly #ofHost: Connection[][];
 
   /** `seal`: is called with every message, for example to make it immutable. */
   constructor(queue: EventQueue, network: Paths, prng: Prng, seal?: (message: Message) => void) {
@@ -56,25 +61,23 @@ export class Streams<Message> {
     this.#queue = queue;
     this.#network = network;
     this.#prng = prng;
-    for (let a = 0; a < network.hosts; a += 1) {
-      for (let b = a + 1; b < network.hosts; b += 1) {
-        const start = { up: false, link: 0, epoch: 0, waiting: false };
-        this.#connections.push({ a, b, ...start, arrival: [0, 0] });
-      }
-    }
+    this.#ofHost = Array.from({ length: network.hosts }, () => []);
+    // In a fixed order among the first hosts, so that a run does not depend on which agent asked first.
+    const first = Math.min(network.hosts, MESH_NODES_MAX);
+    for (let a = 0; a < first; a += 1) for (let b = a + 1; b < first; b += 1) this.#add(a, b);
     network.onChange(() => this.#lookAtPaths());
   }
 
   /** An agent listens on this host, with no peers yet. */
   open(host: number, handler: StreamEnd<Message>): void {
-    this.#ends[host] = { handler, peers: new Set() };
+    this.#ends[host] = { handler, peers: new Set(), called: new Set() };
   }
 
   /** The agent is gone. If its host is alive, its peers notice immediately, otherwise by the silence. */
   close(host: number, how: 'closed' | 'silent'): void {
     this.#ends[host] = undefined;
-    for (const connection of this.#connections) {
-      if (!connection.up || (connection.a !== host && connection.b !== host)) continue;
+    for (const connection of this.#ofHost[host] ?? []) {
+      if (!connection.up) continue;
       const other = connection.a === host ? connection.b : connection.a;
       const end = this.#ends[other];
       connection.up = false;
@@ -89,13 +92,14 @@ export class Streams<Message> {
     }
   }
 
-  /** With whom the host's agent wants a stream; both ends must want it. */
-  setPeers(host: number, peers: readonly number[]): void {
+  /** A stream needs two ends that accept each other, and one that calls. */
+  setPeers(host: number, peers: readonly number[], called: readonly number[] = peers): void {
     const end = this.#ends[host];
     if (end === undefined) return;
     end.peers = new Set(peers);
-    for (const connection of this.#connections) {
-      if (connection.a !== host && connection.b !== host) continue;
+    end.called = new Set(called);
+    for (const peer of called) if (this.#between(host, peer) === undefined) this.#add(host, peer);
+    for (const connection of this.#ofHost[host] ?? []) {
       if (connection.up) this.#breakAfter(connection, 0, () => !this.#isWanted(connection));
       else this.#attemptSoon(connection);
     }
@@ -117,20 +121,31 @@ export class Streams<Message> {
     });
   }
 
+  /** The number of streams that a host has. */
+  countOf(host: number): number {
+    return this.#ofHost[host]?.filter(({ up }) => up).length ?? 0;
+  }
+
   isUp(a: number, b: number): boolean {
     return this.#between(a, b)?.up ?? false;
   }
 
   #between(x: number, y: number): Connection | undefined {
-    const a = Math.min(x, y);
-    const b = Math.max(x, y);
-    const before = (a * (2 * this.#network.hosts - a - 1)) / 2;
-    return this.#connections[before + b - a - 1];
+    return this.#connections.get(Math.min(x, y) * this.#network.hosts + Math.max(x, y));
+  }
+
+  #add(x: number, y: number): void {
+    const [a, b] = [Math.min(x, y), Math.max(x, y)];
+    const start = { up: false, link: 0, epoch: 0, waiting: false };
+    const connection: Connection = { a, b, ...start, arrival: [0, 0] };
+    this.#connections.set(a * this.#network.hosts + b, connection);
+    for (const host of [a, b]) this.#ofHost[host]?.push(connection);
   }
 
   #isWanted({ a, b }: Connection): boolean {
     const ends = [this.#ends[a], this.#ends[b]];
-    return (ends[0]?.peers.has(b) ?? false) && (ends[1]?.peers.has(a) ?? false);
+    const isCalled = ends[0]?.called.has(b) === true || ends[1]?.called.has(a) === true;
+    return isCalled && ends[0]?.peers.has(b) === true && ends[1]?.peers.has(a) === true;
   }
 
   #wholeLink({ a, b }: Connection): number | undefined {
@@ -141,7 +156,7 @@ export class Streams<Message> {
   }
 
   #lookAtPaths(): void {
-    for (const connection of this.#connections) {
+    for (const connection of this.#connections.values()) {
       if (!connection.up) {
         this.#attemptSoon(connection);
       } else if (!this.#network.isWhole(connection.a, connection.b, connection.link)) {

@@ -32,7 +32,7 @@ export default class Status extends ClusterCommand {
     name: string({ description: 'a node or resource' }),
   };
   static override flags: FlagInput<{ all: boolean }> = {
-    all: switchFlag('show all problems and notes'),
+    all: switchFlag('show all problems, notes and nodes'),
   };
 
   async run(): Promise<StatusResult> {

@@ -1,7 +1,7 @@
 import type { Instant } from '../../base/instant.ts';
 import { CLOCK_SET_LEVEL } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { later, type NodeContext } from './context.ts';
+import { isLarge, isWorker, later, type NodeContext } from './context.ts';
 import type { Applied, NodePart } from './node-part.ts';
 
 /** Smaller differences between wall clocks do no harm, so times are not adjusted because of them. */
@@ -24,7 +24,7 @@ export interface ClockMessage {
  * another node leads whose clock differs, the leader appends an entry that moves all times in the state by the same
  * amount. So a step of the clock changes no age, and no decision that depends on one.
  *
- * Nodes report their clocks to each other, so that each one knows that of the leader, and `status` can name those that
+ * Nodes report their clocks to each other (workers only to voters), so that each one knows that of the leader, and `status` can name those that
  * differ. All offsets are wall clock minus the clock of this node.
  */
 export class ClusterClock implements NodePart {
@@ -51,8 +51,9 @@ export class ClusterClock implements NodePart {
   }
 
   /** A peer is connected that may not know the clock of this node. */
-  connected(): void {
-    this.#sendAt = undefined;
+  connected(peer: NodeId, context: NodeContext): void {
+    if (isLarge(context)) this.#sendTo([peer], context);
+    else this.#sendAt = undefined;
   }
 
   /** The present time by the clock of the state, in ms since 1970. */
@@ -116,12 +117,19 @@ export class ClusterClock implements NodePart {
   }
 
   #send(context: NodeContext): void {
-    const { self, state, now } = context;
     this.#sentMs = { own: this.#ownMs, state: this.#stateMs };
     this.#sendAt = later(context, SEND_EVERY_MS);
+    const { voters } = context.raft.configurationStatus().configuration;
+    const all = (): readonly NodeId[] => context.state.members().map(({ node }) => node);
+    this.#sendTo(isWorker(context) ? voters : all(), context);
+  }
+
+  #sendTo(nodes: readonly NodeId[], context: NodeContext): void {
+    const { self, state, now } = context;
     const wallMs = Math.round(now + this.#ownMs);
     const stateMs = Math.round(now + this.#stateMs);
-    for (const { node, presence, level = 1 } of state.members()) {
+    for (const node of nodes) {
+      const { presence, level = 1 } = state.member(node) ?? {};
       if (node === self || presence !== 'joined' || level < CLOCK_SET_LEVEL) continue;
       context.send(node, { kind: 'clock', wallMs, stateMs, index: state.index });
     }

@@ -1,4 +1,5 @@
 import { addMs, type Instant } from '../../base/instant.ts';
+import { isLargeCluster } from '../../model/cluster-size.ts';
 import type { Command } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { AgentToHeart, HeartView, PeerView } from '../membership/heart-protocol.ts';
@@ -36,8 +37,8 @@ export interface NodeContext {
   emit(effect: NodeEffect): void;
   send(to: NodeId, message: PeerMessage): void;
   toHeart(message: AgentToHeart): void;
-  /** Leader only: appends a command to the log. Returns its index, or undefined if that is impossible now. */
-  append(command: Unstamped<Command>): number | undefined;
+  /** Leader only: appends commands to the log. Returns the index of the first, or undefined if that is impossible now. */
+  append(...commands: readonly Unstamped<Command>[]): number | undefined;
   raftStep(input: RaftInput): void;
   /** Makes all parts look at the state again at the end of this step. */
   changed(): void;
@@ -49,6 +50,17 @@ export interface NodeContext {
 export function isHeard(context: NodeContext, node: NodeId): boolean {
   if (node === context.self) return true;
   return peerView(context, node)?.heard ?? false;
+}
+
+export function isLarge({ state }: Pick<NodeContext, 'state'>): boolean {
+  return isLargeCluster(state.level, state.memberCount);
+}
+
+/** Whether this node has no vote in a large cluster, so that it has contact only with the voters. */
+export function isWorker(context: NodeContext): boolean {
+  if (!isLarge(context)) return false;
+  const { voters } = context.raft.configurationStatus().configuration;
+  return voters.length > 0 && !voters.includes(context.self);
 }
 
 const peersByName = new WeakMap<HeartView, ReadonlyMap<NodeId, PeerView>>();

@@ -2,7 +2,7 @@ import { addMs, earliest, type Instant } from '../../base/instant.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { SITES_LEVEL } from '../../model/sites.ts';
 import { majority } from '../raft/quorum.ts';
-import { later, type NodeContext, roundTripMs } from './context.ts';
+import { isWorker, later, type NodeContext, roundTripMs } from './context.ts';
 import type { NodePart, Role } from './node-part.ts';
 import { votersReached } from './voters-reached.ts';
 
@@ -10,7 +10,7 @@ import { votersReached } from './voters-reached.ts';
 const PATIENCE_MS = 2000;
 /** A question to a leader may be lost with its stream, so it is repeated: after this time and two round trips. */
 const RETRY_MS = 200;
-/** While a round is under way, reads are collected for this share of a round trip, and at least for this time. */
+/** On a worker, and while a round is under way, reads are collected for this share of a round trip, and at least for this time. */
 const COLLECT_SHARE = 1 / 8;
 const COLLECT_MS = 2;
 /** Programs of a lower feature level would end at a message that they do not know. */
@@ -139,7 +139,8 @@ export class CurrentReads implements NodePart {
   #begin(context: NodeContext): void {
     const { now, raft } = context;
     if (this.#collected.length === 0) return;
-    if (this.#rounds.size > 0 && now < (this.#collectUntil ?? now)) return;
+    const isCollecting = this.#rounds.size > 0 || isWorker(context);
+    if (isCollecting && now < (this.#collectUntil ?? now)) return;
     const round = { reads: this.#collected, askAt: now, replies: undefined, index: undefined };
     this.#rounds.set(this.#nextId, round);
     this.#nextId += 1;

@@ -48,7 +48,7 @@ export function dutiesOf(
       work: withCopies(state, work(order.instance)),
       ...delayOf(order, delays),
     }));
-  const own = state.facts().instances.filter(({ node }) => node === self);
+  const own = state.instancesOn(self);
   const owned = own.flatMap((status): OwnedInstance[] => {
     const { instance, role, assignment, failed } = status;
     const found = assignment === undefined ? undefined : work(instance);
@@ -127,8 +127,13 @@ function withCopies(state: ClusterState, work: Work | undefined): Work | undefin
   return { ...work, copies: cloneView(state, work.primitive.id) };
 }
 
+const names = new WeakMap<object, readonly NodeId[]>();
+
 function membersOf(state: ClusterState): readonly NodeId[] {
-  return state.members().map(({ node }) => node);
+  const { addresses: mark } = state.memberMarks;
+  const nodes = names.get(mark) ?? state.members().map(({ node }) => node);
+  names.set(mark, nodes);
+  return nodes;
 }
 
 /**

@@ -2,7 +2,7 @@ import { isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
 import { expectedStart } from '../executor/operations.ts';
-import type { NodeContext } from './context.ts';
+import { isLarge, type NodeContext } from './context.ts';
 import { workOf } from './duties.ts';
 import { isWitness } from './witness-role.ts';
 
@@ -19,6 +19,7 @@ export class ExpectedStarts {
   #isPrepared = false;
 
   viewChanged(context: NodeContext): void {
+    if (isLarge(context)) return;
     const peer = onlyPeer(context);
     const seen = context.view?.peers.find(({ node }) => node === peer);
     const isMissed = seen !== undefined && (seen.late === true || !seen.heard);

@@ -8,7 +8,7 @@ import { defaultOptions } from '../../model/config.ts';
 import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
 import type { GuardEntry, HeartPeer, HeartTiming } from '../membership/heart-protocol.ts';
 import { marginMs } from '../membership/margin.ts';
-import type { NodeContext } from './context.ts';
+import { isLarge, type NodeContext } from './context.ts';
 import { workOf } from './duties.ts';
 import type { InterimWork } from './interim-work.ts';
 import type { PeerAddress } from './node-io.ts';
@@ -74,12 +74,14 @@ export class HeartLink implements NodePart {
   ): void {
     this.#reportDetection(peers, context);
     if (membership === undefined) return;
-    this.#reportVoters(context);
+    // A worker's heart knows no other member: it must get them before it learns that it votes.
+    if (!isLarge(context)) this.#reportVoters(context);
     const members = membership.facts(context);
     const alone = interim.outside === undefined ? {} : { alone: interim.outside };
     this.#sayOnce('applied', { reached: context.state.index >= this.#floor, members, alone }, () =>
       context.toHeart({ kind: 'applied', index: context.state.index, members, ...alone }),
     );
+    this.#reportVoters(context);
     const entries = this.#guards.entries(context, interim);
     this.#sayOnce('guard', entries, () => {
       this.#guardVersion += 1;
@@ -248,16 +250,15 @@ export class GuardPlan {
    * Copies that are promoted, or may be soon, and run outside the gate: without a lease they must not stay promoted.
    */
   #promotedEntries({ state, self }: Here): readonly GuardEntry[] {
-    const { instances, orders } = state.facts();
     const changing = new Set<InstanceId>();
-    for (const { instance, node, action } of orders) {
+    for (const { instance, node, action } of state.orders()) {
       if (node !== self || (action !== 'promote' && action !== 'demote')) continue;
       changing.add(instance);
       if (action === 'promote') this.#demoted.delete(instance); // From here on it may be promoted again.
     }
-    const promoted = instances.filter(({ instance, node, role, assignment }) => {
+    const promoted = state.instancesOn(self).filter(({ instance, role, assignment }) => {
       const isDemoted = assignment !== undefined && this.#demoted.get(instance) === assignment;
-      return node === self && role === 'promoted' && !isDemoted;
+      return role === 'promoted' && !isDemoted;
     });
     const names = new Set([...promoted.map(({ instance }) => instance), ...changing]);
     return sortedTexts(names).flatMap((instance): readonly GuardEntry[] => {
@@ -272,11 +273,10 @@ export class GuardPlan {
 
 /** Systemd units, and everything that cannot be stopped at all. */
 function unitEntries({ state, self }: Here): readonly GuardEntry[] {
-  const { instances, orders } = state.facts();
-  const owned = instances.filter(
-    ({ node, assignment }) => node === self && assignment !== undefined,
+  const owned = state.instancesOn(self).filter(({ assignment }) => assignment !== undefined);
+  const starting = [...state.orders()].filter(
+    ({ node, action }) => node === self && action === 'start',
   );
-  const starting = orders.filter(({ node, action }) => node === self && action === 'start');
   const names = new Set([...owned, ...starting].map(({ instance }) => instance));
   return [...names].filter(isExclusive).flatMap((instance) => {
     const definition = state.definition(instance, self);

@@ -5,9 +5,10 @@ import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../.
 import { allPrimitives } from '../../model/resources.ts';
 import { SAVED_FORMAT } from '../../model/saved-state.ts';
 import type { RaftConfiguration } from '../raft/entry.ts';
+import { FED_HEARTBEAT_MS } from '../raft/feeding.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { nextOrders } from '../transition/next-orders.ts';
-import { isHeard, later, type NodeContext, type Unstamped } from './context.ts';
+import { isHeard, isLarge, later, type NodeContext, type Unstamped } from './context.ts';
 import { startsWithoutSource } from './copy-sources.ts';
 import { goingNodes } from './leave-check.ts';
 import type { Applied, NodePart, Role } from './node-part.ts';
@@ -25,6 +26,16 @@ const OTHERS_LEAVE_MS = 2000;
 const IN_STEP_MS = 1000;
 const IN_STEP_ENTRIES = 100;
 
+/** In a large cluster the voter set is checked only this often. */
+const LARGE_LOOK_MS = 200;
+/** In a large cluster: the number of orders in one entry, which must fit into a message, … */
+const ORDERS_MAX = 2000;
+/** … the number of open orders from which on answers are collected for a plan, and the time for that and for joins, … */
+const BUSY_ORDERS = 100;
+const COLLECT_MS = 250;
+/** … and the number of workers to which the leader sends their orders itself, so that a failover depends on no other voter. */
+const RECALLS_MAX = 32;
+
 const WITHHELD_LOOK_MS = 1000;
 /** The plan is checked at least this often, also without any new fact, in case a deadline was missed. */
 const LOOK_AGAIN_MS = 60_000;
@@ -41,6 +52,8 @@ export class Leadership implements NodePart {
   /** All entries of earlier terms are applied: the facts are complete. */
   #isReady = false;
   #votersAt: Instant | undefined;
+  /** When the voter set of a large cluster was checked last. */
+  #lookedAt: Instant | undefined;
   /** When voters that have left lose their votes without a replacement; undefined while that is not planned. */
   #fewerAt: Instant | undefined;
 
@@ -111,6 +124,8 @@ export class Leadership implements NodePart {
     if (config === undefined) return;
     if (this.#votersAt !== undefined && context.now < this.#votersAt) return;
     this.#votersAt = undefined;
+    if (this.#lookedAt !== undefined && context.now < addMs(this.#lookedAt, LARGE_LOOK_MS)) return;
+    this.#lookedAt = isLarge(context) ? context.now : undefined;
     const status = context.raft.status(context.now);
     if (status.configurationIndex > status.commit) return;
     const next = this.#nextVoters(status, config, context);
@@ -135,12 +150,13 @@ export class Leadership implements NodePart {
     // A node that cannot write cannot vote: if another node can take over that vote, it gets it.
     const mute = members.filter(({ diskTrouble }) => diskTrouble !== undefined);
     const leavers = [...going, ...mute.map(({ node }) => node)];
+    const inStep = new Set(peers.filter((peer) => isInStep(peer, commit)).map(({ peer }) => peer));
     const next = nextConfiguration(present, {
       members,
       config,
       leader: context.self,
       isHeard: heard,
-      isInStep: (node) => peers.some((peer) => peer.peer === node && isInStep(peer, commit)),
+      isInStep: (node) => inStep.has(node),
       going: leavers,
       wallMs: context.wallMs,
     });
@@ -158,7 +174,8 @@ export class Leadership implements NodePart {
 }
 
 /** The newest entries are always on their way to some followers. */
-function isInStep({ state, silentMs, match }: PeerStatus, commit: number): boolean {
+function isInStep({ state, silentMs, match, isFed }: PeerStatus, commit: number): boolean {
+  if (isFed === true) return silentMs < 2 * FED_HEARTBEAT_MS;
   return state === 'replicate' && silentMs < IN_STEP_MS && match + IN_STEP_ENTRIES >= commit;
 }
 
@@ -188,7 +205,9 @@ export class Decisions {
    */
   applied(index: number, command: Command, context: NodeContext): void {
     if (this.#underWay !== undefined && index >= this.#underWay) this.#underWay = undefined;
-    if (command.kind === 'result' && goesOn(context, command.order)) {
+    if (isOneOfMany(command, context)) {
+      this.#lookAt = earliest(this.#lookAt, addMs(context.now, COLLECT_MS));
+    } else if (command.kind === 'result' && goesOn(context, command.order)) {
       this.#lookAt = earliest(this.#lookAt, addMs(context.now, SERIES_LOOK_MS));
     } else if (command.kind === 'order' && areRefused(context, command.decision)) {
       this.#lookAt = earliest(this.#lookAt, addMs(context.now, REFUSED_LOOK_MS));
@@ -215,11 +234,18 @@ export class Decisions {
     // The source may be heard again without any new fact in the log.
     if (plan.actions.some(isWithheld))
       this.#lookAt = earliest(this.#lookAt, later(context, WITHHELD_LOOK_MS));
-    const orders = nextOrders(plan, context.state.facts(), {
+    const all = nextOrders(plan, context.state.facts(), {
       isQuick: quickOf(context),
       isWithheld,
     });
+    const orders = isLarge(context) ? all.slice(0, ORDERS_MAX) : all;
     if (orders.length === 0) return;
+    const nodes = new Set(
+      orders.filter(({ action }) => action !== 'probe').map(({ node }) => node),
+    );
+    if (isLarge(context) && nodes.size <= RECALLS_MAX) {
+      context.raftStep({ kind: 'recall', peers: [...nodes] });
+    }
     this.#decision = Math.max(this.#decision + 1, context.state.index);
     const decision = this.#decision;
     const state = savedState(context);
@@ -252,6 +278,12 @@ function quickOf({ state: { config } }: NodeContext): (instance: InstanceId) => 
     if (agent.kind === 'address') addresses.add(id);
   }
   return (instance) => addresses.has(primitiveOf(instance));
+}
+
+/** When many nodes start, a plan after each of their entries would keep the leader from all other work. */
+function isOneOfMany({ kind }: Command, context: NodeContext): boolean {
+  if (!isLarge(context)) return false;
+  return kind === 'join' || (kind === 'result' && context.state.orderCount >= BUSY_ORDERS);
 }
 
 /** Whether the log contains none of the orders of a decision. */

@@ -15,7 +15,7 @@ export function goingNodes({ state }: Pick<NodeContext, 'state'>): readonly Node
  * half of them: the cluster would stop everything. If no node remains, there is nothing to protect.
  */
 export function whyNotLeave(context: NodeContext): ApiResponse | undefined {
-  const { voters } = context.raft.status(context.now).configuration;
+  const { voters } = context.raft.configurationStatus().configuration;
   const members = context.state.members().filter((member) => member.presence === 'joined');
   const isAlone = members.every((member) => member.node === context.self);
   if (!voters.includes(context.self) || isAlone) return undefined;
@@ -36,7 +36,7 @@ export function whyNotLeave(context: NodeContext): ApiResponse | undefined {
  * may end immediately; the leader stays until there is no node left that may still have to learn of it.
  */
 export function mayStop(context: NodeContext): boolean {
-  const { configuration, configurationIndex, commit } = context.raft.status(context.now);
+  const { configuration, configurationIndex, commit } = context.raft.configurationStatus();
   const { voters } = configuration;
   const others = voters.filter((voter) => voter !== context.self);
   if (others.length === voters.length) return configurationIndex <= commit;

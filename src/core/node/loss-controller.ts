@@ -15,7 +15,7 @@ import { PromiseBook, type PromiseEffect, type PromiseInput } from '../membershi
 import { Takeover, type TakeoverInput } from '../membership/takeover.ts';
 import { VoterChange, type VoterChangeInput } from '../membership/voter-change.ts';
 import type { RaftConfiguration } from '../raft/entry.ts';
-import type { NodeContext, Unstamped } from './context.ts';
+import { isWorker, type NodeContext, type Unstamped } from './context.ts';
 import type { DiskState } from './node-io.ts';
 import type { Applied, NodePart, Role } from './node-part.ts';
 
@@ -177,6 +177,7 @@ export class LossController implements NodePart {
   advance(context: NodeContext): void {
     this.#pay(context);
     this.#reportConfiguration(context);
+    if (isWorker(context)) return; // The rest is for a leader.
     this.#reportMembers(context);
     this.#reportLost(context);
   }

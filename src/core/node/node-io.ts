@@ -124,6 +124,8 @@ export interface PeerAddress {
   /** SHA-256 of the valid certificate, hexadecimal; undefined: any certificate that the authority signed. */
   readonly fingerprint?: string | undefined;
   readonly isSharedWitness?: true;
+  /** The peer has no vote in a large cluster: other workers connect to it only when they have a question. */
+  readonly isWorker?: true;
 }
 
 /** One atomic change of the disk; done in the order of the tickets. */

@@ -29,6 +29,8 @@ import { HeartLink } from './heart-link.ts';
 import { InterimWork } from './interim-work.ts';
 import { Leadership } from './leadership.ts';
 import { LocalHistory } from './local-history.ts';
+import { LogRelay } from './log-relay.ts';
+import { LogSource } from './log-source.ts';
 import { isLookUp, LookUps } from './look-ups.ts';
 import { LossController } from './loss-controller.ts';
 import type { NodeEffect, NodeInput, NodeStart } from './node-io.ts';
@@ -43,6 +45,7 @@ import { PairController } from './pair-controller.ts';
 import { PeerBook } from './peer-book.ts';
 import type { PeerMessage } from './peer-message.ts';
 import { PendingProposals } from './pending-proposals.ts';
+import { ProposalBatch } from './proposal-batch.ts';
 import { Reports } from './reports.ts';
 import { Requests } from './requests.ts';
 import { SectionController } from './section-controller.ts';
@@ -95,6 +98,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   readonly #membership: OwnMembership;
   readonly #leadership: Leadership;
   readonly #witnessRole = new WitnessRole();
+  readonly #batch = new ProposalBatch();
+  readonly #relay = new LogRelay();
+  readonly #source = new LogSource();
   readonly #distances = new Distances();
   readonly #heartLink: HeartLink;
   readonly #work: OwnWork;
@@ -191,6 +197,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       this.#leadership,
       this.#witnessRole,
       this.#distances,
+      this.#batch,
+      this.#relay,
+      this.#source,
       this.#requests,
       this.#heartLink,
       this.#log,
@@ -260,8 +269,10 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'message':
         return this.#receive(input.from, input.message);
       case 'stream':
+        this.#relay.forget(input.peer);
+        this.#source.streamChanged(input.peer, input.up, this.#context);
         if (!input.up) return;
-        this.#clock.connected();
+        this.#clock.connected(input.peer, this.#context);
         this.#raftStep({ kind: 'stream-up', peer: input.peer });
         if (input.peer === this.#raft.leader) this.#proposals.repeat(this.#now);
         return;
@@ -334,9 +345,14 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'pair':
         return this.#pair.receive(from, message.message, this.#context);
       case 'propose':
-        // Only the leader can; the sender repeats the proposal until the log shows it.
-        if (this.#raft.role === 'leader') this.#append(message.command);
-        return;
+        return this.#batch.take(message.command, this.#context);
+      case 'feed-request':
+        return this.#relay.asked(from, message, this.#context);
+      case 'feed':
+        return this.#source.receive(from, message, this.#context);
+      case 'feed-end':
+        this.#relay.forget(from);
+        return this.#source.refused(from, this.#context);
       case 'request':
         return this.#peerRequest(from, message);
       case 'response':
@@ -519,14 +535,13 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     for (const part of this.#parts) part.applied?.({ entry, done }, this.#context);
   }
 
-  #append(command: Unstamped<Command>): number | undefined {
+  #append(commands: readonly Unstamped<Command>[]): number | undefined {
     this.#proposed = undefined;
-    const stamped = {
-      ...this.#history.timed(command, this.#context),
-      atMs: this.#clock.stampMs(this.#now),
-    } as Command;
-    if (this.#start.isSharedWitness && !mayWrite(stamped, this.#log.state)) return undefined;
-    this.#raftStep({ kind: 'propose', commands: [stamped] });
+    const atMs = this.#clock.stampMs(this.#now);
+    const stamped = commands
+      .map((command) => ({ ...this.#history.timed(command, this.#context), atMs }) as Command)
+      .filter((command) => !this.#start.isSharedWitness || mayWrite(command, this.#log.state));
+    if (stamped.length > 0) this.#raftStep({ kind: 'propose', commands: stamped });
     return this.#proposed;
   }
 
@@ -550,7 +565,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       this.#peers.advance(this.#isAdmitted, this.#context);
       if (this.#heartIsThere) {
         const membership = this.#isAdmitted ? this.#membership : undefined;
-        const peers = this.#peers.sharedPaths(this.#links.addresses);
+        const peers = this.#peers.sharedPaths(this.#links.addresses, this.#start.self);
         this.#heartLink.report(peers, membership, this.#interim, this.#context);
       }
       this.#advance();
@@ -642,7 +657,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       toHeart: (message) => {
         this.#out.push({ kind: 'heart', message });
       },
-      append: (command) => this.#append(command),
+      append: (...commands) => this.#append(commands),
       raftStep: (input) => this.#raftStep(input),
       persist: (write, done) => this.#disk.write(write, done),
       changed: () => {

@@ -7,7 +7,7 @@ import { isBeingFenced } from '../../model/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import type { MemberFact } from '../membership/heart-protocol.ts';
-import type { NodeContext } from './context.ts';
+import { isWorker, type NodeContext } from './context.ts';
 import { featureNodes } from './feature-node.ts';
 import { mayStop } from './leave-check.ts';
 import type { NodeStart } from './node-io.ts';
@@ -202,9 +202,11 @@ export class OwnMembership {
    */
   facts(context: NodeContext): readonly MemberFact[] {
     const { presences } = context.state.memberMarks;
-    if (!this.#factsBasis.isNew(presences, this.incarnation)) return this.#facts;
-    this.#facts = context.state
-      .members()
+    const isOwnOnly = isWorker(context); // It grants no leases.
+    if (!this.#factsBasis.isNew(presences, this.incarnation, isOwnOnly)) return this.#facts;
+    const own = context.state.member(context.self);
+    const members = isOwnOnly && own !== undefined ? [own] : context.state.members();
+    this.#facts = members
       .filter((member) => member.incarnation > 0)
       .filter((member) => member.node !== context.self || this.#isOurs(member))
       .map((member) => ({
@@ -350,7 +352,7 @@ export class OwnMembership {
    * than the one that the heart remembers. Appends one entry for each step; other nodes cannot.
    */
   #lengthen(known: number, context: NodeContext): void {
-    if (context.raft.status(context.now).lastIndex >= known) return;
+    if (context.raft.configurationStatus().lastIndex >= known) return;
     const { self: node, version, level } = context;
     context.append({ kind: 'program', node, version, level });
   }

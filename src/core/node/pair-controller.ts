@@ -169,7 +169,7 @@ export class PairController implements NodePart {
   }
 
   #whyNoOverride(peer: NodeId, context: NodeContext): ApiResponse | undefined {
-    const { voters } = context.raft.status(context.now).configuration;
+    const { voters } = context.raft.configurationStatus().configuration;
     const isHeld = this.#held === 'waits' || this.#held === 'other-history';
     const isPair = voters.length === 2 && voters.includes(context.self) && voters.includes(peer);
     if (isHeard(context, peer)) {

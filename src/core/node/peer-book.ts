@@ -1,9 +1,11 @@
 import { Basis } from '../../base/basis.ts';
 import { isSameData } from '../../base/same-data.ts';
+import type { NodeId } from '../../model/ids.ts';
 import type { MemberAddress } from '../../model/status.ts';
-import type { NodeContext } from './context.ts';
+import { isLarge, type NodeContext } from './context.ts';
 import { MovedPeers } from './moved-peers.ts';
 import type { NodeStart, PeerAddress } from './node-io.ts';
+import { lastVoters } from './voters-reached.ts';
 
 type Known = Pick<NodeStart, 'seeds' | 'secrets' | 'moved'>;
 
@@ -15,6 +17,7 @@ export class PeerBook {
   readonly #start: Known;
   readonly #moved: MovedPeers;
   #peers: readonly PeerAddress[] = [];
+  #voters: readonly NodeId[] = [];
   #reported: unknown;
   readonly #basis = new Basis();
   readonly #sharedBasis = new Basis();
@@ -33,8 +36,12 @@ export class PeerBook {
     const { addresses, presences } = state.memberMarks;
     // An address that an operator has set counts until its node has joined again.
     const moves = this.#moved.isEmpty ? undefined : presences;
-    if (!this.#basis.isNew(isKnown, addresses, moves, state.secrets, state.level)) return;
-    const known = isKnown ? state.members() : this.#start.seeds;
+    const voters = this.#votersOf(context);
+    if (!this.#basis.isNew(isKnown, addresses, moves, state.secrets, state.level, voters)) return;
+    const known: readonly PeerAddress[] = isKnown ? state.members() : this.#start.seeds;
+    const hasWorkers = voters.length > 0 && isLarge(context);
+    const isWorker = (peer: PeerAddress): boolean =>
+      isKnown ? hasWorkers && !voters.includes(peer.node) : peer.isWorker === true;
     const shared = isKnown ? state.secrets : this.#start.secrets;
     const secrets = state.level >= PAIR_KEYS_LEVEL ? { datagramKeys: [] } : shared;
     const peers = known.map((member) => ({
@@ -43,6 +50,7 @@ export class PeerBook {
       addresses: this.#moved.addressesOf(member),
       fingerprint: member.fingerprint,
       ...(member.isSharedWitness === true ? { isSharedWitness: true as const } : {}),
+      ...(isWorker(member) ? { isWorker: true as const } : {}),
     }));
     if (isSameData([peers, secrets], this.#reported)) return;
     this.#reported = [peers, secrets];
@@ -50,11 +58,25 @@ export class PeerBook {
     context.emit({ kind: 'peers', peers, secrets });
   }
 
-  /** A path that only one of two nodes has does not connect them: no node waits for it, or reports it as missing. */
-  sharedPaths(ownAddresses: readonly MemberAddress[]): readonly PeerAddress[] {
+  /** The voters by the log, and those of which the heart has learned before the log. The same array while they are. */
+  #votersOf(context: NodeContext): readonly NodeId[] {
+    if (!isLarge(context)) return this.#voters;
+    const { voters } = context.raft.configurationStatus().configuration;
+    const all = [...new Set([...voters, ...lastVoters(context).voters])];
+    if (!isSameData(all, this.#voters)) this.#voters = all;
+    return this.#voters;
+  }
+
+  /**
+   * The peers of the heart. A path that only one of two nodes has does not connect them: no node waits for it, or reports it
+   * as missing.
+   */
+  sharedPaths(ownAddresses: readonly MemberAddress[], self?: NodeId): readonly PeerAddress[] {
     if (!this.#sharedBasis.isNew(this.#peers, ownAddresses)) return this.#shared;
     const own = ownAddresses.map(({ link }) => link);
-    this.#shared = this.#peers.map((peer) => ({
+    const isWorker = this.#peers.some((peer) => peer.node === self && peer.isWorker === true);
+    const contacts = isWorker ? this.#peers.filter((peer) => peer.isWorker !== true) : this.#peers;
+    this.#shared = contacts.map((peer) => ({
       ...peer,
       addresses: peer.addresses.filter(({ link }) => own.includes(link)),
     }));

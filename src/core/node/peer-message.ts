@@ -6,6 +6,7 @@ import type { RaftMessage } from '../raft/messages.ts';
 import type { ClockMessage } from './cluster-clock.ts';
 import type { ReadMessage } from './current-reads.ts';
 import type { DistanceMessage } from './distances.ts';
+import type { FeedMessage } from './log-relay.ts';
 
 /** Messages between agents over their streams. Any of them may be lost when a stream breaks. */
 export type PeerMessage =
@@ -26,4 +27,5 @@ export type PeerMessage =
   | { readonly kind: 'response'; readonly id: number; readonly response: ApiResponse }
   | ReadMessage
   | DistanceMessage
+  | FeedMessage
   | ClockMessage;

@@ -94,7 +94,7 @@ export function plannedCommand(
       // records that.
       const isRecorded = !isRight || token.isRefused === true;
       if (trouble !== undefined && isRecorded) return refuse('bad-token', trouble);
-      const { voters, learners } = context.raft.status(context.now).configuration;
+      const { voters, learners } = context.raft.configurationStatus().configuration;
       const isBeingRemoved = trouble === undefined && state.member(request.node) === undefined;
       if (isBeingRemoved && [...voters, ...learners].includes(request.node)) {
         const text = `the former node ${request.node} is still being removed`;

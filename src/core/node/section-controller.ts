@@ -69,7 +69,7 @@ export class SectionController implements NodePart {
         return snapshot === undefined ? [] : placeBeside(snapshot, resources, rules);
       },
       members: () => state.members(),
-      voters: () => context.raft.status(now).configuration.voters,
+      voters: () => context.raft.configurationStatus().configuration.voters,
       eventsAfter,
     };
     for (const held of state.sections.all) {

@@ -42,9 +42,13 @@ export function hasLasted({ sinceMs }: MemberStatus, ms: number, { wallMs }: Vot
 }
 
 /** A member that is heard and does not leave: its vote can be relied on. */
-export function isStaying(node: NodeId, { members, isHeard, going }: VoterFacts): boolean {
-  const isJoined = members.some((member) => member.node === node && member.presence === 'joined');
-  return isJoined && isHeard(node) && !going.includes(node);
+export function isStaying(node: NodeId, facts: VoterFacts): boolean {
+  const member = facts.members.find((item) => item.node === node);
+  return member !== undefined && staysAs(member, facts);
+}
+
+function staysAs({ node, presence }: MemberStatus, { isHeard, going }: VoterFacts): boolean {
+  return presence === 'joined' && isHeard(node) && !going.includes(node);
 }
 
 /**
@@ -59,23 +63,25 @@ export function candidatesFor(present: RaftConfiguration, facts: VoterFacts): re
     voters.length < present.voters.length || voters.length < VOTERS_MIN || voters.length % 2 === 0;
   const last = away.at(-1);
   const emptied = last === undefined ? undefined : siteOf(config, last);
+  const learners = new Set(present.learners);
   const able = members.filter((member) => {
     const { node } = member;
-    if (!present.learners.includes(node) || roleOf(node, facts) === 'learner') return false;
+    if (!learners.has(node) || roleOf(node, facts) === 'learner') return false;
     const isSteady = lossesOf(member) === 0 || hasLasted(member, BACK_MS, facts);
-    return isStaying(node, facts) && (isUrgent || isSteady);
+    return staysAs(member, facts) && (isUrgent || isSteady);
   });
-  const ranked = sortedBy(able, (member) => {
+  const ranked = able.map((member) => {
     const { node } = member;
-    return rankText(node, [
+    const rank = rankText(node, [
       !facts.isInStep(node),
       roleOf(node, facts) === 'auto',
       votesBeside(node, voters, config),
       emptied !== undefined && siteOf(config, node) !== emptied,
       lossesOf(member),
     ]);
+    return { node, rank };
   });
-  return ranked.map(({ node }) => node);
+  return sortedBy(ranked, ({ rank }) => rank).map(({ node }) => node);
 }
 
 /**

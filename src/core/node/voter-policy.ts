@@ -182,11 +182,12 @@ export function keepsAllVotes(
   members: readonly MemberStatus[],
   going: readonly NodeId[],
 ): boolean {
+  if (voters.length !== VOTERS_MIN) return false;
   const hasStayingLearner = members.some(
     ({ node, presence }) =>
       presence === 'joined' && !voters.includes(node) && !going.includes(node),
   );
-  if (voters.length !== VOTERS_MIN || hasStayingLearner) return false;
+  if (hasStayingLearner) return false;
   const staying = voters.filter((node) => !going.includes(node));
   const witnesses = sharedWitnessesIn(members);
   return staying.length > 0 && staying.every((node) => witnesses.includes(node));

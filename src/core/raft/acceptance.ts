@@ -28,6 +28,17 @@ export function acceptAppend(core: RaftCore, leader: NodeId, message: AppendMess
   outbox.sendDurable(leader, { kind: 'append-accepted', term, match });
 }
 
+/**
+ * Accepts entries that are committed. They need no comparison with the entry before them if that is committed too. The
+ * term of this node must be one whose leader has them.
+ */
+export function acceptCommitted(core: RaftCore, entries: readonly Entry[]): void {
+  const [first] = entries;
+  if (first === undefined || first.index > core.log.commit + 1) return;
+  takeNew(core, entries);
+  core.log.commitTo(first.index + entries.length - 1);
+}
+
 /** Appends entries that are missing, after removing those that contradict them. */
 function takeNew(core: RaftCore, entries: readonly Entry[]): void {
   const { log } = core;

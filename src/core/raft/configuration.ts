@@ -48,7 +48,7 @@ export function changeProblem(
 }
 
 function sameNodes(a: readonly NodeId[], b: readonly NodeId[]): boolean {
-  return a.length === b.length && a.every((node) => b.includes(node));
+  return a.length === b.length && new Set(a).isSubsetOf(new Set(b));
 }
 
 /** The configurations in a log since its snapshot: finds the one in force now, or at an index. */

@@ -69,6 +69,12 @@ export type RaftInput<Data extends SnapshotData = string> =
    * With a round trip of 0, chance alone keeps them apart.
    */
   | { readonly kind: 'distance'; readonly rank: number; readonly roundTripMs: number }
+  /** Entries that are committed in `term` or before, from any node. Ignored if there is a gap before them. */
+  | { readonly kind: 'committed'; readonly term: number; readonly entries: readonly Entry[] }
+  /** This learner gets all entries by `committed`, or no longer: it reports that to the leader, which then sends it none. */
+  | { readonly kind: 'fed'; readonly on: boolean }
+  /** For a while the leader sends the log to these peers itself, also if they are fed. */
+  | { readonly kind: 'recall'; readonly peers: readonly NodeId[] }
   /** The heart no longer hears a peer, or hears it again. A hint, never a proof. */
   | { readonly kind: 'peer-silent'; readonly peer: NodeId }
   | { readonly kind: 'peer-heard'; readonly peer: NodeId }

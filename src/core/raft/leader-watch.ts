@@ -1,5 +1,6 @@
 import { addMs, type Instant, latest, msBetween } from '../../base/instant.ts';
 import type { Prng } from '../../base/prng.ts';
+import { FED_HEARTBEAT_MS } from './feeding.ts';
 import type { RaftSettings } from './settings.ts';
 
 /** Between two ranks: the request of the first one has arrived before the second one would begin. */
@@ -22,6 +23,8 @@ export class LeaderWatch {
   #campaignAt: Instant;
   /** How much longer than others this node waits for a leader, in ms. */
   patienceMs = 0;
+  /** The leader sends only rare heartbeats, because another node passes the log on. */
+  #isFed = false;
   #rank = 0;
   /** 0: the voters are near to each other. */
   #roundTripMs = 0;
@@ -36,6 +39,17 @@ export class LeaderWatch {
 
   get campaignAt(): Instant {
     return this.#campaignAt;
+  }
+
+  get isFed(): boolean {
+    return this.#isFed;
+  }
+
+  /** Without a source this node expects the leader's heartbeats as often as others do. */
+  setFed(isFed: boolean, now: Instant): void {
+    this.#isFed = isFed;
+    if (!isFed) this.#campaignBy(addMs(now, this.#settings.electionMaxMs));
+    else if (this.isHeard(now)) this.rearm(now);
   }
 
   /** If voters before this one fall silent while it waits, its turn comes earlier. */
@@ -61,7 +75,8 @@ export class LeaderWatch {
   /** A whole election timeout from now. */
   rearm(now: Instant): void {
     const { electionMinMs, electionMaxMs } = this.#settings;
-    this.#campaignAt = addMs(now, this.patienceMs + this.#waitMs(electionMinMs, electionMaxMs));
+    const patienceMs = this.#isFed ? 1.5 * FED_HEARTBEAT_MS : this.patienceMs;
+    this.#campaignAt = addMs(now, patienceMs + this.#waitMs(electionMinMs, electionMaxMs));
     this.#queuedAt = undefined;
   }
 

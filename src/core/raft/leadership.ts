@@ -93,7 +93,10 @@ export class Leadership {
       return;
     }
     this.#sparePatient(now);
-    this.#sendHeartbeats();
+    const { commit } = this.#core.log;
+    const isDue = (peer: NodeId): boolean =>
+      this.#replication.progressOf(peer)?.feeding.takesHeartbeat(commit, now) ?? false;
+    this.#sendHeartbeats(this.#replication.peers.filter(isDue));
     this.#handOver();
     this.#watchDisk(now);
   }
@@ -128,6 +131,11 @@ export class Leadership {
 
   changeConfiguration(next: RaftConfiguration, now: Instant): void {
     const { log } = this.#core;
+    // A new voter must have the log from this node, and a removed member must learn of its removal.
+    const staying = new Set(next.learners);
+    for (const learner of log.configuration.configuration.learners) {
+      if (!staying.has(learner)) this.#replication.recall(learner, now);
+    }
     const refusal = this.#changeRefusal(next, now);
     if (refusal !== undefined) {
       this.#refuse('change-configuration', refusal);
@@ -375,7 +383,7 @@ export class Leadership {
     this.#transfer = undefined;
   }
 
-  #sendHeartbeats(to: readonly NodeId[] = this.#replication.peers): void {
+  #sendHeartbeats(to: readonly NodeId[]): void {
     for (const peer of to) {
       const progress = this.#replication.progressOf(peer);
       if (progress === undefined || progress.sparedUntil !== undefined) continue;

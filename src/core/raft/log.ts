@@ -122,6 +122,17 @@ export class RaftLog {
     return wanted;
   }
 
+  /** The committed entries after an index that fit into one message; undefined if this log no longer has them. */
+  committedAfter(
+    index: number,
+    maxEntries: number,
+    maxBytes: number,
+  ): readonly Entry[] | undefined {
+    if (index < this.baseIndex) return undefined;
+    const count = Math.min(maxEntries, this.#commit - index);
+    return count <= 0 ? [] : this.messageFrom(index + 1, count, maxBytes);
+  }
+
   /** Whether a candidate's log with this end is at least as complete as this one (3.6.1). */
   isUpToDate(candidate: LogPosition): boolean {
     if (candidate.term !== this.lastTerm) return candidate.term > this.lastTerm;

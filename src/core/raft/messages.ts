@@ -110,6 +110,8 @@ export interface HeartbeatReply {
    * ignore it.
    */
   readonly patienceMs?: number;
+  /** Set while another node passes the committed entries on to the sender: it has them up to here. */
+  readonly fedTo?: number;
 }
 
 /** One piece of a snapshot (InstallSnapshot, 5.1). The last one is answered by `append-accepted`. */

@@ -1,6 +1,7 @@
 import { assert } from '../../base/assert.ts';
 import { type Instant, msBetween } from '../../base/instant.ts';
 import type { RaftSnapshot, SnapshotData } from './entry.ts';
+import { Feeding } from './feeding.ts';
 
 /**
  * How entries are sent to one follower.
@@ -50,6 +51,7 @@ export class Progress {
   patienceMs = 0;
   /** The follower is not needed at present: no heartbeat goes to it before this time. */
   sparedUntil: Instant | undefined;
+  readonly feeding: Feeding = new Feeding();
 
   constructor(next: number, heardAt: Instant) {
     this.#next = next;

@@ -2,12 +2,12 @@ import { assert, unreachable } from '../../base/assert.ts';
 import { type Instant, msBetween } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { acceptAppend } from './acceptance.ts';
+import { acceptAppend, acceptCommitted } from './acceptance.ts';
 import { Candidacy, PreCandidacy } from './candidacy.ts';
 import { CommitQuestions } from './commit-questions.ts';
 import type { RaftEffect, RaftInput, RaftRequest, RaftRole, RaftStart } from './contract.ts';
 import { RaftCore } from './core.ts';
-import type { RaftConfiguration, RaftSnapshot, SnapshotData } from './entry.ts';
+import type { Entry, RaftConfiguration, RaftSnapshot, SnapshotData } from './entry.ts';
 import { LeaderWatch } from './leader-watch.ts';
 import { Leadership } from './leadership.ts';
 import type { LogPosition } from './log.ts';
@@ -58,6 +58,8 @@ export class Raft<Data extends SnapshotData = string>
   #role: RoleState = { kind: 'follower', leader: undefined };
   /** T6: a lone voter waits for permission to lead. */
   #isHeld = false;
+  /** The leader that this node has followed last, also if it has given up waiting for it. */
+  #lastLeader: NodeId | undefined;
   /** The state as last reported by a `role` effect. */
   #reported: {
     readonly role: RaftRole;
@@ -122,6 +124,12 @@ export class Raft<Data extends SnapshotData = string>
     return this.#core.log.snapshotHead(index);
   }
 
+  /** The next committed entries, as many as fit into a message; undefined if the log no longer has them. */
+  committedAfter(index: number): readonly Entry[] | undefined {
+    const { log, settings } = this.#core;
+    return log.committedAfter(index, settings.maxEntriesPerMessage, settings.maxBytesPerMessage);
+  }
+
   /** A report for people and for the rest of the node; nothing in it changes later. */
   status(now: Instant): RaftStatus {
     const replication =
@@ -184,11 +192,24 @@ export class Raft<Data extends SnapshotData = string>
       case 'distance':
         this.#watch.setDistance(input.rank, input.roundTripMs);
         return;
+      case 'committed':
+        if (input.term > this.#core.term) this.#enterTerm(input.term, now);
+        if (this.#role.kind !== 'leader') acceptCommitted(this.#core, input.entries);
+        return;
+      case 'fed':
+        this.#watch.setFed(input.on, now);
+        this.#reportFeeding();
+        return;
+      case 'recall':
+        if (this.#role.kind !== 'leader') return;
+        for (const peer of input.peers) this.#role.leadership.replication.recall(peer, now);
+        return;
       case 'peer-silent':
         this.#peerSilent(input.peer, now);
         return;
       case 'peer-heard':
         if (input.peer === this.leader) this.#watch.leaderHeard(now);
+        else if (this.#watch.isFed && input.peer === this.#lastLeader) this.#askForHeartbeat();
         return;
       case 'stream-up':
         if (this.#role.kind === 'leader') this.#role.leadership.streamUp(input.peer);
@@ -496,9 +517,12 @@ export class Raft<Data extends SnapshotData = string>
   }
 
   #onLeader(from: NodeId, message: LeaderMessage, now: Instant): void {
-    const { outbox, term } = this.#core;
     assert(this.#role.kind !== 'leader', 'raft: a second leader in one term');
-    if (this.leader !== from) this.#role = { kind: 'follower', leader: from };
+    if (this.leader !== from) {
+      this.#role = { kind: 'follower', leader: from };
+      this.#lastLeader = from;
+      if (this.#watch.isFed) this.#reportFeeding();
+    }
     this.#watch.heard(now);
     switch (message.kind) {
       case 'append':
@@ -509,13 +533,7 @@ export class Raft<Data extends SnapshotData = string>
         return;
       case 'heartbeat':
         this.#core.followCommit(message.commit);
-        outbox.send(from, {
-          kind: 'heartbeat-reply',
-          term,
-          round: message.round,
-          ...this.#received(),
-          ...(this.#watch.patienceMs > 0 ? { patienceMs: this.#watch.patienceMs } : {}),
-        });
+        this.#answerHeartbeat(from, message.round);
         this.#repeatQuestion(from, now);
         return;
       case 'commit':
@@ -530,9 +548,30 @@ export class Raft<Data extends SnapshotData = string>
     }
   }
 
-  #received(): { readonly received?: number } {
-    const { received } = this.#core;
-    return received === undefined ? {} : { received };
+  #answerHeartbeat(leader: NodeId, round: number): void {
+    const { log, outbox, received, term } = this.#core;
+    const { patienceMs, isFed } = this.#watch;
+    outbox.send(leader, {
+      kind: 'heartbeat-reply',
+      term,
+      round,
+      ...(received === undefined ? {} : { received }),
+      ...(patienceMs > 0 ? { patienceMs } : {}),
+      ...(isFed ? { fedTo: log.commit } : {}),
+    });
+  }
+
+  /** Does not wait for the next heartbeat, which may be far away. */
+  #reportFeeding(): void {
+    const leader = this.#role.kind === 'follower' ? (this.leader ?? this.#lastLeader) : undefined;
+    if (leader !== undefined) this.#answerHeartbeat(leader, 0);
+  }
+
+  /** A fed learner has given up a leader that was silent: it must not wait for the next rare heartbeat. */
+  #askForHeartbeat(): void {
+    const { outbox, term } = this.#core;
+    if (this.leader !== undefined || this.#lastLeader === undefined) return;
+    outbox.send(this.#lastLeader, { kind: 'heartbeat-reply', term, round: 0 });
   }
 
   // Roles and the rest

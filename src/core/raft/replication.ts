@@ -43,9 +43,9 @@ export class Replication {
 
   /** Forgets nodes that are no longer members, after a last message about the commit. */
   dropRemoved(): void {
-    const members = membersOf(this.#core.log.configuration.configuration);
+    const members = new Set(membersOf(this.#core.log.configuration.configuration));
     for (const peer of this.#peers) {
-      if (members.includes(peer)) continue;
+      if (members.has(peer)) continue;
       this.#sendCommit(peer, this.#known(peer));
       this.#progress.delete(peer);
     }
@@ -61,6 +61,7 @@ export class Replication {
   replicate(peer: NodeId): void {
     const { log, settings } = this.#core;
     const progress = this.#known(peer);
+    if (progress.feeding.isFed) return;
     while (progress.next <= log.lastIndex && progress.canAppend(settings.maxInflightMessages)) {
       this.#append(peer, progress);
     }
@@ -84,8 +85,21 @@ export class Replication {
   streamUp(peer: NodeId): void {
     const progress = this.#progress.get(peer);
     if (progress === undefined) return;
+    if (progress.feeding.isFed) {
+      progress.feeding.end();
+      this.#resume(peer, progress);
+      return;
+    }
     progress.restart();
     this.#resend(peer, progress);
+  }
+
+  /** Sends the log to a peer for a while, also if it is fed. */
+  recall(peer: NodeId, now: Instant): void {
+    const progress = this.#progress.get(peer);
+    const wasFed = progress?.feeding.isFed;
+    progress?.feeding.recall(now);
+    if (progress !== undefined && wasFed) this.#resume(peer, progress);
   }
 
   /** Returns true if the peer has acknowledged something new. */
@@ -119,6 +133,11 @@ export class Replication {
     progress.hasReceived(received);
     if (received !== undefined) this.replicate(peer);
     const isStuck = progress.heartbeatAnswered(round, now);
+    const wasFed = progress.feeding.isFed;
+    const isLearner = !log.configuration.configuration.voters.includes(peer);
+    progress.feeding.reported(isLearner ? reply.fedTo : undefined, now);
+    if (progress.feeding.isFed) return;
+    if (wasFed) return this.#resume(peer, progress);
     if (!isStuck || progress.match >= log.lastIndex) return;
     if (!progress.expectsPiece(now, settings.electionMaxMs)) this.#resend(peer, progress);
   }
@@ -151,6 +170,12 @@ export class Replication {
     return defined(this.#progress.get(peer), 'progress of a raft peer');
   }
 
+  /** A peer that was fed has probably all that is committed. */
+  #resume(peer: NodeId, progress: Progress): void {
+    progress.probeFrom(this.#core.log.commit + 1);
+    this.#resend(peer, progress);
+  }
+
   /** Sends something that the peer must answer, whatever was sent before. */
   #resend(peer: NodeId, progress: Progress): void {
     if (progress.state.kind === 'snapshot') this.#sendPiece(peer, progress);
@@ -180,6 +205,7 @@ export class Replication {
   }
 
   #announceCommitTo(peer: NodeId, progress: Progress): void {
+    if (progress.feeding.isFed) return;
     if (this.#core.settings.appliesEarly === true && progress.state.kind === 'replicate') {
       // If entries were lost on the way, the follower commits only what it has (`followCommit`).
       this.#sendCommit(peer, progress, progress.next - 1);

@@ -13,6 +13,8 @@ export interface PeerStatus {
   readonly state: ProgressState['kind'];
   /** The time since the peer's last answer. */
   readonly silentMs: number;
+  /** Another node passes the log on to it: `match` is old, and it answers rarely. */
+  readonly isFed?: true;
 }
 
 export interface RaftStatus {
@@ -60,7 +62,8 @@ function peersOf(replication: Replication, now: Instant): readonly PeerStatus[] 
   return replication.peers.flatMap((peer) => {
     const progress = replication.progressOf(peer);
     if (progress === undefined) return [];
-    const { match, state, heardAt } = progress;
-    return [{ peer, match, state: state.kind, silentMs: msBetween(heardAt, now) }];
+    const { match, state, heardAt, feeding } = progress;
+    const fed = feeding.isFed ? { isFed: true as const } : {};
+    return [{ peer, match, state: state.kind, silentMs: msBetween(heardAt, now), ...fed }];
   });
 }

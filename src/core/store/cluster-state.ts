@@ -166,6 +166,10 @@ export class ClusterState {
     return this.#state.members.list;
   }
 
+  get memberCount(): number {
+    return this.#state.members.size;
+  }
+
   get memberMarks(): MemberMarks {
     return this.#state.members.marks;
   }
@@ -173,6 +177,10 @@ export class ClusterState {
   /** The orders without an answer, oldest first. */
   orders(): IterableIterator<Order> {
     return this.#state.orders.values();
+  }
+
+  get orderCount(): number {
+    return this.#state.orders.size;
   }
 
   /** The id that the next order gets. */
@@ -186,6 +194,11 @@ export class ClusterState {
 
   instance(instance: InstanceStatus['instance'], node: NodeId): InstanceStatus | undefined {
     return this.#state.instances.get(instanceKey(instance, node));
+  }
+
+  /** In the order of `facts`, without its cost in a large cluster. */
+  instancesOn(node: NodeId): readonly InstanceStatus[] {
+    return this.#state.instances.on(node);
   }
 
   /** The definition of the resource when the start of this instance on this node was ordered. */

@@ -16,6 +16,8 @@ export interface MemberMarks {
  * number: so the table keeps its sorted list, and says what has changed.
  */
 export class MemberTable extends Map<NodeId, MemberStatus> {
+  /** The members in their order, changed in place, and where each one is. */
+  #sorted: { readonly members: MemberStatus[]; readonly places: Map<NodeId, number> } | undefined;
   #list: readonly MemberStatus[] | undefined;
   #marks: MemberMarks = { addresses: {}, presences: {} };
 
@@ -27,7 +29,11 @@ export class MemberTable extends Map<NodeId, MemberStatus> {
 
   /** Sorted by name; the same array until a member changes. */
   get list(): readonly MemberStatus[] {
-    this.#list ??= sortedBy(this.values(), ({ node }) => node);
+    if (this.#sorted === undefined) {
+      const members = sortedBy(this.values(), ({ node }) => node);
+      this.#sorted = { members, places: new Map(members.map(({ node }, at) => [node, at])) };
+    }
+    this.#list ??= [...this.#sorted.members];
     return this.#list;
   }
 
@@ -48,12 +54,15 @@ export class MemberTable extends Map<NodeId, MemberStatus> {
   }
 
   #renew(): void {
+    this.#sorted = undefined;
     this.#list = undefined;
     this.#marks = { addresses: {}, presences: {} };
   }
 
   #replace(before: MemberStatus, member: MemberStatus): void {
-    this.#list = this.#list?.with(this.#list.indexOf(before), member);
+    const at = this.#sorted?.places.get(member.node);
+    if (this.#sorted !== undefined && at !== undefined) this.#sorted.members[at] = member;
+    this.#list = undefined;
     const isSamePlace =
       isSameData(before.addresses, member.addresses) &&
       before.number === member.number &&

@@ -3,6 +3,7 @@ import { defaultOptions, type PrimitiveConfig } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { StateImage } from '../../model/saved-state.ts';
 import type { ClusterStatus, InstanceStatus } from '../../model/status.ts';
+import { InstanceTable } from './instance-table.ts';
 import { MemberTable } from './member-table.ts';
 import type { SavedSection } from './section-states.ts';
 import { emptyState, instanceKey, type State } from './state.ts';
@@ -62,7 +63,7 @@ export function stateOf(data: StateData): State {
     ...empty.sections.load(data),
     members: MemberTable.from(data.members),
     leaving: new Set(data.leaving),
-    instances: new Map(data.instances.map(withKey)),
+    instances: InstanceTable.from(data.instances.map(withKey)),
     definitions: new Map(data.definitions),
     orders: new Map(data.orders.map((order) => [order.id, order])),
   };

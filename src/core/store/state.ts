@@ -4,14 +4,8 @@ import type { ClusterEvent } from '../../model/event.ts';
 import { type FencingStatus, noFencingStatus } from '../../model/fencing.ts';
 import { type InstanceId, instanceId, type NodeId, nodeId } from '../../model/ids.ts';
 import type { Wish } from '../../model/plan.ts';
-import type {
-  Failure,
-  HaltStatus,
-  InstanceStatus,
-  Interrupted,
-  Order,
-  ShutdownLock,
-} from '../../model/status.ts';
+import type { Failure, HaltStatus, Interrupted, Order, ShutdownLock } from '../../model/status.ts';
+import { InstanceTable } from './instance-table.ts';
 import { MemberTable } from './member-table.ts';
 import type { KeptRevision } from './revisions.ts';
 import { SectionStates } from './section-states.ts';
@@ -33,7 +27,7 @@ export interface State {
   readonly members: MemberTable;
   readonly leaving: Set<NodeId>;
   /** The instances by `instance@node`. */
-  readonly instances: Map<string, InstanceStatus>;
+  readonly instances: InstanceTable;
   /** The definitions by `instance@node`: the resource as it was when its start was ordered; its stop uses this definition. */
   readonly definitions: Map<string, PrimitiveConfig>;
   /** The orders by id, oldest first. */
@@ -69,7 +63,7 @@ export function emptyState(): State {
     secrets: { datagramKeys: [] },
     members: new MemberTable(),
     leaving: new Set(),
-    instances: new Map(),
+    instances: new InstanceTable(),
     definitions: new Map(),
     orders: new Map(),
     failures: [],

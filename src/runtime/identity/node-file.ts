@@ -40,6 +40,7 @@ export interface NodeFile {
     readonly addresses: readonly MemberAddress[];
     readonly fingerprint?: string | undefined;
     readonly isSharedWitness?: true;
+    readonly isWorker?: true;
   }[];
   /** Keys as they were then. */
   readonly secrets: ClusterSecrets;

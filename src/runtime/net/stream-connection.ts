@@ -92,9 +92,9 @@ export class StreamConnection {
     this.#socket.end();
   }
 
-  /** Call it about once a second: pings a quiet connection, cuts a silent one. */
-  check(nowMs: number): void {
-    const quietMs = nowMs - this.#heardAtMs;
+  /** Call it about once a second: pings a quiet connection, cuts a silent one. `patience`: a factor for both times. */
+  check(nowMs: number, patience = 1): void {
+    const quietMs = (nowMs - this.#heardAtMs) / patience;
     if (quietMs > this.#limits.silenceMaxMs) {
       this.cut('silent');
     } else if (quietMs > this.#limits.pingAfterMs && !this.#pinged) {

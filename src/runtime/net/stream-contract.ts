@@ -20,6 +20,8 @@ export interface StreamMember {
   readonly fingerprints?: readonly string[];
   /** The addresses, in the order in which links are preferred. */
   readonly addresses: readonly StreamLink[];
+  /** It has no vote in a large cluster (`Calls`). */
+  readonly isWorker?: boolean;
 }
 
 /** Why the other end of a stream was refused. */
@@ -75,6 +77,8 @@ export type StreamEnd =
   | 'failed'
   /** Another connection to the same peer took its place. */
   | 'replaced'
+  /** A stream between two workers had no message for some time. */
+  | 'idle'
   /** Closed here, because this node ends. */
   | 'shutdown';
 
@@ -107,6 +111,10 @@ export interface StreamLimits {
   readonly refusedRetryMs: number;
   /** How long the node with the greater name leaves the first attempt to the other. */
   readonly yieldMs: number;
+  /** The same between a voter and a worker, also between two attempts of the voter. */
+  readonly lateMs: number;
+  /** A stream between two workers ends after this time without a message. */
+  readonly idleMs: number;
   /** A better link must have been up and better for this long before a stream moves to it. */
   readonly settleMs: number;
   /** A quiet stream is pinged after this time … */
@@ -128,6 +136,8 @@ export const defaultStreamLimits: StreamLimits = {
   retryMaxMs: 1000,
   refusedRetryMs: 5000,
   yieldMs: 500,
+  lateMs: 8000,
+  idleMs: 60_000,
   settleMs: 10_000,
   pingAfterMs: 2000,
   silenceMaxMs: 6000,

@@ -1,6 +1,7 @@
 import { createServer as createTcpServer, type Server as TcpServer } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import type { NodeCredentials } from '../pki/node-credentials.ts';
+import type { HandshakeTurns } from './handshake-turns.ts';
 import { portError } from './port-error.ts';
 import type { StreamCounters, StreamLimits, StreamLink } from './stream-contract.ts';
 import type { StreamPlaces } from './stream-places.ts';
@@ -28,6 +29,7 @@ export class StreamListener {
     counters: StreamCounters,
     protocols: readonly string[],
     places: StreamPlaces,
+    turns: HandshakeTurns,
     onConnection: (socket: TLSSocket, link: StreamLink) => void,
   ) {
     this.local = local;
@@ -37,8 +39,15 @@ export class StreamListener {
     this.#onConnection = onConnection;
     this.#tls = this.#makeServer(credentials);
     this.#server = createTcpServer({ pauseOnConnect: true }, (socket) => {
-      if (places.admit(socket)) this.#tls.emit('connection', socket);
-      else socket.destroy();
+      if (!places.admit(socket)) return void socket.destroy();
+      const sinceMs = performance.now();
+      socket.on('error', () => socket.destroy());
+      turns.take(() => {
+        // By then the caller has given up, and the handshake would only delay the others.
+        const isLate = performance.now() - sinceMs > limits.dialMs;
+        if (isLate || this.#closed || socket.destroyed) socket.destroy();
+        else this.#tls.emit('connection', socket);
+      });
     });
   }
 

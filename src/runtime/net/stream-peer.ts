@@ -1,8 +1,11 @@
 import { compareText } from '../../base/order.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
 import { counts } from './peer-certificate.ts';
+import { type Calls, callsOf } from './stream-calls.ts';
 import type { StreamConnection } from './stream-connection.ts';
 import type { StreamEnd, StreamLimits, StreamLink, StreamMember } from './stream-contract.ts';
+
+type Self = Pick<StreamMember, 'node' | 'isWorker'>;
 
 /** An outgoing connection attempt. */
 export interface Dial {
@@ -13,6 +16,8 @@ export interface Dial {
 export interface StreamPeerCallbacks {
   /** Calls an address of the peer. Ends with `dialled`, or with `dialFailed`, but not within this call. */
   readonly dial: (to: StreamLink) => Dial;
+  /** Calls `begin` when the processor has time for a handshake. */
+  readonly inTurn: (begin: () => void) => void;
   readonly onUp: (link: LinkId) => void;
   readonly onDown: (end: StreamEnd) => void;
 }
@@ -28,12 +33,16 @@ interface LinkCandidate {
 /** Round trips closer than this count as equal: the order of the configuration decides. */
 const rttFactor = 1.5;
 const rttSlackMs = 1;
+/** The heart watches the links between a voter and a worker, and a voter has many: their streams are pinged less often. */
+const workerPatience = 5;
+/** Number of messages that may wait for a stream on demand. */
+const waitingMax = 256;
 /** A call takes one round trip each for TCP, TLS, `welcome` and `use`. */
 const roundTripsOfCall = 4;
 
 /**
  * The connections to one peer. Both nodes may call; the one with the smaller name, the *chooser*, says with `use` which
- * connection both use, so that there is no tie to break. The other calls only when the chooser did not for a while.
+ * connection both use, so that there is no tie to break. Which of them calls first is a matter of `Calls`.
  *
  * A link that goes down ends the stream on it immediately. A move to a better link makes the new connection first.
  */
@@ -43,6 +52,11 @@ export class StreamPeer {
   readonly #limits: StreamLimits;
   readonly #callbacks: StreamPeerCallbacks;
   #member: StreamMember;
+  #calls: Calls;
+  #isOfWorker: boolean;
+  /** Messages for a stream on demand that is not there yet. */
+  #waiting: unknown[] = [];
+  #usedAtMs = 0;
   readonly #links = new Map<LinkId, { up: boolean | undefined; rttMs: number | undefined }>();
   /** All whose end was not reported yet, the active one too. */
   readonly #connections = new Set<StreamConnection>();
@@ -60,20 +74,39 @@ export class StreamPeer {
   #closed = false;
 
   constructor(
-    self: NodeId,
+    self: Self,
     member: StreamMember,
     limits: StreamLimits,
     callbacks: StreamPeerCallbacks,
   ) {
     this.node = member.node;
-    this.#chooser = compareText(self, member.node) < 0;
+    this.#chooser = compareText(self.node, member.node) < 0;
+    this.#calls = callsOf(self, member);
+    this.#isOfWorker = self.isWorker !== member.isWorker;
     this.#member = member;
     this.#limits = limits;
     this.#callbacks = callbacks;
   }
 
   start(): void {
-    this.#retryIn(this.#chooser ? 0 : this.#yieldMs);
+    this.#retryIn(this.#calls === 'second' ? this.#yieldMs : 0);
+  }
+
+  /** False if there is no stream, and none is made for this message. */
+  send(message: unknown): boolean {
+    this.noteUse();
+    if (this.#active !== undefined) return this.#active.send(message);
+    if (this.#calls !== 'on-demand' || this.#waiting.length >= waitingMax) return false;
+    this.#waiting.push(message);
+    if (this.#waiting.length > 1) return true;
+    this.#attempts = 0;
+    this.start();
+    return true;
+  }
+
+  /** A message has passed. */
+  noteUse(): void {
+    if (this.#calls === 'on-demand') this.#usedAtMs = performance.now();
   }
 
   /** How much longer a call takes than in one building, in ms. */
@@ -97,7 +130,12 @@ export class StreamPeer {
   }
 
   /** New addresses, or another certificate: connections that do not fit any more are ended or replaced. */
-  update(member: StreamMember): void {
+  update(self: Self, member: StreamMember): void {
+    const calls = callsOf(self, member);
+    const isStillLate = calls === 'late' && this.#calls === 'late' && this.#retry !== undefined;
+    if (calls !== this.#calls) this.#usedAtMs = performance.now();
+    this.#calls = calls;
+    this.#isOfWorker = self.isWorker !== member.isWorker;
     const before = this.#member.addresses;
     this.#member = member;
     const isThere = ({ link, host, port }: StreamLink, list: readonly StreamLink[]): boolean =>
@@ -110,7 +148,7 @@ export class StreamPeer {
     for (const connection of [...this.#connections]) {
       if (!counts(connection.fingerprint, member)) connection.cut('removed');
     }
-    if (this.#active === undefined && this.#dial === undefined) this.start();
+    if (this.#active === undefined && this.#dial === undefined && !isStillLate) this.start();
   }
 
   /** One end of these links has a new address: the stream moves before the old address is deleted. */
@@ -145,7 +183,10 @@ export class StreamPeer {
     const grown = Math.min(retryMaxMs, retryMinMs * 2 ** Math.min(this.#attempts, 16));
     const delay = (refused ? refusedRetryMs : grown) * (0.5 + 0.5 * Math.random());
     this.#attempts += 1;
-    if (this.#active === undefined) this.#retryIn(delay);
+    if (this.#active !== undefined) return;
+    const hasTriedAll = refused || this.#attempts >= this.#member.addresses.length;
+    if (this.#calls === 'on-demand' && hasTriedAll) this.#giveUp();
+    else this.#retryIn(delay);
   }
 
   /**
@@ -184,15 +225,17 @@ export class StreamPeer {
     // Both ends see it at about the same time: one connects immediately, the other if that fails.
     const patience =
       end === 'link-down' ? 2 * this.#limits.retryMinMs + this.distanceMs : this.#yieldMs;
-    this.#retryIn(this.#chooser ? 0 : patience);
+    this.#retryIn(this.#calls === 'second' ? patience : 0);
   }
 
   /** About once a second: checks connections, and whether a better link has settled. */
   check(nowMs: number, stalled: boolean): void {
     for (const connection of [...this.#connections]) {
       if (stalled) connection.forgive(nowMs);
-      else connection.check(nowMs);
+      else connection.check(nowMs, this.#isOfWorker ? workerPatience : 1);
     }
+    const isIdle = this.#calls === 'on-demand' && nowMs - this.#usedAtMs > this.#limits.idleMs;
+    if (isIdle) this.#active?.finish('idle');
     if (this.#chooser && this.#active !== undefined) this.#considerMove(this.#active, nowMs);
   }
 
@@ -215,7 +258,12 @@ export class StreamPeer {
   #cameUp(): void {
     this.#attempts = 0;
     if (this.#active !== undefined || this.#dial !== undefined) return;
-    this.#retryIn(this.#chooser ? 0 : this.#yieldMs);
+    this.start();
+  }
+
+  #giveUp(): void {
+    this.#waiting = [];
+    this.#callbacks.onDown('failed');
   }
 
   #wentDown(link: LinkId): void {
@@ -245,6 +293,8 @@ export class StreamPeer {
     this.#dial?.cancel();
     this.#dial = undefined;
     for (const other of others) other.finish('replaced');
+    this.noteUse();
+    for (const message of this.#waiting.splice(0)) connection.send(message);
     this.#callbacks.onUp(connection.link);
   }
 
@@ -259,15 +309,23 @@ export class StreamPeer {
     if (settled && this.#dial === undefined) this.#dialOn(link);
   }
 
+  get #isWanted(): boolean {
+    return !this.#closed && (this.#calls !== 'on-demand' || this.#waiting.length > 0);
+  }
+
   #retryIn(delayMs: number): void {
-    if (this.#closed) return;
     clearTimeout(this.#retry);
-    this.#retry = setTimeout(() => this.#try(), delayMs);
+    this.#retry = undefined;
+    if (!this.#isWanted) return;
+    // By chance, so that a voter does not call all its workers simultaneously.
+    const lateMs = this.#calls === 'late' ? this.#limits.lateMs * (0.5 + Math.random()) : 0;
+    this.#retry = setTimeout(() => this.#callbacks.inTurn(() => this.#try()), delayMs + lateMs);
   }
 
   #try(): void {
+    clearTimeout(this.#retry);
     this.#retry = undefined;
-    if (this.#active !== undefined || this.#dial !== undefined) return;
+    if (this.#active !== undefined || this.#dial !== undefined || !this.#isWanted) return;
     const order = linksToTry(this.#candidates());
     const link = order[this.#attempts % order.length];
     if (link !== undefined) this.#dialOn(link);

@@ -2,6 +2,7 @@ import { connect, createSecureContext, type SecureContext, type TLSSocket } from
 import type { LinkId, NodeId } from '../../model/ids.ts';
 import type { NodeCredentials } from '../pki/node-credentials.ts';
 import { encodeFrame, FrameReader, parseBody } from './frames.ts';
+import { HandshakeTurns } from './handshake-turns.ts';
 import { type CertificateVerdict, judgePeer } from './peer-certificate.ts';
 import { StreamConnection } from './stream-connection.ts';
 import {
@@ -34,7 +35,7 @@ const farewellMs = 500;
 type Refusing = Omit<StreamRefused, 'refusal' | 'claimed'>;
 
 /**
- * Mutually authenticated streams to all members: one per peer, on the best link that is up. Messages are best effort;
+ * Mutually authenticated streams to the members: one per peer, on the best link that is up; between two workers only on demand. Messages are best effort;
  * those to one peer keep their order as long as its stream lasts.
  */
 
@@ -44,6 +45,7 @@ export class Streams {
   readonly #protocol: string;
   readonly #counters = noStreams();
   readonly #places: StreamPlaces;
+  readonly #turns = new HandshakeTurns();
   #listeners: readonly StreamListener[];
   /** The listeners of former addresses. */
   readonly #former = new Map<StreamListener, NodeJS.Timeout>();
@@ -82,6 +84,9 @@ export class Streams {
   /** The present members; this node among them or not. Streams to all others end, streams to new ones begin. */
   configure(members: readonly StreamMember[]): void {
     const others = members.filter(({ node }) => node !== this.#settings.self);
+    const self = members.find(({ node }) => node === this.#settings.self) ?? {
+      node: this.#settings.self,
+    };
     this.#members = new Map(others.map((member) => [member.node, member]));
     this.#places.configure(others);
     for (const [node, peer] of this.#peers) {
@@ -93,8 +98,8 @@ export class Streams {
     }
     for (const member of others) {
       const peer = this.#peers.get(member.node);
-      if (peer !== undefined) peer.update(member);
-      else this.#addPeer(member);
+      if (peer !== undefined) peer.update(self, member);
+      else this.#addPeer(self, member);
     }
   }
 
@@ -130,7 +135,7 @@ export class Streams {
 
   /** Queues a message to a peer, as it is if it is a `Uint8Array` and otherwise as JSON; false where there is no stream to it at present, or it is too large. */
   send(peer: NodeId, message: unknown): boolean {
-    const sent = this.#peers.get(peer)?.active?.send(message) ?? false;
+    const sent = this.#peers.get(peer)?.send(message) ?? false;
     if (sent) this.#counters.messagesSent += 1;
     else this.#counters.messagesDropped += 1;
     return sent;
@@ -176,6 +181,7 @@ export class Streams {
     return new StreamListener(
       ...([link, this.#credentials, this.#limits, this.#counters, protocols] as const),
       this.#places,
+      this.#turns,
       (socket, on) => this.#accept(socket, on),
     );
   }
@@ -184,10 +190,11 @@ export class Streams {
     return [...this.#peers.values()].some((peer) => peer.open);
   }
 
-  #addPeer(member: StreamMember): void {
+  #addPeer(self: Pick<StreamMember, 'node' | 'isWorker'>, member: StreamMember): void {
     const { node } = member;
-    const peer = new StreamPeer(this.#settings.self, member, this.#limits, {
+    const peer = new StreamPeer(self, member, this.#limits, {
       dial: (to) => this.#dial(peer, to),
+      inTurn: (begin) => this.#turns.take(begin),
       onUp: (link) => this.#settings.onUp(node, link),
       onDown: (end) => this.#settings.onDown(node, end),
     });
@@ -273,6 +280,7 @@ export class Streams {
     const connection: StreamConnection = new StreamConnection(socket, about, this.#limits, {
       onMessage: (message) => {
         this.#counters.messagesReceived += 1;
+        peer.noteUse();
         this.#settings.onMessage(about.peer, message);
       },
       onWelcome: () => call?.onWelcome(),

@@ -89,7 +89,7 @@ describe('the clock of the cluster', () => {
     expect(around.sent.map(({ to }) => to)).toEqual([beta, gamma]);
     clock.advance(around.context);
     expect(around.sent).toHaveLength(2);
-    clock.connected();
+    clock.connected(beta, around.context);
     clock.advance(around.context);
     expect(around.sent).toHaveLength(4);
   });

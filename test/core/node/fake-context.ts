@@ -39,22 +39,26 @@ export class FakeContext {
 
   get view(): HeartView {
     const hears = this.heardBy.has(this.self) ? [this.self] : [];
-    const peers = this.heard.map((node) => ({ node, heard: true, hears }) as unknown as PeerView);
+    const peers = this.heard.map(
+      (node) => ({ node, heard: true, hears, links: [] }) as unknown as PeerView,
+    );
     return { leaseMs: undefined, peers };
   }
 
   get raft(): unknown {
+    const status = {
+      term: 3,
+      configurationIndex: 1,
+      commit: 1,
+      lastIndex: this.lastIndex ?? Number.POSITIVE_INFINITY,
+      configuration: { voters: this.voters, learners: [] },
+    };
     return {
       role: this.leader === this.self ? 'leader' : 'follower',
       leader: this.leader,
-      configurationStatus: () => ({ configuration: { voters: this.voters, learners: [] } }),
-      status: () => ({
-        term: 3,
-        configurationIndex: 1,
-        commit: 1,
-        lastIndex: this.lastIndex ?? Number.POSITIVE_INFINITY,
-        configuration: { voters: this.voters, learners: [] },
-      }),
+      term: status.term,
+      configurationStatus: () => status,
+      status: () => status,
     };
   }
 

@@ -1,0 +1,32 @@
+import { sortedEntries } from '../../base/order.ts';
+import type { NodeId } from '../../model/ids.ts';
+import type { InstanceStatus } from '../../model/status.ts';
+
+/** The instances by `instance@node`. A node asks for its own ones after each change, so these are kept apart. */
+export class InstanceTable extends Map<string, InstanceStatus> {
+  #own: { readonly node: NodeId; readonly instances: Map<string, InstanceStatus> } | undefined;
+
+  static from(entries: readonly (readonly [string, InstanceStatus])[]): InstanceTable {
+    const table = new InstanceTable();
+    for (const [key, status] of entries) table.set(key, status);
+    return table;
+  }
+
+  /** Sorted by their keys. Quick if the node is the same as in the previous call. */
+  on(node: NodeId): readonly InstanceStatus[] {
+    if (this.#own?.node !== node) {
+      this.#own = { node, instances: new Map([...this].filter(([, item]) => item.node === node)) };
+    }
+    return sortedEntries(this.#own.instances).map(([, status]) => status);
+  }
+
+  override set(key: string, status: InstanceStatus): this {
+    if (status.node === this.#own?.node) this.#own.instances.set(key, status);
+    return super.set(key, status);
+  }
+
+  override delete(key: string): boolean {
+    this.#own?.instances.delete(key);
+    return super.delete(key);
+  }
+}
