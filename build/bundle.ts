@@ -19,6 +19,7 @@ const entries: Readonly<Record<string, string>> = {
   errand: 'src/features/witness/process/errand.ts',
   coordination: 'src/features/coordination/process/main.ts',
   discovery: 'src/features/services/process/main.ts',
+  'udp-balancer': 'src/features/farms/balancer/udp/main.ts',
   'stand-in': 'src/stand-in/main.ts',
   'config-worker': 'src/daemon/config-worker.ts',
   'launch-worker': 'src/runtime/resources/launch-worker.ts',

@@ -50,6 +50,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/services/database-tutorial.test.ts',
   'test/e2e/services/farm-kinds.test.ts',
   'test/e2e/services/farm-load.test.ts',
+  'test/e2e/services/farm-udp.test.ts',
   'test/e2e/services/haproxy-pair.test.ts',
   'test/e2e/services/many-addresses.test.ts',
   'test/e2e/services/moving-disk.test.ts',

@@ -11,6 +11,7 @@ export type DebianPackage =
   | 'chromium'
   | 'cmake'
   | 'cron'
+  | 'conntrack'
   | 'curl'
   | 'dbus'
   | 'debootstrap'
@@ -83,6 +84,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   chromium: ['chromium'],
   cmake: ['cmake'],
   cron: ['cron'],
+  conntrack: ['conntrack'],
   curl: ['curl'],
   dbus: ['dbus-daemon'],
   debootstrap: ['debootstrap'],
@@ -173,6 +175,7 @@ export const machinePackages: readonly DebianPackage[] = [
 
 /** The services of examples/, which run in the lab; the agent of file systems calls modprobe. */
 const servicePackages: readonly DebianPackage[] = [
+  'conntrack',
   'e2fsprogs',
   'haproxy',
   'kmod',

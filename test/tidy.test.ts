@@ -30,6 +30,7 @@ const texts = files.filter(
 /** Each says at its place why `runProgram` does not fit. */
 const startsProcesses: readonly string[] = [
   'src/features/coordination/cli/guarded-command.ts',
+  'src/features/farms/balancer/udp/nft-session.ts',
   'src/heart/agent-process.ts',
   'src/heart/host-reset.ts',
   'src/heart/service-manager.ts',

@@ -74,7 +74,7 @@ function controlFile(options: DebOptions, installed: number): string {
       'Recommends',
       'iputils-arping, iputils-ping, ndisc6, resource-agents | resource-agents-base, resource-agents | resource-agents-extra',
     ],
-    ['Suggests', 'fence-agents, haproxy, nftables'],
+    ['Suggests', 'conntrack, fence-agents, haproxy, nftables'],
     ['Section', 'admin'],
     ['Priority', 'optional'],
     ['Description', description],

@@ -14,6 +14,8 @@ export interface FeatureModel extends Ranked {
   settingOfRule?(id: string, resource: string): string | undefined;
   /** The addresses with ports on which its resources listen. */
   ports?(config: ClusterConfig): readonly (readonly [ResourceId, readonly string[]])[];
+  /** Programs that one of its resources runs, beside that of its command. */
+  programs?(config: ClusterConfig, resource: ResourceId): readonly string[];
   /** The secrets that a support bundle must not contain. */
   secrets?(config: ClusterConfig): readonly FeatureSecrets[];
   /** Whether a text below these keys of an answer is a command line. Read-only roles do not get it. */

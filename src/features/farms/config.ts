@@ -12,6 +12,7 @@ import { checkName, readNamed } from '../../model/config-file/texts.ts';
 import { isName } from '../../model/ids.ts';
 import { isIpv4, isIpv6 } from '../../model/ip-address.ts';
 import { complete, usualValues } from '../../model/settings/setting.ts';
+import { checkUdp, udpLevels } from './config/check-udp.ts';
 import { farmNames, withFarms } from './config/farm-resources.ts';
 import { farmSettings } from './config/settings.ts';
 import {
@@ -58,6 +59,7 @@ export const featureConfig: FeatureConfig = {
     return { file: withFarms(file, farms, root), config: farms.length === 0 ? {} : { farms } };
   },
   write: ({ farms }) => some('farms', farmsBody(farms)),
+  newerValues: udpLevels,
   nodePlaces: [['farms', '*', 'on']],
 };
 
@@ -81,6 +83,7 @@ function readFarm(value: unknown, place: Place): FarmConfig | undefined {
   checkBackEnds(farm, place);
   checkTls(farm, place);
   checkMode(farm, place);
+  checkUdp(farm, place);
   checkFiles(farm, place);
   return farm;
 }
@@ -173,7 +176,7 @@ function checkTls({ tls, listen, mode }: FarmConfig, place: Place): void {
     place.in('tls').add(`no address of \`listen\` has the port ${tls.port}`, hint);
   }
   if (!tls.redirect) return;
-  if (mode === 'tcp') place.in('tls', 'redirect').addKey('needs `mode: http`');
+  if (mode !== 'http') place.in('tls', 'redirect').addKey('needs `mode: http`');
   else if (ports.every((port) => port === tls.port)) {
     place.in('tls', 'redirect').addKey('has no effect: all addresses have the port of TLS');
   }
@@ -192,11 +195,16 @@ function checkMode({ mode, sticky, page, clientAddress, check }: FarmConfig, pla
   }
   if (mode === 'http') return;
   if (sticky !== undefined) {
-    place.in('sticky').addKey('needs `mode: http`', '`algorithm: hash` works for `mode: tcp`');
+    place
+      .in('sticky')
+      .addKey('needs `mode: http`', `\`algorithm: hash\` works for \`mode: ${mode}\``);
   }
   if (page !== undefined) place.in('page').addKey('needs `mode: http`');
   if (clientAddress === 'header') {
-    place.in('client-address').add('needs `mode: http`', '`proxy-protocol` works for `mode: tcp`');
+    const other = mode === 'tcp' ? 'proxy-protocol' : 'source';
+    place
+      .in('client-address')
+      .add('needs `mode: http`', `\`${other}\` works for \`mode: ${mode}\``);
   }
 }
 

@@ -50,6 +50,11 @@ export function farmAddresses({ listen }: Pick<FarmConfig, 'listen'>): readonly 
   return listeners.filter(({ host }, i) => listeners.findIndex((it) => it.host === host) === i);
 }
 
+/** For `mode: udp`: whether a back end counts as working if it does not refuse a datagram, because no check is configured. */
+export function isCheckedBySilence({ check }: Pick<FarmConfig, 'check'>): boolean {
+  return check.dns === undefined && check.http === undefined && check.port === undefined;
+}
+
 /** Names of the resources that a farm consists of. The clone of its balancers has the name of the farm. */
 export function balancerName(farm: string): string {
   return `${farm}-balancer`;
@@ -100,6 +105,10 @@ export interface FarmPlace {
   readonly health: string;
   /** The back ends that are down, for the process that a reload starts. */
   readonly serverStates: string;
+  /** For `mode: udp`: the shell script that starts the balancer, the file that it follows, and its rules for nft. */
+  readonly script: string;
+  readonly plan: string;
+  readonly table: string;
 }
 
 export function farmPlace(farm: string): FarmPlace {
@@ -114,6 +123,9 @@ export function farmPlace(farm: string): FarmPlace {
     main: `${socketDirectory}/main.sock`,
     health: `${socketDirectory}/health.sock`,
     serverStates: `${socketDirectory}/server-states`,
+    script: `${directory}/balancer.sh`,
+    plan: `${directory}/balancer.json`,
+    table: `${socketDirectory}/table.nft`,
   };
 }
 
@@ -128,10 +140,15 @@ export const featureModel: FeatureModel = {
     return farm === undefined ? undefined : `farms.${farm}.on`;
   },
   ports: ({ farms = [] }) =>
-    farms.map(({ name, listen }) => [
+    farms.map(({ name, listen, mode }) => [
       resourceId(balancerName(name)),
-      listen
+      (mode === 'udp' ? [] : listen)
         .flatMap((text) => readListener(text) ?? [])
         .map(({ host: address, port }) => addressText({ address, port })),
     ]),
+  programs: ({ farms = [] }, resource) => {
+    const farm = farms.find(({ name }) => balancerName(name) === resource);
+    if (farm?.mode !== 'udp') return [];
+    return ['nft', 'conntrack', ...(isCheckedBySilence(farm) ? ['ping'] : [])];
+  },
 };

@@ -37,7 +37,8 @@ export function reasonFor(name: string): string {
 /** Everything in `global_defs` that is not about mail or users. */
 export const globalReason: string = process;
 
-const lvs = 'there is no load balancing by LVS; `farms:` does it with HAProxy';
+const lvs =
+  'there is no load balancing by LVS; `farms:` does it with HAProxy, and for UDP with nftables';
 const ownNetwork = 'it stays on its node: set it in the network configuration of that node';
 
 /** Blocks and settings at the top of the file that are left out as a whole. */

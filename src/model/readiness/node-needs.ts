@@ -53,10 +53,13 @@ export function needsOn(config: ClusterConfig, facts: NodeFacts): readonly Need[
       const more = (ports.get(resource) ?? []).map(
         (what): Need => ({ resource, kind: 'port', what }),
       );
+      const programs = featureModels
+        .flatMap((feature) => feature.programs?.(config, resource) ?? [])
+        .map((what): Need => ({ resource, kind: 'program', what }));
       const sharedWith = [resource, ...(apart.get(resource) ?? [])].flatMap(
         (id) => holders.get(id) ?? [],
       );
-      return [...needsOf(primitive), ...more]
+      return [...needsOf(primitive), ...programs, ...more]
         .filter((need) => isCertain(need, prepared.has(resource), mounts))
         .map((need) => (need.kind === 'port' ? { ...need, sharedWith } : need));
     });

@@ -2,6 +2,7 @@
 const packages: Readonly<Record<string, string>> = {
   apache2: 'apache2',
   caddy: 'caddy',
+  conntrack: 'conntrack',
   dnsmasq: 'dnsmasq',
   docker: 'docker.io',
   dovecot: 'dovecot-core',
@@ -12,8 +13,10 @@ const packages: Readonly<Record<string, string>> = {
   mysqld_safe: 'mariadb-server',
   named: 'bind9',
   'nfs-server': 'nfs-kernel-server',
+  nft: 'nftables',
   nginx: 'nginx',
   pg_ctl: 'postgresql',
+  ping: 'iputils-ping',
   podman: 'podman',
   postfix: 'postfix',
   postgresql: 'postgresql',

@@ -7,7 +7,9 @@ import { NO_STATES } from '../core/balancer-view.ts';
 import type { BalancerStatus } from '../model/farm-status.ts';
 import { balancerName, type FarmConfig, farmPlace } from '../model.ts';
 import { saveStates } from './balancer-effects.ts';
-import { FarmRunner } from './farm-runner.ts';
+import { HaproxyRunner } from './haproxy-runner.ts';
+import type { Runner, RunnerStatus } from './runner.ts';
+import { UdpRunner } from './udp-runner.ts';
 
 export interface FarmKeeperOptions {
   readonly self: NodeId;
@@ -27,7 +29,7 @@ const FILES_EVERY_LOOKS = 10;
 /** The balancers of this node. They run without it, with the last list of back ends. */
 export class FarmKeeper {
   readonly #options: FarmKeeperOptions;
-  readonly #runners = new Map<string, FarmRunner>();
+  readonly #runners = new Map<string, Runner>();
   /** Farms whose report is on its way. */
   readonly #reporting = new Set<string>();
   #looks = 0;
@@ -77,7 +79,10 @@ export class FarmKeeper {
   async #follow(farm: FarmConfig): Promise<void> {
     const { config, clusterId } = this.#options;
     const around = { cluster: config()?.name ?? clusterId, clusterId };
-    const runner = this.#runners.get(farm.name) ?? new FarmRunner(farm);
+    const Kind = farm.mode === 'udp' ? UdpRunner : HaproxyRunner;
+    const former = this.#runners.get(farm.name);
+    const runner = former instanceof Kind ? former : new Kind(farm);
+    if (runner !== former) former?.stop();
     this.#runners.set(farm.name, runner);
     const catalog = await this.#options.catalog();
     // It may have been removed meanwhile.
@@ -85,7 +90,7 @@ export class FarmKeeper {
   }
 
   /** Only changes of a state enter the log, and no reasons that only read differently. */
-  #report(farm: string, runner: FarmRunner): void {
+  #report(farm: string, runner: Runner): void {
     const { reported, report, self } = this.#options;
     const status = runner.status();
     if (status === undefined || this.#reporting.has(farm)) return;
@@ -95,6 +100,6 @@ export class FarmKeeper {
   }
 }
 
-function stateText({ backEnds, trouble }: Pick<BalancerStatus, 'backEnds' | 'trouble'>): string {
+function stateText({ backEnds, trouble }: RunnerStatus): string {
   return canonicalJson([backEnds?.map(({ address, state }) => `${address} ${state}`), trouble]);
 }

@@ -28,7 +28,7 @@ export interface FarmParts {
 
 export function farmParts(farm: FarmConfig): FarmParts {
   const { name, on, stopped, managed, maintenance } = farm;
-  const { file, main, health } = farmPlace(name);
+  const { file, main, health, script } = farmPlace(name);
   const switches = {
     ...(managed === false ? { managed } : {}),
     ...(maintenance === true ? { maintenance } : {}),
@@ -37,7 +37,8 @@ export function farmParts(farm: FarmConfig): FarmParts {
     id: addressName(name, listener),
     ip: listener.address,
   }));
-  const command = `haproxy -W -db -S ${main},mode,600 -f ${file}`;
+  const command =
+    farm.mode === 'udp' ? `sh ${script}` : `haproxy -W -db -S ${main},mode,600 -f ${file}`;
   const balancer = { agent: 'process', with: { command, ready: `unix:${health}` }, monitor };
   const id = (...words: readonly (string | number)[]): string => farmRuleId(name, ...words);
   return {

@@ -24,16 +24,25 @@ export const farmSettings = {
       'the back ends: a service, a list of addresses such as `192.0.2.11:8080`, or both in one list. A service may come later',
   },
   mode: {
-    choice: ['http', 'tcp'],
+    choice: ['http', 'tcp', 'udp'],
     default: 'http',
     means:
-      '`http`: each request goes to the best back end. `tcp`: each connection does, whatever it contains',
+      '`http`: each request goes to the best back end. `tcp`: each connection does, whatever it contains. `udp`: the datagrams from each address and port of a client do',
+  },
+  alsoTcp: {
+    key: 'also-tcp',
+    type: 'flag',
+    default: false,
+    omitted: true,
+    since: 12,
+    means:
+      'for `mode: udp`. `true`: connections to the same ports are passed on too, as DNS needs it',
   },
   algorithm: {
     choice: ['leastconn', 'roundrobin', 'random', 'first', 'hash'],
     default: 'leastconn',
     means:
-      'how a back end is chosen: the one with the fewest connections, in turn, by chance, the first one that is not full, or always the same one for the address of a client',
+      'how a back end is chosen: the one with the fewest connections, in turn, by chance, the first one that is not full, or always the same one for the address of a client. With `mode: udp`, `leastconn` means in turn',
   },
   sticky: {
     choice: ['cookie'] as readonly ['cookie'],
@@ -52,6 +61,18 @@ export const farmSettings = {
       host: {
         type: 'text',
         means: 'host name in that request, for back ends that need one',
+      },
+      port: {
+        integer: [1, 65_535],
+        otherwise: 'that of the back end',
+        since: 12,
+        means: 'TCP port at which the back ends are checked',
+      },
+      dns: {
+        type: 'text',
+        since: 12,
+        means:
+          'for `mode: udp`: a domain such as `example.org`, for which they must answer a question without SERVFAIL or REFUSED',
       },
       everyMs: {
         key: 'every',
@@ -127,10 +148,10 @@ export const farmSettings = {
   },
   clientAddress: {
     key: 'client-address',
-    choice: ['header', 'proxy-protocol', 'off'],
-    otherwise: '`header` for `mode: http`, `off` for `tcp`',
+    choice: ['header', 'proxy-protocol', 'source', 'off'],
+    otherwise: '`header` for `mode: http`, `off` for the others',
     means:
-      'how back ends learn the address of a client: from the header `X-Forwarded-For`, or by the PROXY protocol, which they must support',
+      'how back ends learn the address of a client: from the header `X-Forwarded-For`, or by the PROXY protocol, which they must support. `source`, for `mode: udp`: packets keep it, and answers must be routed through the balancer',
   },
   connectMs: {
     key: 'timeout.connect',

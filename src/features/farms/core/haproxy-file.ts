@@ -156,13 +156,13 @@ function backendLines(
   { clusterId, filesDigest }: FarmSurroundings,
 ): readonly string[] {
   const { name, check, page, fallback } = farm;
-  const { http: path, host, everyMs, fall, rise } = check;
+  const { http: path, host, port, everyMs, fall, rise } = check;
   const proxy = farm.clientAddress === 'proxy-protocol' ? ' send-proxy-v2' : '';
   const fast = time(Math.min(everyMs, 200));
   const request = `meth GET uri ${escaped(path ?? '')}${host === undefined ? '' : ` ver HTTP/1.1 hdr Host ${host}`}`;
   const shared = [...balanceLines(farm), ...cookieLines(farm, clusterId)];
   const watched =
-    `check inter ${time(everyMs)} fastinter ${fast} fall ${fall} rise ${rise} ` +
+    `check${port === undefined ? '' : ` port ${port}`} inter ${time(everyMs)} fastinter ${fast} fall ${fall} rise ${rise} ` +
     `observe layer4 error-limit 1 on-error mark-down${proxy}`;
   return [
     `backend ${name}`,

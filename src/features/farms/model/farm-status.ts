@@ -24,7 +24,7 @@ export const NO_INSTANCE = 'no instance of';
 export interface BalancerStatus {
   readonly farm: string;
   readonly node: NodeId;
-  /** Undefined: HAProxy does not run there, or does not answer. */
+  /** Undefined: the balancer does not run there, or does not answer. */
   readonly backEnds?: readonly BackEnd[];
   /** Why its settings are not those of the configuration, and similar problems. */
   readonly trouble?: readonly string[];

@@ -1,35 +1,28 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { Driver } from '../../../driver/driver.ts';
 import { readAddressPort } from '../../../model/address-port.ts';
-import { listText } from '../../../model/reason-text.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { AlarmClock } from '../../../runtime/time/alarm-clock.ts';
-import type { Catalog } from '../../services/model/catalog.ts';
 import { FarmController, type FarmEffect, type FarmInput } from '../core/farm-controller.ts';
 import { fileText, readFileText, readSettings, settingsText } from '../core/haproxy-file.ts';
 import { type FarmServer, wantedServers } from '../core/wanted-servers.ts';
-import { type BalancerStatus, NO_INSTANCE } from '../model/farm-status.ts';
 import { type FarmConfig, type FarmPlace, farmPlace } from '../model.ts';
 import { performEffect } from './balancer-effects.ts';
 import { readBalancerFile, writeBalancerFile } from './balancer-file.ts';
 import { filesDigest } from './file-copies.ts';
-
-/** What decides how a balancer must be. */
-export interface FarmNeeds {
-  readonly farm: FarmConfig;
-  /** Undefined: this node does not know it yet. */
-  readonly catalog: Catalog | undefined;
-  readonly cluster: string;
-  readonly clusterId: string;
-}
+import {
+  emptyText,
+  type FarmNeeds,
+  type Runner,
+  type RunnerStatus,
+  SILENT_LOOKS,
+} from './runner.ts';
 
 /** Certificates may change, and what HAProxy refused may work now. */
 const FILES_EVERY_MS = 10_000;
-/** Looks without an answer after which a balancer counts as silent. */
-const SILENT_LOOKS = 5;
 
-/** The balancer of one farm on this node: first its file, then the process that has read it. */
-export class FarmRunner {
+/** HAProxy for one farm on this node: first its file, then the process that has read it. */
+export class HaproxyRunner implements Runner {
   readonly #place: FarmPlace;
   readonly #clock = new AlarmClock();
   readonly #controller = new FarmController();
@@ -65,7 +58,6 @@ export class FarmRunner {
     );
   }
 
-  /** Makes the balancer as it must be now. Resolves once the file is as good as it can be. */
   follow(needs: FarmNeeds): Promise<void> {
     this.#needs = needs;
     this.#isChanged = true;
@@ -79,8 +71,7 @@ export class FarmRunner {
     this.#driver.stop();
   }
 
-  /** The state of the balancer for the cluster; undefined while it is not certain. To be called every second. */
-  status(): Pick<BalancerStatus, 'backEnds' | 'trouble'> | undefined {
+  status(): RunnerStatus | undefined {
     const backEnds = this.#controller.backEnds();
     // It may just be restarted, or this agent was.
     this.#silentLooks = backEnds === undefined ? this.#silentLooks + 1 : 0;
@@ -173,9 +164,4 @@ export class FarmRunner {
     const settings = readSettings(this.#settings);
     this.#driver.feed({ kind: 'wanted', balancer: { settings, servers, drainMs } });
   }
-}
-
-function emptyText({ to }: FarmConfig, hasLast: boolean): string {
-  const what = `${NO_INSTANCE} ${listText(to)} works`;
-  return hasLast ? `${what}: the last back ends stay in the list` : `${what}: it has no back end`;
 }

@@ -1,0 +1,61 @@
+import { writeFileSync } from 'node:fs';
+import { endText } from '../../../../base/program-end.ts';
+import { isIpv4 } from '../../../../model/ip-address.ts';
+import { runProgram } from '../../../../runtime/run-program.ts';
+import { readRefusals, refusalsCommand } from '../../core/nft-table.ts';
+import { serverAddress, type UdpPlan } from '../../core/udp-plan.ts';
+import { farmPlace } from '../../model.ts';
+import { NftSession } from './nft-session.ts';
+
+/** The rules of a farm in the kernel, and the clients that it remembers. Does one thing after the other. */
+export class KernelRules {
+  readonly #farm: string;
+  readonly #fail: (reason: string) => void;
+  readonly #nft: NftSession;
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(farm: string, fail: (reason: string) => void) {
+    this.#farm = farm;
+    this.#fail = fail;
+    this.#nft = new NftSession(fail);
+  }
+
+  replace(text: string): void {
+    const { table } = farmPlace(this.#farm);
+    void this.#inTurn(() => {
+      writeFileSync(table, text, { mode: 0o600 });
+      return this.#nft.run(`include "${table}"`);
+    });
+  }
+
+  /** Connections of TCP stay: their clients notice an end. */
+  forget({ listeners }: UdpPlan, server: string | undefined): void {
+    const backEnd = server === undefined ? undefined : serverAddress(server);
+    for (const { address, port } of listeners) {
+      if (backEnd !== undefined && isIpv4(backEnd.address) !== isIpv4(address)) continue;
+      const argv = [
+        ...['conntrack', '-D', '-f', isIpv4(address) ? 'ipv4' : 'ipv6', '-p', 'udp'],
+        ...['--orig-dst', address, '--orig-port-dst', String(port)],
+        ...(backEnd === undefined
+          ? []
+          : ['--reply-src', backEnd.address, '--reply-port-src', String(backEnd.port)]),
+      ];
+      void this.#inTurn(async () => {
+        const end = await runProgram(argv, { timeoutMs: 60_000 });
+        // Its exit code is also 1 if there was nothing to delete.
+        if (!end.stderr.includes('have been deleted')) this.#fail(endText(end));
+      });
+    }
+  }
+
+  /** The back ends that have refused a datagram of a client lately. */
+  async refusals(): Promise<readonly string[]> {
+    return readRefusals(await this.#inTurn(() => this.#nft.run(refusalsCommand(this.#farm))));
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#last.then(work);
+    this.#last = result;
+    return result;
+  }
+}
