@@ -97,6 +97,36 @@ function decisionOf(plan: Plan): unknown {
   return { places: places.toSorted(), actions: plan.actions.map(({ id }) => id).toSorted() };
 }
 
+describe('without stickiness, as in most configurations of Pacemaker', () => {
+  const loose = (config: ClusterConfig): ClusterConfig => ({
+    ...config,
+    options: { ...config.options, stickiness: 0 },
+  });
+
+  test('resources that began on one node are spread with one move each', () => {
+    const resources = ['a', 'b', 'c', 'd', 'e'].map((id) => primitiveConfig(id, []));
+    const config = { name: 'loose', options: defaultOptions, resources, rules: [], nodes: {} };
+    const away = nodeNames.slice(1).map((name) => [name, { ...defaultNode, standby: true }]);
+    const world = newWorld({ ...config, nodes: Object.fromEntries(away) });
+    carryOut(world, 20);
+    world.configure(loose(config));
+    const stops = carryOut(world, 20).filter((step) => step.startsWith('stop'));
+    expect(stops).toEqual([...new Set(stops)]);
+    expect(stops).toHaveLength(3);
+  });
+
+  test('rest comes within a bound', () => {
+    fc.assert(
+      fc.property(configs, happenings, (config, items) => {
+        const world = worldAfter(loose(config), items);
+        carryOut(world, 2 * boundOf(world.plan()));
+        expect(nextOrders(world.plan(), world.state.facts())).toEqual([]);
+      }),
+      cases,
+    );
+  });
+});
+
 describe('a plan is stable', () => {
   test('carried out, it leaves nothing to do: rest comes within a bound, and planning there changes nothing', () => {
     fc.assert(

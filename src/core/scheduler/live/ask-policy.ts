@@ -262,9 +262,19 @@ function stayingFirst(
   situation: Situation,
   resources: readonly ResourceInput[],
 ): readonly ResourceInput[] {
-  const staying = unitsIn(situation, placesOf);
+  const staying = new Set([...unitsIn(situation, placesOf), ...looseUnits(situation)]);
   const first = resources.filter(({ id }) => staying.has(id));
   return [...first, ...resources.filter(({ id }) => !staying.has(id))];
+}
+
+/**
+ * Units without stickiness, whose node depends on their turn. That turn must not change when they are stopped for a move, or
+ * they would be started where they were, and be moved again for ever.
+ */
+function looseUnits({ units }: Situation): readonly string[] {
+  return units
+    .filter(({ parts }) => parts.every(({ stickiness }) => stickiness <= 0))
+    .map(({ id }) => id);
 }
 
 function placementsByInstance(
