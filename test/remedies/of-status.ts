@@ -56,6 +56,14 @@ export const ofStatus: readonly RemedyCase[] = [
     cause: ['node maintenance bravo'],
     proposes: 'holdfast node online bravo',
   },
+  {
+    status: 'node-idle',
+    cause: [
+      ...['node standby bravo --wait', 'node standby charlie --wait'],
+      ...['resource create mail systemd:postfix --wait', 'node online bravo --wait'],
+    ],
+    proposes: 'holdfast rebalance',
+  },
   { status: 'standby', cause: ['node standby bravo'], proposes: 'holdfast node online bravo' },
   {
     status: 'node-unsteady',

@@ -1,0 +1,47 @@
+import type { FlagInput } from '@oclif/core/interfaces';
+import { askResource } from '../../../cli/ask-resource.ts';
+import { ClusterCommand } from '../../../cli/cluster-command.ts';
+import { dryRunFlag, waitFlag } from '../../../cli/flags.ts';
+import { UserError } from '../../../cli/user-error.ts';
+import type { RebalanceMove } from '../../../forecast/rebalance.ts';
+
+const MOVE_MS = 600_000;
+
+interface Rebalanced {
+  readonly changed: boolean;
+  readonly dryRun: boolean;
+  readonly moves: readonly RebalanceMove[];
+}
+
+export default class Rebalance extends ClusterCommand {
+  static override summary = 'Spread the resources over the nodes, one move after the other.';
+  static override description =
+    'Each move is a short outage, as with `resource move`. Resources with a `stickiness` of their own stay.';
+  static override examples = ['rebalance --dry-run', 'rebalance'];
+  static override flags: FlagInput<{ wait: number | undefined; 'dry-run': boolean }> = {
+    wait: { ...waitFlag(), description: 'timeout for each move; without this flag 10min' },
+    'dry-run': dryRunFlag(),
+  };
+
+  async run(): Promise<Rebalanced> {
+    const { wait: waitMs = MOVE_MS, 'dry-run': dryRun } = (await this.parse(Rebalance)).flags;
+    const { REBALANCE_MOVES_MAX, rebalanceMoves } = await import('../../../forecast/rebalance.ts');
+    const saved = await this.client.state();
+    if (!saved.quorate) {
+      throw new UserError('no-quorum', 'the cluster has no quorum', 'holdfast quorum status');
+    }
+    const moves = rebalanceMoves(saved);
+    if (moves.length === 0) this.log('unchanged: no move would spread the resources better');
+    for (const { resource, from, to } of moves) {
+      if (!dryRun) {
+        const move = () => this.client.ask('move', { resource, to });
+        await askResource(this.client, resource, move, { waitMs, dryRun }, { node: to });
+      }
+      this.log(`${dryRun ? 'would move' : 'moved'} ${resource} from ${from} to ${to}`);
+    }
+    if (moves.length === REBALANCE_MOVES_MAX) {
+      this.log(`one run makes at most ${REBALANCE_MOVES_MAX} moves: run it again for more`);
+    }
+    return { changed: moves.length > 0, dryRun, moves };
+  }
+}
