@@ -45,6 +45,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/other-name.test.ts',
   'test/e2e/readiness.test.ts',
   'test/e2e/remedies.test.ts',
+  'test/e2e/secrets.test.ts',
   'test/e2e/services/coordination-clients.test.ts',
   'test/e2e/services/coordination-examples.test.ts',
   'test/e2e/services/database-tutorial.test.ts',

@@ -5,7 +5,14 @@ import type { HostCheckUp } from './host-check-up.ts';
 import type { HostCommandQuestion, HostCommandState } from './host-commands.ts';
 
 /** What any node can be asked about itself; its own agent answers, whichever node was asked. */
-export type HostQuestion =
+export type HostQuestion = HostQuestions[keyof HostQuestions];
+
+/** A feature with questions of its own adds a field with their type. */
+export interface HostQuestions {
+  readonly core: CoreQuestion;
+}
+
+type CoreQuestion =
   | HostCommandQuestion
   /** The output of a run of a task on that node. */
   | {
@@ -51,6 +58,8 @@ export const questionLevels: Readonly<Record<HostQuestion['kind'], number>> = {
   lacks: 11,
   'site-ballot': 12,
   'site-lease': 12,
+  'secret-offer': 12,
+  'secret-value': 12,
 };
 
 export const powerActions = ['leave', 'reboot', 'poweroff'] as const;

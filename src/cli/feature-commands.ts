@@ -30,6 +30,8 @@ export interface FeatureCommands extends Ranked {
   why?(client: ControlClient, status: StatusReport, name: string): Promise<FeatureWhy | undefined>;
   /** The feature's doubts about a change of the configuration. */
   doubts?(before: ClusterConfig | undefined, after: ClusterConfig): Promise<FeatureDoubts>;
+  /** What a restored configuration needs and no backup has, as lines with the remedy. */
+  missingFor?(client: ControlClient, config: ClusterConfig): Promise<readonly string[]>;
   /** Waits until the feature works after a change with `--wait`. Rejects with `timeout`. */
   waitAfterChange?(client: Pick<ControlClient, 'status'>, wait: SettledChange): Promise<void>;
   /** Warnings about the removal of a node that does not work any more. */

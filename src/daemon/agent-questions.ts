@@ -16,6 +16,7 @@ import { findAgents } from '../runtime/resources/find-agents.ts';
 import type { OperationTrace } from '../runtime/resources/operation-log.ts';
 import { prefixDoubts } from '../runtime/resources/prefix-doubts.ts';
 import type { Resources } from '../runtime/resources/resources.ts';
+import { storedSecrets, withoutValues } from '../runtime/stored-secrets.ts';
 
 type Question = Extract<ApiRequest, { kind: 'agents' | 'agent' | 'check-agent' | 'debug' }>;
 
@@ -193,7 +194,7 @@ function takeFile(path: string): string | undefined {
   if (!existsSync(path)) return undefined;
   const text = readFileSync(path).subarray(0, STEPS_MAX_BYTES).toString('utf8');
   rmSync(path);
-  return text;
+  return withoutValues(text, storedSecrets());
 }
 
 /** The trace without the values of secret parameters, which an environment holds in clear. */

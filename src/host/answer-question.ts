@@ -1,7 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { HostCommandQuestion } from '../api/host-commands.ts';
 import type { HostAnswer, HostQuestion } from '../api/host-questions.ts';
-import { unreachable } from '../base/assert.ts';
 import { outputOf } from '../base/program-end.ts';
 import { journal } from '../runtime/journal.ts';
 import { findLacks } from '../runtime/readiness/find-lacks.ts';
@@ -74,7 +73,8 @@ export async function answerQuestion(
       const { reportPiece } = await import('./report/report-piece.ts');
       return { kind: 'report', ...(await reportPiece(question, view)) };
     }
+    // Features answer their own questions in their ports.
     default:
-      return unreachable(question);
+      throw new Error(`no part of this agent answers ${question.kind}`);
   }
 }

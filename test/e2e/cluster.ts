@@ -265,6 +265,13 @@ export class TestCluster {
     return await ask(host, 'PUT', '/v1/config?what=test', { headers, body: text });
   }
 
+  /** Makes a host without an identity a member, with a token of another one. */
+  async join(host: Host, member: Host, unit: ClusterOptions['unit'] = agentUnit): Promise<void> {
+    const token = await this.#token(member);
+    await holdfast(host, ['cluster', 'join', '-', ...linkFlags(host)], { input: token });
+    await startAgent(host, await unit(host));
+  }
+
   async #setUp(options: ClusterOptions & { readonly config: string }): Promise<void> {
     const { config, unit = agentUnit, joinAtOnce = this.hosts.length } = options;
     const [first, ...others] = this.hosts;
@@ -274,11 +281,7 @@ export class TestCluster {
     await holdfast(first, init, { input: config });
     await startAgent(first, await unit(first));
     await this.until('the first node is a member', (status) => status.lease.standing);
-    const join = async (host: Host): Promise<void> => {
-      const token = await this.#token(first);
-      await holdfast(host, ['cluster', 'join', '-', ...linkFlags(host)], { input: token });
-      await startAgent(host, await unit(host));
-    };
+    const join = (host: Host): Promise<void> => this.join(host, first, unit);
     for (let at = 0; at < others.length; at += joinAtOnce) {
       await Promise.all(others.slice(at, at + joinAtOnce).map(join));
       const count = Math.min(at + joinAtOnce, others.length) + 1;

@@ -23,6 +23,7 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'holdfast site join': 'test/e2e/tickets.test.ts',
   'holdfast site remove': 'test/e2e/tickets.test.ts',
   'holdfast site status': 'test/e2e/tickets.test.ts',
+  'holdfast secret set': 'test/e2e/secrets.test.ts',
   'holdfast task list': 'test/machines/tasks.test.ts',
   'holdfast tree reset': 'test/e2e/coordination-members.test.ts',
   'holdfast witness list': 'test/e2e/witness.test.ts',
@@ -35,6 +36,7 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'problem sites-differ': 'test/e2e/tickets.test.ts',
   'problem site-unfit': 'test/e2e/tickets.test.ts',
   'problem ticket-unheld': 'test/e2e/tickets.test.ts',
+  'problem secret-missing': 'test/e2e/secrets.test.ts',
   'problem farm-drained': 'test/e2e/farms.test.ts',
 };
 

@@ -6,6 +6,7 @@ import type { FenceDevice } from '../../model/fencing.ts';
 import { isSecretName } from '../../model/mask-secrets.ts';
 import { allPrimitives } from '../../model/resources.ts';
 import { FenceAgents } from '../../runtime/fence/fence-agents.ts';
+import { secretFile, storedSecrets } from '../../runtime/stored-secrets.ts';
 import type { HostView } from '../host-view.ts';
 
 /** Words in the descriptions of secret parameters. */
@@ -24,13 +25,14 @@ export async function findSecrets(
   config: ClusterConfig | undefined,
   view: Pick<HostView, 'ask'>,
 ): Promise<readonly string[]> {
-  if (config === undefined) return [];
+  if (config === undefined) return storedSecrets();
   const primitives = allPrimitives(config);
   const ofResources = await Promise.all(primitives.map((item) => secretsOf(item, view)));
   const devices = config.fencing?.devices ?? [];
   const ofDevices = await Promise.all(devices.map(secretsOfDevice));
   const ofFeatures = featureModels.flatMap((feature) => feature.secrets?.(config) ?? []);
-  return [...new Set([...ofResources, ...ofDevices, ...ofFeatures.map(secretsOfFeature)].flat())];
+  const all = [...ofResources, ...ofDevices, ...ofFeatures.map(secretsOfFeature), storedSecrets()];
+  return [...new Set(all.flat())];
 }
 
 async function secretsOf(
@@ -60,7 +62,7 @@ function secretsOfFeature({ texts, files, parameters }: FeatureSecrets): readonl
 
 function textOf(path: string): readonly string[] {
   try {
-    return [readFileSync(path, 'utf8').trim()];
+    return [readFileSync(secretFile(path), 'utf8').trim()];
   } catch {
     return []; // Not on this node: then nothing here has said it.
   }

@@ -28,8 +28,8 @@ export function readNamed<T>(
 /** Secrets stand in files of their own, of which these are the paths. */
 export function checkSecretFiles(files: Readonly<Record<string, string>>, place: Place): void {
   for (const [name, file] of Object.entries(files)) {
-    if (file.startsWith('/') && !/[\r\n]/.test(file)) continue;
-    place.in(name).add('must be the absolute path of a file');
+    if (isName(file) || (file.startsWith('/') && !/[\r\n]/.test(file))) continue;
+    place.in(name).add('must be the name of a secret, or the absolute path of a file');
   }
 }
 

@@ -31,7 +31,8 @@ export const fenceDeviceSettings = {
   secrets: {
     type: 'files',
     default: {},
-    means: 'parameter: file with its value, on each node',
+    means:
+      'parameter: the name of a secret (`holdfast secret set`), or a file with its value on each node',
   },
   runners: {
     key: 'run-on',

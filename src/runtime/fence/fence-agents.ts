@@ -6,6 +6,7 @@ import type { FenceDevice, FenceRun, FenceRunResult } from '../../model/fencing.
 import type { NodeId } from '../../model/ids.ts';
 import { isProgram, writableByOthers } from '../resources/find-agents.ts';
 import { runProgram } from '../run-program.ts';
+import { secretFile } from '../stored-secrets.ts';
 import type { FenceMetadata } from './fence-metadata.ts';
 
 /** Where Debian's fence-agents are. */
@@ -241,7 +242,7 @@ function inputOf(pairs: readonly Pair[]): string {
 }
 
 function readSecrets(secrets: FenceDevice['secrets']): readonly Pair[] {
-  return Object.entries(secrets).map(([name, file]) => [name, readSecret(file)]);
+  return Object.entries(secrets).map(([name, file]) => [name, readSecret(secretFile(file))]);
 }
 
 function readSecret(file: string): string {

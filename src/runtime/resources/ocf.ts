@@ -13,6 +13,7 @@ import { instanceId, primitiveOf } from '../../model/ids.ts';
 import { missingAgentText } from '../../model/missing-agent.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { isPgsql, withSafeAdvice } from '../../model/pgsql-agent.ts';
+import { secretOfParameter } from '../../model/secret-names.ts';
 import {
   type AgentElement,
   agentElement,
@@ -22,6 +23,7 @@ import {
   summaryOf,
 } from '../agent-xml.ts';
 import type { Gate } from '../gate/gate.ts';
+import { storedSecret, withoutValues } from '../stored-secrets.ts';
 import { runCommand } from './command.ts';
 import {
   type AgentPlaces,
@@ -82,6 +84,8 @@ export class OcfAgents {
   ): Promise<OperationResult> {
     const problem = this.#check(agent);
     if (problem !== undefined) return problem;
+    const secrets = secretsOf(operation);
+    if ('status' in secrets) return secrets;
     const { gate, outputDirectory } = this.#options;
     const isEndedInGate = operation.demotable === true && gate.kind !== 'control-groups';
     const cell = gate.makeCell(
@@ -97,13 +101,15 @@ export class OcfAgents {
       cell,
       argv: [this.#path(agent), ocfAction(operation.action)],
       isMarked: !makesContainers(agent),
-      environment: this.environment(operation, agent),
+      environment: { ...this.environment(operation, agent), ...secrets.variables },
       timeoutMs: operation.timeoutMs,
       outputDirectory,
       ...(signal === undefined ? {} : { signal }),
     });
-    const stderr = withSafeAdvice(outcome.stderr);
-    const answer = commandResult({ ...outcome, stderr }, ocfExitCode, operation.timeoutMs);
+    const values = Object.values(secrets.variables);
+    const stdout = withoutValues(outcome.stdout, values);
+    const stderr = withSafeAdvice(withoutValues(outcome.stderr, values));
+    const answer = commandResult({ ...outcome, stdout, stderr }, ocfExitCode, operation.timeoutMs);
     if (operation.action === 'monitor' || answer.exitCode !== ocf.ok) return answer;
     const names = (await reloadable) ?? [];
     return names.length === 0 ? answer : { ...answer, reloadable: names };
@@ -220,6 +226,26 @@ export class OcfAgents {
     if (problem === undefined) return undefined;
     return result('refused', ocf.noPermission, `${name} was not run: ${problem}`);
   }
+}
+
+/** The values of parameters such as `secret://db`. Without one nothing starts, but what runs must be found and stopped. */
+function secretsOf({
+  parameters,
+  action,
+}: Operation): { readonly variables: Readonly<Record<string, string>> } | OperationResult {
+  const variables: Record<string, string> = {};
+  for (const [key, text] of Object.entries(parameters)) {
+    const name = secretOfParameter(text);
+    if (name === undefined) continue;
+    const value = storedSecret(name);
+    if (value === undefined && !['monitor', 'stop', 'demote', 'notify'].includes(action)) {
+      const reason = `this node does not have the secret ${name}: holdfast secret set ${name}`;
+      return result('not-installed', ocf.notInstalled, reason);
+    }
+    // Many agents refuse even a stop if a required parameter is empty.
+    variables[`OCF_RESKEY_${key}`] = value ?? text;
+  }
+  return { variables };
 }
 
 /**

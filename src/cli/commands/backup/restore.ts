@@ -1,6 +1,7 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
+import type { ControlClient } from '../../../client/control-client.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { nodeId } from '../../../model/ids.ts';
 import { type BackupContent, readBackup } from '../../backup-file.ts';
@@ -8,7 +9,7 @@ import { changedSections, restoreSection } from '../../backup-sections.ts';
 import { type ChangeOptions, type Done, finish, makeChange } from '../../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
 import { confirm } from '../../confirm.ts';
-import { type FeatureData, featureData } from '../../feature-commands.ts';
+import { commandFeatures, type FeatureData, featureData } from '../../feature-commands.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
 import { risksOf } from '../../planned-survival.ts';
 import { previewText } from '../../preview.ts';
@@ -75,6 +76,7 @@ export default class BackupRestore extends ChangeCommand {
         if (!dryRun) await restoreSection(this.client, name, items);
       }
       this.#showTickets(backup, status);
+      this.doubt(await missingForText(this.client, backup.config));
       const missing = nodesNotThere(backup, status);
       if (missing.length > 0) this.log(missingNodesText(missing, args.file));
       if (!dryRun || isSame) return { ...done, changed: !isSame };
@@ -138,6 +140,14 @@ async function checkComplete(
   const message = `${file} has *** in place of a secret: ${first.path.join('.')}`;
   const hint = `print the rest and fill in the secret by hand: holdfast backup show ${file} --config`;
   throw new UserError('invalid-config', message, hint);
+}
+
+async function missingForText(client: ControlClient, text: string): Promise<readonly string[]> {
+  const { readConfig } = await import('../../../model/config-file/read-config.ts');
+  const read = readConfig(text);
+  if (read.kind !== 'valid') return [];
+  const lines = commandFeatures.map((feature) => feature.missingFor?.(client, read.config) ?? []);
+  return (await Promise.all(lines)).flat();
 }
 
 /** Nodes of which the backup has attributes, and which are not members: not yet, or not any more. */

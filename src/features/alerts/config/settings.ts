@@ -49,7 +49,7 @@ export const alertSettings = {
     type: 'files',
     default: {},
     means:
-      'the same from files that only root can read: `{ authorization: /etc/holdfast/alerts/token }`',
+      'the same from secrets (`holdfast secret set`), or from files that only root can read: `{ authorization: chat-token }`',
   },
   timeoutMs: {
     key: 'timeout',

@@ -6,6 +6,7 @@ import { happeningText } from '../../../model/event-text.ts';
 import { utcText } from '../../../model/utc-time.ts';
 import { readSecurely } from '../../../runtime/pki/secure-files.ts';
 import { type ProgramOptions, programPath, runProgram } from '../../../runtime/run-program.ts';
+import { secretFile } from '../../../runtime/stored-secrets.ts';
 import {
   type AlertChannel,
   type AlertNotification,
@@ -137,7 +138,7 @@ async function notifyEach(
 }
 
 function readSecrets(secrets: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-  const read = Object.entries(secrets).map(([name, file]) => [name, secretIn(file)]);
+  const read = Object.entries(secrets).map(([name, file]) => [name, secretIn(secretFile(file))]);
   return Object.fromEntries(read);
 }
 

@@ -1,0 +1,12 @@
+import type { FeatureCommands } from '../../cli/feature-commands.ts';
+import { loadVerbs } from '../../cli/load-verbs.ts';
+
+export const featureCommands: FeatureCommands = {
+  noun: 'secret',
+  commands: loadVerbs('secret', 'list set remove', () => import('./cli/commands.ts')),
+  subject: 'cluster',
+  async missingFor(client, config) {
+    const { missingLines } = await import('./cli/secret-views.ts');
+    return await missingLines(client, config);
+  },
+};

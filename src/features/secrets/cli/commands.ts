@@ -1,0 +1,136 @@
+import { randomUUID } from 'node:crypto';
+import { setTimeout as after } from 'node:timers/promises';
+import { string } from '@oclif/core/args';
+import type { ArgInput } from '@oclif/core/interfaces';
+import type { StatusReport } from '../../../api/requests.ts';
+import { ClusterCommand } from '../../../cli/cluster-command.ts';
+import type { CommandClass } from '../../../cli/command-table.ts';
+import { UserError } from '../../../cli/user-error.ts';
+import { isName, type NodeId } from '../../../model/ids.ts';
+import { listText } from '../../../model/reason-text.ts';
+import { SECRETS_LEVEL, type Secret, secretUses, usersOf } from '../model.ts';
+import { readSecrets } from './secret-views.ts';
+
+const SPREAD_MS = 30_000;
+const POLL_MS = 100;
+
+interface SecretView {
+  readonly name: string;
+  /** Undefined: it is used, and not set. */
+  readonly setAtMs: number | undefined;
+  readonly missingOn: readonly NodeId[];
+  readonly usedBy: readonly string[];
+}
+
+const nameArgs: ArgInput<{ secret: string }> = {
+  secret: string({ description: 'name of the secret', required: true }),
+};
+
+class SecretList extends ClusterCommand {
+  static override summary = 'List the secrets and what uses them, without their values.';
+  static override examples = ['secret list'];
+
+  async run(): Promise<{ readonly secrets: readonly SecretView[] }> {
+    await this.parse(SecretList);
+    const [status, { config }] = await Promise.all([this.client.status(), this.client.config()]);
+    const stored = await readSecrets(this.client);
+    const uses = secretUses(config);
+    const names = [...stored, ...uses.filter(({ isByPath }) => !isByPath)].map(({ name }) => name);
+    const secrets = [...new Set(names)].toSorted().map((name): SecretView => {
+      const secret = stored.find((item) => item.name === name);
+      const missingOn = lacking(status, secret).map(({ node }) => node);
+      return { name, setAtMs: secret?.setAtMs, missingOn, usedBy: usersOf(uses, name) };
+    });
+    const rows = secrets.map(({ name, setAtMs, missingOn, usedBy }) => [
+      name,
+      setAtMs === undefined ? 'never' : new Date(setAtMs).toISOString().slice(0, 10),
+      missingOn.join(' ') || '-',
+      usedBy.join(' ') || '-',
+    ]);
+    this.table(['SECRET', 'SET', 'MISSING ON', 'USED BY'], rows, 'no secrets');
+    return { secrets };
+  }
+}
+
+class SecretSet extends ClusterCommand {
+  static override summary = 'Store a password on all nodes, also on those that join later.';
+  static override description =
+    'It asks for the value, or reads the standard input. Running resources get a new value with their next operation.';
+  static override examples = ['secret set ipmi-alpha'];
+  static override args: ArgInput<{ secret: string }> = nameArgs;
+
+  async run(): Promise<{ readonly changed: true; readonly missingOn: readonly NodeId[] }> {
+    const name = checkedName((await this.parse(SecretSet)).args.secret);
+    const { self, facts } = await this.client.status();
+    if ((facts.level ?? 1) < SECRETS_LEVEL) {
+      const message = `secrets need feature level ${SECRETS_LEVEL}, and the cluster has level ${facts.level ?? 1}`;
+      throw new UserError(
+        'conflict',
+        message,
+        'upgrade all nodes, then: holdfast cluster upgrade --finish',
+      );
+    }
+    const { readValue } = await import('./read-value.ts');
+    const [id, value] = [randomUUID(), await readValue(name)];
+    await this.client.ask('secret-offer', { node: self, id, value });
+    await this.client.changeSection('secrets', 'set', { name, id });
+    const missingOn = await this.#untilSpread(name);
+    const later =
+      missingOn.length === 0 ? '' : ` that work; ${listText(missingOn)} will get it later`;
+    this.log(`the secret ${name} is on all nodes${later}`);
+    return { changed: true, missingOn };
+  }
+
+  /** Returns the nodes that are away. */
+  async #untilSpread(name: string): Promise<readonly NodeId[]> {
+    const endsAt = performance.now() + SPREAD_MS;
+    for (;;) {
+      const secret = (await readSecrets(this.client)).find((item) => item.name === name);
+      const missing = lacking(await this.client.status(), secret);
+      const late = missing.filter(({ presence }) => presence === 'joined').map(({ node }) => node);
+      if (late.length === 0) return missing.map(({ node }) => node);
+      if (performance.now() >= endsAt) {
+        const message = `the secret ${name} is set, and has not arrived on ${listText(late)} yet`;
+        throw new UserError('timeout', message, 'holdfast secret list');
+      }
+      await after(POLL_MS);
+    }
+  }
+}
+
+class SecretRemove extends ClusterCommand {
+  static override summary = 'Remove a secret that nothing uses from all nodes.';
+  static override examples = ['secret remove ipmi-alpha'];
+  static override args: ArgInput<{ secret: string }> = nameArgs;
+
+  async run(): Promise<{ readonly changed: boolean }> {
+    const name = checkedName((await this.parse(SecretRemove)).args.secret);
+    const { changed } = await this.client.changeSection('secrets', 'remove', { name });
+    this.log(changed ? `removed the secret ${name}` : `unchanged: there is no secret ${name}`);
+    return { changed };
+  }
+}
+
+/** The message does not repeat the word: it may be the value. */
+function checkedName(name: string): string {
+  if (isName(name)) return name;
+  const hint = 'use at most 64 letters, digits and `._-`; the value is asked for';
+  throw new UserError('bad-request', 'this is no name of a secret', hint);
+}
+
+/** A shared witness gets no secrets. */
+function lacking(
+  { facts }: StatusReport,
+  secret: Secret | undefined,
+): StatusReport['facts']['members'] {
+  const holders = new Set(secret?.nodes);
+  return facts.members.filter(
+    ({ node, isSharedWitness }) => !isSharedWitness && !holders.has(node),
+  );
+}
+
+export const commands: Readonly<Record<string, CommandClass>> = {
+  list: SecretList,
+  set: SecretSet,
+  remove: SecretRemove,
+};

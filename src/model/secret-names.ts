@@ -1,0 +1,19 @@
+import { isName } from './ids.ts';
+
+/** The directory on each node with the secrets of `holdfast secret set`. */
+export function secretsDirectory(etc: string): string {
+  return `${etc}/secrets`;
+}
+
+const SCHEME = 'secret://';
+
+/** The secret for which a parameter of a resource stands, as `secret://db`; undefined: the text is the value itself. */
+export function secretOfParameter(text: string): string | undefined {
+  const name = text.startsWith(SCHEME) ? text.slice(SCHEME.length) : '';
+  return isName(name) ? name : undefined;
+}
+
+/** The secret that an entry of `secrets:` names; undefined: it is the path of a file. */
+export function secretOfEntry(text: string): string | undefined {
+  return isName(text) ? text : undefined;
+}
