@@ -9,7 +9,6 @@ export const usualCommands: readonly string[] = [
   'events',
   'doctor',
   'resource move',
-  'resource restart',
   'resource cleanup',
   'node standby',
   'node online',
@@ -17,16 +16,17 @@ export const usualCommands: readonly string[] = [
   'apply',
 ];
 
-export type HelpSubject = 'resources' | 'nodes' | 'cluster' | 'state' | 'tools';
+export type HelpSubject = 'resources' | 'services' | 'nodes' | 'cluster' | 'state' | 'tools';
 
 type CommandGroup = readonly [subject: HelpSubject, words: readonly string[]];
 
 const general: readonly (readonly [subject: HelpSubject, words: string])[] = [
   ['resources', 'resource group clone template tag rule defaults ticket'],
-  ['nodes', 'node run lock attribute link quorum fence leave drill agent'],
+  ['services', 'lock run'],
+  ['nodes', 'node attribute link quorum fence leave agent arbiter'],
   ['cluster', 'cluster config apply set maintenance simulate backup import'],
-  ['state', 'status why top events logs timeline relations graph audit arbiter'],
-  ['tools', 'doctor report check metrics query wait decision replay completion'],
+  ['state', 'status why top events logs timeline relations graph audit metrics query'],
+  ['tools', 'doctor report drill check wait decision replay completion'],
 ];
 
 /** The first words of all commands, by subject. */

@@ -12,7 +12,7 @@ export const featureCommands: FeatureCommands = {
     'tree reset': () => import('./cli/reset.ts'),
     lock: () => import('./cli/lock.ts'),
   },
-  subject: 'cluster',
+  subject: 'services',
   topics: {
     coordination: [
       'A tree of data for applications: locks, leader election, shared configuration. Clients of ZooKeeper use it without changes. To turn it on, add to the configuration: coordination: {} for programs on the nodes, which connect to 127.0.0.1:2181, or coordination: { listen: [192.0.2.0/24] } for other machines, too.',

@@ -5,6 +5,6 @@ export const featureCommands: FeatureCommands = {
   rank: 3,
   noun: 'farm',
   commands: loadVerbs('farm', 'list status add remove drain', () => import('./cli/commands.ts')),
-  subject: 'resources',
+  subject: 'services',
   isWrittenInFile: true,
 };

@@ -14,7 +14,7 @@ export const featureCommands: FeatureCommands = {
     'service watch': () => import('./cli/watch.ts'),
     ...loadVerbs('service', 'maintenance', load),
   },
-  subject: 'cluster',
+  subject: 'services',
   isWrittenInFile: true,
   topics: {
     services: [

@@ -8,7 +8,7 @@ export const featureCommands: FeatureCommands = {
     ...loadVerbs('arbiter', 'run status token remove', () => import('./cli/arbiter.ts')),
     ...loadVerbs('ticket', 'grant revoke move', () => import('./cli/ticket-commands.ts')),
   },
-  subject: 'state',
+  subject: 'nodes',
   after: { list: 'quorum' },
   isWrittenInFile: true,
   doubts: async (...args) => (await import('./cli/ticket-doubts.ts')).ticketDoubts(...args),

@@ -8,7 +8,7 @@ export const featureCommands: FeatureCommands = {
     ...loadVerbs('task', 'list run resume skip stop history', () => import('./cli/commands.ts')),
     'import crontab': () => import('./cli/crontab.ts'),
   },
-  subject: 'resources',
+  subject: 'services',
   after: { list: 'fence' },
   isWrittenInFile: true,
   why: async (...args) => (await import('./cli/why-task.ts')).whyTask(...args),

@@ -17,7 +17,7 @@ export default class Rebalance extends ClusterCommand {
   static override summary = 'Spread the resources over the nodes, one move after the other.';
   static override description =
     'Each move is a short outage, as with `resource move`. Resources with a `stickiness` of their own stay.';
-  static override examples = ['rebalance --dry-run', 'rebalance'];
+  static override examples: string[] = ['rebalance --dry-run', 'rebalance'];
   static override flags: FlagInput<{ wait: number | undefined; 'dry-run': boolean }> = {
     wait: { ...waitFlag(), description: 'timeout for each move; without this flag 10min' },
     'dry-run': dryRunFlag(),
