@@ -15,6 +15,9 @@ const unitInterface = 'org.freedesktop.systemd1.Unit';
 const jobInterface = 'org.freedesktop.systemd1.Job';
 const serviceInterface = 'org.freedesktop.systemd1.Service';
 
+/** A service has some hundred properties: to get all takes four times as long as to get these. */
+const serviceProperties = ['RemainAfterExit', 'ControlGroup', 'Slice', 'Result', 'ExecMainStatus'];
+
 /** The unit of this node: those that the cluster runs are ordered before it. */
 export const ownUnit = 'holdfast.service';
 
@@ -41,7 +44,6 @@ export interface UnitState {
   /** Below the root of control groups; empty while nothing runs. */
   readonly controlGroup: string;
   readonly slice: string;
-  readonly mainPid: number;
   /** Why a service failed: `exit-code`, `signal`, `timeout`… */
   readonly result: string;
   readonly exitStatus: number;
@@ -78,6 +80,8 @@ export class SystemdBus {
    */
   readonly #ended = new Map<string, JobResult>();
   readonly #followed = new Set<string>();
+  /** Object paths of the units that this connection keeps loaded. */
+  readonly #kept = new Set<string>();
 
   constructor(events: SystemdBusEvents, sockets?: readonly BusSocket[]) {
     this.#events = events;
@@ -85,6 +89,7 @@ export class SystemdBus {
       {
         onSignal: (signal) => this.#read(signal),
         onConnected: () => {
+          this.#kept.clear();
           for (const job of this.#jobs.keys()) void this.#lookForJob(job);
           events.onConnected();
         },
@@ -101,7 +106,7 @@ export class SystemdBus {
   async unitState(path: string, patience: Patience): Promise<UnitState> {
     const [[unit, job], main] = await Promise.all([
       this.#unitAndJob(path, patience),
-      this.#propertiesIfAny(path, serviceInterface, patience),
+      this.#serviceProperties(path, patience),
     ]);
     const all: Readonly<Record<string, unknown>> = { ...unit, ...main };
     const text = (name: string): string => String(all[name] ?? '');
@@ -115,7 +120,6 @@ export class SystemdBus {
       subState: text('SubState'),
       controlGroup: text('ControlGroup'),
       slice: text('Slice'),
-      mainPid: Number(all.MainPID ?? 0),
       result: text('Result'),
       exitStatus: Number(all.ExecMainStatus ?? 0),
       needsReload: all.NeedDaemonReload === true,
@@ -197,7 +201,24 @@ export class SystemdBus {
     await this.#connection.listen(ruleOf(path));
   }
 
+  /**
+   * systemd forgets a stopped unit, and reads its files and those of its dependencies again for each question about it: a
+   * start would wait for a dozen of these. A reference prevents that, until `unfollow` or the end of the connection.
+   */
+  keepLoaded(path: string): void {
+    if (this.#kept.has(path)) return;
+    this.#kept.add(path);
+    this.#refer(path, 'Ref');
+  }
+
+  /** Without a bus systemd refuses it, which costs only time. */
+  #refer(path: string, member: 'Ref' | 'Unref'): void {
+    const call = { path, interface: unitInterface, member };
+    this.#connection.invoke(call, patienceOf(jobLookMs)).catch(() => {});
+  }
+
   async unfollow(path: string): Promise<void> {
+    if (this.#kept.delete(path)) this.#refer(path, 'Unref');
     this.#followed.delete(path);
     await this.#connection.ignore(ruleOf(path));
   }
@@ -224,18 +245,29 @@ export class SystemdBus {
     }
   }
 
-  /** Undefined: systemd has no such object, or none of this type. */
-  async #propertiesIfAny(
+  /** Undefined: the unit is no service. */
+  async #serviceProperties(
+    path: string,
+    patience: Patience,
+  ): Promise<Record<string, unknown> | undefined> {
+    const entries = serviceProperties.map(async (name) => {
+      const call = {
+        path,
+        interface: propertiesInterface,
+        member: 'Get',
+        args: [serviceInterface, name],
+      };
+      return [name, await this.#connection.invoke(call, patience)] as const;
+    });
+    return await ifAny(Promise.all(entries).then(Object.fromEntries), patience);
+  }
+
+  #propertiesIfAny(
     path: string,
     interfaceName: string,
     patience: Patience,
   ): Promise<Record<string, unknown> | undefined> {
-    try {
-      return await this.#properties(path, interfaceName, patience);
-    } catch (error) {
-      if (error instanceof NoAnswer || patience.signal?.aborted === true) throw error;
-      return undefined;
-    }
+    return ifAny(this.#properties(path, interfaceName, patience), patience);
   }
 
   async #properties(
@@ -274,6 +306,16 @@ export class SystemdBus {
     this.#ended.set(job, result);
     const [oldest] = this.#ended.keys();
     if (this.#ended.size > rememberedMax && oldest !== undefined) this.#ended.delete(oldest);
+  }
+}
+
+/** Undefined: systemd has no such object, or none of this type. */
+async function ifAny<T>(answer: Promise<T>, { signal }: Patience): Promise<T | undefined> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (error instanceof NoAnswer || signal?.aborted === true) throw error;
+    return undefined;
   }
 }
 

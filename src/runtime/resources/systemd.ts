@@ -63,6 +63,8 @@ export class SystemdUnits {
   readonly #watched = new Map<string, string>();
   /** Object paths of units that this node is stopping: until then they run without having appeared. */
   readonly #stopping = new Set<string>();
+  /** Object paths of units whose change is being looked at, each with whether it has changed again since. */
+  readonly #changing = new Map<string, boolean>();
 
   constructor(options: SystemdOptions) {
     this.#options = options;
@@ -71,7 +73,7 @@ export class SystemdUnits {
     const { gate, permitDirectory } = options;
     this.#ties = new UnitTies({ gate, permitDirectory, unitDirectory: this.#unitDirectory });
     const events = {
-      onUnit: (path: string) => void this.#look(path),
+      onUnit: (path: string) => void this.#changed(path),
       onConnected: () => {
         const paths = new Set([...this.#watched.keys(), ...this.#followed.keys()]);
         for (const path of paths) void this.#look(path);
@@ -339,6 +341,18 @@ export class SystemdUnits {
     await this.#look(path); // It may have ended before it was followed.
   }
 
+  /** One start or stop sends a dozen signals. A question for each of them would delay those of the operations. */
+  async #changed(path: string): Promise<void> {
+    const isLooking = this.#changing.has(path);
+    this.#changing.set(path, true);
+    if (isLooking) return;
+    while (this.#changing.get(path) === true) {
+      this.#changing.set(path, false);
+      await this.#look(path);
+    }
+    this.#changing.delete(path);
+  }
+
   /** Reports once if a unit that should run does not, and whenever one runs that should not. */
   async #look(path: string): Promise<void> {
     const followed = this.#followed.get(path);
@@ -350,6 +364,7 @@ export class SystemdUnits {
     } catch {
       return; // No answer: it is looked at again when systemd is back.
     }
+    if (state.loadState === 'loaded' && this.#watched.has(path)) this.#bus.keepLoaded(path);
     if (this.#followed.get(path) !== followed) return;
     if (working.includes(state.activeState)) {
       const isExpected = this.#stopping.has(path) || this.#ties.isPermitted(unit);

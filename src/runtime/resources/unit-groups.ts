@@ -67,12 +67,13 @@ export class UnitGroups {
 
 async function endGroup(group: string): Promise<string | undefined> {
   const until = performance.now() + leftoverMs;
-  while (isPopulated(group)) {
+  // Most processes end within a millisecond of their signal.
+  for (let waitMs = 1; isPopulated(group); waitMs = Math.min(2 * waitMs, pollMs)) {
     if (performance.now() > until) {
       return `cannot be killed: ${processesBelow(group).map(describeProcess).join(', ')}`;
     }
     killGroup(group);
-    await pause(pollMs);
+    await pause(waitMs);
   }
   writeControl(group, 'cgroup.freeze', '0');
   return undefined;

@@ -73,7 +73,6 @@ function stateOf(id: string): UnitState {
     subState: '',
     controlGroup: '',
     slice: '',
-    mainPid: 0,
     result: '',
     exitStatus: 0,
     needsReload: false,
