@@ -11,6 +11,8 @@ export const CLOCK_SET_LEVEL = 10;
 
 /** The feature level from which on the history has true times, and what nodes did without a quorum. */
 export const HISTORY_LEVEL = 11;
+/** From this feature level on, a member may shorten its `self-stop` without a new join. */
+export const SELF_STOP_LEVEL = 12;
 
 /** An event as its node reports it. Times are ages, because the clocks of the nodes may differ. */
 export interface LocalReport {
@@ -77,6 +79,13 @@ export type Command = (
       readonly level: number;
       /** Why its disk takes no writes; undefined: it does. Programs that do not know this part ignore it. */
       readonly diskTrouble?: string;
+    }
+  /** R7: from now on this incarnation stops within a shorter time. Since feature level 12 (`SELF_STOP_LEVEL`). */
+  | {
+      readonly kind: 'self-stop';
+      readonly node: NodeId;
+      readonly incarnation: number;
+      readonly selfStopMs: number;
     }
   /** A member reports that it is a shared witness. Since feature level 11 (`SHARED_WITNESS_LEVEL`). */
   | { readonly kind: 'shared-witness'; readonly node: NodeId }

@@ -38,6 +38,8 @@ export interface Operation {
   readonly keeps?: true;
   /** The operation's resource may run on two nodes for a moment. */
   readonly mayOverlap?: boolean;
+  /** For a start of an address: another member has just removed it. */
+  readonly isHandedOver?: boolean;
   /**
    * For a copy that a lost lease only demotes: outside the gate, where the heart can end it by itself all the same; inside,
    * where it cannot.

@@ -40,6 +40,7 @@ export function shownCommand(command: Command, digest: Digest): Command | undefi
     case 'remove-node':
     case 'join':
     case 'program':
+    case 'self-stop':
     case 'shared-witness':
     case 'raise-level':
     case 'leaving':

@@ -17,6 +17,8 @@ export interface Work {
   readonly isKept: boolean;
   /** The instance may run on two nodes for a moment. */
   readonly mayOverlap?: boolean;
+  /** For a start of an address: another member has just removed it. */
+  readonly isHandedOver?: boolean;
   /** The instance's processes must end with the lease. */
   readonly endsWithLease?: boolean;
 }

@@ -130,7 +130,7 @@ const changes: readonly AgentAction[] = ['start', 'stop', 'promote', 'demote'];
 function operation(
   id: number,
   { instance, incarnation }: Pick<Order, 'instance' | 'incarnation'>,
-  { primitive, shape, copies, isOnlyDemoted, isKept, mayOverlap }: Work,
+  { primitive, shape, copies, isOnlyDemoted, isKept, mayOverlap, isHandedOver }: Work,
   action: AgentAction,
   how: { readonly timeoutMs: number; readonly meta: Meta },
 ): Operation {
@@ -155,5 +155,6 @@ function operation(
     ...(isOnlyDemoted && action !== 'promote' ? { demotable: true } : {}),
     ...(isKept ? { keeps: true } : {}),
     ...(mayOverlap ? { mayOverlap } : {}),
+    ...(isHandedOver ? { isHandedOver } : {}),
   };
 }

@@ -25,7 +25,7 @@ export interface HeartTiming {
   /** Bounds of the lease time D that a voter grants; the maximum is the Dmax of the rules. */
   readonly detectMinMs: number;
   readonly detectMaxMs: number;
-  /** S: from the end of the lease until all exclusive resources have stopped. Fixed within an incarnation. */
+  /** S: from the end of the lease until all exclusive resources have stopped. It never grows within an incarnation. */
   readonly selfStopMs: number;
   /** m of R16. */
   readonly marginMs: number;

@@ -45,7 +45,7 @@ export function dutiesOf(
     .filter((order) => order.node === self && order.incarnation === incarnation)
     .map((order) => ({
       order,
-      work: withCopies(state, work(order.instance)),
+      work: withHandOver(state, order, withCopies(state, work(order.instance))),
       ...delayOf(order, delays),
     }));
   const own = state.instancesOn(self);
@@ -119,6 +119,21 @@ export function workOf(state: ClusterState, instance: InstanceId, self: NodeId):
 function isKeptInPair(state: ClusterState, id: ResourceId, self: NodeId): boolean {
   if (state.config === undefined || state.member(self)?.keeps?.includes(id) !== true) return false;
   return mayOverlap(settingsOf(state.config, id), state.level);
+}
+
+/** An address that is ordered within this time after its stop on another member is handed over. */
+const HAND_OVER_MS = 3000;
+
+function withHandOver(state: ClusterState, order: Order, work: Work | undefined): Work | undefined {
+  if (work?.primitive.agent.kind !== 'address' || order.action !== 'start' || order.takeover)
+    return work;
+  const isHandedOver = state.members().some(({ node, presence }) => {
+    const former = presence === 'joined' ? state.instance(order.instance, node) : undefined;
+    if (node === order.node || former?.role !== 'stopped' || former.lastStop === undefined)
+      return false;
+    return Math.abs(order.atMs - former.sinceMs) < HAND_OVER_MS;
+  });
+  return isHandedOver ? { ...work, isHandedOver } : work;
 }
 
 /** Agents of clones with `notify` get the state of the other copies in each of their operations. */

@@ -4,17 +4,20 @@ import { mayOverlap } from '../../model/takeover-needs.ts';
 import { expectedStart } from '../executor/operations.ts';
 import { isLarge, type NodeContext } from './context.ts';
 import { workOf } from './duties.ts';
+import type { Applied, NodePart } from './node-part.ts';
 import { isWitness } from './witness-role.ts';
 
+/** Every node asks for every address of the lost one, so larger clusters do not prepare. */
+const PREPARING_NODES_MAX = 7;
+
 /**
- * If the only other node that runs resources misses its heartbeats, this node may soon have to start what may overlap.
- * It prepares that before anything is decided: whether another host has a floating address takes as long to find out as the
- * decision. Preparing changes nothing, so it does no harm if the other node is heard again.
+ * Prepares starts that may soon be ordered here: whether another host has a floating address takes as long to find out as
+ * the decision. Preparing changes nothing, so it does no harm if the start does not come (docs/dev/adr/0077).
  *
- * Only for what may overlap: before an exclusive resource starts, the network is asked when its former node is known to
- * be down.
+ * - What may overlap: when the only other node that runs resources misses its heartbeats.
+ * - What is exclusive: when its node is lost, during the time in which that node must stop it.
  */
-export class ExpectedStarts {
+export class ExpectedStarts implements NodePart {
   /** Prepared since the other node was heard last. */
   #isPrepared = false;
 
@@ -23,17 +26,28 @@ export class ExpectedStarts {
     const peer = onlyPeer(context);
     const seen = context.view?.peers.find(({ node }) => node === peer);
     const isMissed = seen !== undefined && (seen.late === true || !seen.heard);
-    if (isMissed && peer !== undefined && !this.#isPrepared) prepare(peer, context);
+    if (isMissed && peer !== undefined && !this.#isPrepared) prepare(peer, true, context);
     this.#isPrepared = isMissed;
+  }
+
+  applied({ done }: Applied, context: NodeContext): void {
+    if (done?.command.kind !== 'lost' || context.incarnation === 0 || isWitness(context)) return;
+    const { state, self } = context;
+    const { node } = done.command;
+    const isLost = node !== self && state.member(node)?.presence === 'lost';
+    if (isLost && state.members().length <= PREPARING_NODES_MAX) prepare(node, false, context);
   }
 }
 
-function prepare(peer: NodeId, { state, self, emit }: NodeContext): void {
+/** `isOverlapping`: selects the resources of the peer that may overlap, or the others. */
+function prepare(peer: NodeId, isOverlapping: boolean, { state, self, emit }: NodeContext): void {
   const { config } = state;
   if (config === undefined) return;
   for (const { instance, node, assignment } of state.facts().instances) {
     const isOurs = node === peer && assignment !== undefined && isExclusive(instance);
-    if (!isOurs || !mayOverlap(settingsOf(config, primitiveOf(instance)), state.level)) continue;
+    if (!isOurs) continue;
+    const settings = settingsOf(config, primitiveOf(instance));
+    if (mayOverlap(settings, state.level) !== isOverlapping) continue;
     const work = workOf(state, instance, self);
     if (work !== undefined) emit({ kind: 'prepare', operation: expectedStart(instance, work) });
   }

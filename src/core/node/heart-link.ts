@@ -4,6 +4,7 @@ import { sortedTexts } from '../../base/order.ts';
 import { isSameData } from '../../base/same-data.ts';
 import { beyondLease } from '../../model/beyond-lease.ts';
 import { detectMinMsOf, isLargeCluster } from '../../model/cluster-size.ts';
+import { SELF_STOP_LEVEL } from '../../model/command.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
 import type { GuardEntry, HeartPeer, HeartTiming } from '../membership/heart-protocol.ts';
@@ -31,6 +32,9 @@ export class HeartLink implements NodePart {
   readonly #guards = new GuardPlan();
   #guardVersion = 0;
   #guarded = 0;
+  /** S of the newest `configure`, and of the newest one before the last `guard`. */
+  #selfStopMs: number | undefined;
+  #guardedSelfStopMs: number | undefined;
   readonly #detection: DetectionMemory;
 
   constructor(floor: number, detectMaxMs: number) {
@@ -51,11 +55,18 @@ export class HeartLink implements NodePart {
     this.#sent.clear();
     this.#guardVersion = 0;
     this.#guarded = 0;
+    this.#selfStopMs = undefined;
+    this.#guardedSelfStopMs = undefined;
   }
 
   /** Whether the heart knows how to stop everything that could be running by now. */
   get isGuarded(): boolean {
     return this.#guardVersion === this.#guarded;
+  }
+
+  /** The heart has saved this S, or a shorter one: it has answered a later message. Undefined: that is not known. */
+  get savedSelfStopMs(): number | undefined {
+    return this.isGuarded ? this.#guardedSelfStopMs : undefined;
   }
 
   guarded(version: number): void {
@@ -83,7 +94,8 @@ export class HeartLink implements NodePart {
     );
     this.#reportVoters(context);
     const entries = this.#guards.entries(context, interim);
-    this.#sayOnce('guard', entries, () => {
+    this.#sayOnce('guard', { entries, selfStopMs: this.#selfStopMs }, () => {
+      this.#guardedSelfStopMs = this.#selfStopMs;
       this.#guardVersion += 1;
       context.toHeart({ kind: 'guard', version: this.#guardVersion, entries });
     });
@@ -113,12 +125,15 @@ export class HeartLink implements NodePart {
     const { level } = context.state;
     const nodes = context.state.members().length;
     const detectMinMs = detectMinMsOf(options, level, nodes);
+    // R7: never longer than the log has it for this incarnation.
+    const recordedMs = own?.presence === 'joined' ? own.selfStopMs : options.selfStopMs;
+    this.#selfStopMs =
+      level < SELF_STOP_LEVEL ? recordedMs : Math.min(recordedMs, options.selfStopMs);
     const timing: HeartTiming = {
       intervalMs: Math.round(detectMinMs / ROUNDS_PER_LEASE),
       detectMinMs,
       detectMaxMs,
-      // R7: as recorded with the join; it does not change within an incarnation.
-      selfStopMs: own?.presence === 'joined' ? own.selfStopMs : options.selfStopMs,
+      selfStopMs: this.#selfStopMs,
       marginMs: marginMs(detectMaxMs, options.selfStopMs),
       agentGraceMs: options.agentGraceMs,
     };

@@ -50,6 +50,7 @@ import { Reports } from './reports.ts';
 import { Requests } from './requests.ts';
 import { SectionController } from './section-controller.ts';
 import { mayWrite, SharedWitnessWork } from './shared-witness-work.ts';
+import { ShorterSelfStop } from './shorter-self-stop.ts';
 import { TopicWatch } from './topic-watch.ts';
 import { WitnessRole } from './witness-role.ts';
 
@@ -187,6 +188,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       this.#load,
       this.#history,
       this.#readiness,
+      this.#expected,
+      new ShorterSelfStop(this.#heartLink, this.#gates, this.#proposals),
       this.#proposals,
       this.#currentReads,
       this.#loss,

@@ -17,6 +17,7 @@ import { featureNodes } from './feature-node.ts';
 import { mayStop } from './leave-check.ts';
 import { planNow } from './planning.ts';
 import { lastVoters } from './voters-reached.ts';
+import { isWitness } from './witness-role.ts';
 
 /** What a node knows beside its applied state. */
 export interface OwnKnowledge extends Pick<StatusReport, 'twoNode' | 'interim' | 'own'> {
@@ -111,7 +112,7 @@ function failoverTimes(context: NodeContext): StatusReport['failover'] {
   const detectMs = Math.max(options.detectMinMs, ...grants);
   const ends = context.state
     .members()
-    .filter((member) => member.presence === 'joined')
+    .filter(({ presence, node }) => presence === 'joined' && !isWitness(context, node))
     .map(({ selfStopMs, watchdogMs }) => certainEndMs(selfStopMs, watchdogMs));
   return { detectMs, takeoverMs: detectMs + Math.max(options.selfStopMs, ...ends) };
 }

@@ -41,6 +41,7 @@ import {
   leaving,
   lost,
   removeNode,
+  shortenSelfStop,
 } from './members.ts';
 import { notified } from './notified.ts';
 import { program, raiseLevel } from './program.ts';
@@ -350,6 +351,8 @@ export class ClusterState {
         return leave(state, command);
       case 'program':
         return program(state, command);
+      case 'self-stop':
+        return shortenSelfStop(state, command);
       case 'shared-witness':
         return sharedWitness(state, command);
       case 'raise-level':

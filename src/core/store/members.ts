@@ -159,6 +159,15 @@ function doubtPeer(state: State, node: NodeId): void {
   }
 }
 
+/** R7: not for a lost node, whose stop may have begun with the longer time. */
+export function shortenSelfStop(state: State, command: Of<'self-stop'>): Outcome {
+  const member = current(state, command);
+  if (member?.presence !== 'joined') return refused('stale', `${command.node} is no member now`);
+  if (!(command.selfStopMs < member.selfStopMs)) return unchanged;
+  state.members.set(member.node, { ...member, selfStopMs: command.selfStopMs });
+  return applied;
+}
+
 /** Attributes of a member end with its incarnation. */
 export function attribute(state: State, command: Of<'attribute'>): Outcome {
   const member = current(state, command);

@@ -24,7 +24,7 @@ export const clusterSettings = {
     duration: ['100ms', '1min'],
     default: '500ms',
     means:
-      'after a lost lease, a node stops all exclusive resources within this time (100ms to 60s)',
+      'after a lost lease, a node stops all exclusive resources within this time (100ms to 60s). A longer time counts for a node from its next join, such as after a reboot',
   },
   agentGraceMs: {
     key: 'agent-grace',

@@ -134,7 +134,7 @@ export class AddressAgent {
   prepare(operation: Operation): void {
     this.#readParameters(operation).then(
       (read) => {
-        if ('held' in read) this.#holders.prepare(read.held, operation.mayOverlap === true);
+        if ('held' in read) this.#holders.prepare(read.held, operation);
       },
       () => {}, // The start itself reports what is wrong.
     );
@@ -268,7 +268,7 @@ export class AddressAgent {
     const patienceMs = operation.meta.takeover === 'yes' ? formerOwnerMs : 0;
     const until = performance.now() + Math.min(patienceMs, operation.timeoutMs);
     for (let asked = missing; asked.length > 0; ) {
-      const holders = await this.#holders.find(asked, operation.mayOverlap === true);
+      const holders = await this.#holders.find(asked, operation);
       if (signal?.aborted) return [ocf.error, 'cancelled', 'cancelled'];
       asked = asked.filter((item) => holders.has(item.address));
       const [first] = asked;

@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import type { Operation } from '../../model/operation.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { readDevices } from '../gate/devices.ts';
 import type { IpAnswer, IpBatch } from '../gate/ip-batch.ts';
@@ -8,6 +9,8 @@ import { pause } from './command.ts';
 const askMs = 100;
 /** The same where two holders do no harm: a host that is slow to answer is not worth a longer outage. */
 const briefAskMs = 50;
+/** The same where another member has just removed the address, and has seen no other holder until then. */
+const handOverAskMs = 20;
 const askPollMs = 10;
 const retryMs = 30;
 const linkLocalMs = 2_500;
@@ -26,6 +29,9 @@ const answeredStates: readonly string[] = ['REACHABLE', 'STALE', 'DELAY', 'PROBE
 
 /** Hardware addresses of the hosts that answer, by address. */
 type Holders = ReadonlyMap<string, string>;
+
+/** What decides how long the start of an address waits for an answer. */
+type Start = Pick<Operation, 'mayOverlap' | 'isHandedOver'>;
 
 interface Prepared {
   readonly holders: Promise<Holders>;
@@ -46,11 +52,10 @@ export class HolderCheck {
 
   /**
    * Checks addresses that are about to be set, all of one moment together: each one alone would take as long.
-   * `mayOverlap`: two hosts may have them for a moment.
    */
-  prepare(held: readonly HeldAddress[], mayOverlap: boolean): void {
+  prepare(held: readonly HeldAddress[], start: Start): void {
     if (this.#waiting.size === 0) setImmediate(() => this.#askInAdvance());
-    const patienceMs = patienceFor(mayOverlap);
+    const patienceMs = patienceFor(start);
     this.#waiting.set(patienceMs, [...(this.#waiting.get(patienceMs) ?? []), ...held]);
   }
 
@@ -58,10 +63,10 @@ export class HolderCheck {
    * The holders of these addresses, without the free ones. Addresses that were found free in advance are not asked for
    * again.
    */
-  async find(asked: readonly HeldAddress[], mayOverlap: boolean): Promise<Holders> {
+  async find(asked: readonly HeldAddress[], start: Start): Promise<Holders> {
     const known = await Promise.all(asked.map((item) => this.#isKnownFree(item)));
     const left = asked.filter((_item, index) => known[index] !== true);
-    return left.length === 0 ? new Map() : await this.#ask(left, patienceFor(mayOverlap));
+    return left.length === 0 ? new Map() : await this.#ask(left, patienceFor(start));
   }
 
   #askInAdvance(): void {
@@ -136,7 +141,8 @@ export class HolderCheck {
   }
 }
 
-function patienceFor(mayOverlap: boolean): number {
+function patienceFor({ mayOverlap, isHandedOver }: Start): number {
+  if (isHandedOver) return handOverAskMs;
   return mayOverlap ? briefAskMs : askMs;
 }
 
