@@ -28,7 +28,7 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'holdfast tree reset': 'test/e2e/coordination-members.test.ts',
   'holdfast witness list': 'test/e2e/witness.test.ts',
   'problem node-not-ready': 'test/machines/readiness.test.ts',
-  'problem needs-floating-address': 'test/machines/warm-standby.test.ts',
+  'problem needs-floating-address': 'test/e2e/warm-standby.test.ts',
   'problem node-absent': 'test/machines/remedies.test.ts',
   'problem version-skew': 'test/machines/remedies.test.ts',
   'problem site-not-joined': 'test/e2e/tickets.test.ts',

@@ -1,0 +1,39 @@
+/** A warm standby that needs a setting of the kernel, which a booted machine of the lab may not change. */
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { projectRoot } from '../lab/project.ts';
+import { webConfiguration } from '../lab/web.ts';
+import { floatingIp, TestCluster, webConfig } from './cluster.ts';
+
+const soon = { timeout: 60_000, interval: 500 };
+const env = { PATH: `${join(projectRoot, 'bin')}:${process.env.PATH}` };
+let cluster: TestCluster;
+
+beforeAll(async () => {
+  cluster = await TestCluster.up({ name: `warm-${process.pid % 100_000}`, hosts: 2 });
+});
+afterAll(() => cluster?.down());
+
+test('a server that listens only on the floating address waits as a standby after the proposed command', async () => {
+  const active = await cluster.activeHost('ip');
+  const standby = cluster.running.find((host) => host !== active) ?? expect.fail('no other host');
+  const listen = `s/listen 80/listen ${floatingIp}:80/`;
+  await standby.execOrThrow(['sed', '-i', listen, webConfiguration]);
+  await cluster.configure(webConfig('default').replace('web] }', 'web], warm-standby: true }'));
+  const repair = async (): Promise<string | undefined> => {
+    const { stdout } = await active.exec(['holdfast', 'status'], { env });
+    return new RegExp(`on ${standby.name}: (sysctl .*)`).exec(stdout)?.[1];
+  };
+  await expect.poll(repair, soon).toBeDefined();
+  await standby.execOrThrow(['sh', '-ec', (await repair()) ?? 'false'], { env });
+  await cluster.untilCalm();
+  expect(await standby.readFile('/etc/sysctl.d/60-holdfast.conf')).toContain(
+    'ip_nonlocal_bind = 1',
+  );
+  expect(await repair()).toBeUndefined();
+  const observer = await cluster.lab.observe({ address: floatingIp });
+  await observer.waitForAnswer({ from: active.name });
+  await cluster.post('/v1/resources/site/move', {});
+  await observer.waitForAnswer({ from: standby.name });
+  expect((await observer.stop()).overlaps).toEqual([]);
+});
