@@ -34,6 +34,7 @@ import type { LoadedCredentials } from '../runtime/pki/node-credentials.ts';
 import { Resources } from '../runtime/resources/resources.ts';
 import { RareJournal } from '../runtime/service/rare-journal.ts';
 import { AlarmClock } from '../runtime/time/alarm-clock.ts';
+import { everySecond } from '../runtime/time/every-second.ts';
 import { WallWatch } from '../runtime/time/wall-watch.ts';
 import { Admission } from './admission.ts';
 import { AskedNodes } from './asked-nodes.ts';
@@ -72,8 +73,6 @@ export interface AgentOptions {
 const exitUnfit = 78;
 /** EX_IOERR. */
 const EXIT_IO = 74;
-/** The wall clock is compared with the node's own clock this often. */
-const WALL_CHECK_MS = 1000;
 
 /** The agent's machine with its real ports. */
 export class Agent {
@@ -108,7 +107,7 @@ export class Agent {
   /** The version of the configuration whose systemd units are prepared. */
   #preparedVersion = 0;
   #membership: { readonly peers: readonly PeerAddress[]; readonly secrets: ClusterSecrets };
-  #wallTimer: NodeJS.Timeout | undefined;
+  #endLooks: (() => void) | undefined;
   #isEnding = false;
 
   private constructor(options: AgentOptions, log: LogStore) {
@@ -289,7 +288,7 @@ export class Agent {
     await this.#streams.start();
     await this.#control.listen();
     await this.#commands.open();
-    this.#wallTimer = setInterval(() => {
+    this.#endLooks = everySecond(() => {
       const offsetMs = this.#wall.look();
       if (offsetMs !== undefined) this.#driver.feed({ kind: 'wall-clock', offsetMs });
       this.#peerGate.look();
@@ -297,7 +296,7 @@ export class Agent {
       this.#ports.look();
       this.#load.look();
       this.#readiness.look();
-    }, WALL_CHECK_MS);
+    });
     this.#driver.feed({ kind: 'wake' });
   }
 
@@ -305,7 +304,7 @@ export class Agent {
   async stop(): Promise<void> {
     if (this.#isEnding) return;
     this.#isEnding = true;
-    clearInterval(this.#wallTimer);
+    this.#endLooks?.();
     this.#heart.send({ kind: 'bye' });
     this.#driver.stop();
     await Promise.all([

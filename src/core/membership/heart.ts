@@ -227,6 +227,10 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
         this.#rounds.follow(now, timing.intervalMs);
       }
     }
+    if (fresh && !isCopy && this.#pace.joinsWitness(peer, now)) {
+      peer.sendSoon();
+      this.#hurry(now, timing);
+    }
     if (answered) return;
     const refusal = fresh
       ? (this.#voter.refusal(peer.node, packet) ?? this.#unheard(peer, packet, timing, now))

@@ -12,6 +12,8 @@ const longestPauseMs = 4000;
 const pauseShare = 0.8;
 /** A pause of fewer intervals would save little. */
 const leastIntervals = 8;
+/** The hearts of a shared witness send in this number of slots, so that several clusters wake its process once. */
+const slotsPerPause = 8;
 /** After a voter was missed, heartbeats stay at the full rate for this long. */
 const uneasyMs = 3000;
 /** A witness that answers later than this number of intervals could not save a lease in time. */
@@ -62,6 +64,15 @@ export class Pace {
     this.#fullUntil = addMs(now, uneasyMs);
   }
 
+  /**
+   * Whether to send the own slow heartbeat now, because that of a witness has just arrived: the witness is still awake. Not
+   * if the last one is recent, so that no witness can make this node send faster.
+   */
+  joinsWitness(peer: PeerWatch, now: Instant): boolean {
+    if (this.#isWitness || this.#isLarge || !peer.isWitness) return false;
+    return peer.isSlow && peer.isSpared && now >= addMs(peer.sentAt, peer.ownPauseMs / 2);
+  }
+
   /** Decides for each peer how often heartbeats go to it from now on. `isUrgent`: each grant is needed. */
   choose(peers: Peers, lease: Lease, timing: HeartTiming, isUrgent: boolean, now: Instant): void {
     const pauseMs = slowPauseMs(timing);
@@ -81,7 +92,7 @@ export class Pace {
       const isSlow =
         (areLearners(peer, lease) && pauseMs > 0 && isConnected(peer)) ||
         (mayBeSlow && (this.#isWitness ? peer.isSlow : peer.isWitness) && isSteady(peer, timing));
-      if (isSlow) peer.slowDown(pauseMs);
+      if (isSlow) peer.slowDown(pauseMs, this.#isWitness ? pauseMs / slotsPerPause : 0);
       else if (peer.speedUp(now, timing, this.#isWitness)) peers.checkBy(peer.due(timing));
     }
   }

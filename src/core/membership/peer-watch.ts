@@ -36,6 +36,8 @@ export class PeerWatch {
   /** Time between two slow heartbeats to the peer, and from it; 0 at the full rate. */
   #ownPauseMs = 0;
   #pauseMs = 0;
+  /** Slow heartbeats to the peer go out at multiples of this time; 0: at any time. */
+  #gridMs = 0;
   #isWitness = false;
   #isLearner = false;
   /** After the return to the full rate: when the peer must have answered. */
@@ -160,7 +162,8 @@ export class PeerWatch {
 
   /** When the next heartbeat to the peer is due. */
   get sendAt(): Instant {
-    return addMs(this.#sentAt, this.#ownPauseMs);
+    const at = addMs(this.#sentAt, this.#ownPauseMs);
+    return this.#gridMs === 0 ? at : instant(Math.floor(at / this.#gridMs) * this.#gridMs);
   }
 
   sent(sequence: number, now: Instant): void {
@@ -169,9 +172,15 @@ export class PeerWatch {
   }
 
   /** The first slow heartbeat follows immediately, because it announces the pause. */
-  slowDown(pauseMs: number): void {
+  slowDown(pauseMs: number, gridMs = 0): void {
+    this.#gridMs = gridMs;
     if (this.#ownPauseMs === 0) this.#sentAt = longAgo;
     this.#ownPauseMs = pauseMs;
+  }
+
+  /** The next slow heartbeat goes with the next round. */
+  sendSoon(): void {
+    this.#sentAt = longAgo;
   }
 
   /**
@@ -181,6 +190,7 @@ export class PeerWatch {
   speedUp(now: Instant, { intervalMs }: GrantBounds, isUrgent: boolean): boolean {
     if (this.#ownPauseMs === 0) return false;
     this.#ownPauseMs = 0;
+    this.#gridMs = 0;
     const roundTripMs = Math.max(0, ...this.#links.map(({ rttMs }) => rttMs ?? 0));
     const answerMs = isUrgent
       ? Math.max(urgentIntervals * intervalMs, 2 * roundTripMs)

@@ -1,6 +1,7 @@
 import { connect, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import type { LinkId, NodeId } from '../../model/ids.ts';
 import type { NodeCredentials } from '../pki/node-credentials.ts';
+import { everySecond } from '../time/every-second.ts';
 import { encodeFrame, FrameReader, parseBody } from './frames.ts';
 import { HandshakeTurns } from './handshake-turns.ts';
 import { type CertificateVerdict, judgePeer } from './peer-certificate.ts';
@@ -56,7 +57,7 @@ export class Streams {
   #credentials: NodeCredentials;
   /** One context for all calls, because it takes time and memory to create. */
   #callContext: SecureContext | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #endChecks: (() => void) | undefined;
   #checkedAtMs = 0;
   #closed = false;
 
@@ -78,7 +79,7 @@ export class Streams {
       throw error;
     }
     this.#checkedAtMs = performance.now();
-    this.#timer = setInterval(() => this.#check(), checkMs);
+    this.#endChecks = everySecond(() => this.#check());
   }
 
   /** The present members; this node among them or not. Streams to all others end, streams to new ones begin. */
@@ -160,7 +161,7 @@ export class Streams {
   /** Sends what waits, for a moment at most, and ends all. */
   async close(): Promise<void> {
     this.#closed = true;
-    clearInterval(this.#timer);
+    this.#endChecks?.();
     for (const timer of this.#former.values()) clearTimeout(timer);
     for (const listener of [...this.#listeners, ...this.#former.keys()]) listener.close();
     this.#former.clear();

@@ -5,9 +5,12 @@ import { Clock } from './clock.ts';
 /** A timer may not wait longer than this; a later alarm is set again on the way. */
 const longestMs = 3_600_000;
 
+/** Each clock reads a file once a second, and a witness has hundreds of alarms. */
+const processClock = new Clock();
+
 /** The node's clock with the one alarm that a driver needs. After the alarm, what has arrived meanwhile is read first. */
 export class AlarmClock implements ClockPort {
-  readonly clock: Clock = new Clock();
+  readonly clock: Clock = processClock;
   #timer: NodeJS.Timeout | undefined;
 
   now(): Instant {

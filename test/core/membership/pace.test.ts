@@ -69,6 +69,16 @@ describe('heartbeats to a witness', () => {
     expect(witness.promises.size).toBe(0);
   });
 
+  it('go out together with its own, so that it wakes up once for all of them', () => {
+    const { world, sent } = calmWorld();
+    world.runFor(20_000);
+    sent.length = 0;
+    world.runFor(40_000);
+    const times = sent.filter(({ from, to }) => from === 'w' || to === 'w').map(({ at }) => at);
+    const bursts = times.filter((at, index) => at - (times[index - 1] ?? 0) > 15);
+    expect(bursts).toHaveLength(10);
+  });
+
   it('show within seconds that the witness is silent, and cost no lease', () => {
     const { world } = calmWorld();
     world.powerOff('w');

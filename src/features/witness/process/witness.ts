@@ -4,6 +4,7 @@ import { isLargeCluster } from '../../../model/cluster-size.ts';
 import { nodeId } from '../../../model/ids.ts';
 import type { NodeDirectories } from '../../../model/node-directories.ts';
 import { journal } from '../../../runtime/journal.ts';
+import { everySecond } from '../../../runtime/time/every-second.ts';
 import { ClusterVoter, type VoterEnd } from './cluster-voter.ts';
 import { withFreePorts } from './free-ports.ts';
 import { OwnRole } from './own-role.ts';
@@ -21,8 +22,7 @@ export interface WitnessOptions {
 const restartMs: readonly number[] = [1000, 5000, 30_000, 60_000];
 /** A voter that has worked for this long fails for a new reason. */
 const STEADY_MS = 300_000;
-const LOOK_MS = 1000;
-/** Packets and messages in that time: far more than a cluster sends with the shortest intervals and several paths. */
+/** Packets and messages in a second: far more than a cluster sends with the shortest intervals and several paths. */
 const FLOOD_ARRIVALS = { usual: 3000, large: 30_000 } as const;
 /** Name of a directory while its cluster is being joined. */
 const JOINING = '.joining-';
@@ -49,7 +49,7 @@ export class Witness {
   #joins = 0;
   #joined: Promise<unknown> = Promise.resolve();
   #isEnding = false;
-  #lookTimer: NodeJS.Timeout | undefined;
+  #endLooks: (() => void) | undefined;
 
   constructor(options: WitnessOptions) {
     this.#options = options;
@@ -64,7 +64,7 @@ export class Witness {
     for (const name of names.filter((it) => it.startsWith(JOINING))) this.#erase(name);
     const ids = names.filter((name) => !name.startsWith('.'));
     await Promise.all(ids.map((id) => this.#start(this.#placeOf(id))));
-    this.#lookTimer = setInterval(() => this.#look(), LOOK_MS);
+    this.#endLooks = everySecond(() => this.#look());
     journal('notice', `witness: votes for ${ids.length} clusters`);
   }
 
@@ -140,7 +140,7 @@ export class Witness {
   /** Ends for a restart: the nodes grant leases that outlast it, so that they do not declare this witness lost. */
   async stop(): Promise<void> {
     this.#isEnding = true;
-    clearInterval(this.#lookTimer);
+    this.#endLooks?.();
     for (const { timer } of this.#places.values()) clearTimeout(timer);
     await Promise.all([...this.#places.values()].map(({ voter }) => voter?.stop()));
   }
