@@ -472,10 +472,11 @@ export class Agent {
   #peersChanged(peers: readonly PeerAddress[], secrets: ClusterSecrets): void {
     this.#membership = { peers, secrets };
     this.#streams.configure(
-      peers.map(({ node, addresses, fingerprint, isWorker = false }) => ({
+      peers.map(({ node, addresses, fingerprint, isWorker = false, isSharedWitness = false }) => ({
         node,
         addresses,
         isWorker,
+        isSharedWitness,
         ...(fingerprint === undefined ? {} : { fingerprints: [fingerprint] }),
       })),
     );

@@ -22,6 +22,8 @@ export interface StreamMember {
   readonly addresses: readonly StreamLink[];
   /** It has no vote in a large cluster (`Calls`). */
   readonly isWorker?: boolean;
+  /** It has the streams of many clusters, and each ping wakes it up: it is pinged as rarely as a worker. */
+  readonly isSharedWitness?: boolean;
 }
 
 /** Why the other end of a stream was refused. */

@@ -230,9 +230,10 @@ export class StreamPeer {
 
   /** About once a second: checks connections, and whether a better link has settled. */
   check(nowMs: number, stalled: boolean): void {
+    const isRare = this.#isOfWorker || this.#member.isSharedWitness === true;
     for (const connection of [...this.#connections]) {
       if (stalled) connection.forgive(nowMs);
-      else connection.check(nowMs, this.#isOfWorker ? workerPatience : 1);
+      else connection.check(nowMs, isRare ? workerPatience : 1);
     }
     const isIdle = this.#calls === 'on-demand' && nowMs - this.#usedAtMs > this.#limits.idleMs;
     if (isIdle) this.#active?.finish('idle');

@@ -297,6 +297,20 @@ describe('streams and links', () => {
     expect(a.events[1]).toBe('down beta silent');
   });
 
+  it('wait longer for a silent shared witness', async () => {
+    const limits = { pingAfterMs: 300, silenceMaxMs: 900 };
+    const a = await host('alpha', undefined, limits);
+    const b = await host('beta', undefined, limits);
+    const { port, swallow } = await relay(b.links[0] ?? { host: '', port: 0 });
+    const through = [{ link: net0, host: '127.0.0.1', port }];
+    a.streams.configure([{ node: beta, addresses: through, isSharedWitness: true }]);
+    b.streams.configure([{ node: alpha, addresses: [] }]);
+    await until(() => a.events.length === 1 && b.events.length === 1);
+    swallow();
+    await until(() => b.events.includes('down alpha silent'), 6000);
+    expect(a.events).not.toContain('down beta silent');
+  });
+
   it('stand while nothing is said: pings are answered', async () => {
     const { a, b } = await pair({ pingAfterMs: 100, silenceMaxMs: 1500 });
     const end = performance.now() + 3500;
