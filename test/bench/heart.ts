@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { bundle } from '../../build/bundle.ts';
 import { defaultOptions } from '../../src/model/config.ts';
+import { processorWaitMs } from '../../src/runtime/gate/proc.ts';
 import { storeNodeFile } from '../../src/runtime/identity/node-file.ts';
 import { freePorts } from '../free-ports.ts';
 import { directoriesIn } from '../witness/loopback-cluster.ts';
@@ -20,7 +21,7 @@ import type { BenchOptions } from './options.ts';
 const NICENESS = -15;
 /** A voter promises nothing in the first seconds after its start (R8). */
 const SETTLE_MS = 8000;
-const WAIT_MS = 60_000;
+const WAIT_MS = 30_000;
 
 /**
  * The heart of a voter, as it is shipped, with 999 workers that this process plays. It is their only voter, so each lease
@@ -75,7 +76,12 @@ async function untilFree(voter: MeasuredHeart, workers: readonly PlayedWorker[])
 async function until(isTrue: () => boolean): Promise<void> {
   const endsAt = performance.now() + WAIT_MS;
   while (!isTrue()) {
-    if (performance.now() > endsAt) throw new Error(`timed out: ${isTrue}`);
+    if (performance.now() > endsAt) {
+      const waitedS = Math.round((processorWaitMs(process.pid) ?? 0) / 1000);
+      throw new Error(
+        `timed out, after the workers waited ${waitedS} s for a processor: ${isTrue}`,
+      );
+    }
     await pause(10);
   }
 }
