@@ -1,11 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { setPriority, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { bundle } from '../../build/bundle.ts';
+import { becomeRealTime } from '../../src/heart/real-time.ts';
 import { defaultOptions } from '../../src/model/config.ts';
 import { processorWaitMs } from '../../src/runtime/gate/proc.ts';
 import { storeNodeFile } from '../../src/runtime/identity/node-file.ts';
@@ -17,8 +18,6 @@ import { measurement, type Target } from './measurement.ts';
 import { tickMs } from './node-processes.ts';
 import type { BenchOptions } from './options.ts';
 
-/** The workers of a real cluster have processors of their own. */
-const NICENESS = -15;
 /** A voter promises nothing in the first seconds after its start (R8). */
 const SETTLE_MS = 8000;
 const WAIT_MS = 30_000;
@@ -36,8 +35,8 @@ export async function heartOfVoter(options: BenchOptions): Promise<void> {
     .slice(1)
     .map((own) => new PlayedWorker(own, voter.own));
   try {
-    setPriority(NICENESS);
     await voter.start(port);
+    becomeRealTime(); // As the hearts that this process plays.
     options.progress(`${NODES - 1} workers start`);
     const began = performance.now();
     for (const worker of workers) await worker.start();
