@@ -209,7 +209,7 @@ export class Raft<Data extends SnapshotData = string>
         return;
       case 'peer-heard':
         if (input.peer === this.leader) this.#watch.leaderHeard(now);
-        else if (this.#watch.isFed && input.peer === this.#lastLeader) this.#askForHeartbeat();
+        else if (this.#watch.isFed && input.peer === this.#lastLeader) this.#reportFeeding();
         return;
       case 'stream-up':
         if (this.#role.kind === 'leader') this.#role.leadership.streamUp(input.peer);
@@ -561,17 +561,15 @@ export class Raft<Data extends SnapshotData = string>
     });
   }
 
-  /** Does not wait for the next heartbeat, which may be far away. */
+  /**
+   * Does not wait for the next heartbeat, which may be far away. A learner that has given up its leader needs one, so it
+   * does not report that it is fed.
+   */
   #reportFeeding(): void {
-    const leader = this.#role.kind === 'follower' ? (this.leader ?? this.#lastLeader) : undefined;
-    if (leader !== undefined) this.#answerHeartbeat(leader, 0);
-  }
-
-  /** A fed learner has given up a leader that was silent: it must not wait for the next rare heartbeat. */
-  #askForHeartbeat(): void {
+    if (this.#role.kind !== 'follower' || this.#lastLeader === undefined) return;
     const { outbox, term } = this.#core;
-    if (this.leader !== undefined || this.#lastLeader === undefined) return;
-    outbox.send(this.#lastLeader, { kind: 'heartbeat-reply', term, round: 0 });
+    if (this.#role.leader !== undefined) this.#answerHeartbeat(this.#role.leader, 0);
+    else outbox.send(this.#lastLeader, { kind: 'heartbeat-reply', term, round: 0 });
   }
 
   // Roles and the rest
