@@ -82,7 +82,7 @@ export class StreamPeer {
     this.node = member.node;
     this.#chooser = compareText(self.node, member.node) < 0;
     this.#calls = callsOf(self, member);
-    this.#isOfWorker = self.isWorker !== member.isWorker;
+    this.#isOfWorker = (self.isWorker === true) !== (member.isWorker === true);
     this.#member = member;
     this.#limits = limits;
     this.#callbacks = callbacks;
@@ -135,7 +135,7 @@ export class StreamPeer {
     const isStillLate = calls === 'late' && this.#calls === 'late' && this.#retry !== undefined;
     if (calls !== this.#calls) this.#usedAtMs = performance.now();
     this.#calls = calls;
-    this.#isOfWorker = self.isWorker !== member.isWorker;
+    this.#isOfWorker = (self.isWorker === true) !== (member.isWorker === true);
     const before = this.#member.addresses;
     this.#member = member;
     const isThere = ({ link, host, port }: StreamLink, list: readonly StreamLink[]): boolean =>
