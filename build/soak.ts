@@ -91,6 +91,20 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
       count: countSeeds,
     },
     {
+      name: 'tickets',
+      packages: [],
+      argv: [
+        process.execPath,
+        'test/sim/main.ts',
+        'tickets',
+        `--seed=${firstSeed}`,
+        '--failures=10000',
+      ],
+      minutesMax: 15,
+      note: `from seed ${firstSeed}`,
+      count: countSeeds,
+    },
+    {
       name: 'dues',
       packages: [],
       argv: [

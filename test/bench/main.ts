@@ -44,6 +44,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   tasks: async () => (await import('./tasks.ts')).tasks,
   sites: async () => (await import('./sites.ts')).sites,
   nodes: async () => (await import('./nodes.ts')).manyNodes,
+  tickets: async () => (await import('./tickets.ts')).tickets,
   simulator: async () => (await import('./simulator.ts')).simulator,
 };
 

@@ -115,6 +115,16 @@ describe('the package, on a host that was just installed', () => {
     await host.execOrThrow(['systemctl', 'disable', '--now', 'holdfast-witness']);
   });
 
+  test('the arbiter is off until it is enabled, and runs as an ordinary user', async () => {
+    expect(await says('systemctl', 'is-enabled', 'holdfast-arbiter')).toBe('disabled');
+    await host.execOrThrow(['systemctl', 'enable', '--now', 'holdfast-arbiter']);
+    const token = (): Promise<string> => says('holdfast', 'arbiter', 'token', 'paris');
+    await until('it answers', async () => (await token()).startsWith('hfs1.'));
+    const owner = await says('stat', '-c', '%u', '/var/lib/holdfast-arbiter/arbiter.json');
+    expect(Number(owner)).toBeGreaterThan(60_000);
+    await host.execOrThrow(['systemctl', 'disable', '--now', 'holdfast-arbiter']);
+  });
+
   test('commands run on the code that was compiled by the installation', async () => {
     const count = 'find /var/cache/holdfast -type f | wc -l';
     const before = Number(await says('sh', '-c', count));

@@ -96,6 +96,7 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
   const next = statusAfter(answered, before, command);
   if (isWithdrawn(command)) {
     if (next !== undefined && answered.action !== 'promote') setInstance(state, next);
+    noteRestored(state, answered, true); // Otherwise it would be ordered again and again in maintenance.
     voidAfter(state, answered, failureOf(answered, command));
     return applied;
   }

@@ -40,7 +40,7 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'a vote counts from the latest moment at which it can arrive',
     rule: 'K1',
-    firstSeed: 1,
+    firstSeed: 2,
     install: () =>
       replaceMethod(Votes, 'add', (add, [site, sentAt, ...rest]) =>
         add(site, addMs(sentAt, 5000), ...rest),
@@ -49,7 +49,7 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'a site votes for another one while it has the ticket',
     rule: 'K2',
-    firstSeed: 1,
+    firstSeed: 2,
     install: judging((known, from, ballot, _user, now) => [known, from, ballot, undefined, now]),
   },
   {
@@ -61,13 +61,13 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'the hold ignores an agent that hangs',
     rule: 'K2',
-    firstSeed: 1,
+    firstSeed: 2,
     install: shorterHold(9000),
   },
   {
     name: 'a new leader or a restarted arbiter is bound to no site',
     rule: 'K3',
-    firstSeed: 1,
+    firstSeed: 2,
     install() {
       const renewed = new WeakSet<TicketVoter>();
       const undos = [
@@ -86,14 +86,14 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'a vote leaves before its entry is applied',
     rule: 'K3',
-    firstSeed: 1,
+    firstSeed: 6,
     port: 'answer-before-write',
   },
-  { name: 'a replaced leader votes', rule: 'K3', firstSeed: 1, port: 'unconfirmed-leader' },
+  { name: 'a replaced leader votes', rule: 'K3', firstSeed: 3, port: 'unconfirmed-leader' },
   {
     name: 'the takeover counts from the revocation, not from the stop',
     rule: 'K4',
-    firstSeed: 1,
+    firstSeed: 2,
     install: () =>
       replaceMethod(TicketCourse, 'next', (next, [situation]) => {
         const isActive = situation.facts.isActive && situation.facts.local !== 'revoked';
@@ -103,7 +103,7 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'a late release frees a newer vote',
     rule: 'K4',
-    firstSeed: 1,
+    firstSeed: 10,
     install: judging((known, from, ballot, ...rest) => {
       const serial = Math.max(ballot.serial, known?.vote?.site === from ? known.vote.serial : 0);
       return [known, from, { ...ballot, serial }, ...rest];
@@ -140,13 +140,13 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'a restarted agent forgets its deadline',
     rule: 'K5',
-    firstSeed: 1,
+    firstSeed: 52,
     port: 'deadline-forgotten',
   },
   {
     name: 'only the newest list of sites counts',
     rule: 'K6',
-    firstSeed: 1,
+    firstSeed: 47,
     install: () =>
       replaceMethod(SiteLeader, 'advance', (advance, [view, ...rest]) => {
         if (view.state.electorates.length > 0) view.state.electorates = [view.electorate];
@@ -156,9 +156,9 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'an arbiter without its disk votes immediately',
     rule: 'K7',
-    firstSeed: 1,
+    firstSeed: 53,
     install: judging((known, from, ballot, ...rest) => [
-      known ?? emptyRecord(ballot.ticket),
+      known ?? { ...emptyRecord(ballot.ticket), epoch: 1 },
       from,
       ballot,
       ...rest,

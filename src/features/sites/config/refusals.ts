@@ -2,6 +2,7 @@ import { beyondLease } from '../../../model/beyond-lease.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { mustRunOnce } from '../../../model/outlasting.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
+import { warmGroupOf } from '../../../model/warm-standby.ts';
 import { rulesOf, type TicketUser, usersOf } from '../model/ticket-resources.ts';
 
 export interface Refusal {
@@ -39,6 +40,12 @@ function outliver(config: ClusterConfig, { primitive }: TicketUser): Refusal | u
     return because('a node may run it alone with overlap: allowed', 'remove overlap');
   }
   if (onLeaseLost === 'keep') return because('it has on-lease-lost: keep', 'remove on-lease-lost');
+  if (warmGroupOf(config, id) !== undefined && primitive.agent.kind !== 'address') {
+    return because(
+      'it runs without a lease with warm-standby',
+      'give the ticket to the address alone',
+    );
+  }
   if (!mustRunOnce(config, id)) {
     return because('copies of a clone run without a lease', 'give the ticket to its address');
   }

@@ -44,7 +44,7 @@ export class TicketVoter {
     user: string | undefined,
     now: Instant,
   ): Verdict {
-    const before = known ?? this.#firstRecord(ballot, now);
+    const before = this.#introduced(known ?? emptyRecord(ballot.ticket), ballot, now);
     const last = laterTenure(before.last, ballot.last);
     const isLate = before.vote?.site === from && ballot.serial < before.vote.serial;
     const bound = this.boundTo(before, now);
@@ -58,16 +58,16 @@ export class TicketVoter {
     const epoch = Math.max(before.epoch, last?.epoch ?? 0, isGranted ? ballot.epoch : 0);
     const isSame = vote === before.vote && last === before.last && epoch === before.epoch;
     return {
-      write: isSame && known !== undefined ? undefined : { ...before, vote, last, epoch },
+      write: isSame && before === known ? undefined : { ...before, vote, last, epoch },
       answer: { ticket: before.ticket, isGranted, boundTo, epoch, last },
     };
   }
 
   /** K7: a voter that hears of a ticket in use for the first time may replace one that has lost its disk. */
-  #firstRecord({ ticket, last, holdMs }: TicketBallot, now: Instant): TicketRecord {
-    if (last === undefined || holdMs >= FOREVER_MS) return emptyRecord(ticket);
-    this.#boundUntil.set(ticket, addMs(now, holdMs));
-    return { ...emptyRecord(ticket), vote: { site: '', serial: 0, holdMs } };
+  #introduced(record: TicketRecord, { last, holdMs }: TicketBallot, now: Instant): TicketRecord {
+    if (record.epoch > 0 || last === undefined || holdMs >= FOREVER_MS) return record;
+    this.#boundUntil.set(record.ticket, addMs(now, holdMs));
+    return { ...record, vote: { site: '', serial: 0, holdMs } };
   }
 
   #renew({ ticket, vote }: TicketRecord, site: string, ballot: TicketBallot, now: Instant): Vote {

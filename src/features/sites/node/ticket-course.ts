@@ -74,6 +74,8 @@ export class TicketCourse {
     this.#follow(claim, now);
     const heard = view.electorate.voters.map((site) => situation.answerOf(site)?.last);
     const last = heard.reduce(laterTenure, record.last);
+    // K7: a site that is new to a ticket learns of it as a voter first.
+    if (last !== undefined && record.epoch === 0) return record;
     if (last !== record.last) return { ...record, last };
     if (claim === undefined) return this.#claim(situation);
     if (claim.phase === 'claiming') return this.#acquire(situation, claim);

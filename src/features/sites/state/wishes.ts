@@ -42,11 +42,17 @@ interface Case {
 const checks: Readonly<Record<Asked['action'], (given: Case) => Write | undefined>> = {
   grant: checkGrant,
   move: checkMove,
-  revoke: ({ config, ticket, holder }) =>
-    holder === undefined || holder === config.name
-      ? undefined
-      : refusal('conflict', `${holder} has ticket ${ticket.id}`, `revoke it on ${holder}`),
+  revoke: checkRevoke,
 };
+
+function checkRevoke({ state, config, ticket: { id }, holder }: Case): Write | undefined {
+  const last = state.records.get(id)?.last;
+  if (last === undefined || holder === config.name) return undefined;
+  if (last.end?.isRevoked === true) return { kind: 'unchanged' };
+  return holder === undefined
+    ? refusal('conflict', `no site has ticket ${id}`, 'holdfast site status')
+    : refusal('conflict', `${holder} has ticket ${id}`, `revoke it on ${holder}`);
+}
 
 function checkGrant(given: Case): Write | undefined {
   const { state, config, ticket, asked, holder } = given;
