@@ -20,7 +20,7 @@ const SLOW_MS = 180_000;
 let group: SiteGroup;
 beforeAll(async () => {
   group = await SiteGroup.up({
-    name: `tickets-${process.pid % 100_000}`,
+    name: `ticket-${process.pid % 100_000}`,
     clusters: { paris: 3, oslo: 1 },
     hasArbiter: true,
     config: () => config,
@@ -103,7 +103,24 @@ it(
     await group.lab.heal();
     await group.until('paris', 'it knows', ({ tickets }) => tickets[0]?.holder === 'oslo');
     expect(await runningOn('shop')).toEqual(['oslo']);
-    await group.holdfast('paris', 'ticket', 'move', 'shop', 'paris');
+  },
+  SLOW_MS,
+);
+
+it(
+  'kills what a site in maintenance does not stop, also after a restart of its agent',
+  async () => {
+    const host = group.hostOf('oslo');
+    await group.holdfast('oslo', 'maintenance', 'on');
+    await group.cutOff('oslo');
+    await group.until('oslo', 'the lease ends', ({ tickets }) => tickets[0]?.phase === 'lapsed');
+    await host.signalUnit('holdfast', 'SIGKILL');
+    await group.untilRunning('paris', 'shop');
+    expect(await runningOn('shop')).toEqual(['paris']);
+    await group.lab.heal();
+    await group.holdfast('oslo', 'maintenance', 'off');
+    await group.until('oslo', 'it knows', ({ tickets }) => tickets[0]?.holder === 'paris');
+    expect(host.unitLog('holdfast')).toContain('have not stopped in time');
   },
   SLOW_MS,
 );

@@ -5,7 +5,7 @@ import { huntTicketBug, ticketBugs } from './ticket-bugs.ts';
 import { TicketWorld } from './ticket-world.ts';
 
 /** Few, because `npm run soak` runs many. */
-test.each([1, 2, 3, 4])('seed %i: never two sites, and one at the end', (seed) => {
+test.each([1, 3])('seed %i: never two sites, and one at the end', (seed) => {
   const { failure, takeovers } = runTickets(seed);
   expect(failure).toBeUndefined();
   expect(takeovers).toBeGreaterThan(0);
