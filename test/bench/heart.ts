@@ -18,8 +18,8 @@ import { measurement, type Target } from './measurement.ts';
 import { tickMs } from './node-processes.ts';
 import type { BenchOptions } from './options.ts';
 
-/** A voter promises nothing in the first seconds after its start (R8). */
-const SETTLE_MS = 8000;
+/** Workers use all links for a while after a late ack, and a new voter promises nothing (R8). */
+const SETTLE_MS = 12_000;
 const WAIT_MS = 30_000;
 
 /**
@@ -44,7 +44,10 @@ export async function heartOfVoter(options: BenchOptions): Promise<void> {
     report('start of all workers until all links are up', 'ms', [performance.now() - began]);
     await pause(SETTLE_MS);
     options.progress(`idle for ${options.seconds} s (heart: pid ${voter.pid})`);
+    const sent = (): number => workers.reduce((total, { packetsSent }) => total + packetsSent, 0);
+    const sentBefore = sent();
     const percent = await voter.percentOver(options.seconds * 1000);
+    report('packets that the voter gets', 'per s', [(sent() - sentBefore) / options.seconds]);
     report(`processor time of a voter of ${NODES} nodes`, '% of a core', [percent], {
       medianMost: 20,
     });
@@ -130,6 +133,7 @@ class MeasuredHeart {
     const argv = ['--max-semi-space-size=2', join(dist, 'heart.js')];
     const program = spawn(process.execPath, argv, { env, stdio: ['ignore', 'pipe', 'ignore'] });
     this.#program = program;
+    process.once('exit', () => program.kill('SIGKILL')); // Also if the bench is interrupted.
     createInterface(program.stdout).on('line', (line) => {
       const [word, value = ''] = line.split(' ');
       if (word === 'connected') this.connected = Number(value);

@@ -75,7 +75,7 @@ export class HeartbeatSender {
 
   #sendTo(peer: PeerWatch, round: Round, hears: readonly NodeId[], now: Instant): void {
     const { sequence, timing } = round;
-    const isCalm = !round.isAnnounced && peer.isCalm(sequence);
+    const isCalm = !round.isAnnounced && peer.isCalm(sequence, timing.intervalMs);
     const mayBeSingle = isCalm && round.takesTurns && !round.asksForLongest;
     const single = mayBeSingle ? this.#turns.linkFor(peer, sequence, timing.intervalMs) : undefined;
     const calm = isCalm && sequence % measuredRounds !== 0;

@@ -16,6 +16,8 @@ const silentPauses = 2.5;
 const urgentIntervals = 0.5;
 /** After a round without an ack, every copy of this many further rounds is to be answered. */
 const uneasyRounds = 50;
+/** The same with intervals above this one: a voter of many nodes is not to get twice the packets for half a minute. */
+const longInterval = { fromMs: 250, uneasyRounds: 12 } as const;
 const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
 
 /**
@@ -147,10 +149,11 @@ export class PeerWatch {
    * rounds were answered, and no link loses packets. If that ack is lost, the lease still
    * covers four rounds, and the next round asks for all acks.
    */
-  isCalm(sequence: number): boolean {
+  isCalm(sequence: number, intervalMs: number): boolean {
     if (this.#ownPauseMs > 0 || sequence < this.#calmFrom) return false;
     if (!this.isAnswered) {
-      this.#calmFrom = sequence + uneasyRounds;
+      const isLong = intervalMs > longInterval.fromMs;
+      this.#calmFrom = sequence + (isLong ? longInterval.uneasyRounds : uneasyRounds);
       return false;
     }
     return this.#links.every((watch) => watch.calm);

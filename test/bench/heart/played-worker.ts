@@ -35,6 +35,10 @@ export class PlayedWorker {
     });
   }
 
+  get packetsSent(): number {
+    return this.#datagrams.counters().sent;
+  }
+
   async start(): Promise<void> {
     const peers = [{ ...this.#voter, pairSecretBase64: this.own.pairSecretBase64 }];
     const network = { peers, secrets: { datagramKeys: [] } };
