@@ -45,7 +45,7 @@ function requestProblem(
   const at = tryUnderWay(request);
   const who = at === undefined ? '' : ` by ${at.device}`;
   const span = spanText(status.wallMs - sinceMs);
-  const why = cause.kind === 'stop-failed' ? ` (${causeText(cause, by)})` : '';
+  const why = 'instance' in cause ? ` (${causeText(cause, by)})` : '';
   const text = `${node} is being fenced${who}, since ${span}${why}${said}${waiting}`;
   return [{ severity: 'warning', code: 'fencing', about, text, next: 'holdfast fence status' }];
 }

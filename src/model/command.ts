@@ -14,6 +14,9 @@ export const HISTORY_LEVEL = 11;
 /** From this feature level on, a member may shorten its `self-stop` without a new join. */
 export const SELF_STOP_LEVEL = 12;
 
+/** The feature level from which on `on-fail: fence` fences after other operations than a stop. */
+export const FAILURE_FENCES_LEVEL = 12;
+
 /** An event as its node reports it. Times are ages, because the clocks of the nodes may differ. */
 export interface LocalReport {
   /** Distinguishes it from the other reports of the node, so that a second copy is known. */
@@ -236,6 +239,8 @@ export type Command = (
       readonly reason: string;
       /** The instance's node had lost the lease, and stopped it. */
       readonly byLease?: true;
+      /** As in `OrderAnswer`. */
+      readonly fences?: true;
       /** For the history: it was last known to work this long before the failure was found. Since feature level 11. */
       readonly uncheckedMs?: number;
       /** As in `OrderAnswer`. */

@@ -242,6 +242,11 @@ export function causeText(cause: FenceCause, by: string): string {
       return 'it is lost, and its resources may still be running';
     case 'stop-failed':
       return `${cause.instance} could not be stopped there`;
+    case 'on-fail': {
+      const { instance, action } = cause;
+      const what = action === 'exit' ? `${instance} died` : `${action} of ${instance} failed`;
+      return `${what} there, with on-fail: fence`;
+    }
     case 'asked':
       return `requested by ${by}`;
     default:

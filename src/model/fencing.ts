@@ -95,6 +95,8 @@ export const STORM_WINDOW_MS = 60_000;
 export type FenceCause =
   | { readonly kind: 'lost' }
   | { readonly kind: 'stop-failed'; readonly instance: InstanceId }
+  /** `action`: the operation that has failed, or `exit`. Since feature level 12. */
+  | { readonly kind: 'on-fail'; readonly instance: InstanceId; readonly action: string }
   | { readonly kind: 'asked' };
 
 /** Facts about fencing in the replicated state, the same on every node. */

@@ -1,4 +1,10 @@
-import type { ClusterConfig, OnFail, OperationWord, PrimitiveConfig } from './config.ts';
+import type {
+  ClusterConfig,
+  MonitorConfig,
+  OnFail,
+  OperationWord,
+  PrimitiveConfig,
+} from './config.ts';
 import { primitiveOf } from './ids.ts';
 import { defaultApplies } from './resource-settings.ts';
 import { primitiveById } from './resources.ts';
@@ -15,7 +21,14 @@ export function onFailOf(
   if (word !== undefined) return onFailOfOperation(config, primitive, word);
   // A death is what its first monitor would have seen.
   const [monitor] = primitive.operations.monitors;
-  if (monitor === undefined) return undefined;
+  return monitor && onFailOfMonitor(config, primitive, monitor);
+}
+
+export function onFailOfMonitor(
+  config: ClusterConfig,
+  primitive: PrimitiveConfig,
+  monitor: MonitorConfig,
+): OnFail | undefined {
   const operation = { name: 'monitor', intervalMs: monitor.intervalMs };
   return monitor.onFail ?? onFailByDefault(config, primitive, operation);
 }

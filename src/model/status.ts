@@ -189,8 +189,10 @@ export interface Failure {
   readonly exitCode: number;
   readonly reason: string;
   readonly atMs: number;
-  /** A cleanup has ended its `on-fail: block`: the instance is restarted. Since feature level 11. */
+  /** A cleanup has ended its `on-fail: block` or `fence`: the instance is restarted. Since feature level 11. */
   readonly isCleared?: true;
+  /** It has led to the fencing of its node (`on-fail: fence`). Since feature level 12. */
+  readonly fences?: true;
 }
 
 /**
@@ -254,6 +256,8 @@ export interface OrderAnswer {
   readonly durationMs: number;
   /** For the history: how long the node had to wait for a leader, in ms. Since feature level 11. */
   readonly agoMs?: number;
+  /** It has failed with `on-fail: fence`, and no lost lease is the cause. Since feature level 12. */
+  readonly fences?: true;
 }
 
 /** Copies of a clone are notified before an operation is carried out, and after it. */

@@ -9,7 +9,7 @@
  *                       power on again
  *   open    -> failed   all rounds have failed, or no device can be tried
  *   failed  -> open     `retryAfterMs` has passed, or the fencing was requested again
- *   open, failed -> void   no longer needed: the incarnation ended in another way, or the resource whose failed stop
+ *   open, failed -> void   no longer needed: the incarnation ended in another way, or the resource whose failure
  *                          caused the request was cleaned up
  *
  * One of two voters that has fenced its peer without a quorum (`PairRace`) logs the request as `proven` afterwards.
@@ -27,7 +27,7 @@ import { unreachable } from '../../base/assert.ts';
 import { addMs, earliest, type Instant } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
 import type { Command } from '../../model/command.ts';
-import type { FailedStop } from '../../model/failed-stop.ts';
+import type { FencedFailure } from '../../model/failure-fencing.ts';
 import {
   type FenceDevice,
   type FenceRequest,
@@ -58,8 +58,8 @@ export interface FenceFacts {
   readonly fencing: FencingConfig;
   readonly status: FencingStatus;
   readonly members: readonly MemberStatus[];
-  /** Failed stops on working nodes that must be fenced because of them. */
-  readonly failedStops: readonly FailedStop[];
+  /** Failures on working nodes that must be fenced because of them. */
+  readonly failures: readonly FencedFailure[];
   readonly self: NodeId;
   readonly isHeard: (node: NodeId) => boolean;
   readonly wallMs: number;
@@ -112,7 +112,7 @@ export class FenceLeader implements Machine<FenceLeaderInput, FenceLeaderEffect>
     const held = heldByStorm(status.requests, fencing, members, wallMs);
     const effects = [
       ...this.#missing(facts, now),
-      ...this.#unstopped(facts, now),
+      ...this.#failed(facts, now),
       ...status.requests.flatMap((request) => {
         if (!held.includes(request)) return this.#request(request, facts, now);
         this.#wakeAt(addMs(now, HELD_LOOK_MS));
@@ -143,10 +143,10 @@ export class FenceLeader implements Machine<FenceLeaderInput, FenceLeaderEffect>
     });
   }
 
-  /** Requests the fencing of nodes with a failed stop, so that the resource can run elsewhere. */
-  #unstopped(facts: FenceFacts, now: Instant): readonly FenceLeaderEffect[] {
-    const { fencing, status, failedStops } = facts;
-    return failedStops.flatMap(({ node, incarnation, instance }) => {
+  /** Requests the fencing of nodes with a failed stop or `on-fail: fence`, so that the resource can run elsewhere. */
+  #failed(facts: FenceFacts, now: Instant): readonly FenceLeaderEffect[] {
+    const { fencing, status, failures } = facts;
+    return failures.flatMap(({ node, incarnation, cause }) => {
       const isWanted = status.requests.some(
         (item) =>
           item.node === node &&
@@ -154,9 +154,8 @@ export class FenceLeader implements Machine<FenceLeaderInput, FenceLeaderEffect>
           (isPending(item) || isProofOf(item, node, incarnation)),
       );
       if (isWanted) return [];
-      const cause = { kind: 'stop-failed', instance } as const;
       const { action } = fencing;
-      // One request for each node, whatever the number of its failed stops.
+      // One request for each node, whatever the number of its failures.
       return this.#say(
         `want ${node} ${incarnation}`,
         { kind: 'fence', node, incarnation, action, cause, by: 'cluster' },

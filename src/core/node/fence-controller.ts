@@ -1,7 +1,7 @@
 import { unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/instant.ts';
 import type { Prng } from '../../base/prng.ts';
-import { type FailedStop, failedStopsToFence } from '../../model/failed-stop.ts';
+import { type FencedFailure, failuresToFence } from '../../model/failure-fencing.ts';
 import { type FenceRunResult, isBeingFenced, isProofOf, noFencing } from '../../model/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { UnfencedMark } from '../../model/unfencing.ts';
@@ -33,7 +33,7 @@ export class FenceController implements NodePart {
   /** Computed once for each state: there may be thousands of instances. */
   #stops: {
     readonly of: readonly [state: ClusterState, changed: number] | undefined;
-    readonly found: readonly FailedStop[];
+    readonly found: readonly FencedFailure[];
   } = { of: undefined, found: [] };
 
   constructor(
@@ -139,7 +139,7 @@ export class FenceController implements NodePart {
       fencing: state.config?.fencing ?? noFencing,
       status: state.fencing,
       members: state.members(),
-      failedStops: this.#failedStops(context),
+      failures: this.#failures(context),
       self,
       isHeard: (node: NodeId) => isHeard(context, node),
       wallMs,
@@ -155,11 +155,11 @@ export class FenceController implements NodePart {
     }
   }
 
-  #failedStops({ state }: NodeContext): readonly FailedStop[] {
+  #failures({ state }: NodeContext): readonly FencedFailure[] {
     const { config, changed } = state;
     const [known, at] = this.#stops.of ?? [];
     if (known !== state || at !== changed) {
-      const found = config === undefined ? [] : failedStopsToFence(config, state.facts());
+      const found = config === undefined ? [] : failuresToFence(config, state.facts());
       this.#stops = { of: [state, changed], found };
     }
     return this.#stops.found;

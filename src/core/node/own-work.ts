@@ -1,10 +1,11 @@
 import { unreachable } from '../../base/assert.ts';
-import type { Instant } from '../../base/instant.ts';
+import { earliest, type Instant } from '../../base/instant.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import { Executor } from '../executor/executor.ts';
 import type { Duties, ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
 import type { NodeContext } from './context.ts';
 import { dutiesOf } from './duties.ts';
+import { FencingFailures, type Finding } from './fencing-failures.ts';
 import type { GateWatch } from './gate-watch.ts';
 import type { HeartLink } from './heart-link.ts';
 import type { InterimWork } from './interim-work.ts';
@@ -24,6 +25,7 @@ export class OwnWork implements NodePart {
   readonly #reports: Reports;
   readonly #interim: InterimWork;
   readonly #history: Pick<LocalHistory, 'carriedOut' | 'dated'>;
+  readonly #fencing = new FencingFailures();
   /** The inputs from which the executor's present duties were computed. */
   #reportedFrom: readonly unknown[] = [];
   #vetoers: readonly NodePart[] = [];
@@ -57,10 +59,12 @@ export class OwnWork implements NodePart {
   }
 
   deadline(): Instant | undefined {
-    return this.#executor.deadline();
+    return earliest(this.#executor.deadline(), this.#fencing.deadline());
   }
 
   wake(context: NodeContext): void {
+    for (const { finding, fences } of this.#fencing.due(context.now))
+      this.#report(finding, fences, context);
     this.take({ kind: 'wake' }, context);
   }
 
@@ -83,6 +87,7 @@ export class OwnWork implements NodePart {
     ];
     if (basis.every((item, at) => item === this.#reportedFrom[at])) return;
     this.#reportedFrom = basis;
+    this.#fencing.gate(this.#gates.isOpen(incarnation));
     const duties = dutiesOf(state, self, incarnation, { gateOpen, gateShut }, this.#processors);
     const byOrder = new Map(vetoes);
     const orders = duties.orders.map((item) => ({ ...item, veto: byOrder.get(item.order.id) }));
@@ -104,23 +109,22 @@ export class OwnWork implements NodePart {
   }
 
   take(input: ExecutorInput, context: NodeContext): void {
+    if (input.kind === 'operation-done') this.#fencing.ended(input.operation, input.result);
     for (const effect of this.#executor.step(input, context.now)) this.#perform(effect, context);
   }
 
   #perform(effect: ExecutorEffect, context: NodeContext): void {
     switch (effect.kind) {
       case 'operate':
+        this.#fencing.began(effect.operation);
+        return context.emit(effect);
       case 'prepare':
       case 'cancel':
       case 'watch':
         return context.emit(effect);
       case 'answer':
         this.#history.carriedOut(effect, context);
-        return this.#reports.answer(
-          effect,
-          context,
-          this.#interim.takes(effect.order.instance, context),
-        );
+        return this.#found(effect, context);
       case 'demoted':
         this.#heartLink.demoted(effect.instance, effect.assignment);
         return context.changed();
@@ -131,13 +135,22 @@ export class OwnWork implements NodePart {
       case 'found':
         return this.#reports.found(effect.instance, this.#membership.incarnation, context);
       case 'failure':
-        return this.#reports.failure(
-          this.#history.dated(effect, context),
-          this.#membership.incarnation,
-          context,
-        );
+        return this.#found(this.#history.dated(effect, context), context);
       default:
         return unreachable(effect);
+    }
+  }
+
+  #found(finding: Finding, context: NodeContext): void {
+    if (!this.#fencing.holds(finding, context)) this.#report(finding, false, context);
+  }
+
+  #report(finding: Finding, fences: boolean, context: NodeContext): void {
+    const marked = fences ? { ...finding, fences } : finding;
+    if (marked.kind === 'answer') {
+      this.#reports.answer(marked, context, this.#interim.takes(marked.order.instance, context));
+    } else {
+      this.#reports.failure(marked, this.#membership.incarnation, context);
     }
   }
 }

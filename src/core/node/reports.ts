@@ -10,6 +10,8 @@ import { noticeTypeOf } from '../store/notified.ts';
 import type { NodeContext } from './context.ts';
 import type { PendingProposals } from './pending-proposals.ts';
 
+type Fences = { readonly fences?: true };
+
 /** Programs of a lower feature level would end at a `found` command. */
 export const FOUND_LEVEL = 4;
 
@@ -23,7 +25,7 @@ export class Reports {
 
   /** An order was carried out. `isOwn`: this node is responsible for the instance without an order of the log. */
   answer(
-    { order, result }: ExecutorEffect & { readonly kind: 'answer' },
+    { order, result, fences }: ExecutorEffect & { readonly kind: 'answer' } & Fences,
     context: NodeContext,
     isOwn = false,
   ): void {
@@ -40,6 +42,7 @@ export class Reports {
         ...(result.forced === undefined ? {} : { forced: result.forced }),
         ...(result.reloadable === undefined ? {} : { reloadable: result.reloadable }),
         ...(isOwn && order.action === 'probe' ? { isOwn } : {}),
+        ...(fences === undefined ? {} : { fences }),
         durationMs: Math.round(result.durationMs),
         atMs: context.wallMs,
       },
@@ -81,13 +84,14 @@ export class Reports {
       reason,
       byLease,
       workedAt,
-    }: ExecutorEffect & { readonly kind: 'failure' },
+      fences,
+    }: ExecutorEffect & { readonly kind: 'failure' } & Fences,
     incarnation: number,
     context: NodeContext,
   ): void {
     const { self: node, wallMs: atMs, now } = context;
     const what = { instance, assignment, action, exitCode, reason };
-    const cause = byLease === undefined ? {} : { byLease };
+    const cause = { ...(byLease && { byLease }), ...(fences && { fences }) };
     const isTimed = workedAt !== undefined && context.state.level >= HISTORY_LEVEL;
     const gap = isTimed ? { uncheckedMs: Math.round(msBetween(workedAt, now)) } : {};
     this.#proposals.add(

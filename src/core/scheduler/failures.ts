@@ -27,7 +27,7 @@ export function limitsOf(situation: Situation): readonly FailureLimit[] {
 
 /**
  * The failures since the newest join of their node. A node that joins again has ended everything, and mostly been booted:
- * what was missing then may be there. Only failed stops still count, because they lead to the next reboot by fencing.
+ * what was missing then may be there. Only failed stops and `on-fail: fence` still count, because they lead to the next reboot.
  */
 function standingFailures({ failures, members }: Situation['facts']): readonly Failure[] {
   const joinedMs = new Map(
@@ -36,7 +36,8 @@ function standingFailures({ failures, members }: Situation['facts']): readonly F
     ),
   );
   return failures.filter(
-    ({ node, action, atMs }) => action === 'stop' || atMs >= (joinedMs.get(node) ?? 0),
+    ({ node, action, atMs, fences }) =>
+      action === 'stop' || fences === true || atMs >= (joinedMs.get(node) ?? 0),
   );
 }
 

@@ -81,11 +81,12 @@ function forgetFailures(state: State, command: Asked): boolean {
     state.instances.set(key, { ...status, failed: blocked, blocked: undefined });
     changed = true;
   }
+  if (endBlocks(state, command)) changed = true;
   if (changed) endStopFencing(state, command.atMs);
-  return endBlocks(state, command) || changed;
+  return changed;
 }
 
-/** An instance that was left as it is after its failure (`on-fail: block`) is recovered now. */
+/** An instance that was left as it is after its failure (`on-fail: block` or `fence`) is recovered now. */
 function endBlocks(state: State, command: Asked): boolean {
   const { config, level, instances } = state;
   if (config === undefined || level < CLEARED_LEVEL) return false;
@@ -95,7 +96,7 @@ function endBlocks(state: State, command: Asked): boolean {
     if (failed === undefined || failed.isCleared === true) continue;
     // The scheduler takes a failed stop that was cleaned up for a failed monitor.
     const action = failed.action === 'stop' ? 'monitor' : failed.action;
-    if (onFailOf(config, { instance, action }) !== 'block') continue;
+    if (failed.fences !== true && onFailOf(config, { instance, action }) !== 'block') continue;
     if (!isMeant(state, command, instance, node)) continue;
     instances.set(key, { ...status, failed: { ...failed, isCleared: true } });
     changed = true;

@@ -1,6 +1,7 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { Command } from '../../model/command.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import { awaitsFencing } from '../../model/failure-fencing.ts';
 import {
   FENCE_HISTORY_KEPT,
   type FencePhase,
@@ -189,17 +190,20 @@ export function endFencing(state: State, node: NodeId, text: string, atMs: numbe
 }
 
 /**
- * Nodes were to be fenced because something could not be stopped there. If it is no longer blocked, it will be
- * stopped again, so the fencing is not needed. A device that is already at work is not interrupted.
+ * Nodes were to be fenced because something failed there. If that is cleaned up, it will be
+ * stopped, so the fencing is not needed. A device that is already at work is not interrupted.
  */
 export function endStopFencing(state: State, atMs: number): void {
   for (const request of state.fencing.requests) {
     const { cause, node, phase } = request;
-    if (cause.kind !== 'stop-failed' || tryUnderWay(request) !== undefined) continue;
+    if (!('instance' in cause) || tryUnderWay(request) !== undefined) continue;
     if (phase !== 'open' && phase !== 'failed') continue;
     if (state.members.get(node)?.presence !== 'joined') continue;
     const isStuck = [...state.instances.values()].some(
-      (item) => item.node === node && item.blocked !== undefined,
+      (item) =>
+        item.node === node &&
+        (item.blocked !== undefined ||
+          (item.failed !== undefined && awaitsFencing(state.config, item.failed))),
     );
     if (isStuck) continue;
     replace(state, { ...request, phase: 'void', sinceMs: atMs });

@@ -1,6 +1,7 @@
 import { cloneShapeOf } from '../../model/clone-shape.ts';
 import type { Command } from '../../model/command.ts';
 import { defaultSettings } from '../../model/config.ts';
+import { mayFenceFor } from '../../model/failure-fencing.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { isLasting } from '../../model/on-fail.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
@@ -104,7 +105,9 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
     state.instances.delete(instanceKey(answered.instance, answered.node));
     return applied;
   }
-  const after = answered.action === 'start' ? uncheckedCopy(state, next) : next;
+  const checked = answered.action === 'start' ? uncheckedCopy(state, next) : next;
+  const isNew = checked.failed !== undefined && checked.failed !== before?.failed;
+  const after = isNew ? { ...checked, failed: marked(state, checked.failed, command) } : checked;
   setInstance(state, after);
   if (answered.action === 'migrate-to') noteTarget(state, answered, command, after);
   const hasFailed = after.failed !== undefined || after.blocked !== undefined;
@@ -168,14 +171,8 @@ export function failure(state: State, command: Of<'failure'>): Outcome {
   const status = state.instances.get(instanceKey(command.instance, command.node));
   if (member?.incarnation !== command.incarnation || status === undefined) return unchanged;
   if (status.assignment !== command.assignment || status.failed !== undefined) return unchanged;
-  const found: Failure = {
-    instance: command.instance,
-    node: command.node,
-    action: command.action,
-    exitCode: command.exitCode,
-    reason: command.reason,
-    atMs: command.atMs,
-  };
+  const { instance, node, action, exitCode, reason, atMs } = command;
+  const found = marked(state, { instance, node, action, exitCode, reason, atMs }, command);
   if (command.byLease === true) noteInterrupted(state, status);
   setInstance(state, { ...status, failed: found });
   addFailure(state, found);
@@ -346,6 +343,13 @@ function dropFormerOwners(state: State, started: Order): void {
     state.instances.delete(key);
     state.definitions.delete(key);
   }
+}
+
+/** A node that cannot be fenced now is not fenced later for this failure: the instance restarts. */
+function marked({ config }: State, found: Failure, { fences }: Pick<Failure, 'fences'>): Failure {
+  return fences && config !== undefined && mayFenceFor(config, found)
+    ? { ...found, fences }
+    : found;
 }
 
 function addFailure(state: State, found: Failure): void {

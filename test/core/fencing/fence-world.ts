@@ -2,7 +2,7 @@ import { type Instant, instant } from '../../../src/base/instant.ts';
 import { FenceLeader, type FenceLeaderEffect } from '../../../src/core/fencing/fence-leader.ts';
 import type { Command } from '../../../src/model/command.ts';
 import type { OnFail } from '../../../src/model/config.ts';
-import { failedStopsToFence } from '../../../src/model/failed-stop.ts';
+import { failuresToFence } from '../../../src/model/failure-fencing.ts';
 import {
   type FenceDevice,
   type FenceRequest,
@@ -101,8 +101,7 @@ export class FenceWorld {
       fencing: this.fencing,
       status: state.fencing,
       members: state.members(),
-      failedStops:
-        state.config === undefined ? [] : failedStopsToFence(state.config, state.facts()),
+      failures: state.config === undefined ? [] : failuresToFence(state.config, state.facts()),
       self: alpha,
       isHeard: (node: NodeId) => !this.silent.has(node),
       wallMs: this.store.atMs + this.now,

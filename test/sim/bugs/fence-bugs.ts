@@ -72,7 +72,7 @@ export const fenceBugs: readonly Bug[] = [
     methods: () => [
       replaceMethod(FenceLeader, 'step', (step, [input, now]) => {
         if (input.kind !== 'look') return step(input, now);
-        return step({ kind: 'look', facts: { ...input.facts, failedStops: [] } }, now);
+        return step({ kind: 'look', facts: { ...input.facts, failures: [] } }, now);
       }),
     ],
   },

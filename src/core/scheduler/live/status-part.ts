@@ -1,4 +1,5 @@
 import { INFINITY_SCORE } from '../../../model/config.ts';
+import { awaitsFencing } from '../../../model/failure-fencing.ts';
 import type { Reason } from '../../../model/reason.ts';
 import type { ClusterStatus, TicketStatus } from '../../../model/status.ts';
 import { isActive, type Local, localAt } from '../facts.ts';
@@ -170,13 +171,17 @@ function instanceInput(
 
 /** The failure to which the policy must react. */
 function failedInput(
-  { lasting }: Situation,
+  { lasting, config }: Situation,
   { primitive }: Part,
   { home }: Instance,
   { state, failure, isPromoted }: Local,
 ): FailedInput | undefined {
   // Only for copies of clones: the policy sees other blocked resources as unmanaged.
   if (state === 'blocked') return home === undefined ? undefined : { task: 'stop', intervalMs: 0 };
+  if (state === 'failed' && failure !== undefined && awaitsFencing(config, failure)) {
+    const task = failure.action === 'exit' ? 'monitor' : failure.action;
+    return { task, intervalMs: 0, text: failure.reason, awaitsFencing: true };
+  }
   // A copy that stays stopped is banned from its node instead: after a failure the policy would stop all copies.
   const isBanned = home !== undefined && lasting.stopped.has(primitive.id);
   if (state !== 'failed' || isBanned || failure?.isCleared === true) return undefined;

@@ -269,4 +269,6 @@ export interface FailedInput {
   readonly intervalMs: number;
   /** The message of the agent. */
   readonly text?: string | undefined;
+  /** The cluster fences its node for it, and leaves the resource as it is until then. */
+  readonly awaitsFencing?: true;
 }

@@ -23,6 +23,7 @@ export function failedReason(
     action: operation.task,
     text: operation.text ?? '',
   };
+  if (operation.awaitsFencing === true) return { rule: 'failure-fences', ...what };
   if (response === 'standby') return { rule: 'failure-standby', ...what };
   return { rule: rules[response] ?? 'failed', ...what };
 }

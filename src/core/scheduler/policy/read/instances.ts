@@ -5,7 +5,7 @@ import { type Draft, type DraftNode, type DraftResource, demand } from './draft.
 import { applyFacts } from './facts.ts';
 import { findInstance } from './instance-names.ts';
 import { nodeOf, readRemoteAttributes, readRemoteState } from './node-status.ts';
-import { responseTo } from './on-fail.ts';
+import { responseToKnown } from './on-fail.ts';
 import { leaveFor } from './places.ts';
 import { createRemoved, noAgent } from './resources.ts';
 import { lock, newFinding, noteFailure, settle } from './settle.ts';
@@ -133,7 +133,7 @@ function readInstance(draft: Draft, node: DraftNode, known: InstanceInput): void
     else leaveFor(draft, resource, node, draft.nodeByName.get(migratesTo));
   }
   if (failed !== undefined) {
-    const response = responseTo(draft, resource, failed.task, failed.intervalMs);
+    const response = responseToKnown(draft, resource, failed);
     if (response !== 'ignore') noteFailure(finding, failed, response);
     else if (failed.task === 'stop') resource.role = roles.stopped;
   }

@@ -1,4 +1,5 @@
 import type { OnFail } from '../../../../model/config.ts';
+import type { FailedInput } from '../input.ts';
 import { type Role, roles } from '../roles.ts';
 import type { Draft, DraftResource } from './draft.ts';
 import { isRemote } from './tree.ts';
@@ -37,6 +38,19 @@ export function responseTo(
   if (isDropped) return resource.isManaged ? 'reset-remote' : 'stop';
   if (task === 'stop') return draft.options.fencing === 'on' ? 'fence' : 'block';
   return 'restart';
+}
+
+/** The same for a live cluster, which decides by itself whether `on-fail: fence` fences. If not, the default applies. */
+export function responseToKnown(
+  draft: Draft,
+  resource: DraftResource,
+  { task, intervalMs, awaitsFencing }: FailedInput,
+): Response {
+  if (awaitsFencing === true) return 'block';
+  if (configuredResponse(resource, task, intervalMs) !== 'fence') {
+    return responseTo(draft, resource, task, intervalMs);
+  }
+  return task === 'stop' ? 'block' : 'restart';
 }
 
 function explicitResponse(
