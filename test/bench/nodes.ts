@@ -89,6 +89,7 @@ async function status(say: Say, { runs }: BenchOptions): Promise<void> {
     });
     await server.listen();
     const times: number[] = [];
+    const before = process.cpuUsage();
     let screen = '';
     try {
       for (let run = 0; run < runs; run += 1) {
@@ -100,6 +101,10 @@ async function status(say: Say, { runs }: BenchOptions): Promise<void> {
     } finally {
       await server.close();
     }
+    const { user, system } = process.cpuUsage(before);
+    say(`processor time of the agent for it, ${count} resources`, 'ms', [
+      (user + system) / 1000 / runs,
+    ]);
     say(`status, ${NODES} nodes, ${count} resources`, 'ms', times, { medianMost: 200 });
     say(`lines of it, ${count} resources`, '', [screen.trimEnd().split('\n').length], {
       maxMost: 23,

@@ -7,7 +7,6 @@ import type { Profile } from '../fault-plan.ts';
 import type { Machines } from '../machines.ts';
 import { realMachines } from '../real-machines.ts';
 import type { Protection } from '../simulation.ts';
-import type { Sites } from '../sites.ts';
 
 /** A deliberate bug in the machines that the simulator must find. */
 export interface Bug {
@@ -26,7 +25,6 @@ export interface Bug {
   /** `storm` by default. */
   readonly profile?: Profile;
   readonly nodes?: number;
-  readonly sites?: Sites;
   /** Kinds of faults without which it would take too many seeds; undefined: as each seed draws. */
   readonly kinds?: readonly string[];
   readonly protection?: Protection;

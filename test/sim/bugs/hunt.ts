@@ -12,7 +12,6 @@ import { nodeBugs } from './node-bugs.ts';
 import { pairBugs } from './pair-bugs.ts';
 import { screenBugs } from './screen-bugs.ts';
 import { serviceBugs } from './service-bugs.ts';
-import { siteBugs } from './site-bugs.ts';
 import { taskBugs } from './task-bugs.ts';
 import { voteBugs } from './vote-bugs.ts';
 
@@ -28,7 +27,6 @@ export const allBugs: readonly Bug[] = [
   ...taskBugs,
   ...fitBugs,
   ...screenBugs,
-  ...siteBugs,
 ];
 
 export interface Catch {
@@ -78,7 +76,6 @@ function runWith(bug: Bug | undefined, seed: number, like = bug): RunResult {
     return runSeed({
       seed,
       nodes: like?.nodes,
-      sites: like?.sites,
       profile: like?.profile ?? 'storm',
       nightMs: 0, // Only its storms.
       // Only the check of the screens needs clocks that agree.

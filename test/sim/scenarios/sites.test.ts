@@ -1,5 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { LeaderWatch } from '../../../src/core/raft/leader-watch.ts';
 import { statusScreen } from '../../../src/screen/status-screen.ts';
+import { replaceMethod } from '../bugs/bug.ts';
 import { Cluster, type ClusterShape, services } from '../support/cluster.ts';
 import { leaderLossMs, moveLeader, readMs, writeMs } from '../support/distances.ts';
 
@@ -21,6 +23,14 @@ describe('a cluster over several sites', () => {
     const before = terms(cluster);
     expect(leaderLossMs(cluster)).toBeLessThan(limitMs);
     expect(terms(cluster)).toBe(before + 1);
+  });
+
+  it('misses that time with the deliberate bug that all voters have the same rank', () => {
+    const sites = { sizes: [1, 1, 1], roundTripMs: 150 };
+    onTestFinished(replaceMethod(LeaderWatch, 'setDistance', (set, [_rank, ms]) => set(0, ms)));
+    const isLate = (seed: number): boolean =>
+      leaderLossMs(new Cluster({ seed, nodes: 3, sites }).start()) > 2500;
+    expect([1, 2, 3, 4, 5].some(isLate)).toBe(true);
   });
 
   it('forms at 300 ms without any setting', () => {

@@ -1,6 +1,10 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import type { Entry } from '../../../src/core/raft/entry.ts';
+import { RaftLog } from '../../../src/core/raft/log.ts';
+import type { Command } from '../../../src/model/command.ts';
 import { plainPaint } from '../../../src/screen/paint.ts';
 import { statusScreen } from '../../../src/screen/status-screen.ts';
+import { replaceMethod } from '../bugs/bug.ts';
 import { hostNames, primitive, sampleConfig } from '../sample-cluster.ts';
 import { withSites } from '../sites.ts';
 import { LargeCluster } from '../support/large-cluster.ts';
@@ -98,6 +102,51 @@ describe('a large cluster', () => {
     for (const voter of cluster.voters().slice(0, 4)) voter.powerOff();
     cluster.run(6000);
     expect(worker && cluster.status(worker).raft.quorate).toBe(false);
+  });
+});
+
+describe('deliberate bugs of a voter that passes the log on', () => {
+  /** A minority of the voters has entries that the next leader replaces, while all workers are on its side. */
+  function replaceEntries(): void {
+    const cluster = new LargeCluster({ nodes: 20 });
+    cluster.start();
+    const [leader, workers] = [cluster.leader(), cluster.workers()];
+    const asked = (): number => cluster.counts.messages[workers[0]?.index ?? 0] ?? 0;
+    cluster.run(500);
+    const before = asked();
+    cluster.until('a worker asks its voter', 3000, () => asked() > before, 10);
+    cluster.run(1700); // It asks again after 2 s.
+    const minority = [...new Set([leader, ...cluster.voters()])].slice(0, 3);
+    const heal = cluster.faults.partition([...minority, ...workers].map(({ index }) => index));
+    const cleanup = { kind: 'cleanup', resource: undefined, node: undefined, by: 'test' } as const;
+    cluster.simulation.request(leader.index, cleanup, () => {});
+    cluster.run(1500);
+    heal();
+    cluster.run(1000);
+  }
+
+  it('entries that are not committed make the logs differ', () => {
+    replaceEntries();
+    onTestFinished(
+      replaceMethod(RaftLog, 'committedAfter', (_after, [index, ...limits], log) =>
+        log.messageFrom(index + 1, ...limits),
+      ),
+    );
+    expect(replaceEntries).toThrow('logs-agree');
+  });
+
+  it('so does leaving out the entry that ends the incarnation of a worker', () => {
+    const withoutLoss = (entry: Entry): Entry =>
+      entry.kind === 'command' && (entry.command as Command).kind === 'lost'
+        ? { kind: 'no-op', index: entry.index, term: entry.term }
+        : entry;
+    onTestFinished(
+      replaceMethod(RaftLog, 'committedAfter', (after, args) => after(...args)?.map(withoutLoss)),
+    );
+    const cluster = new LargeCluster({ nodes: 17, standby: 7 });
+    cluster.start();
+    cluster.run(SILENCE_MS);
+    expect(() => loseOwner(cluster)).toThrow('logs-agree');
   });
 });
 
