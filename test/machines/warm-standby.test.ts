@@ -62,7 +62,7 @@ describe('a warm standby on two machines', () => {
     expect(await cluster.activeHost()).toBe(standby);
     expect(await says('why', 'site')).toContain(`site runs on ${standby.name}`);
     expect(await says('resource', 'list')).toMatch(new RegExp(`site .*?running ${standby.name} `));
-    const instances = await says('service', 'show', 'shop');
+    const instances = await says('service', 'list', 'shop');
     expect(instances).toContain(standby.name);
     expect(instances).not.toContain(active.name);
     await holdfast(active, 'resource', 'move', 'site', active.name, '--wait');
