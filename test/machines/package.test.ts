@@ -74,7 +74,7 @@ describe('the package, on a host that was just installed', () => {
   });
 
   test('units without privileges are exposed by at most 2.0', async () => {
-    for (const name of ['coordination', 'discovery', 'witness']) {
+    for (const name of ['coordination', 'discovery', 'witness', 'arbiter']) {
       const unit = `/lib/systemd/system/holdfast-${name}.service`;
       await host.execOrThrow([
         'systemd-analyze',
