@@ -9,6 +9,7 @@ import { fitResources } from '../../model/fitness.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { works } from '../../model/status.ts';
+import { hasPrimaryElsewhere } from '../sites/node/runs-elsewhere.ts';
 import { judgeSample } from './model/fit-finding.ts';
 import { fitProtocol } from './model/protocol.ts';
 import { type FitCopy, FitWatch } from './node/fit-watch.ts';
@@ -41,9 +42,10 @@ class FitWork implements NodePart {
         state.definition(instance, context.self) ?? state.present(instance, context.self);
       if (primitive === undefined) continue;
       const { agent, parameters } = primitive;
-      const hasPrimary = hasWorkingPrimary(state, instance);
+      const isPrimaryElsewhere = hasPrimaryElsewhere(state, primitiveOf(instance));
+      const hasPrimary = isPrimaryElsewhere || hasWorkingPrimary(state, instance);
       const copy = { instance, assignment, fit, agent, parameters, hasPrimary };
-      context.emit(fitProtocol.call(copy));
+      context.emit(fitProtocol.call(isPrimaryElsewhere ? { ...copy, isPrimaryElsewhere } : copy));
     }
   }
 

@@ -44,13 +44,13 @@ export class FitChecker {
   }
 
   async #lagOf(
-    { instance, hasPrimary }: FitCheck,
+    { instance, hasPrimary, isPrimaryElsewhere }: FitCheck,
     directory: string | undefined,
   ): Promise<FitSample['lag']> {
     if (directory === undefined) return 'its data directory is not known: set path';
     const known = this.#lags.get(instance) ?? new PostgresqlLag();
     this.#lags.set(instance, known);
-    return await known.measure(directory, hasPrimary);
+    return await known.measure(directory, hasPrimary, isPrimaryElsewhere);
   }
 
   async #diskOf(path: string): Promise<Space | string> {

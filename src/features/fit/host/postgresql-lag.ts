@@ -5,6 +5,7 @@ import { asUser } from '../../../runtime/resources/service-command.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import type { ReplicaLag } from '../model/fit-finding.ts';
 import { limitedFileCall } from './file-calls.ts';
+import { MissedPrimary } from './missed-primary.ts';
 
 const TIMEOUT_MS = 5000;
 
@@ -34,9 +35,14 @@ interface Server {
 export class PostgresqlLag {
   /** Position in the log of the primary, as it was last known: what is missing counts also when the primary is gone. */
   #primaryEnd = 0;
+  readonly #missed = new MissedPrimary();
 
   /** `hasPrimary`: there is a primary to which a replica should be connected. A text says why nothing is known. */
-  async measure(directory: string, hasPrimary: boolean): Promise<ReplicaLag | string> {
+  async measure(
+    directory: string,
+    hasPrimary: boolean,
+    isElsewhere = false,
+  ): Promise<ReplicaLag | string> {
     const server = await findServer(directory);
     if (typeof server === 'string') return server;
     const { psql, user, group, port, socketDirectory } = server;
@@ -49,6 +55,10 @@ export class PostgresqlLag {
     if (end.exitCode !== 0) return endText(end);
     const [isReplica, ...figures] = end.stdout.trim().split(' ');
     const [primaryEnd = 0, arrived = 0, replayed = 0, ageMs = 0] = figures.map(Number);
+    const isConnected = isReplica !== 't' || primaryEnd > 0;
+    if (this.#missed.checked(isConnected, isElsewhere, performance.now()) && !hasPrimary) {
+      return 'it had no connection while the primary of another site worked';
+    }
     if (isReplica !== 't') return { bytes: 0, ms: 0, missingBytes: 0 };
     // A former primary may have been ahead of the present one, so the newest position counts and not the greatest.
     if (primaryEnd > 0) this.#primaryEnd = primaryEnd;

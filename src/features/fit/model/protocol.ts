@@ -11,6 +11,8 @@ export interface FitCheck extends Pick<PrimitiveConfig, 'agent' | 'parameters'> 
   readonly fit: FitConfig;
   /** Whether there is a promoted copy that a replica should be connected to. */
   readonly hasPrimary: boolean;
+  /** Such a copy is on another site. */
+  readonly isPrimaryElsewhere?: boolean;
 }
 
 export interface FitAnswer extends Pick<FitCheck, 'instance' | 'assignment'> {
