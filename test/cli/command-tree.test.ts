@@ -166,6 +166,7 @@ const trials: Readonly<Record<string, Trial>> = {
   'site remove': { elsewhere: 'as above' },
   'site drill': { elsewhere: 'as above' },
   'ticket move': { elsewhere: 'as above' },
+  'site overwrite': { elsewhere: 'several clusters: test/e2e/mirrors.test.ts' },
   'arbiter run': { elsewhere: 'as above' },
   'arbiter status': { elsewhere: 'as above' },
   'arbiter token': { elsewhere: 'as above' },

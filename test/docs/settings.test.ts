@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { coordinationSettings } from '../../src/features/coordination/config/settings.ts';
 import { farmSettings } from '../../src/features/farms/config/settings.ts';
+import { mirrorSettings } from '../../src/features/mirrors/model.ts';
 import { discoverySettings } from '../../src/features/services/config/discovery-settings.ts';
 import { serviceSettings } from '../../src/features/services/config/settings.ts';
 import { siteSettings, ticketSettings } from '../../src/features/sites/model.ts';
@@ -32,6 +33,7 @@ const tables: Readonly<Record<string, Settings>> = {
   tasks: taskSettings,
   sites: siteSettings,
   tickets: ticketSettings,
+  mirrors: mirrorSettings,
 };
 
 function row([key, setting]: readonly [string, Setting]): string {

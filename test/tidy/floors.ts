@@ -126,6 +126,7 @@ export const floors: readonly Floor[] = [
       'driver',
       'runtime',
       'heart/channel-messages.ts',
+      'features/coordination/client',
     ],
     types: ['core'],
     loads: ['features/tasks/calendar', 'features/farms/balancer', 'host', 'stand-in'],

@@ -3,6 +3,7 @@ import type { Complete } from '../../model/settings/setting.ts';
 import { readSettingsFile, settingsFileText } from '../../model/settings-file.ts';
 import type { MemberAddress } from '../../model/status.ts';
 import type { coordinationSettings } from './config/settings.ts';
+import type { TreePart } from './model/tree-part.ts';
 
 declare module '../../model/config.ts' {
   interface ClusterConfig {
@@ -47,6 +48,10 @@ export interface CoordinationFile {
    * SASL is refused.
    */
   readonly saslUsers?: Readonly<Record<string, string>> | undefined;
+  /** `NAME:PASSWORD` with which the agent of this node has all rights; undefined: the cluster has no mirrors. */
+  readonly agentUser?: string | undefined;
+  /** Copies of the data of other sites, which only the agent may change. */
+  readonly readOnlyParts?: readonly TreePart[] | undefined;
   /** Without a majority, clients that accept a server for reads alone are served. */
   readonly readOnly?: boolean | undefined;
   /** Where this server keeps its log and snapshots. It exists, and belongs to the user of the process. */

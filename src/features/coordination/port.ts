@@ -6,6 +6,7 @@ import type { NodeId } from '../../model/ids.ts';
 import type { NodeDirectories } from '../../model/node-directories.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
 import { runProgram } from '../../runtime/run-program.ts';
+import { readOnlyParts } from '../mirrors/model.ts';
 import {
   COORDINATION_USER,
   type CoordinationPlace,
@@ -20,6 +21,7 @@ import {
   hostsOf,
 } from './model.ts';
 import { type CoordinationPlan, changesList, coordinationPlan } from './node.ts';
+import { agentUserIn } from './port/agent-access.ts';
 import { prepareDirectory } from './port/coordination-directory.ts';
 import { type CoordinationHealth, coordinationHealth } from './port/coordination-health.ts';
 import { type CoordinationSecrets, readCoordinationSecrets } from './port/coordination-secrets.ts';
@@ -159,6 +161,8 @@ export class CoordinationKeeper implements Port {
       },
       superDigest: this.#secrets.superDigest,
       saslUsers: this.#secrets.saslUsers,
+      agentUser: state().config?.mirrors && agentUserIn(this.#place.file),
+      readOnlyParts: readOnlyParts(state().config),
       readOnly: config.readOnly,
       dataDirectory,
       credentialsDirectory: directories.etc,

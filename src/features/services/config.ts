@@ -78,7 +78,8 @@ function readService(
   const fields = readFields(value, place, shape) ?? {};
   const written = readSettings(serviceSettings, fields, place);
   const { of, at, check, ...service } = complete(serviceSettings, written);
-  if ((of === undefined) === (at === undefined)) {
+  const isOnlyName = of === undefined && at === undefined && service.elsewhere !== undefined;
+  if ((of === undefined) === (at === undefined) && !isOnlyName) {
     const message = of === undefined ? 'has no instances' : 'has both `of` and `at`';
     place.addKey(message, '`of: RESOURCE` for what the cluster runs, or `at: [ADDRESS:PORT]`');
   }
@@ -178,12 +179,19 @@ function servicesBody(services: readonly ServiceConfig[] = []): Plain {
   return Object.fromEntries(bodies);
 }
 
-function noteServices({ services = [], discovery }: ClusterConfig, findings: Findings): void {
-  for (const [i, { name, check }] of services.entries()) {
+function noteServices(
+  { services = [], discovery, sites }: ClusterConfig,
+  findings: Findings,
+): void {
+  for (const [i, { name, check, elsewhere }] of services.entries()) {
     const isChecked = check !== undefined && (check.tcp || check.http !== undefined);
     if (isChecked && discovery === undefined) {
       const message = 'no node checks these addresses, so clients do not get them';
       findings.add(['services', name, 'at'], message, 'add `discovery: {}`');
+    }
+    if (elsewhere !== undefined && (sites === undefined || discovery === undefined)) {
+      const hint = 'it needs `sites:`, and `discovery: {}` on each site';
+      findings.add(['services', name, 'elsewhere'], 'has no effect', hint);
     }
     const same = services
       .slice(0, i)

@@ -6,6 +6,7 @@ import type { ClusterConfig } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { NodeDirectories } from '../../model/node-directories.ts';
 import { readSecurely } from '../../runtime/pki/secure-files.ts';
+import { copiedKeysIn } from '../mirrors/model.ts';
 import {
   DISCOVERY_USER,
   type DiscoveryFile,
@@ -15,6 +16,7 @@ import {
   type TokenRole,
 } from './model/discovery.ts';
 import type { EtcdFile } from './model/etcd.ts';
+import { sitesWithNames } from './model/site-catalog.ts';
 import { readEtcdFile } from './port/etcd-file.ts';
 
 export interface DiscoveryKeeperOptions {
@@ -93,6 +95,8 @@ export class DiscoveryKeeper implements Port {
       etcd: typeof this.#etcd === 'string' ? undefined : this.#etcd,
       httpNames: config()?.options.httpNames,
       coordinationPort: config()?.coordination?.port,
+      sites: sitesWithNames(config()),
+      copiedKeys: copiedKeysIn(config()),
       runDirectory: directories.run,
       ownDirectory: this.#place.ownDirectory,
     };

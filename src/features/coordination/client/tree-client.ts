@@ -51,6 +51,17 @@ export class TreeClient {
     await this.connection.ask(op.auth, '', write, () => {});
   }
 
+  /** The schemes of the identities that the session has. */
+  schemes(): Promise<readonly string[]> {
+    const read = (record: WireReader): readonly string[] =>
+      Array.from({ length: record.int() }, () => {
+        const scheme = textOf(record.text());
+        record.skipData();
+        return scheme;
+      });
+    return this.connection.ask(op.whoAmI, '', () => {}, read);
+  }
+
   /** `watch`: one event follows when the data changes or the node is deleted. */
   data(path: string, watch = false): Promise<{ data: Buffer | undefined; stat: TreeStat }> {
     return this.connection.ask(op.getData, path, pathAndWatch(path, watch), (record) => {

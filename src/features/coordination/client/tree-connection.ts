@@ -56,7 +56,11 @@ export class TreeConnection {
   }
 
   /** Rejects with a `ConnectionError` if the server does not answer, or has no quorum. */
-  static open(server: TreeServer, withinMs: number = CONNECT_MS): Promise<TreeConnection> {
+  static open(
+    server: TreeServer,
+    withinMs: number = CONNECT_MS,
+    sessionMs: number = SESSION_MS,
+  ): Promise<TreeConnection> {
     return new Promise((resolve, reject) => {
       const connection = new TreeConnection(connect(server), server);
       const timer = setTimeout(() => connection.#end('it does not answer'), withinMs);
@@ -76,7 +80,7 @@ export class TreeConnection {
       const out = new WireWriter();
       out.int(0);
       out.long(0);
-      out.int(SESSION_MS);
+      out.int(sessionMs);
       out.long(0);
       out.data('\0'.repeat(16));
       out.bool(false);

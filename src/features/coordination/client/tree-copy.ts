@@ -114,7 +114,7 @@ export interface CopyCounts {
 /** Creates nodes, parents first. Existing ones get the data and ACL of the copy. */
 export async function writeNodes(
   client: TreeClient,
-  nodes: AsyncIterable<CopiedNode>,
+  nodes: AsyncIterable<CopiedNode> | Iterable<CopiedNode>,
 ): Promise<CopyCounts> {
   const counts = { created: 0, changed: 0, unchanged: 0 };
   let batch: Promise<keyof CopyCounts>[] = [];

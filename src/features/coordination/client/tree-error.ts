@@ -19,6 +19,10 @@ const refusals: ReadonlyMap<number, Refusal> = new Map<number, Refusal>([
   [code.wrongVersion, ['other-version', (path) => `${path} was changed: it has another version`]],
   [code.hasChildren, ['has-children', (path) => `${path} has children`]],
   [code.notAllowed, ['denied', (path) => `the ACL of ${path} does not allow this`]],
+  [
+    code.readOnly,
+    ['denied', (path) => `${path} is a read-only copy from another site: holdfast site status`],
+  ],
   [code.authenticationFailed, ['denied', () => 'the user or password was refused']],
   [code.badArguments, ['invalid', (path) => `'${path}' is not a valid path for this`]],
   [code.badAcl, ['invalid', (path) => `the ACL for ${path} is not valid`]],

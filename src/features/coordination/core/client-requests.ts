@@ -32,6 +32,7 @@ export interface RequestParts {
   /** The connection has bytes to send, or is to be closed: `turn-ended` does it. */
   readonly touched: (client: Client) => void;
   readonly setIntake: (client: Client, isOpen: boolean) => void;
+  readonly changesCopy: (client: Client, frame: Buffer) => boolean;
   /** What a request proves; undefined: the client must go. */
   readonly authenticate: (client: Client, request: ClientRequest) => Proof | undefined;
 }
@@ -83,7 +84,9 @@ export class ClientRequests {
       return true;
     }
     this.#noteLarge(client, 'request', frame, frame.length);
-    const refusal = client.isReader && needsLeader(operation) ? code.readOnly : undefined;
+    const isRefused =
+      (client.isReader && needsLeader(operation)) || this.#parts.changesCopy(client, frame);
+    const refusal = isRefused ? code.readOnly : undefined;
     const request: ClientRequest = { xid, operation, since: now, stage: 'waiting', frame, refusal };
     client.queue.push(request);
     const isTooMuch =

@@ -9,6 +9,7 @@ import type { FreshRead, FreshReads } from './fresh-reads.ts';
 import { Latency } from './latency.ts';
 import type { OwnBatches } from './own-batches.ts';
 import { type Proof, proofOf } from './proof.ts';
+import { changesCopy } from './read-only-parts.ts';
 
 /** No zxid, and so no session of the tree, gets this far. */
 const firstReaderId = 2 ** 52;
@@ -79,6 +80,7 @@ export class Clients {
       latency: this.latency,
       touched: (client) => this.#touched.push(client),
       setIntake: ({ connection }, isOpen) => parts.emit({ kind: 'intake', connection, isOpen }),
+      changesCopy: ({ identities }, frame) => changesCopy(frame, identities, this.#settings),
       authenticate: (client, request) => this.#authenticate(client, request),
     });
   }

@@ -4,6 +4,7 @@ import type { SnapshotFile } from '../../../core/raft/entry.ts';
 import type { RaftMessage } from '../../../core/raft/messages.ts';
 import type { RaftNote } from '../../../core/raft/notes.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import type { TreePart } from '../model/tree-part.ts';
 import type { Identity, TreeSettings } from '../tree/contract.ts';
 
 /** A server of the service, as the configuration has it. */
@@ -28,6 +29,10 @@ export interface ServiceSettings {
   readonly connectionTimeoutMs?: number | undefined;
   /** `NAME:BASE64`: a client that proves this digest may do everything. */
   readonly superDigest?: string | undefined;
+  /** The same for the agent of this node, which alone may change `readOnlyParts`. */
+  readonly agentDigest?: string | undefined;
+  /** Copies of the data of other sites. */
+  readonly readOnlyParts?: readonly TreePart[] | undefined;
   /** Users who may authenticate by SASL, with MD5 of `user:realm:password`. Undefined: SASL is refused. */
   readonly saslUsers?: ReadonlyMap<string, string> | undefined;
   /** Without a leader, clients that accept a server for reads alone are served. */

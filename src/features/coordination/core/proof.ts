@@ -1,5 +1,5 @@
 import type { Identity } from '../tree/contract.ts';
-import { digestIdentities } from '../tree/identities.ts';
+import { digestIdentities, digestOf } from '../tree/identities.ts';
 import { op } from '../tree/operations.ts';
 import { WireReader, WireWriter } from '../tree/wire.ts';
 import type { ClientRequest } from './client.ts';
@@ -30,7 +30,9 @@ export function proofOf(
   // The address is known without a proof.
   if (scheme === 'ip') return { identities: [] };
   if (scheme !== 'digest') return undefined;
-  return { identities: digestIdentities(credential, settings.superDigest) };
+  const { superDigest, agentDigest } = settings;
+  const mighty = digestOf(credential) === agentDigest ? agentDigest : superDigest;
+  return { identities: digestIdentities(credential, mighty) };
 }
 
 /** The client begins with an empty token, and answers the challenge with the next one. */

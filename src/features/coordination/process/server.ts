@@ -20,6 +20,7 @@ import { CoordinationMachine } from '../core/machine.ts';
 import { coordinationRaftSettings } from '../core/raft-settings.ts';
 import { type CoordinationMembers, ZXID_JUMP } from '../model/coordination-status.ts';
 import type { CoordinationFile } from '../model.ts';
+import { digestOf } from '../tree/identities.ts';
 import { byteStringOf } from '../tree/wire.ts';
 import { adminServer } from './admin-server.ts';
 import { beginAgain } from './begin-again.ts';
@@ -57,6 +58,8 @@ function serviceSettings(file: CoordinationFile): ServiceSettings {
     sessionMaxMs: limits.sessionMaxMs,
     connectionTimeoutMs,
     superDigest,
+    agentDigest: file.agentUser && digestOf(file.agentUser),
+    readOnlyParts: file.readOnlyParts,
     saslUsers: saslUsers && new Map(Object.entries(saslUsers)),
     readOnly,
   };

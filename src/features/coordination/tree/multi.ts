@@ -81,7 +81,8 @@ function countOperations(input: WireReader): number | undefined {
   return undefined;
 }
 
-function skipOperation(operation: number, input: WireReader): boolean {
+/** Moves behind the record of an operation in a `multi`; false if it may not be there. */
+export function skipOperation(operation: number, input: WireReader): boolean {
   input.skipData();
   switch (operation) {
     case op.create:

@@ -38,6 +38,13 @@ export const serviceSettings = {
     default: 1,
     means: 'share of the clients for each instance, compared with the others',
   },
+  elsewhere: {
+    choice: ['nearest'],
+    since: 12,
+    otherwise: 'clients get no instance',
+    means:
+      '`nearest`: while no instance is left here, clients get those of the nearest [other site](across-sites.md) that has one',
+  },
   leaveFirstMs: {
     key: 'leave-first',
     duration: ['0ms', '1min'],

@@ -24,6 +24,8 @@ export interface ConfiguredService {
   readonly name: string;
   /** The cluster runs it, so no program can register an instance under this name. */
   readonly isOfCluster: boolean;
+  /** Without an instance here, clients get those of another site. */
+  readonly elsewhere?: 'nearest';
 }
 
 /** A check of an address in `services:`. Each of the nodes reports its result, and they must agree. */

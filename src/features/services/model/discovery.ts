@@ -42,10 +42,19 @@ export interface DiscoveryFile extends Omit<DiscoveryConfig, 'tokens' | 'etcd'> 
   readonly httpNames?: string | undefined;
   /** Port of the coordination service on its nodes, which keeps keys and locks; undefined: the cluster does not have it. */
   readonly coordinationPort?: number | undefined;
+  /** The other clusters whose services clients can ask for. */
+  readonly sites?: readonly string[] | undefined;
+  readonly copiedKeys?: readonly CopiedKeys[] | undefined;
   /** Directory of the control sockets of the agent. */
   readonly runDirectory: string;
   /** Directory for the copy of the catalog and for the socket of programs on this host; the process may write there. */
   readonly ownDirectory: string;
+}
+
+/** Keys of which another site has the original. */
+export interface CopiedKeys {
+  readonly prefix: string;
+  readonly from: string;
 }
 
 /** A token of clients on other machines. */

@@ -13,7 +13,7 @@ import { saveCatalog, savedCatalog } from './agent/saved-catalog.ts';
 import { OwnServices } from './checks/own-services.ts';
 import { BlockingReads } from './consul/blocking-reads.ts';
 import { consulPart } from './consul/consul-part.ts';
-import { datacentersPart } from './consul/datacenters.ts';
+import { datacentersPart, otherDatacenter } from './consul/datacenters.ts';
 import { Registrar } from './consul/registrar.ts';
 import { Rows } from './consul/rows.ts';
 import { type DnsService, startDns } from './dns/dns-service.ts';
@@ -28,6 +28,8 @@ import { nearestTo } from './nearness.ts';
 import { pagePart } from './page/page-part.ts';
 import { prometheusPart } from './prometheus-part.ts';
 import { RoundTrips } from './round-trips.ts';
+import { OtherSites } from './sites/other-sites.ts';
+import { answersOf } from './sites/site-answers.ts';
 
 /** A changed catalog is saved after this time, which is only needed if this process and the agent end together. */
 const SAVE_AFTER_MS = 5000;
@@ -36,6 +38,7 @@ const SAVE_AFTER_MS = 5000;
 export class DiscoveryServer {
   #file: DiscoveryFile;
   readonly #copy: CatalogCopy;
+  readonly #sites: OtherSites;
   readonly #link: AgentLink;
   readonly #own: OwnServices;
   readonly #reads: BlockingReads;
@@ -56,6 +59,7 @@ export class DiscoveryServer {
     const rare = new RareJournal();
     const saved = savedCatalog(ownDirectory, clusterId);
     this.#copy = new CatalogCopy(() => clock.now(), saved?.copy);
+    this.#sites = new OtherSites(this.#copy, runDirectory, () => clock.now());
     this.#link = new AgentLink(runDirectory);
     const common = { node, copy: this.#copy, link: this.#link };
     const registrations = saved?.registrations ?? [];
@@ -67,11 +71,12 @@ export class DiscoveryServer {
     this.#keys = new KeyService({
       self: node,
       view: this.#copy,
+      copiedKeys: () => this.#file.copiedKeys,
       servers: () => coordinationServers(this.#file, this.#copy.catalog),
     });
     this.#reads = new BlockingReads(this.#copy, new CurrentCatalog(this.#link, this.#copy));
     this.#http = new DiscoveryHttp({
-      begin: (...asked) => this.#reads.begin(...asked),
+      begin: (path, query, resume) => this.#readsFor(path, query).begin(path, query, resume),
       parts: this.#parts(),
       tokens: () => this.#file.tokens,
       names: () => ({
@@ -110,6 +115,7 @@ export class DiscoveryServer {
   /** Takes changed settings, and the addresses that this host has now. */
   follow(file: DiscoveryFile): void {
     this.#file = file;
+    this.#sites.follow(file.sites ?? []);
     const make = (): Server => this.#http.server();
     this.#addresses = hostAddresses();
     const forHttp = httpParts.flatMap((part) => listenOf(file, part));
@@ -117,7 +123,7 @@ export class DiscoveryServer {
     const { dnsPort: port, domain, node: self } = file;
     const settings = { listen: listenOf(file, 'dns'), port, domain, self };
     if (this.#dns === undefined)
-      this.#dns = startDns(this.#copy, settings, this.#roundTrips.between);
+      this.#dns = startDns(this.#copy, settings, this.#roundTrips.between, this.#sites);
     else this.#dns.follow(settings);
     this.#followEtcd(file);
   }
@@ -125,6 +131,7 @@ export class DiscoveryServer {
   end(): void {
     this.#link.end();
     this.#own.end();
+    this.#sites.close();
     this.#listeners.close();
     this.#local.close();
     this.#dns?.close();
@@ -146,6 +153,11 @@ export class DiscoveryServer {
     } else this.#etcd.follow(etcd);
   }
 
+  #readsFor(path: string, query: URLSearchParams): BlockingReads {
+    const site = this.#sites.named(otherDatacenter(path, query, this.#copy) ?? '');
+    return site === undefined ? this.#reads : answersOf(site).context.reads;
+  }
+
   /** Each part answers its own paths. */
   #parts(): readonly HttpPart[] {
     const { node } = this.#file;
@@ -156,6 +168,8 @@ export class DiscoveryServer {
       own,
       reads: this.#reads,
       rows: new Rows(copy),
+      sites: () => this.#sites.all.map(({ name }) => name),
+      elsewhere: (service) => this.#sites.elsewhere(service).map((it) => answersOf(it).context),
       registrar: new Registrar({ node, copy, link, own }),
       order: (instances, near) => {
         const { catalog } = copy;
@@ -165,7 +179,10 @@ export class DiscoveryServer {
     });
     const page = pagePart(() => link.client(), copy);
     return [
-      datacentersPart(copy),
+      datacentersPart(copy, (name) => {
+        const site = this.#sites.named(name);
+        return site && (site.copy.catalog === undefined ? 'unheard' : answersOf(site).part);
+      }),
       consul,
       kvPart(this.#keys),
       prometheusPart(copy),

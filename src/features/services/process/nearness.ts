@@ -52,6 +52,6 @@ function siteOf({ nodes }: Catalog, wanted: NodeId): string | undefined {
 }
 
 /** 0 up to 2 ms, which is the noise of a local network; then one step for each factor of 1.5. */
-function stepOf(ms: number): number {
+export function stepOf(ms: number): number {
   return ms <= 2 ? 0 : Math.ceil(Math.log(ms / 2) / Math.log(1.5));
 }

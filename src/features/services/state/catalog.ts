@@ -40,9 +40,10 @@ type Members = ReadonlyMap<NodeId, MemberStatus>;
 export function catalogOf(input: CatalogInput): Omit<Catalog, 'version'> {
   const { clusterId, config, facts, services } = input;
   const members: Members = new Map(facts.members.map((member) => [member.node, member]));
-  const configured = (config.services ?? []).map(({ name, of }) => ({
+  const configured = (config.services ?? []).map(({ name, of, elsewhere }) => ({
     name,
     isOfCluster: of !== undefined,
+    ...(elsewhere && { elsewhere }),
   }));
   const taken = new Set(
     (config.services ?? []).filter(isShut).map(({ name }) => name.toLowerCase()),

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { string } from '@oclif/core/args';
 import { string as text } from '@oclif/core/flags';
+import type { StatusReport } from '../../../api/requests.ts';
 import { didYouMean } from '../../../base/nearest-word.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
@@ -9,6 +10,7 @@ import { confirm } from '../../../cli/confirm.ts';
 import { yesFlag } from '../../../cli/flags.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { safeText } from '../../../screen/safe-text.ts';
+import { mirrorLines } from '../../mirrors/cli/mirror-lines.ts';
 import { hashOf, readSiteToken, siteTokenText } from '../model/trust.ts';
 import { otherSites } from '../model.ts';
 import { isSilent, type SitesReport } from '../problems.ts';
@@ -38,15 +40,18 @@ class SiteStatus extends ClusterCommand {
   static override summary = 'Show the other sites, and which site has each ticket.';
   static override examples = ['site status'];
 
-  async run(): Promise<SitesReport & { readonly isCurrent: boolean }> {
+  async run(): Promise<
+    SitesReport & Pick<StatusReport, 'mirrors'> & { readonly isCurrent: boolean }
+  > {
     await this.parse(SiteStatus);
-    const { otherSites: known, wallMs, raft } = await this.client.status();
+    const { otherSites: known, wallMs, raft, mirrors = [] } = await this.client.status();
     const report = known ?? (await sitesOf(this.client));
     const outdated =
       'this cluster has no quorum and asks no other site: this is the last known state';
     if (!raft.quorate) this.log(this.paint('warn', `${outdated}\n`));
-    this.log(siteLines(report, wallMs, this.screen).join('\n'));
-    return { ...report, isCurrent: raft.quorate };
+    const copies = mirrorLines(mirrors, wallMs, this.screen);
+    this.log([...siteLines(report, wallMs, this.screen), ...copies].join('\n'));
+    return { ...report, mirrors, isCurrent: raft.quorate };
   }
 }
 

@@ -109,6 +109,13 @@ export class CatalogCopy implements CatalogView {
     for (const listener of [...this.#listeners]) listener();
   }
 
+  /** The answers about a service have changed, although the catalog has not. */
+  touch(service: string): void {
+    this.#index += 1;
+    this.#indices.touch(`service:${service}`, this.#index);
+    for (const listener of [...this.#listeners]) listener();
+  }
+
   /** The agent does not answer. */
   lost(): void {
     this.#agentAgeMs = undefined;

@@ -34,13 +34,13 @@ const notYet =
  */
 export class BlockingReads {
   readonly #copy: CatalogCopy;
-  readonly #current: CurrentCatalog;
+  readonly #current: Pick<CurrentCatalog, 'confirm'>;
   readonly #waiting = new Set<Waiting>();
   /** The answers by question. */
   readonly #written = new Map<string, Written>();
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(copy: CatalogCopy, current: CurrentCatalog) {
+  constructor(copy: CatalogCopy, current: Pick<CurrentCatalog, 'confirm'>) {
     this.#copy = copy;
     this.#current = current;
     copy.onChange(() => {

@@ -3,7 +3,8 @@ import { type CatalogNode, isSameName, type ServiceInstance } from '../../model/
 import { type CatalogCopy, tagsOf } from '../agent/catalog-copy.ts';
 import type { HttpAnswer, HttpCall } from '../http/call.ts';
 import { Refusal } from '../http/refusal.ts';
-import { type ConsulContext, needRole } from './context.ts';
+import { needRole, type ReadContext } from './context.ts';
+import { askedDatacenter } from './datacenters.ts';
 import { type Fields, fieldsOf } from './fields.ts';
 import { readFilter } from './filter.ts';
 import { type Route, read, write } from './routes.ts';
@@ -13,7 +14,7 @@ const otherWay =
   'register services at the agent of their node (/v1/agent/service/register), and addresses outside the cluster in `services:` of its configuration';
 
 /** `/v1/catalog` and `/v1/status`. */
-export function catalogRoutes(context: ConsulContext): readonly Route[] {
+export function catalogRoutes(context: ReadContext): readonly Route[] {
   const { copy, reads, rows } = context;
   const nodes = (): readonly CatalogNode[] => copy.catalog?.nodes ?? [];
   const peers = (): readonly string[] =>
@@ -32,7 +33,9 @@ export function catalogRoutes(context: ConsulContext): readonly Route[] {
     // Clients only look whether there is an answer. Which node leads is of no use to them: each one serves them.
     read('/v1/status/leader', () => plain(() => peers()[0] ?? '')),
     read('/v1/status/peers', () => plain(peers)),
-    read('/v1/catalog/datacenters', () => plain(() => [rows.datacenter])),
+    read('/v1/catalog/datacenters', () =>
+      plain(() => [rows.datacenter, ...(context.sites?.() ?? [])]),
+    ),
     read('/v1/catalog/nodes', (call) => {
       const found = (): readonly CatalogNode[] => nodes().filter(withMeta(call));
       return reads.answer(
@@ -51,9 +54,10 @@ export function catalogRoutes(context: ConsulContext): readonly Route[] {
     read('/v1/catalog/service/*', (call, service) =>
       reads.answer(
         call,
-        listOf(call, () =>
-          chosen(call, service, context).map((instance) => rows.catalogService(instance)),
-        ),
+        listOf(call, () => {
+          const site = servingSite(call, service, context);
+          return chosen(call, service, site).map((instance) => site.rows.catalogService(instance));
+        }),
       ),
     ),
     read('/v1/catalog/node/*', (call, node) =>
@@ -90,7 +94,7 @@ function isKnownAlready(body: Fields, copy: CatalogCopy): boolean {
 function ofNode(
   call: HttpCall,
   name: string,
-  { copy, reads, rows }: ConsulContext,
+  { copy, reads, rows }: ReadContext,
   bodyOf: (node: Row | null, services: readonly Row[]) => object | null,
 ): Promise<HttpAnswer> {
   const filter = readFilter(call.query) ?? ((): boolean => true);
@@ -102,11 +106,23 @@ function ofNode(
   });
 }
 
+/** This site, or with `elsewhere` the nearest one that has an instance for the client. A client that names a site gets that one. */
+export function servingSite(
+  call: HttpCall,
+  service: string,
+  context: ReadContext,
+  isUsable: (instance: ServiceInstance) => boolean = ({ status }) => status !== 'critical',
+): ReadContext {
+  const others = askedDatacenter(call.query) === undefined ? context.elsewhere?.(service) : [];
+  if (others === undefined || others.length === 0) return context;
+  return [context, ...others].find((site) => chosen(call, service, site).some(isUsable)) ?? context;
+}
+
 /** The instances of a service that a client has asked for, in the order in which it should use them. */
 export function chosen(
   call: HttpCall,
   service: string,
-  { copy, order }: ConsulContext,
+  { copy, order }: ReadContext,
 ): readonly ServiceInstance[] {
   const { query } = call;
   const tags = query.getAll('tag').filter((tag) => tag !== '');

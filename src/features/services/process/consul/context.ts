@@ -10,14 +10,22 @@ import type { Registrar } from './registrar.ts';
 import type { Rows } from './rows.ts';
 
 /** What the routes of Consul's API have in common. */
-export interface ConsulContext {
+export interface ConsulContext extends ReadContext {
   /** This node. */
   readonly node: NodeId;
+  readonly own: OwnServices;
+  readonly registrar: Registrar;
+}
+
+/** What the routes need that read the catalog, of this site or another one. */
+export interface ReadContext {
   readonly copy: CatalogCopy;
   readonly reads: BlockingReads;
   readonly rows: Rows;
-  readonly own: OwnServices;
-  readonly registrar: Registrar;
+  /** The names of the other sites, the nearest first. */
+  readonly sites?: () => readonly string[];
+  /** The sites that may get the clients of a service that has no instance here, the nearest first. */
+  readonly elsewhere?: (service: string) => readonly ReadContext[];
   /** In which order clients get instances. `near`: the node that the client names, `_agent` for this one. */
   readonly order: (
     instances: readonly ServiceInstance[],

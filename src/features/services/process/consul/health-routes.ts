@@ -1,15 +1,18 @@
 import type { NodeId } from '../../../../model/ids.ts';
+import type { ServiceInstance } from '../../model/catalog.ts';
 import { Refusal } from '../http/refusal.ts';
-import { chosen, listOf, onAskedNodes } from './catalog-routes.ts';
-import type { ConsulContext } from './context.ts';
+import { chosen, listOf, onAskedNodes, servingSite } from './catalog-routes.ts';
+import type { ReadContext } from './context.ts';
 import { flagIn } from './query-flags.ts';
 import { type Route, read } from './routes.ts';
 import type { Row } from './rows.ts';
 
 const states = ['any', 'passing', 'warning', 'critical'];
 
+const passes = ({ status }: ServiceInstance): boolean => status === 'passing';
+
 /** `/v1/health`: the same instances, with their checks. */
-export function healthRoutes(context: ConsulContext): readonly Route[] {
+export function healthRoutes(context: ReadContext): readonly Route[] {
   const { copy, reads, rows } = context;
   const checksOn = (node: NodeId): readonly Row[] => [
     ...rows.nodeChecks(node),
@@ -22,11 +25,12 @@ export function healthRoutes(context: ConsulContext): readonly Route[] {
       const isPassing = flagIn(call.query, 'passing', true) ?? false;
       return reads.answer(
         call,
-        listOf(call, () =>
-          chosen(call, service, context)
-            .filter(({ status }) => !isPassing || status === 'passing')
-            .map((instance) => rows.health(instance)),
-        ),
+        listOf(call, () => {
+          const site = servingSite(call, service, context, isPassing ? passes : undefined);
+          return chosen(call, service, site)
+            .filter((instance) => !isPassing || passes(instance))
+            .map((instance) => site.rows.health(instance));
+        }),
       );
     }),
     read('/v1/health/checks/*', (call, service) =>

@@ -17,6 +17,11 @@ type Question = Pick<DnsQuery, 'labels' | 'type'>;
 export function answerTo({ labels, type }: Question, zone: Zone, random: Fraction): DnsAnswer {
   if (type === recordType.axfr || type === recordType.ixfr) return empty(resultCode.notImplemented);
   const name = askedName(labels, type, zone.domain);
+  const site = labels.at(-1 - zone.domain.labels.length) ?? '';
+  const other = name.kind === 'unknown' ? zone.sites?.named(site) : undefined;
+  // "No such name" would be wrong while the services of that site are unknown.
+  if (other === 'unheard') return empty(resultCode.serverFailed);
+  if (other !== undefined) return answerTo({ labels, type }, other, random);
   switch (name.kind) {
     case 'foreign':
       return empty(resultCode.refused);
@@ -40,7 +45,14 @@ export function answerTo({ labels, type }: Question, zone: Zone, random: Fractio
         : found(recordsOfNode(node), type, zone);
     }
     case 'service': {
-      const endpoints = endpointsOf(name.service, name.tag, zone, random);
+      const { service, tag } = name;
+      let endpoints = endpointsOf(service, tag, zone, random);
+      // A client that names this site gets no other one.
+      if (endpoints.length === 0 && site !== zone.domain.datacenter) {
+        const others = zone.sites?.elsewhere(service) ?? [];
+        const found = others.map((it) => endpointsOf(service, tag, it, random));
+        endpoints = found.find(({ length }) => length > 0) ?? [];
+      }
       if (endpoints.length === 0) return nothing(zone, resultCode.noSuchName);
       return type === recordType.srv ? placesOf(endpoints) : addressesOf(endpoints, type, zone);
     }

@@ -4,6 +4,7 @@ import { answerMessage, cutMessage, type Transport } from './answer-message.ts';
 import { resultCode } from './message.ts';
 import { MessageWriter } from './message-writer.ts';
 import { readQuery } from './read-query.ts';
+import { type SiteViews, SiteZones } from './site-zones.ts';
 import { type Zone, type ZoneOptions, zoneOf } from './zone.ts';
 
 const windowMs = 1000;
@@ -55,6 +56,7 @@ export interface Packet {
 export class Answerer {
   readonly #view: CatalogView;
   readonly #roundTrip: RoundTrip;
+  readonly #sites: SiteViews | undefined;
   readonly #writer = new MessageWriter();
   readonly #limit = new RateLimit(datagramsPerSecond);
   readonly #stopFollowing: () => void;
@@ -62,7 +64,8 @@ export class Answerer {
   #zone: Zone | undefined;
   #waiting: (() => void)[] = [];
 
-  constructor(view: CatalogView, settings: ZoneSettings, roundTrip: RoundTrip) {
+  constructor(view: CatalogView, settings: ZoneSettings, roundTrip: RoundTrip, sites?: SiteViews) {
+    this.#sites = sites;
     this.#view = view;
     this.#settings = settings;
     this.#roundTrip = roundTrip;
@@ -111,6 +114,7 @@ export class Answerer {
       datacenter: catalog.cluster,
       distance: distancesFrom(this.#settings.self, catalog, this.#roundTrip),
       serial: index,
+      sites: this.#sites && new SiteZones(this.#sites, this.#settings),
     });
     return this.#zone;
   }

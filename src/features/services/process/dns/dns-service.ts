@@ -3,6 +3,7 @@ import type { CatalogView } from '../catalog-view.ts';
 import type { RoundTrip } from '../nearness.ts';
 import { Answerer, type ZoneSettings } from './answerer.ts';
 import { Datagrams } from './datagrams.ts';
+import type { SiteViews } from './site-zones.ts';
 import { Streams } from './streams.ts';
 
 export interface DnsSettings extends ZoneSettings {
@@ -24,8 +25,9 @@ export function startDns(
   view: CatalogView,
   settings: DnsSettings,
   roundTrip: RoundTrip,
+  sites?: SiteViews,
 ): DnsService {
-  const answerer = new Answerer(view, settings, roundTrip);
+  const answerer = new Answerer(view, settings, roundTrip, sites);
   const datagrams = new Datagrams(answerer);
   const streams = new Streams(answerer);
   const listeners = new Listeners();

@@ -30,6 +30,15 @@ export interface Zone {
   readonly nameOf: (hex: string) => string | undefined;
   /** The nodes that answer questions, this one first. */
   readonly servers: readonly ZoneNode[];
+  readonly sites?: OtherZones | undefined;
+}
+
+/** The zones of other sites. */
+export interface OtherZones {
+  /** `unheard`: there is no copy of its catalog. Undefined: it is no other site. */
+  named(site: string): Zone | 'unheard' | undefined;
+  /** Those that may get the clients of a service that has no instance here, the nearest first. */
+  elsewhere(service: string): readonly Zone[];
 }
 
 export interface ZoneNode {
@@ -47,6 +56,7 @@ export interface ZoneOptions {
   readonly distance: Distance;
   /** Grows with each change of the catalog. */
   readonly serial: number;
+  readonly sites?: OtherZones | undefined;
 }
 
 const serversMax = 3;
@@ -65,6 +75,7 @@ export function zoneOf(catalog: Catalog, options: ZoneOptions): Zone {
     domain: { labels: domain.split('.'), datacenter },
     suffix,
     serial: options.serial,
+    sites: options.sites,
     endpoints: endpointsBy(catalog, distance, nodes, suffix),
     nodes,
     nameOf: reverseNames(catalog, nodes, domain),

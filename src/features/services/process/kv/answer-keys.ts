@@ -25,13 +25,28 @@ export async function answerKeys(call: HttpCall, service: KeyService): Promise<H
     case 'PUT':
     case 'POST':
       needRole(call, 'register');
+      refuseCopy(key, false, service);
       return await put(key, call, service);
     case 'DELETE':
       needRole(call, 'register');
+      refuseCopy(key, call.query.has('recurse'), service);
       return await remove(key, call, service);
     default:
       throw new Refusal(405, `method ${call.method} not allowed`);
   }
+}
+
+/** The coordination service refuses this too, but key by key, and without naming the site. */
+function refuseCopy(key: string, isPrefix: boolean, { copiedKeys }: KeyService): void {
+  const copy = copiedKeys.find(
+    ({ prefix }) => key.startsWith(prefix) || (isPrefix && prefix.startsWith(key)),
+  );
+  if (copy === undefined) return;
+  const what = copy.prefix === '' ? 'all keys' : `the keys in ${copy.prefix}`;
+  throw new Refusal(
+    403,
+    `Permission denied: ${what} are a read-only copy: change them on ${copy.from}`,
+  );
 }
 
 async function read(key: string, call: HttpCall, service: KeyService): Promise<HttpAnswer> {

@@ -6,7 +6,7 @@ import {
 } from '../../../coordination/client/transaction.ts';
 import type { TreeClient, TreeStat } from '../../../coordination/client/tree-client.ts';
 import { missing, unless } from '../../../coordination/client/tree-copy.ts';
-import { folderPath, foldersAbove, readName, valuePath } from './key-path.ts';
+import { folderPath, foldersAbove, readName, valuePath } from '../../model/key-path.ts';
 import { type StoredValue, storedValue } from './stored-value.ts';
 
 /**

@@ -4,9 +4,10 @@ import { transact } from '../../../coordination/client/transaction.ts';
 import type { TreeClient } from '../../../coordination/client/tree-client.ts';
 import type { TreeEvent, TreeServer } from '../../../coordination/client/tree-connection.ts';
 import type { Catalog } from '../../model/catalog.ts';
+import type { CopiedKeys } from '../../model/discovery.ts';
+import { fixedPaths, keyOfPath, place, root } from '../../model/key-path.ts';
 import type { CatalogView } from '../catalog-view.ts';
 import { hasFailed } from './failed-checks.ts';
-import { deletionCounters, keyOfPath, place, root } from './key-path.ts';
 import { KeyStore } from './key-store.ts';
 import { KeyWaiters } from './key-waiters.ts';
 import { endSession, releaseForgottenLocks, releaseLocks } from './session-ends.ts';
@@ -17,6 +18,7 @@ export interface KeyServiceParts {
   /** This node. */
   readonly self: NodeId;
   readonly view: CatalogView;
+  readonly copiedKeys?: () => readonly CopiedKeys[] | undefined;
   /** Servers of the coordination service, that of this node first; undefined: the cluster has none. */
   readonly servers: () => readonly TreeServer[] | undefined;
 }
@@ -54,6 +56,11 @@ export class KeyService {
 
   get self(): NodeId {
     return this.#parts.self;
+  }
+
+  /** The keys that cannot be changed here. */
+  get copiedKeys(): readonly CopiedKeys[] {
+    return this.#parts.copiedKeys?.() ?? [];
   }
 
   get hasStore(): boolean {
@@ -131,10 +138,8 @@ function failuresIn({ nodes, instances }: Catalog): string {
 async function createPlaces(tree: TreeClient): Promise<void> {
   const isThere = (await tree.children('/')).includes(root.slice(1));
   if (isThere) return;
-  const counters = Array.from({ length: deletionCounters }, (_, at) => `${place.deletions}/${at}`);
-  const paths = [root, ...Object.values(place), ...counters];
   await transact(
     tree,
-    paths.map((path) => ({ kind: 'create', path })),
+    fixedPaths.map((path) => ({ kind: 'create', path })),
   );
 }

@@ -1,6 +1,6 @@
 import { readTogether, type TreeStep } from '../../../coordination/client/transaction.ts';
 import type { TreeClient } from '../../../coordination/client/tree-client.ts';
-import { deletionsPath, foldersAbove, keyName, place, valuePath } from './key-path.ts';
+import { deletionsPath, foldersAbove, keyName, place, valuePath } from '../../model/key-path.ts';
 import { type StoredValue, storedValue, type ValueHead, valueData } from './stored-value.ts';
 
 /** All that a change of a key depends on, of one moment. */

@@ -1,6 +1,6 @@
 import { transact } from '../../../coordination/client/transaction.ts';
 import type { TreeClient } from '../../../coordination/client/tree-client.ts';
-import { root } from './key-path.ts';
+import { root } from '../../model/key-path.ts';
 import { readKeys } from './key-reads.ts';
 import {
   alivePath,

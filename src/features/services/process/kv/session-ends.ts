@@ -1,7 +1,7 @@
 import { type TreeStep, transact } from '../../../coordination/client/transaction.ts';
 import type { TreeClient } from '../../../coordination/client/tree-client.ts';
 import { missing, unless } from '../../../coordination/client/tree-copy.ts';
-import { keyOfName, place } from './key-path.ts';
+import { keyOfName, place } from '../../model/key-path.ts';
 import {
   alivePath,
   delaySteps,

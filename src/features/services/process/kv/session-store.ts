@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { readFolder, readTogether, transact } from '../../../coordination/client/transaction.ts';
 import type { TreeClient } from '../../../coordination/client/tree-client.ts';
 import { missing, unless } from '../../../coordination/client/tree-copy.ts';
-import { place } from './key-path.ts';
+import { place } from '../../model/key-path.ts';
 import type { Found } from './key-reads.ts';
 import { alivePath, sessionPath } from './key-state.ts';
 import { endSession } from './session-ends.ts';

@@ -1,9 +1,9 @@
 import type { TreeClient } from '../../../coordination/client/tree-client.ts';
 import { ConnectionError } from '../../../coordination/client/tree-error.ts';
+import { root } from '../../model/key-path.ts';
 import { indexIn, waitIn } from '../consul/blocking-reads.ts';
 import { isConsistent } from '../consul/query-flags.ts';
 import type { HttpCall } from '../http/call.ts';
-import { root } from './key-path.ts';
 import type { Found } from './key-reads.ts';
 import type { KeyService } from './key-service.ts';
 import type { KeyRange } from './key-waiters.ts';

@@ -1,4 +1,4 @@
-import { textHash } from '../../../../base/text-hash.ts';
+import { textHash } from '../../../base/text-hash.ts';
 
 /** Everything of Consul's API is below this node of the coordination service. */
 export const root = '/consul';
@@ -21,7 +21,14 @@ export const place: Readonly<Record<Place, string>> = {
 /** Values have names that begin with this sign, so that `a` and `a/b` can both have one. */
 const valueSign = '=';
 const emptyPart = '%';
-export const deletionCounters = 64;
+const deletionCounters = 64;
+
+/** The nodes that exist from the beginning, parents first. */
+export const fixedPaths: readonly string[] = [
+  root,
+  ...Object.values(place),
+  ...Array.from({ length: deletionCounters }, (_, at) => `${place.deletions}/${at}`),
+];
 
 /**
  * The counter that each deletion of this key raises. A key that is deleted and created again has its first version again, so a
