@@ -3,7 +3,7 @@
 #   sh first-node.sh 192.0.2.0/24
 # The password of replication is read from ~postgres/.pgpass (replica.sh says what it looks like).
 set -eu
-network=${1:?usage: first-node.sh NETWORK, as 192.0.2.0/24}
+: "${1:?usage: first-node.sh NETWORK..., as 192.0.2.0/24}"
 programs=/usr/lib/postgresql/15/bin
 data=/var/lib/postgresql/shop
 password=$(awk -F: '$4 == "replicator" { print $5; exit }' /var/lib/postgresql/.pgpass)
@@ -27,10 +27,10 @@ synchronous_commit = on
 # A replica that has failed delays commits for this time, until the agent removes it from the list.
 wal_sender_timeout = 10s
 CONF
-cat >> $data/pg_hba.conf <<CONF
-host replication replicator $network scram-sha-256
-host all         all        $network scram-sha-256
-CONF
+for network in "$@"; do
+  echo "host replication replicator $network scram-sha-256"
+  echo "host all         all        $network scram-sha-256"
+done >> $data/pg_hba.conf
 as_postgres "$programs/pg_ctl -D $data -w -l /var/log/postgresql/shop.log start"
 as_postgres "psql -q -c \"create role replicator with replication login password '$password'\""
 echo "The database runs, until: su postgres -c '$programs/pg_ctl -D $data stop'"
