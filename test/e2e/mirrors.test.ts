@@ -136,7 +136,8 @@ describe('data and names across sites', { timeout: 300_000 }, () => {
     await untilMirrors('paris', ({ state }) => state === 'has-own-data');
     expect(await problemsOn('paris')).toContain('mirror-blocked');
     await untilValue('paris', 'blue');
-    for (const name of ['shop', 'settings']) await holdfast(paris, ['site', 'overwrite', name]);
+    for (const name of ['shop', 'settings'])
+      await holdfast(paris, ['site', 'overwrite', name, '--yes']);
     await untilValue('paris', 'white');
     await untilMirrors('paris', ({ state }) => state === 'current');
   });

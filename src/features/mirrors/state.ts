@@ -33,7 +33,7 @@ export const mirrors: Section<Records, CopyRecord, CopyRecord> = {
     }),
     overwrite: writeRequest({
       role: 'admin',
-      args: { mirror, source: { ...source, optional: true } },
+      args: { mirror, source },
       means: 'lets the copy replace what this cluster has in its place',
       text: (args) => `let mirror ${args.mirror} overwrite the data of this cluster`,
       write: (_state, args, { config }) => change(config, args, { isAccepted: true }),
@@ -55,16 +55,6 @@ export const mirrors: Section<Records, CopyRecord, CopyRecord> = {
         change(config, { mirror, source }, { progress }),
     }),
   },
-  commandLines: [
-    {
-      words: 'site overwrite',
-      summary: 'Let a mirror replace the data that this site has in its place.',
-      examples: ['site overwrite settings'],
-      args: [{ name: 'mirror', description: 'as named in mirrors:', required: true }],
-      request: 'overwrite',
-      text: (args) => `${args.mirror} becomes a copy; its progress: holdfast site status`,
-    },
-  ],
 
   empty: () => new Map(),
   apply(state, command, { config }) {
@@ -90,15 +80,10 @@ function isWanted(config: ClusterConfig | undefined, record: CopyRecord): boolea
 
 function change(
   config: ClusterConfig,
-  named: { readonly mirror: string; readonly source?: string | undefined },
+  named: { readonly mirror: string; readonly source: string },
   fields: Omit<CopyRecord, 'mirror' | 'source'>,
 ): SectionWrite<CopyRecord> {
-  const copies = copiesIn(config);
-  const found = copies.find(({ id }) => id === named.mirror);
-  if (found !== undefined) {
-    const record = { mirror: found.id, source: named.source ?? sourceOf(found) };
-    return { kind: 'append', command: { ...record, ...fields } };
-  }
-  const message = `this site has no copy of a mirror ${named.mirror}`;
+  if (isWanted(config, named)) return { kind: 'append', command: { ...named, ...fields } };
+  const message = `this site has no mirror ${named.mirror} with that data`;
   return { kind: 'refuse', code: 'not-found', message, hint: 'holdfast site status' };
 }

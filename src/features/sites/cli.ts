@@ -4,7 +4,11 @@ import { loadVerbs } from '../../cli/load-verbs.ts';
 export const featureCommands: FeatureCommands = {
   noun: 'site',
   commands: {
-    ...loadVerbs('site', 'status token join remove drill', () => import('./cli/site-commands.ts')),
+    ...loadVerbs(
+      'site',
+      'status token join remove drill overwrite',
+      () => import('./cli/site-commands.ts'),
+    ),
     ...loadVerbs('arbiter', 'run status token remove', () => import('./cli/arbiter.ts')),
     ...loadVerbs('ticket', 'grant revoke move', () => import('./cli/ticket-commands.ts')),
   },

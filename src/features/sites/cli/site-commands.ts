@@ -11,6 +11,7 @@ import { yesFlag } from '../../../cli/flags.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { mirrorLines } from '../../mirrors/cli/mirror-lines.ts';
+import { SiteOverwrite } from '../../mirrors/cli/overwrite.ts';
 import { hashOf, readSiteToken, siteTokenText } from '../model/trust.ts';
 import { otherSites } from '../model.ts';
 import { isSilent, type SitesReport } from '../problems.ts';
@@ -175,4 +176,5 @@ export const commands: Readonly<Record<string, CommandClass>> = {
   join: SiteJoin,
   remove: SiteRemove,
   drill: SiteDrill,
+  overwrite: SiteOverwrite,
 };
