@@ -5,11 +5,15 @@ import { runProgram } from '../src/programs/run-program.ts';
 
 export type DebianPackage =
   | 'ansible-core'
+  | 'apt-utils'
   | 'bind9-dnsutils'
   | 'binutils'
+  | 'binutils-aarch64-linux-gnu'
+  | 'binutils-x86-64-linux-gnu'
   | 'bridge-utils'
   | 'chromium'
   | 'cmake'
+  | 'createrepo-c'
   | 'cron'
   | 'conntrack'
   | 'curl'
@@ -17,6 +21,7 @@ export type DebianPackage =
   | 'debootstrap'
   | 'default-jdk-headless'
   | 'default-jre-headless'
+  | 'dnf'
   | 'dnsmasq-base'
   | 'dpkg'
   | 'dpkg-dev'
@@ -27,6 +32,8 @@ export type DebianPackage =
   | 'g++'
   | 'gcc'
   | 'golang-go'
+  | 'gpg'
+  | 'gpg-agent'
   | 'graphviz'
   | 'haproxy'
   | 'hostname'
@@ -39,6 +46,7 @@ export type DebianPackage =
   | 'libc6-dev'
   | 'libcppunit-dev'
   | 'libcurator-recipes-java'
+  | 'libstdc++6-arm64-cross'
   | 'libzookeeper-mt-dev'
   | 'lintian'
   | 'make'
@@ -61,8 +69,10 @@ export type DebianPackage =
   | 'python3-consul'
   | 'python3-etcd'
   | 'python3-kazoo'
+  | 'qemu-user'
   | 'redis-server'
   | 'resource-agents'
+  | 'rpm'
   | 'spin'
   | 'systemd'
   | 'systemd-container'
@@ -78,11 +88,15 @@ export type DebianPackage =
  */
 const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'ansible-core': ['ansible-playbook'],
+  'apt-utils': ['apt-ftparchive'],
   'bind9-dnsutils': ['dig'],
   binutils: ['strip'],
+  'binutils-aarch64-linux-gnu': ['aarch64-linux-gnu-strip'],
+  'binutils-x86-64-linux-gnu': ['x86_64-linux-gnu-strip'],
   'bridge-utils': ['brctl'],
   chromium: ['chromium'],
   cmake: ['cmake'],
+  'createrepo-c': ['createrepo_c'],
   cron: ['cron'],
   conntrack: ['conntrack'],
   curl: ['curl'],
@@ -90,6 +104,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   debootstrap: ['debootstrap'],
   'default-jdk-headless': ['javac'],
   'default-jre-headless': ['java'],
+  dnf: ['dnf'],
   'dnsmasq-base': ['dnsmasq'],
   dpkg: ['dpkg-deb'],
   'dpkg-dev': ['dpkg-source'],
@@ -100,6 +115,8 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'g++': ['g++'],
   gcc: ['gcc'],
   'golang-go': ['go'],
+  gpg: ['gpg'],
+  'gpg-agent': ['gpg-agent'],
   graphviz: ['dot'],
   haproxy: ['haproxy'],
   hostname: ['hostname'],
@@ -112,6 +129,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'libc6-dev': ['/usr/include/stdio.h'],
   'libcppunit-dev': ['/usr/include/cppunit/Test.h'],
   'libcurator-recipes-java': ['/usr/share/java/curator-recipes.jar'],
+  'libstdc++6-arm64-cross': ['/usr/aarch64-linux-gnu/lib/libstdc++.so.6'],
   'libzookeeper-mt-dev': ['/usr/include/zookeeper/zookeeper.h'],
   lintian: ['lintian'],
   make: ['make'],
@@ -134,8 +152,10 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'python3-consul': ['/usr/lib/python3/dist-packages/consul/base.py'],
   'python3-etcd': ['/usr/lib/python3/dist-packages/etcd/client.py'],
   'python3-kazoo': ['/usr/lib/python3/dist-packages/kazoo/client.py'],
+  'qemu-user': ['qemu-aarch64'],
   'redis-server': ['redis-server', 'redis-cli'],
   'resource-agents': ['/usr/lib/ocf/resource.d/heartbeat/Dummy'],
+  rpm: ['rpmbuild', 'rpmsign'],
   spin: ['spin'],
   systemd: ['systemctl', 'busctl', '/lib/systemd/systemd'],
   'systemd-container': ['systemd-nspawn'],
@@ -148,6 +168,15 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
 
 /** For the Debian package and the tarball. */
 export const packagePackages: readonly DebianPackage[] = ['binutils', 'dpkg'];
+
+/** For the signed repository. */
+export const repositoryPackages: readonly DebianPackage[] = [
+  'apt-utils',
+  'createrepo-c',
+  'gpg',
+  'gpg-agent',
+  'rpm',
+];
 
 /** For hosts of the lab and what the demo shows on them. */
 export const demoPackages: readonly DebianPackage[] = [
@@ -166,6 +195,11 @@ export const demoPackages: readonly DebianPackage[] = [
 export const machinePackages: readonly DebianPackage[] = [
   ...demoPackages,
   ...packagePackages,
+  ...repositoryPackages,
+  'binutils-aarch64-linux-gnu',
+  'dnf',
+  'libstdc++6-arm64-cross',
+  'qemu-user',
   'ansible-core',
   'debootstrap',
   'lintian',

@@ -1,5 +1,13 @@
 import { createHash } from 'node:crypto';
-import { chmodSync, copyFileSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { outputOf } from '../../src/base/program-end.ts';
 import { runProgram } from '../../src/programs/run-program.ts';
@@ -8,7 +16,7 @@ import { filesBelow } from './tree.ts';
 const scripts: string = join(import.meta.dirname, '../../packaging/debian');
 
 export interface DebOptions {
-  /** What is installed; gets a further directory DEBIAN. */
+  /** What is installed; has a further directory DEBIAN meanwhile. */
   readonly tree: string;
   readonly file: string;
   readonly version: string;
@@ -16,6 +24,8 @@ export interface DebOptions {
   readonly architecture: string;
   readonly maintainer: string;
   readonly epoch: number;
+  /** Of zstd. */
+  readonly level: number;
 }
 
 /** Makes a Debian package of a tree with dpkg-deb(1). The same tree gives the same bytes. */
@@ -38,8 +48,17 @@ export async function makeDeb(options: DebOptions): Promise<void> {
   }
   await setTimes(tree, epoch);
   // zstd: a third larger than xz, and a node unpacks it ten times as fast.
-  const argv = ['dpkg-deb', '--root-owner-group', '-Zzstd', '-z10', '--build', tree, file];
+  const argv = [
+    'dpkg-deb',
+    '--root-owner-group',
+    '-Zzstd',
+    `-z${options.level}`,
+    '--build',
+    tree,
+    file,
+  ];
   outputOf(await runProgram(argv, { env: { SOURCE_DATE_EPOCH: String(epoch) } }));
+  rmSync(control, { recursive: true });
 }
 
 /** Makes a tarball of a tree, below one directory. The same tree gives the same bytes. */
@@ -48,6 +67,7 @@ export async function makeTarball(
   file: string,
   directory: string,
   epoch: number,
+  level: number,
 ): Promise<void> {
   const rename = `--transform=s,^\\.,${directory},`;
   // Links must go on saying what they say.
@@ -56,7 +76,7 @@ export async function makeTarball(
   // another disk by an empty directory.
   const state = '--exclude=./var/lib';
   const tar = ['tar', '-C', tree, ...flags, `${rename}S`, state, '-cf', '-', '.'];
-  const pipe = '"$@" | gzip -9n > "$0"';
+  const pipe = `"$@" | gzip -${level}n > "$0"`;
   outputOf(await runProgram(['/bin/sh', '-c', pipe, file, ...tar]));
 }
 
@@ -69,28 +89,30 @@ function controlFile(options: DebOptions, installed: number): string {
     ['Maintainer', maintainer],
     ['Installed-Size', String(installed)],
     ['Depends', 'libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 9), iproute2, systemd (>= 247)'],
-    // Ubuntu has split the agents in two, and has no package of the former name since 24.04.
+    ['Recommends', 'iputils-arping, iputils-ping, ndisc6'],
+    // The agents bring dozens of packages, so they are installed only for a configuration that uses them. As suggestions
+    // they survive `apt-get autoremove` where an earlier version has recommended them. Ubuntu has split them in two.
     [
-      'Recommends',
-      'iputils-arping, iputils-ping, ndisc6, resource-agents | resource-agents-base, resource-agents | resource-agents-extra',
+      'Suggests',
+      'resource-agents, resource-agents-base, resource-agents-extra, fence-agents, haproxy, nftables',
     ],
-    ['Suggests', 'conntrack, fence-agents, haproxy, nftables'],
     ['Section', 'admin'],
     ['Priority', 'optional'],
-    ['Description', description],
+    ['Description', `${summary}\n${description.replace(/^$/gm, '.').replace(/^/gm, ' ')}`],
   ];
   return `${fields.map(([name, value]) => `${name}: ${value}`).join('\n')}\n`;
 }
 
-const description = `high-availability cluster manager
- holdfast keeps services running on a few Linux servers. Each server runs one
- agent; together they form a cluster that runs what was configured somewhere
- safe, moves it to another server when one dies, and tells in one sentence why.
- A floating IP address goes where the service goes.
- .
- It needs no shared storage, no special hardware and no cluster stack beside
- it. Resources are OCF agents, systemd units, plain processes and addresses.
- This package brings the Node.js that it runs on.`;
+export const summary = 'high-availability cluster manager';
+
+export const description = `holdfast keeps services running on a few Linux servers. Each server runs one
+agent; together they form a cluster that runs what was configured somewhere
+safe, moves it to another server when one dies, and tells in one sentence why.
+A floating IP address goes where the service goes.
+
+It needs no shared storage, no special hardware and no cluster stack beside
+it. Resources are OCF agents, systemd units, plain processes and addresses.
+This package brings the Node.js that it runs on.`;
 
 /** As dpkg counts: every file in whole kilobytes, every directory as one. */
 async function installedKb(tree: string, files: readonly string[]): Promise<number> {

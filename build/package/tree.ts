@@ -19,6 +19,7 @@ import { debianChangelog } from './changelog.ts';
 import { copyrightFile } from './copyright.ts';
 import { installedPage } from './installed-page.ts';
 import { manPages } from './man-pages.ts';
+import type { NodeFiles } from './node-files.ts';
 
 const root: string = join(import.meta.dirname, '../..');
 const library = 'usr/lib/holdfast';
@@ -27,25 +28,20 @@ const documentation = 'usr/share/doc/holdfast';
 export interface TreeOptions {
   /** An empty directory. */
   readonly directory: string;
-  /** Node.js for the machines that shall run it. */
-  readonly node: { readonly program: string; readonly license: string };
   readonly version: { readonly upstream: string; readonly debian: string };
   readonly maintainer: string;
   /** Seconds since 1970: the time of everything in the tree. */
   readonly epoch: number;
 }
 
-/** Makes all that is installed on a machine, as it lies below `/`. */
+/** Makes the files of all formats and architectures, as they lie below `/`. `addNode` completes them. */
 export async function makeTree(options: TreeOptions): Promise<void> {
-  const { directory, node } = options;
+  const { directory } = options;
   const at = (path: string): string => madeFor(join(directory, path));
   const metafile = await bundle(at(`${library}/dist`));
   for (const [from, to] of Object.entries(programs)) copy(from, at(to), 0o755);
   for (const [from, to] of Object.entries(plainFiles)) copy(from, at(to), 0o644);
   for (const place of networkHooks) copy('packaging/before-network-down', at(place), 0o755);
-  outputOf(await runProgram(['strip', '-o', at(`${library}/node/bin/node`), node.program]));
-  chmodSync(at(`${library}/node/bin/node`), 0o755);
-  copyFileSync(node.license, at(`${library}/node/LICENSE`));
   symlinkSync('../lib/holdfast/bin/holdfast', at('usr/bin/holdfast'));
   symlinkSync('/var/cache/holdfast', at(`${library}/cache`));
   for (const [path, mode] of Object.entries(directories)) {
@@ -61,6 +57,14 @@ export async function makeTree(options: TreeOptions): Promise<void> {
     copyrightFile(root, Object.keys(metafile.inputs)),
   );
   await writeCompressed(at, options);
+}
+
+/** Puts Node.js into a tree, or replaces it: nothing else depends on the architecture. */
+export async function addNode(directory: string, node: NodeFiles): Promise<void> {
+  const program = madeFor(join(directory, library, 'node/bin/node'));
+  outputOf(await runProgram([node.strip, '-o', program, node.program]));
+  chmodSync(program, 0o755);
+  copyFileSync(node.license, join(directory, library, 'node/LICENSE'));
 }
 
 async function writeCompressed(at: (path: string) => string, options: TreeOptions): Promise<void> {
@@ -80,6 +84,8 @@ const programs: Readonly<Record<string, string>> = {
   'bin/holdfast': `${library}/bin/holdfast`,
   'bin/status-screen': `${library}/bin/status-screen`,
   'packaging/check-downgrade': `${library}/check-downgrade`,
+  'packaging/after-install': `${library}/after-install`,
+  'packaging/before-remove': `${library}/before-remove`,
   'packaging/before-stop': `${library}/before-stop`,
 };
 
