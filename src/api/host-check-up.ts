@@ -10,8 +10,12 @@ export interface HostCheckUp {
   /** The hardware vendor or cloud provider: `Amazon EC2`. */
   readonly vendor?: string | undefined;
   readonly program: string;
-  /** Versions of packages: `holdfast` (`none` if it was installed without dpkg), and packages with resource agents. */
+  /** Versions of packages: `holdfast` (`none` if it was installed from the tarball), and packages with resource agents. */
   readonly packages: Readonly<Record<string, string>>;
+  /** `apt`, `dnf` or `zypper`. Older versions report neither this nor the architecture. */
+  readonly packageManager?: string;
+  /** As Debian names it: `amd64`. */
+  readonly architecture?: string;
   readonly clock: {
     /** Whether NTP synchronizes the clock. */
     readonly isKept: boolean | undefined;

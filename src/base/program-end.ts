@@ -61,29 +61,14 @@ export function howEnded({ kind, exitCode, detail }: ProgramEnd): string {
 
 const linesMax = 3;
 
-/** Debian packages that are not named after their program. */
-const packages: Readonly<Record<string, string>> = {
-  dot: 'graphviz',
-  ssh: 'openssh-client',
-  strip: 'binutils',
-  xz: 'xz-utils',
-};
-
 /** A program was needed, and failed. */
 export class ProgramError extends Error {
   override readonly name = 'ProgramError';
   readonly end: ProgramEnd;
-  /** A command that helps. */
-  readonly hint: string;
 
   constructor(end: ProgramEnd) {
     super(endText(end));
     this.end = end;
-    const [program = ''] = end.argv;
-    this.hint =
-      end.kind === 'missing'
-        ? `apt-get install ${packages[program] ?? program}`
-        : `to see why, run: ${end.argv.join(' ')}`;
   }
 }
 

@@ -1,20 +1,20 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { string } from '@oclif/core/flags';
+import { boolean, string } from '@oclif/core/flags';
 import type { FlagInput, OptionFlag } from '@oclif/core/interfaces';
 import { socketPath } from '../client/socket-file.ts';
 import { nodeDirectories } from '../model/node-directories.ts';
 import type { AddReport } from '../provision/remote/add-node.ts';
 import type { ClusterSide } from '../provision/remote/cluster-side.ts';
 import type { WantedHost } from '../provision/remote/survey.ts';
-import type { SshOptions } from '../provision/ssh/ssh-connection.ts';
+import type { SshOptions } from '../provision/ssh/ssh-session.ts';
 import { safeText } from '../screen/safe-text.ts';
 import { dryRunFlag } from './flags.ts';
 import { invoker } from './invoker.ts';
 import { SshCommand } from './ssh-command.ts';
 import {
-  installFlag,
-  packageFlag,
+  type PackageFlags,
+  packageFlags,
   readHosts,
   type SshFlags,
   sshFlags,
@@ -22,10 +22,9 @@ import {
 } from './ssh-flags.ts';
 import { UserError } from './user-error.ts';
 
-interface AddFlags extends SshFlags {
+interface AddFlags extends SshFlags, PackageFlags {
   via: string | undefined;
-  package: string | undefined;
-  install: boolean;
+  install: boolean | undefined;
   'dry-run': boolean;
 }
 
@@ -41,8 +40,12 @@ export function viaFlag(): OptionFlag<string | undefined> {
 export abstract class AddCommand extends SshCommand {
   static override flags: FlagInput<AddFlags> = {
     via: viaFlag(),
-    package: packageFlag(),
-    install: installFlag(),
+    ...packageFlags(),
+    install: boolean({
+      description:
+        'install the packages of all configured services, or of none; by default of well-known ones, such as nginx',
+      allowNo: true,
+    }),
     ...sshFlags(),
     'dry-run': dryRunFlag(),
   };
@@ -50,16 +53,17 @@ export abstract class AddCommand extends SshCommand {
   protected async addHost(text: string, flags: AddFlags, replaces?: string): Promise<AddReport> {
     const host = await readHost(text, '', 'holdfast node add root@delta');
     const { addNode } = await import('../provision/remote/add-node.ts');
-    const { readPackageFile } = await import('../provision/remote/package-file.ts');
+    const { readSource } = await import('../provision/remote/package-source.ts');
+    const source = readSource(flags);
     const ssh = sshOptions(flags);
     const { side, close } = await clusterBy(flags.via, ssh);
     const report = await addNode({
       cluster: side,
       host,
-      package: flags.package === undefined ? undefined : readPackageFile(flags.package),
+      package: source,
       ssh,
       dryRun: flags['dry-run'],
-      installs: flags.install,
+      installs: flags.install === undefined ? 'known' : flags.install ? 'all' : 'none',
       replaces,
       say: (it) => {
         if (it.state !== 'doing') this.log(safeText(`${it.host}: ${it.text}`));

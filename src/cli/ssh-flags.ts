@@ -1,8 +1,8 @@
 import { integer, string } from '@oclif/core/flags';
-import type { FlagInput, OptionFlag } from '@oclif/core/interfaces';
+import type { FlagInput } from '@oclif/core/interfaces';
 import { DEFAULT_PORT } from '../model/member-links.ts';
 import type { WantedHost } from '../provision/remote/survey.ts';
-import type { SshOptions } from '../provision/ssh/ssh-connection.ts';
+import type { SshOptions } from '../provision/ssh/ssh-session.ts';
 import { switchFlag } from './flags.ts';
 import { UserError } from './user-error.ts';
 
@@ -24,26 +24,41 @@ export function sshFlags(): FlagInput<SshFlags> {
   };
 }
 
-export function packageFlag(): OptionFlag<string | undefined> {
-  return string({
-    description: 'package or tarball to install, unless holdfast is installed already',
-    helpValue: 'FILE',
-  });
+export interface PackageFlags {
+  package: string | undefined;
+  repository: string | undefined;
+  'repository-key': string | undefined;
+}
+
+export function packageFlags(): FlagInput<PackageFlags> {
+  return {
+    package: string({
+      description: 'deb, rpm or tarball to install, unless holdfast is installed already',
+      helpValue: 'FILE',
+    }),
+    repository: string({
+      description: 'signed package repository to add to the servers and install from',
+      helpValue: 'URL',
+    }),
+    'repository-key': string({
+      description: 'public key that signs the repository',
+      helpValue: 'FILE',
+    }),
+  };
 }
 
 export function sshOptions(flags: SshFlags): SshOptions {
   return { configFile: flags['ssh-config'], acceptNewHostKeys: flags['accept-new-host-keys'] };
 }
 
-export interface BuildFlags {
-  package: string | undefined;
+export interface BuildFlags extends PackageFlags {
   link: string[];
   port: number;
 }
 
 export function buildFlags(): FlagInput<BuildFlags> {
   return {
-    package: packageFlag(),
+    ...packageFlags(),
     link: string({
       description:
         'network to use as a path, may be repeated; by default all that the servers share',
@@ -96,5 +111,5 @@ export async function readNetworks(
 }
 
 export function installFlag(): ReturnType<typeof switchFlag> {
-  return switchFlag('install missing Debian packages of the configured services, such as nginx');
+  return switchFlag('install missing packages of the configured services, such as nginx');
 }

@@ -1,6 +1,7 @@
 import { gunzipSync, zstdDecompressSync } from 'node:zlib';
 import { outputOf, ProgramError } from '../base/program-end.ts';
 import { runProgram } from '../programs/run-program.ts';
+import { programHint } from './program-hint.ts';
 import { UserError } from './user-error.ts';
 
 /** Larger than any configuration with its status; a file that grows beyond it is none. */
@@ -32,7 +33,11 @@ export async function unpacked(bytes: Buffer, name: string): Promise<Buffer> {
     return await format.unpack(bytes);
   } catch (cause) {
     if (cause instanceof ProgramError && cause.end.kind === 'missing') {
-      throw new UserError('no-input', `cannot unpack ${name}: ${cause.message}`, cause.hint);
+      throw new UserError(
+        'no-input',
+        `cannot unpack ${name}: ${cause.message}`,
+        programHint(cause),
+      );
     }
     throw new UserError('invalid-config', `${name} is compressed, and damaged`, undefined, cause);
   }

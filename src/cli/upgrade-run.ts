@@ -13,9 +13,10 @@ const CALM_MS = 60_000;
 
 export interface UpgradeStep {
   readonly node: NodeId;
-  readonly file: string;
+  /** A file of this node, or a version in the repository of the upgraded node. */
+  readonly source: { readonly file: string } | { readonly version: string };
   readonly version: string;
-  /** Where the node runs that version already: the build of the package that it is to have, as dpkg names it. */
+  /** Where the node runs that version already: the build of the package that it is to have, with its revision. */
   readonly build: string | undefined;
   /** Sees every status on the way. */
   readonly look: (status: StatusReport) => void;
@@ -29,11 +30,11 @@ type Client = Pick<ControlClient, 'status' | 'ask' | 'checkUp'>;
 
 /** Upgrades one node and waits until it works with the new version and the cluster is at rest. */
 export async function upgradeNode(client: Client, step: UpgradeStep): Promise<void> {
-  const { node, file, version, build, timeoutMs } = step;
+  const { node, source, version, build, timeoutMs } = step;
   const before = await calmBefore(client, step);
   step.say?.('is being upgraded');
   if (before.raft.leader === node) await handOver(client, before);
-  await client.ask('upgrade-node', { node, file });
+  await client.ask('upgrade-node', { node, ...source });
   const endsAt = performance.now() + timeoutMs;
   for (;;) {
     const isBuilt = build === undefined || (await installedPackage(client, node)) === build;

@@ -4,6 +4,7 @@ import { basename, isAbsolute } from 'node:path';
 import { apiError } from '../api/api-error.ts';
 import type { ApiRequest, ApiResponse, PackageTransfer } from '../api/requests.ts';
 import type { NodeId } from '../model/ids.ts';
+import { isPackageVersion } from '../model/package-manager/package-manager.ts';
 import { journal } from '../runtime/journal.ts';
 import type { PackageOffer, PackageStore } from './package-store.ts';
 
@@ -12,6 +13,8 @@ type Request = Extract<ApiRequest, { kind: 'upgrade-node' | 'upgrades' }>;
 /** Messages between agents about a package; beside the messages of their state machines. */
 export type PackageMessage =
   | { readonly kind: 'package-offer'; readonly offer: PackageOffer }
+  /** Install this from your own repository. The answers have the version in place of `sha256`. */
+  | { readonly kind: 'package-version'; readonly version: string }
   | {
       readonly kind: 'package-chunk';
       readonly sha256: string;
@@ -32,8 +35,11 @@ export interface PackageCarrierOptions {
   readonly store: PackageStore;
   readonly send: (to: NodeId, message: PackageMessage) => boolean;
   readonly isMember: (node: NodeId) => boolean;
+  readonly level: () => number;
 }
 
+/** From this feature level on, agents know `package-version`. */
+const REPOSITORY_LEVEL = 12;
 /** One message stays well below what a stream takes, and never holds heartbeats of the log up for long. */
 const CHUNK_BYTES = 256 * 1024;
 /** How often it is looked whether an installation has ended. */
@@ -42,8 +48,10 @@ const INSTALL_LOOK_MS = 500;
 const PACKAGE_MAX_BYTES = 256 * 1024 * 1024;
 
 interface Carried {
-  readonly offer: PackageOffer;
-  readonly file: string;
+  /** By which the answers name it. */
+  readonly sha256: string;
+  /** Undefined: the node has its own repository. */
+  readonly file: string | undefined;
   transfer: PackageTransfer;
 }
 
@@ -79,6 +87,10 @@ export class PackageCarrier {
         return this.#say(from, message.offer.sha256, () =>
           this.#options.store.begin(message.offer),
         );
+      case 'package-version':
+        return this.#say(from, message.version, () =>
+          this.#options.store.installVersion(message.version),
+        );
       case 'package-chunk': {
         const { sha256, at, data } = message;
         return this.#say(from, sha256, () =>
@@ -90,9 +102,15 @@ export class PackageCarrier {
     }
   }
 
-  #begin({ node, file, by }: Extract<Request, { kind: 'upgrade-node' }>): ApiResponse {
+  #begin({
+    node,
+    file,
+    version = '',
+    by,
+  }: Extract<Request, { kind: 'upgrade-node' }>): ApiResponse {
     const { self, store, send, isMember } = this.#options;
     if (!isMember(node)) return apiError('not-found', `there is no node ${node}`);
+    if (file === undefined) return this.#order(node, version, by);
     const offer = readOffer(file);
     if (typeof offer === 'string') return apiError('bad-request', offer);
     journal('notice', `agent: ${by} installs ${offer.name} on ${node}`);
@@ -103,12 +121,43 @@ export class PackageCarrier {
       return { kind: 'done', changed: true, index: 0, plan: undefined };
     }
     this.#carried.set(node, {
-      offer,
+      sha256: offer.sha256,
       file,
       transfer: { ...transfer, state: 'receiving', reason: '' },
     });
     if (!send(node, { kind: 'package-offer', offer })) {
       this.#carried.delete(node);
+      return apiError('unavailable', `there is no connection to ${node}`, 'holdfast link status');
+    }
+    return { kind: 'done', changed: true, index: 0, plan: undefined };
+  }
+
+  /** Has a node install a version from its own repository, which has the package for its distribution and architecture. */
+  #order(node: NodeId, version: string, by: string): ApiResponse {
+    const { self, store, send, level } = this.#options;
+    if (!isPackageVersion(version)) {
+      return apiError('bad-request', 'want a version with its revision, such as 0.2.1300-1');
+    }
+    if (level() < REPOSITORY_LEVEL) {
+      const message = `upgrades from a repository need feature level ${REPOSITORY_LEVEL}`;
+      return apiError('bad-request', message, 'holdfast cluster upgrade --package FILE');
+    }
+    const name = `holdfast ${version}`;
+    journal('notice', `agent: ${by} installs ${name} on ${node}`);
+    if (node === self) {
+      const { state, reason } = store.installVersion(version);
+      if (state === 'failed') return apiError('unavailable', reason);
+    } else if (send(node, { kind: 'package-version', version })) {
+      const transfer = {
+        node,
+        name,
+        bytes: 0,
+        received: 0,
+        state: 'installing',
+        reason: '',
+      } as const;
+      this.#carried.set(node, { sha256: version, file: undefined, transfer });
+    } else {
       return apiError('unavailable', `there is no connection to ${node}`, 'holdfast link status');
     }
     return { kind: 'done', changed: true, index: 0, plan: undefined };
@@ -139,10 +188,11 @@ export class PackageCarrier {
 
   #progress(from: NodeId, message: Extract<PackageMessage, { kind: 'package-state' }>): void {
     const carried = this.#carried.get(from);
-    if (carried === undefined || carried.offer.sha256 !== message.sha256) return;
+    if (carried === undefined || carried.sha256 !== message.sha256) return;
     const { received, state, reason } = message;
     carried.transfer = { ...carried.transfer, received, state, reason };
-    if (state !== 'receiving' || received >= carried.offer.bytes) return;
+    if (state !== 'receiving' || received >= carried.transfer.bytes) return;
+    if (carried.file === undefined) return;
     const chunk = readChunk(carried.file, received);
     if (chunk.length === 0) {
       carried.transfer = { ...carried.transfer, state: 'failed', reason: 'the file was truncated' };
@@ -165,8 +215,8 @@ function readChunk(file: string, at: number): Buffer {
 
 /** The file to be offered, or why it is refused: a user who could change it could run anything as root everywhere. */
 function readOffer(file: string): PackageOffer | string {
-  if (!isAbsolute(file) || !/\.(deb|tar\.gz)$/.test(file)) {
-    return `'${file}' is not the absolute path of a .deb or .tar.gz`;
+  if (!isAbsolute(file) || !/\.(deb|rpm|tar\.gz)$/.test(file)) {
+    return `'${file}' is not the absolute path of a .deb, .rpm or .tar.gz`;
   }
   try {
     const descriptor = openSync(file, constants.O_RDONLY | constants.O_NOFOLLOW);

@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import type { LastInstall } from '../api/requests.ts';
+import { isPackageVersion, type WantedBuild } from '../model/package-manager/package-manager.ts';
 
 export const installLog = 'install.log';
 export const installCode = 'install.code';
@@ -34,8 +35,8 @@ const LOG_BYTES = 2000;
 export interface PackageStoreOptions {
   /** A directory of this node alone, on a disk. */
   readonly directory: string;
-  /** Begins to install a file; leaves `install.log` and `install.code` in the directory. Returns what is wrong. */
-  readonly install: (file: string, directory: string) => string | undefined;
+  /** Begins to install; leaves `install.log` and `install.code` in the directory. Returns what is wrong. */
+  readonly install: (build: WantedBuild, directory: string) => string | undefined;
 }
 
 /** Takes a package piece by piece, checks it, and has it installed. */
@@ -51,10 +52,10 @@ export class PackageStore {
   }
 
   begin(offer: PackageOffer): TakenState {
-    if (!/^[\w.+~-]+\.(deb|tar\.gz)$/.test(offer.name)) return this.#failed('invalid file name');
+    if (!/^[\w.+~-]+\.(deb|rpm|tar\.gz)$/.test(offer.name))
+      return this.#failed('invalid file name');
     try {
-      rmSync(this.#directory, { recursive: true, force: true });
-      mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
+      this.#empty();
       writeFileSync(this.#part, '', { mode: 0o600 });
     } catch (error) {
       return this.#failed(`no space for the package: ${error}`);
@@ -84,10 +85,25 @@ export class PackageStore {
     if (found !== sha256) return this.#failed('the received file has a different checksum');
     const file = join(this.#directory, offer.name);
     renameSync(this.#part, file);
-    const trouble = this.#options.install(file, this.#directory);
+    const trouble = this.#options.install({ file }, this.#directory);
     return trouble === undefined
       ? { received: offer.bytes, state: 'installing', reason: '' }
       : this.#failed(trouble);
+  }
+
+  /** Installs a version from the repository of this host. */
+  installVersion(version: string): TakenState {
+    if (!isPackageVersion(version)) return this.#failed('invalid version');
+    this.#offer = undefined;
+    this.#received = 0;
+    try {
+      this.#empty();
+    } catch (error) {
+      return this.#failed(`no space for the package: ${error}`);
+    }
+    const trouble = this.#options.install({ version }, this.#directory);
+    if (trouble !== undefined) return this.#failed(trouble);
+    return { received: 0, state: 'installing', reason: '' };
   }
 
   /** Installs a file of this node. Returns what is wrong, if anything. */
@@ -99,7 +115,7 @@ export class PackageStore {
     copyFileSync(file, copy);
     const found = createHash('sha256').update(readFileSync(copy)).digest('hex');
     return found === offer.sha256
-      ? this.#options.install(copy, this.#directory)
+      ? this.#options.install({ file: copy }, this.#directory)
       : `${file} has changed during the transfer`;
   }
 
@@ -109,6 +125,11 @@ export class PackageStore {
     const exitCode = Number(readFileSync(this.#codeFile, 'utf8').trim());
     const log = existsSync(this.#logFile) ? readFileSync(this.#logFile, 'utf8') : '';
     return { exitCode, log: log.slice(-LOG_BYTES) };
+  }
+
+  #empty(): void {
+    rmSync(this.#directory, { recursive: true, force: true });
+    mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
   }
 
   #failed(reason: string): TakenState {

@@ -1,9 +1,7 @@
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { apiError } from '../api/api-error.ts';
 import type { HostAnswer, HostQuestion } from '../api/host-questions.ts';
 import type { ApiRequest, ApiResponse, NodeLinks } from '../api/requests.ts';
-import { endText } from '../base/program-end.ts';
 import type { PeerAddress } from '../core/node/node-io.ts';
 import type { PeerMessage } from '../core/node/peer-message.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
@@ -13,13 +11,10 @@ import type { NodeDirectories } from '../model/node-directories.ts';
 import { SHARED_WITNESS_LEVEL } from '../model/shared-witness.ts';
 import type { MemberAddress } from '../model/status.ts';
 import type { Gate } from '../runtime/gate/gate.ts';
-import { hasSystemd } from '../runtime/has-systemd.ts';
 import { journal } from '../runtime/journal.ts';
 import type { StreamRefused } from '../runtime/net/stream-contract.ts';
 import { COORDINATION_CERTIFICATE_LEVEL } from '../runtime/pki/coordination-credentials.ts';
 import type { Resources } from '../runtime/resources/resources.ts';
-import { runProgramSync } from '../runtime/run-program.ts';
-import { upgradeByTarball } from '../runtime/unpack-tarball.ts';
 import { AdminCommands } from './admin-commands.ts';
 import { AgentQuestions } from './agent-questions.ts';
 import { Audit, mergedAudit } from './audit.ts';
@@ -27,9 +22,10 @@ import { AuditBook } from './audit-book.ts';
 import { type AuthorityMessage, AuthorityShare } from './authority-share.ts';
 import { type CertificateMessage, CoordinationCertificate } from './coordination-certificate.ts';
 import type { FeaturePorts } from './feature-ports.ts';
+import { installPackage } from './install-package.ts';
 import { type LogKeyMessage, LogKeyShare } from './log-key-share.ts';
 import { PackageCarrier, type PackageMessage } from './package-carrier.ts';
-import { installCode, installLog, PackageStore } from './package-store.ts';
+import { PackageStore } from './package-store.ts';
 import {
   ALERT_TEST_MS,
   type NodeQuestion,
@@ -72,19 +68,6 @@ const PEER_ANSWER_MS = 3000;
 const LINKS_ANSWER_MS = 2000;
 /** The time for what a host has to look up, beyond what the question itself may take. */
 const HOST_ANSWER_MS = 20_000;
-
-/** The time for systemd to begin it. */
-const BEGIN_MS = 10_000;
-
-/** Another installation that is under way is waited for, and a configuration file stays as it is. */
-const aptOptions = [
-  '-y -q --allow-downgrades --allow-change-held-packages --no-install-recommends',
-  '-o DPkg::Lock::Timeout=240',
-  '-o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold',
-].join(' ');
-
-/** needrestart(1) would restart services of the cluster after it. */
-const aptEnvironment = 'DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1';
 
 /**
  * Requests to a node, by its clients and by the agents of other nodes, that do not concern the log: about hosts and
@@ -129,6 +112,7 @@ export class PeerRequests {
       }),
       send,
       isMember: (member) => state().member(member) !== undefined,
+      level: () => state().level,
     });
     this.#resources = new AgentQuestions({
       self,
@@ -305,29 +289,6 @@ export function mergedLinks(answers: ReadonlyMap<NodeId, ApiResponse>): ApiRespo
     return [{ node, links: [], silent }];
   });
   return { kind: 'links', nodes };
-}
-
-/**
- * Has systemd install a package: it restarts the agent, which therefore cannot do it. The unit's restart touches no
- * service (docs/dev/adr/0016). Returns why it could not be begun.
- */
-function installPackage(file: string, directory: string): string | undefined {
-  if (!hasSystemd()) return 'this host does not run systemd';
-  const work = file.endsWith('.deb')
-    ? `${aptEnvironment} apt-get ${aptOptions} install '${file}'`
-    : `${upgradeByTarball(`'${file}'`)} && systemctl daemon-reload && systemctl restart holdfast`;
-  const [log, code] = [join(directory, installLog), join(directory, installCode)];
-  // In a file: systemd complains when it reads the settings of this unit again and the command has `$` in it.
-  const script = join(directory, 'install.sh');
-  try {
-    writeFileSync(script, `(${work}) > '${log}' 2>&1; echo $? > '${code}'\n`, { mode: 0o700 });
-  } catch (error) {
-    return `the installation did not start: ${error}`;
-  }
-  const unit = `--unit=holdfast-upgrade-${process.pid}-${Date.now()}`;
-  const argv = ['systemd-run', '--quiet', '--collect', '--no-block', unit, '/bin/sh', script];
-  const end = runProgramSync(argv, BEGIN_MS);
-  return end.exitCode === 0 ? undefined : `the installation did not start: ${endText(end)}`;
 }
 
 /** The results from several nodes. From a node that does not answer the alert does not work. */

@@ -38,6 +38,7 @@ const senders: Readonly<Record<IncomingMessage['kind'], readonly PeerKind[]>> = 
   question: nodes,
   'question-answered': members,
   'package-offer': nodes,
+  'package-version': nodes,
   'package-chunk': nodes,
   'package-state': members,
   'authority-wanted': voters,

@@ -28,6 +28,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   addresses: async () => (await import('./addresses.ts')).addresses,
   database: async () => (await import('./database.ts')).database,
   commands: async () => (await import('./commands.ts')).commands,
+  repository: async () => (await import('./repository.ts')).repository,
   create: async () => (await import('./create.ts')).create,
   peers: async () => (await import('./peers.ts')).peers,
   pair: async () => (await import('./pair.ts')).pair,
@@ -51,6 +52,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
 /** What a bench needs of Debian, where that is not what the tests on hosts need. */
 const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   create: machinePackages,
+  repository: machinePackages,
   peers: machinePackages,
   pair: [...demoPackages, 'keepalived'],
   shutdown: machinePackages,

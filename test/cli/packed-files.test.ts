@@ -39,7 +39,7 @@ describe('a report', () => {
   test('is packed as a tarball, which holds a version as a package does', async () => {
     const out = join(directory, 'out.tar.gz');
     expect(await packReport(directory, 'holdfast-1.2.3', out)).toBeGreaterThan(50);
-    expect(await readPackageFile(out)).toMatchObject({ version: '1.2.3', debian: undefined });
+    expect(await readPackageFile(out)).toMatchObject({ version: '1.2.3', build: undefined });
     const again = packReport(directory, 'holdfast-1.2.3', out);
     await expect(again).rejects.toMatchObject({ code: 'exists' });
   });

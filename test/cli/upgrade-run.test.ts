@@ -12,7 +12,7 @@ import type { MemberStatus } from '../../src/model/status.ts';
 import { healthyHost } from './support/host-fixture.ts';
 import { calm, member } from './support/status-fixture.ts';
 
-const rebuilt = { file: '/srv/new.deb', version: '0.1.0', debian: '0.1.0-2' };
+const rebuilt = { file: '/srv/new.deb', version: '0.1.0', build: '0.1.0-2' };
 
 type Client = Pick<ControlClient, 'status' | 'ask' | 'checkUp'>;
 
@@ -53,7 +53,7 @@ class Hosts implements Client {
       this.later.push(
         () => undefined,
         () => this.builds.delete(node),
-        () => void this.builds.set(node, rebuilt.debian),
+        () => void this.builds.set(node, rebuilt.build),
       );
     }
     return { kind: 'done', changed: true, index: 0, plan: undefined };
@@ -75,14 +75,14 @@ describe('an upgrade to a rebuilt package of the same version', () => {
       'alpha',
       'bravo',
     ]);
-    const tarball = { ...rebuilt, debian: undefined };
+    const tarball = { ...rebuilt, build: undefined };
     expect((await otherBuilds(hosts, await hosts.status(), tarball)).size).toBe(0);
   });
 
   test('ends when the node has that build', async () => {
     const hosts = new Hosts();
     const node = nodeId('bravo');
-    const step = { node, ...rebuilt, build: rebuilt.debian, timeoutMs: 60_000 };
+    const step = { node, ...rebuilt, source: { file: rebuilt.file }, timeoutMs: 60_000 };
     await upgradeNode(hosts, { ...step, look: () => undefined });
     expect(hosts.builds.get('bravo')).toBe('0.1.0-2');
   });
@@ -95,7 +95,7 @@ test('every node that loses its lease during an upgrade is told, once, also afte
   const look = (status: StatusReport): void => losses.look(status);
   hosts.later.push(() => hosts.loses('charlie'));
   await upgradeNode(hosts, {
-    ...{ node: nodeId('bravo'), ...rebuilt, build: rebuilt.debian },
+    ...{ node: nodeId('bravo'), ...rebuilt, source: { file: rebuilt.file } },
     ...{ timeoutMs: 60_000, look },
   });
   hosts.later.push(

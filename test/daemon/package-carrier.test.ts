@@ -13,6 +13,7 @@ let file: string;
 let content: Buffer;
 let said: { readonly from: NodeId; readonly to: NodeId; readonly message: PackageMessage }[];
 let installed: string[];
+let level: number;
 let carriers: Map<NodeId, PackageCarrier>;
 
 beforeEach(() => {
@@ -22,6 +23,7 @@ beforeEach(() => {
   writeFileSync(file, content, { mode: 0o644 });
   said = [];
   installed = [];
+  level = 12;
   carriers = new Map([alpha, beta].map((node) => [node, carrier(node)]));
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
@@ -31,12 +33,13 @@ function carrier(self: NodeId): PackageCarrier {
     self,
     store: new PackageStore({
       directory: join(root, self),
-      install: (path) => {
-        installed.push(path);
+      install: (build) => {
+        installed.push('file' in build ? build.file : `${build.version}`);
         return undefined;
       },
     }),
     send: (to, message) => said.push({ from: self, to, message }) > 0,
+    level: () => level,
     isMember: (node) => node === alpha || node === beta,
   });
 }
@@ -49,13 +52,40 @@ function deliver(change: (message: PackageMessage) => PackageMessage = (message)
 }
 
 function begin(node: NodeId = beta, path: string = file): unknown {
-  return carriers.get(alpha)?.answer({ kind: 'upgrade-node', node, file: path, by: 'root' });
+  return carriers
+    .get(alpha)
+    ?.answer({ kind: 'upgrade-node', node, file: path, version: undefined, by: 'root' });
 }
 
 function transfer(): unknown {
   const answer = carriers.get(alpha)?.answer({ kind: 'upgrades' });
   return answer?.kind === 'upgrades' ? answer.transfers[0] : undefined;
 }
+
+describe('a version from the repository', () => {
+  const order = (version: string): unknown =>
+    carriers
+      .get(alpha)
+      ?.answer({ kind: 'upgrade-node', node: beta, file: undefined, version, by: 'root' });
+
+  it('is installed by the other node, without a transfer', () => {
+    order('9.0.1-2');
+    expect(said.map(({ message }) => message.kind)).toEqual(['package-version']);
+    deliver();
+    expect([installed, transfer()]).toMatchObject([['9.0.1-2'], { state: 'installing' }]);
+  });
+
+  it('is refused while a node may not know the message', () => {
+    level = 11;
+    expect([order('9.0.1-2'), said]).toMatchObject([{ code: 'bad-request' }, []]);
+  });
+
+  it('is checked by both nodes', () => {
+    expect(order('latest')).toMatchObject({ code: 'bad-request' });
+    carriers.get(beta)?.receive(alpha, { kind: 'package-version', version: '1 nginx' });
+    expect([installed, said[0]?.message]).toMatchObject([[], { state: 'failed' }]);
+  });
+});
 
 describe('a package', () => {
   it('arrives whole on the other node, for root alone, and is installed there', () => {

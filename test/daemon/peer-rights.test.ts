@@ -40,6 +40,7 @@ const allowed: Readonly<Record<IncomingMessage['kind'] | 'sealed-snapshot' | 'un
   question: 'voter learner',
   'question-answered': 'voter learner witness',
   'package-offer': 'voter learner',
+  'package-version': 'voter learner',
   'package-chunk': 'voter learner',
   'package-state': 'voter learner witness',
   'authority-wanted': 'voter',

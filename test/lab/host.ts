@@ -68,7 +68,7 @@ export class Host {
     this.#wiring = lab.wiring;
     this.#directory = join(lab.context.directory, 'hosts', name);
     const options = { ...lab, host: name, directory: this.#directory };
-    const { image } = lab.context;
+    const image = lab.context.images?.[name] ?? lab.context.image;
     this.#tier = image === undefined ? new NamespaceTier(options) : new MachineTier(options, image);
   }
 

@@ -26,6 +26,8 @@ export interface LabRecord {
   readonly owner: string | undefined;
   /** See LabContext. */
   readonly image: string | undefined;
+  /** Of machines with another system, by their names. */
+  readonly images?: Readonly<Record<string, string>>;
 }
 
 /** Where all labs of this user have their directories. */
@@ -53,6 +55,7 @@ export function createRecord(
   plan: LabPlan,
   owner: string | undefined,
   image: string | undefined,
+  images: Readonly<Record<string, string>> = {},
 ): LabRecord {
   const privileged = process.getuid?.() === 0;
   const directory = labDirectory(plan.name);
@@ -65,7 +68,7 @@ export function createRecord(
     );
   }
   mkdirSync(join(directory, 'hosts'), { recursive: true });
-  const record = { plan, privileged, cgroup: createLabCgroup(plan.name), owner, image };
+  const record = { plan, privileged, cgroup: createLabCgroup(plan.name), owner, image, images };
   writeJson(join(directory, 'lab.json'), record);
   writeJson(join(directory, 'faults.json'), noFaults);
   return record;
@@ -79,8 +82,8 @@ export function readRecord(name: string): LabRecord | undefined {
 
 /** How the parts of a lab are reached. */
 export function contextOf(record: LabRecord): LabContext {
-  const { cgroup, privileged, image } = record;
-  return { directory: labDirectory(record.plan.name), cgroup, privileged, image };
+  const { cgroup, privileged, image, images = {} } = record;
+  return { directory: labDirectory(record.plan.name), cgroup, privileged, image, images };
 }
 
 /** The faults that a lab's network has now. */

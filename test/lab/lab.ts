@@ -19,7 +19,7 @@ import {
   removeTree,
   writeJson,
 } from './lab-record.ts';
-import { type DebianRelease, machineImage } from './machine-image.ts';
+import { type DebianRelease, type ImageOptions, machineImage } from './machine-image.ts';
 import { type MachineNetwork, networkPackages } from './machine-network.ts';
 import { entering, inCgroup, type LabContext, startPart } from './namespaces.ts';
 import { type ObserveOptions, ObserverHandle } from './observer-handle.ts';
@@ -57,6 +57,8 @@ export interface LabOptions {
   readonly packages?: readonly string[];
   /** Debian release of the machines. Default: bookworm. */
   readonly release?: DebianRelease;
+  /** Machines with another system than the rest, by their names. */
+  readonly systems?: Readonly<Record<string, ImageOptions>>;
   /** Who gives machines their addresses. Default: the lab. */
   readonly network?: MachineNetwork;
   /** Gets each line that a person should read while it takes long. */
@@ -120,9 +122,13 @@ export class Lab {
           packages: [...networkPackages[network], ...(options.packages ?? [])],
         })
       : undefined;
+    const images: Record<string, string> = {};
+    for (const [host, system] of Object.entries(options.systems ?? {})) {
+      images[host] = await machineImage(options.say ?? (() => {}), system);
+    }
     await Lab.down(plan.name);
     const owner = options.owned === true ? processIdentity(process.pid) : undefined;
-    const record = createRecord(plan, owner, image);
+    const record = createRecord(plan, owner, image, images);
     try {
       const context = contextOf(record);
       if (isMachines) await makeSshKey(context.directory);

@@ -15,6 +15,8 @@ export interface LabContext {
   readonly privileged: boolean;
   /** The system from which hosts boot; undefined where they are namespaces with the machine's own programs. */
   readonly image: string | undefined;
+  /** Of machines with another system, by their names. */
+  readonly images?: Readonly<Record<string, string>>;
 }
 
 /** A part that has been started: its process on the machine, and the lines that it says when it is ready. */

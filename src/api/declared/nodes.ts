@@ -75,8 +75,17 @@ export const nodeRequests = {
     role: 'admin',
     args: {
       node: { type: 'node' },
-      file: { type: 'path', means: 'a package on the asked node' },
+      file: { type: 'path', optional: true, means: 'a package on the asked node' },
+      version: {
+        type: 'text',
+        optional: true,
+        means: 'instead of a file: from the repository of the node, such as `0.2.1300-1`',
+      },
     },
+    check: ({ file, version }: Values): string | undefined =>
+      (file === undefined) === (version === undefined)
+        ? 'either file or version is required, not both'
+        : undefined,
     text: ({ node }: Values): string => `upgrade ${node}`,
     means: '`done`: the transfer has begun',
   },

@@ -19,6 +19,7 @@ import { runProgram } from '../../programs/run-program.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { sinceFlag } from '../moment-flag.ts';
+import { programHint } from '../program-hint.ts';
 import { ProgressLines } from '../render/progress-lines.ts';
 import { type MissingPart, sizeText } from '../report/collect-node.ts';
 import { makeReport } from '../report/make-report.ts';
@@ -118,7 +119,8 @@ export async function packReport(directory: string, name: string, out: string): 
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST') throw new UserError('exists', `${out} already exists`, '--out FILE');
-    if (error instanceof ProgramError) throw new UserError('no-input', error.message, error.hint);
+    if (error instanceof ProgramError)
+      throw new UserError('no-input', error.message, programHint(error));
     throw new UserError('disk', `${out} cannot be written: ${code ?? error}`, '--out FILE');
   }
   return statSync(out).size;

@@ -2,6 +2,7 @@ import { problemsOf } from '../../api/problems.ts';
 import type { ProblemCode } from '../../api/status-problem.ts';
 import { sortedTexts } from '../../base/order.ts';
 import { clockDifferenceText } from '../../model/duration.ts';
+import { managerNamed } from '../../model/package-manager/managers.ts';
 import { listText } from '../../model/reason-text.ts';
 import { SYNCHRONIZE_CLOCK } from '../../model/time-sync.ts';
 import type { Examination, ExaminedHost, Finding } from './finding.ts';
@@ -103,25 +104,25 @@ function versionFindings(hosts: readonly ExaminedHost[]): readonly Finding[] {
     const text = `the nodes run different versions of holdfast: ${programs}`;
     found.push(finding('warning', 'versions', text, 'holdfast cluster upgrade --package FILE'));
   }
-  for (const name of packages) {
-    const versions = differing(hosts, ({ checkUp }) => checkUp.packages[name] ?? 'none');
-    if (versions === undefined) continue;
-    if (name === 'holdfast') {
-      // Already reported if the programs differ; an older program does not report its package.
-      if (programs !== undefined || versions.includes('none')) continue;
-      const text = `the nodes have different builds of holdfast: ${versions}`;
-      found.push(finding('note', 'versions', text, 'holdfast cluster upgrade --package FILE'));
-      continue;
+  // Already reported if the programs differ; an older program does not report its package.
+  const builds = differing(hosts, ({ checkUp }) => checkUp.packages.holdfast ?? 'none');
+  if (programs === undefined && builds !== undefined && !builds.includes('none')) {
+    const text = `the nodes have different builds of holdfast: ${builds}`;
+    found.push(finding('note', 'versions', text, 'holdfast cluster upgrade --package FILE'));
+  }
+  // Different distributions cannot have the same versions.
+  for (const [manager, alike] of Map.groupBy(hosts, (it) =>
+    managerNamed(it.checkUp.packageManager),
+  )) {
+    for (const name of packages.filter((it) => it !== 'holdfast')) {
+      // The resource agents are installed only where they are needed, and `status` names a node that lacks one.
+      const absent = name.startsWith('resource-agents') ? undefined : 'none';
+      const versions = differing(alike, ({ checkUp }) => checkUp.packages[name] ?? absent);
+      if (versions === undefined) continue;
+      const text = `${name} differs: ${versions}; a service may work on one node and not on another`;
+      const where = alike.length === hosts.length ? 'all nodes' : 'these nodes';
+      found.push(finding('warning', 'versions', text, `on ${where}: ${manager.updateHint(name)}`));
     }
-    const text = `${name} differs: ${versions}; a service may work on one node and not on another`;
-    found.push(
-      finding(
-        'warning',
-        'versions',
-        text,
-        `on all nodes: apt-get update && apt-get install ${name}`,
-      ),
-    );
   }
   return found;
 }

@@ -1,5 +1,6 @@
 import type { HostWay } from '../../api/host-check-up.ts';
-import { SYNCHRONIZE_CLOCK } from '../../model/time-sync.ts';
+import { managerNamed } from '../../model/package-manager/managers.ts';
+import { synchronizeClock } from '../../model/time-sync.ts';
 import type { ExaminedHost, Finding } from './finding.ts';
 
 /** Each change of the cluster waits for the disks of a majority of the voters. */
@@ -108,11 +109,14 @@ function processorFindings({ checkUp }: ExaminedHost, say: Say): readonly Findin
   return found;
 }
 
-function clockFindings({ checkUp: { clock } }: ExaminedHost, say: Say): readonly Finding[] {
+function clockFindings(
+  { checkUp: { clock, packageManager } }: ExaminedHost,
+  say: Say,
+): readonly Finding[] {
   const found: Finding[] = [];
   if (clock.isKept === false) {
     const text = 'its clock is not synchronized (NTP): times in logs and date rules drift';
-    found.push(say('warning', 'time', text, SYNCHRONIZE_CLOCK));
+    found.push(say('warning', 'time', text, synchronizeClock(managerNamed(packageManager))));
   }
   if (clock.source !== undefined && slowClockSources.includes(clock.source)) {
     const text = `the clock source of the kernel is ${clock.source}, which is slow`;

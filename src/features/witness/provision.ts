@@ -1,11 +1,11 @@
 import type { StatusReport } from '../../api/requests.ts';
+import { quoted } from '../../model/shell-words.ts';
 import { LocalError, type LocalLink } from '../../provision/local-types.ts';
 import { type ClusterSide, errorWords } from '../../provision/remote/cluster-side.ts';
 import type { Fault } from '../../provision/remote/fault.ts';
 import type { RemoteHost } from '../../provision/remote/remote-host.ts';
-import { quoted } from '../../provision/remote/shell-words.ts';
 import { openHosts, type WantedHost } from '../../provision/remote/survey.ts';
-import type { SshOptions } from '../../provision/ssh/ssh-connection.ts';
+import type { SshOptions } from '../../provision/ssh/ssh-session.ts';
 import { witnessPlace } from './model.ts';
 
 export interface AddWitnessOptions {

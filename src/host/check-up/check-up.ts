@@ -8,6 +8,7 @@ import type { ClusterConfig } from '../../model/config.ts';
 import { floatingAddresses } from '../../model/config-file/check-addresses.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
 import { networkOf } from '../../model/networks.ts';
+import { architectureOf, localManager } from '../../model/package-manager/managers.ts';
 import type { MemberAddress, MemberStatus } from '../../model/status.ts';
 import type { Device } from '../../runtime/gate/devices.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
@@ -65,6 +66,8 @@ export async function checkUp(view: HostView): Promise<HostCheckUp> {
     vendor: readText('/sys/class/dmi/id/sys_vendor'),
     program: view.version,
     packages,
+    packageManager: localManager(readFileSync).name,
+    architecture: architectureOf(process.arch),
     clock,
     disk: { directory: directories.state, ...fsync, ...space(directories.state) },
     processor: {
@@ -198,11 +201,9 @@ async function those(
 }
 
 async function packageVersions(): Promise<Readonly<Record<string, string>>> {
-  // A package that is only unpacked has not restarted its program yet.
-  const fields = ['Package', 'Version', 'db:Status-Status'].map((name) => `\${${name}}`).join(' ');
-  const format = `--showformat=${fields}\\n`;
-  const { stdout } = await runProgram(['dpkg-query', '--show', format, ...packageNames]);
-  const found = [...stdout.matchAll(/^(\S+) (\S+) installed$/gm)];
+  const script = localManager(readFileSync).installed(packageNames);
+  const { stdout } = await runProgram(['/bin/sh', '-c', script]);
+  const found = [...stdout.matchAll(/^(\S+) (\S+)$/gm)];
   const versions = Object.fromEntries(found.map(([, name = '', version = '']) => [name, version]));
   return { holdfast: 'none', ...versions };
 }

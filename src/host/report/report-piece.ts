@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import type { HostQuestion } from '../../api/host-questions.ts';
@@ -5,6 +6,7 @@ import type { ApiResponse } from '../../api/requests.ts';
 import { unreachable } from '../../base/assert.ts';
 import { howEnded } from '../../base/program-end.ts';
 import { eventText } from '../../model/event-text.ts';
+import { localManager } from '../../model/package-manager/managers.ts';
 import { Redactor } from '../../model/redactor.ts';
 import { utcText } from '../../model/utc-time.ts';
 import { runProgram } from '../../runtime/run-program.ts';
@@ -60,11 +62,21 @@ const networkCommands: Commands = [
   'cat /etc/resolv.conf',
 ];
 
-const versionCommands: Commands = [
-  'uname --all',
-  'cat /etc/os-release',
-  'dpkg-query --list holdfast resource-agents* fence-agents* iproute2 iputils-arping systemd',
+const versionCommands: Commands = ['uname --all', 'cat /etc/os-release'];
+
+const reportedPackages = [
+  'holdfast',
+  'resource-agents*',
+  'fence-agents*',
+  'iproute*',
+  'iputils*',
+  'systemd',
 ];
+
+async function packageVersions(): Promise<string> {
+  const script = localManager(readFileSync).installed(reportedPackages);
+  return (await runProgram(['/bin/sh', '-c', script])).stdout;
+}
 
 /** The part of this host in a report. No secret that it knows of leaves it. */
 export async function reportPiece(question: Question, view: HostView): Promise<Piece> {
@@ -93,7 +105,9 @@ async function pieceOf({ part, sinceMs, after }: Question, view: HostView): Prom
     case 'network':
       return whole(await outputsOf(networkCommands));
     case 'versions':
-      return whole(`holdfast ${view.version}\n\n${await outputsOf(versionCommands)}`);
+      return whole(
+        `holdfast ${view.version}\n\n${await outputsOf(versionCommands)}\n${await packageVersions()}`,
+      );
     default:
       return unreachable(part);
   }

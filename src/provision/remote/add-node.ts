@@ -1,30 +1,38 @@
 import type { StatusReport } from '../../api/requests.ts';
 import { nodeId } from '../../model/ids.ts';
 import { networkOf } from '../../model/networks.ts';
+import { managerOf } from '../../model/package-manager/managers.ts';
 import { needsOn } from '../../model/readiness/node-needs.ts';
 import { allPrimitives } from '../../model/resources.ts';
+import { quoted } from '../../model/shell-words.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import type { LocalLink } from '../local-types.ts';
-import type { SshOptions } from '../ssh/ssh-connection.ts';
+import type { SshOptions } from '../ssh/ssh-session.ts';
 import type { ClusterSide } from './cluster-side.ts';
-import { mustInstall } from './create-cluster.ts';
 import type { Fault } from './fault.ts';
 import type { HostFacts } from './host-facts.ts';
 import { HostWork, type Progress } from './host-work.ts';
-import type { PackageFile } from './package-file.ts';
-import { packagesToInstall, preflight, type SurveyedHost } from './preflight.ts';
+import {
+  type InstallationPlan,
+  installationSteps,
+  planInstallation,
+  type ServiceChoice,
+} from './installation-plan.ts';
+import { type PackageSource, sourceFor } from './package-source.ts';
+import { preflight, type SurveyedHost } from './preflight.ts';
 import { neededBy } from './probe-script.ts';
-import { quoted } from './shell-words.ts';
+import { RemoteCommandError } from './remote-host.ts';
 import { type OpenHost, openHosts, surveyHost, type WantedHost } from './survey.ts';
 
 export interface AddOptions {
   readonly cluster: ClusterSide;
   readonly host: WantedHost;
-  readonly package: PackageFile | undefined;
+  /** Undefined: the repository of the cluster, if it has one. */
+  readonly package: PackageSource | undefined;
   readonly ssh: SshOptions;
   readonly dryRun: boolean;
-  /** Missing packages of the configured services are installed as well. */
-  readonly installs: boolean;
+  /** With `known`, which is the default, the host also joins if they cannot be installed. */
+  readonly installs: ServiceChoice;
   /** A member whose place it takes, under the same name unless the host was given one; it must not be at work. */
   readonly replaces: string | undefined;
   readonly say: (progress: Progress) => void;
@@ -48,25 +56,21 @@ export async function addNode(options: AddOptions): Promise<AddReport> {
   const none = { changed: false, node: '', links: [], steps: [], failure: undefined } as const;
   if (host === undefined) return { ...none, outcome: 'unfit', faults: unreached };
   try {
-    const { surveyed, faults } = await look(host, status, options);
+    const { surveyed, plan, faults } = await look(host, status, options);
     const { node, links, facts } = surveyed;
     if (faults.some(({ severity }) => severity === 'fault')) {
       return { ...none, outcome: 'unfit', node, links, faults };
     }
     const mustJoin = facts.member === undefined;
-    const services = options.installs ? packagesToInstall(facts) : [];
     const steps = [
-      ...(mustInstall(facts, options.package)
-        ? [`install holdfast ${options.package?.version}`]
-        : []),
-      ...(services.length > 0 ? [`install ${services.join(', ')}`] : []),
+      ...installationSteps(plan),
       ...(mustJoin ? ['join'] : facts.isActive ? [] : ['start']),
     ];
     if (options.dryRun) {
       return { ...none, outcome: 'planned', changed: steps.length > 0, node, links, steps, faults };
     }
     const work = new HostWork({ remote: host.remote, node, links, facts, say: options.say });
-    await build(work, status, options);
+    const warnings = await build(work, plan, status, options);
     const { failure } = work;
     const outcome = failure === undefined ? 'done' : 'incomplete';
     return {
@@ -75,7 +79,7 @@ export async function addNode(options: AddOptions): Promise<AddReport> {
       node,
       links,
       steps: work.steps,
-      faults,
+      faults: [...faults, ...warnings],
       failure,
     };
   } finally {
@@ -83,12 +87,24 @@ export async function addNode(options: AddOptions): Promise<AddReport> {
   }
 }
 
-async function build(work: HostWork, status: StatusReport, options: AddOptions): Promise<void> {
-  const { cluster, package: file } = options;
+/** Returns warnings. */
+async function build(
+  work: HostWork,
+  plan: InstallationPlan,
+  status: StatusReport,
+  options: AddOptions,
+): Promise<readonly Fault[]> {
+  const { cluster } = options;
+  const warnings: Fault[] = [];
   try {
-    if (file !== undefined && mustInstall(work.facts, file)) await work.install(file);
-    const services = options.installs ? packagesToInstall(work.facts) : [];
-    if (services.length > 0) await work.installServices(services);
+    await work.installHoldfast(plan);
+    await work.installServices(plan).catch((error: unknown) => {
+      // A node without a service still votes, and `status` names what it lacks.
+      if (options.installs === 'all' || !(error instanceof RemoteCommandError)) throw error;
+      const fix = plan.manager.hint(...plan.agents, ...plan.services);
+      const { host } = work.remote;
+      warnings.push({ host, severity: 'warning', topic: 'agent', text: error.message, fix });
+    });
     if (work.facts.member === undefined) {
       const { replaces } = options;
       if (replaces !== undefined && replaces !== work.node) {
@@ -105,13 +121,18 @@ async function build(work: HostWork, status: StatusReport, options: AddOptions):
   } catch (error) {
     await work.abandon(error, cluster);
   }
+  return warnings;
 }
 
 async function look(
   open: OpenHost,
   status: StatusReport,
   options: AddOptions,
-): Promise<{ readonly surveyed: SurveyedHost; readonly faults: readonly Fault[] }> {
+): Promise<{
+  readonly surveyed: SurveyedHost;
+  readonly plan: InstallationPlan;
+  readonly faults: readonly Fault[];
+}> {
   const { replaces } = options;
   const host = { ...open, node: options.host.node ?? replaces ?? open.node };
   const members = status.facts.members.filter(
@@ -123,8 +144,8 @@ async function look(
   const { links, faults } = linksTo(host.host, facts, members);
   const surveyed = { host: host.host, node: host.node, facts, clock, links };
   const { cluster, clusterId } = status;
-  const { package: file, installs } = options;
-  const known = preflight([surveyed], { cluster, port, package: file, installs, hasOthers: true });
+  const plan = planInstallation(facts, await sourceOn(facts, status, options), options.installs);
+  const known = preflight([surveyed], { cluster, port, planFor: () => plan, hasOthers: true });
   const former = status.facts.members.find(({ node }) => node === (replaces ?? host.node));
   const isNew = facts.member === undefined;
   const more: Fault[] = [];
@@ -163,7 +184,23 @@ async function look(
     );
   }
   const reached = isNew ? await unreachable(host, members) : [];
-  return { surveyed, faults: [...known, ...faults, ...more, ...reached] };
+  return { surveyed, plan, faults: [...known, ...faults, ...more, ...reached] };
+}
+
+/** Without flags, a new node gets the repository and the version of the node that is asked. */
+async function sourceOn(
+  facts: HostFacts,
+  { self, facts: { members } }: StatusReport,
+  options: AddOptions,
+): Promise<PackageSource | undefined> {
+  const version = members.find(({ node }) => node === self)?.version;
+  if (options.package !== undefined) return sourceFor(facts, options.package, version);
+  const isServed = managerOf(facts.distribution) !== undefined;
+  // The host may have a mirror of its own.
+  const repository = isServed
+    ? (facts.repository ?? (await options.cluster.repository()))
+    : undefined;
+  return repository && { kind: 'repository', ...repository, version };
 }
 
 /** The agents and programs of the resources that may run on a node. */

@@ -4,8 +4,10 @@ import type { ClusterConfig } from '../../model/config.ts';
 import { readConfig } from '../../model/config-file/read-config.ts';
 import { renameNode } from '../../model/config-file/rename-node.ts';
 import { BY_COMMAND_VARIABLE } from '../../model/config-revision.ts';
+import { onAnyHost } from '../../model/package-manager/managers.ts';
+import { parseRepository, type Repository } from '../../model/package-manager/package-manager.ts';
+import { quoted } from '../../model/shell-words.ts';
 import type { RemoteHost } from './remote-host.ts';
-import { quoted } from './shell-words.ts';
 
 /** The requests to a running cluster while nodes are added, sent through one of its nodes. */
 export interface ClusterSide {
@@ -14,6 +16,8 @@ export interface ClusterSide {
   status(): Promise<StatusReport>;
   /** Undefined: this version cannot read it. */
   config(): Promise<ClusterConfig | undefined>;
+  /** The repository of holdfast that the asked node has. */
+  repository(): Promise<Repository | undefined>;
   /** A token with which one node may join once. */
   token(): Promise<string>;
   /** The node's certificate and keys are worthless from then on. What the configuration says of it stays. */
@@ -44,6 +48,11 @@ export class RemoteCluster implements ClusterSide {
     const { text } = await this.#ask<{ readonly text: string }>('holdfast config show --json');
     const read = readConfig(text);
     return read.kind === 'valid' ? read.config : undefined;
+  }
+
+  async repository(): Promise<Repository | undefined> {
+    const { stdout } = await this.#remote.sh(onAnyHost((manager) => manager.showRepository));
+    return parseRepository(stdout);
   }
 
   async token(): Promise<string> {

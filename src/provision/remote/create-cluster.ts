@@ -1,16 +1,19 @@
 import type { ClusterConfig, ResourceConfig } from '../../model/config.ts';
 import { writeConfig } from '../../model/config-file/write-config.ts';
+import { withoutRevision } from '../../model/package-manager/package-manager.ts';
 import { allPrimitives } from '../../model/resources.ts';
 import { isStateless, plannedFacts, type Survival, survivalOf } from '../../model/survival.ts';
 import type { LocalLink } from '../local-types.ts';
-import type { SshOptions } from '../ssh/ssh-connection.ts';
+import type { SshOptions } from '../ssh/ssh-session.ts';
 import { chooseLinks, type WantedLink } from './choose-links.ts';
 import { type ClusterSide, RemoteCluster } from './cluster-side.ts';
 import type { Fault } from './fault.ts';
 import { floatingFaults } from './floating-addresses.ts';
+import type { HostFacts } from './host-facts.ts';
 import { HostWork, type Progress, until } from './host-work.ts';
-import type { PackageFile } from './package-file.ts';
-import { packagesToInstall, preflight, type SurveyedHost } from './preflight.ts';
+import { type InstallationPlan, installationSteps, planInstallation } from './installation-plan.ts';
+import { type PackageSource, sourceFor } from './package-source.ts';
+import { preflight, type SurveyedHost } from './preflight.ts';
 import { neededBy, type ProbeQuestion } from './probe-script.ts';
 import { reachesOf, reachFaults } from './reach-probe.ts';
 import { type OpenHost, openHosts, surveyHost, tryReaches, type WantedHost } from './survey.ts';
@@ -30,8 +33,8 @@ export interface CreateOptions {
     /** Ids of its settings that are from flags, and not from the file. */
     readonly byFlags: readonly string[];
   };
-  /** Undefined: it is installed already. */
-  readonly package: PackageFile | undefined;
+  /** Undefined: the hosts have it, or its repository. */
+  readonly package: PackageSource | undefined;
   /** Missing packages of the configured services are installed as well. */
   readonly installs?: boolean;
   /** The networks to use; none: those that the hosts share. */
@@ -154,11 +157,13 @@ async function look(open: readonly OpenHost[], options: CreateOptions): Promise<
   }));
   const reaches = reachesOf(surveyed);
   const reached = reachFaults(reaches, await tryReaches(open, surveyed, reaches));
-  const { cluster, port, package: file, installs = false } = options;
+  const { cluster, port } = options;
   const { parsed } = options.config;
   const isHarmless = (resource: ResourceConfig): boolean => isStateless(resource, parsed);
   const known = preflight(surveyed, {
-    ...{ cluster, port, package: file, installs },
+    cluster,
+    port,
+    planFor: (about) => installationOn(about, surveyed, options),
     isStateless: parsed.resources.length > 0 && parsed.resources.every(isHarmless),
   });
   return {
@@ -184,12 +189,7 @@ function planned(
   hosts: readonly SurveyedHost[],
   options: CreateOptions,
 ): PlannedHost {
-  const steps: string[] = [];
-  const file = options.package;
-  if (mustInstall(facts, file) && file !== undefined)
-    steps.push(`install holdfast ${file.version}`);
-  const services = options.installs === true ? packagesToInstall(facts) : [];
-  if (services.length > 0) steps.push(`install ${services.join(', ')}`);
+  const steps = [...installationSteps(installationOn(facts, hosts, options))];
   if (facts.member === undefined) {
     const isBegun = hosts.some(({ facts: it }) => it.member !== undefined);
     const isFirst = hosts[0]?.host === host;
@@ -200,10 +200,15 @@ function planned(
   return { host, node, links, steps };
 }
 
-/** The package of a node at work is changed by an upgrade, one node after the other, and not here. */
-export function mustInstall(facts: SurveyedHost['facts'], file: PackageFile | undefined): boolean {
-  if (file === undefined || facts.installed === file.version) return false;
-  return facts.installed === undefined || facts.member === undefined;
+/** A run that continues an earlier one installs the same version, also if the repository has a newer one by now. */
+function installationOn(
+  facts: HostFacts,
+  hosts: readonly { readonly facts: HostFacts }[],
+  options: CreateOptions,
+): InstallationPlan {
+  const running = hosts.find((host) => host.facts.member !== undefined)?.facts.installed;
+  const source = sourceFor(facts, options.package, running && withoutRevision(running));
+  return planInstallation(facts, source, options.installs === true ? 'all' : 'none');
 }
 
 function workOn(
@@ -238,10 +243,9 @@ async function build(work: readonly HostWork[], options: CreateOptions): Promise
   await Promise.all(
     work.map((host) =>
       attempt(host, async () => {
-        const file = options.package;
-        if (file !== undefined && mustInstall(host.facts, file)) await host.install(file);
-        const services = options.installs === true ? packagesToInstall(host.facts) : [];
-        if (services.length > 0) await host.installServices(services);
+        const plan = installationOn(host.facts, work, options);
+        await host.installHoldfast(plan);
+        await host.installServices(plan);
         if (host.facts.member !== undefined && !host.facts.isActive) await host.start();
       }),
     ),

@@ -1,4 +1,4 @@
-import type { SshOptions } from '../ssh/ssh-connection.ts';
+import type { SshOptions } from '../ssh/ssh-session.ts';
 import type { Fault } from './fault.ts';
 import { parseHostFacts } from './host-facts.ts';
 import { type Progress, stateRemoval, until } from './host-work.ts';

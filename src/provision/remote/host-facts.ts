@@ -1,3 +1,6 @@
+import { architectureOf } from '../../model/package-manager/managers.ts';
+import { parseRepository, type Repository } from '../../model/package-manager/package-manager.ts';
+
 export interface HostAddress {
   readonly device: string;
   /** Numeric, without the prefix length. */
@@ -37,6 +40,8 @@ export interface HostFacts {
   readonly otherStacks: readonly string[];
   /** Version of the installed package, or of the program that was unpacked from a tarball. */
   readonly installed: string | undefined;
+  /** The repository of holdfast that its package manager has. */
+  readonly repository?: Repository | undefined;
   readonly isActive: boolean;
   readonly isDpkgBroken: boolean;
   /** Agents and programs that were asked for and are not there. */
@@ -63,7 +68,7 @@ export function parseHostFacts(text: string): HostFacts {
       like: one('os-like') ?? '',
       version: one('os-version') ?? '',
     },
-    architecture: one('architecture') ?? '',
+    architecture: architectureOf(one('architecture') ?? ''),
     systemd: systemd === undefined ? undefined : Number(systemd),
     addresses: all('address').flatMap(parseAddress),
     mtus: numbers('mtu'),
@@ -80,6 +85,7 @@ export function parseHostFacts(text: string): HostFacts {
     hasOldLog: one('old-log') !== undefined,
     otherStacks: all('stack'),
     installed: one('installed'),
+    repository: parseRepository(Buffer.from(one('repository') ?? '', 'base64').toString()),
     isActive: one('active') !== undefined,
     isDpkgBroken: one('dpkg-broken') !== undefined,
     missing: all('missing'),

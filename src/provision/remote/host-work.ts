@@ -1,21 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { rivalOf } from '../../model/readiness/packages.ts';
+import type { PackageManager, Repository } from '../../model/package-manager/package-manager.ts';
+import { quoted } from '../../model/shell-words.ts';
 import { unpackTarball } from '../../runtime/unpack-tarball.ts';
 import type { LocalLink } from '../local-types.ts';
 import { type ClusterSide, errorWords } from './cluster-side.ts';
-import {
-  agentCheck,
-  debInstallation,
-  debRemoval,
-  serviceInstallation,
-  serviceRemoval,
-} from './deb-installation.ts';
 import type { HostFacts } from './host-facts.ts';
-import type { PackageFile } from './package-file.ts';
-import { isFromRecommended } from './preflight.ts';
-import { programPrefix } from './probe-script.ts';
+import { type InstallationPlan, sourceName } from './installation-plan.ts';
+import type { PackageSource } from './package-source.ts';
 import { RemoteCommandError, type RemoteHost } from './remote-host.ts';
-import { quoted } from './shell-words.ts';
 
 export interface Progress {
   readonly host: string;
@@ -39,6 +31,7 @@ export class HostWork {
   #uploaded: string | undefined;
   #failure: string | undefined;
   #isAdmitted = false;
+  #isRefreshed = false;
 
   constructor(options: {
     readonly remote: RemoteHost;
@@ -63,38 +56,70 @@ export class HostWork {
     return this.#failure;
   }
 
-  async install(file: PackageFile): Promise<void> {
-    const what = `holdfast ${file.version}`;
+  /** Installs holdfast, with its repository. */
+  async installHoldfast({ manager, repository, holdfast }: InstallationPlan): Promise<void> {
+    if (repository !== undefined) await this.#addRepository(manager, repository);
+    if (holdfast === undefined) return;
+    const what = sourceName(holdfast);
     await this.#step(`installing ${what}`, `installed ${what}`, async () => {
-      const name = file.kind === 'deb' ? 'holdfast.deb' : 'holdfast.tar.gz';
-      const path = await this.remote.upload(file.file, name, file.sha256);
-      this.#uploaded = path;
-      const [fresh, words] =
-        file.kind === 'deb'
-          ? [debRemoval, debInstallation(path)]
-          : [tarballRemoval(path), tarballInstallation(path)];
-      if (this.facts.installed === undefined) this.#undo.push(fresh);
-      await this.remote.shOrThrow('the installation failed', words, installMs);
-      const brought = this.facts.missing.filter(isFromRecommended);
-      if (file.kind === 'deb' && brought.length > 0) {
-        await this.remote.shOrThrow('the installation is incomplete', agentCheck(brought));
-      }
+      const [removal, installation] = await this.#scriptsFor(holdfast, manager);
+      if (this.facts.installed === undefined) this.#undo.push(removal);
+      await this.remote.shOrThrow('the installation failed', installation, installMs);
     });
   }
 
-  /** Installs the packages of the configured services that it lacks. */
-  async installServices(packages: readonly string[]): Promise<void> {
-    const names = packages.join(', ');
-    await this.#step(`installing ${names}`, `installed ${names}`, async () => {
-      const units = this.facts.missing.flatMap((agent) => {
-        if (agent.startsWith(programPrefix))
-          return rivalOf(agent.slice(programPrefix.length)) ?? [];
-        return agent.startsWith('systemd:') ? [agent.slice('systemd:'.length)] : [];
+  /** Installs the packages of the configured agents and services that it lacks. */
+  async installServices(plan: InstallationPlan): Promise<void> {
+    const { manager, agents, services, unitsToDisable } = plan;
+    const install = async (packages: readonly string[], ...scripts: readonly string[]) => {
+      if (packages.length === 0) return;
+      const names = packages.map(manager.nameOf).join(', ');
+      await this.#step(`installing ${names}`, `installed ${names}`, async () => {
+        const present = await this.remote.sh(manager.installed(packages.map(manager.nameOf)));
+        const had = present.stdout.split('\n').map((line) => line.split(' ')[0]);
+        const added = packages.filter((name) => !had.includes(manager.nameOf(name)));
+        if (added.length > 0) this.#undo.push(removalOf(added, manager));
+        const script = `${manager.prepare}\n${scripts.join(' &&\n')}`;
+        await this.remote.shOrThrow(`${names} could not be installed`, script, installMs);
       });
-      this.#undo.push(serviceRemoval(packages));
-      const script = serviceInstallation(packages, units);
-      await this.remote.shOrThrow(`${names} could not be installed`, script, installMs);
-    });
+    };
+    // What the agents recommend includes a service that fails on most hosts.
+    await install(agents, manager.install(agents, true));
+    const disable = unitsToDisable.map((unit) => `systemctl disable --now ${quoted(unit)}`);
+    await install(services, manager.install(services, false), ...disable);
+  }
+
+  async #addRepository(manager: PackageManager, repository: Repository): Promise<void> {
+    await this.#step(
+      'adding the repository',
+      `added the repository ${repository.url}`,
+      async () => {
+        const former = this.facts.repository;
+        this.#undo.push(former ? manager.addRepository(former) : manager.removeRepository);
+        const script = `${manager.prepare}\n${manager.addRepository(repository)} &&\n${manager.refreshRepository}`;
+        await this.remote.shOrThrow(`${repository.url} cannot be used`, script, installMs);
+        this.#isRefreshed = true;
+      },
+    );
+  }
+
+  /** The scripts that remove and install holdfast. A file is uploaded first. */
+  async #scriptsFor(
+    source: PackageSource,
+    manager: PackageManager,
+  ): Promise<readonly [string, string]> {
+    const removal = removalOf(['holdfast'], manager);
+    if (source.kind === 'repository') {
+      const first = this.#isRefreshed
+        ? ''
+        : `${manager.prepare}\n${manager.refreshRepository} &&\n`;
+      return [removal, `${first}${manager.installHoldfast({ version: source.version }, false)}`];
+    }
+    const name = `holdfast.${source.kind === 'tarball' ? 'tar.gz' : source.kind}`;
+    const file = await this.remote.upload(source.file, name, source.sha256);
+    this.#uploaded = file;
+    if (source.kind === 'tarball') return [tarballRemoval(file), tarballInstallation(file)];
+    return [removal, `${manager.prepare}\n${manager.installHoldfast({ file }, false)}`];
   }
 
   /** Makes it the first node. */
@@ -235,6 +260,12 @@ export async function until(
     if (performance.now() > end) throw new Error(`${otherwise} after ${timeoutMs / 1000} s${why}`);
     await pause(pollMs);
   }
+}
+
+/** Package managers refuse to remove a package that they do not know, as after a failed download. */
+function removalOf(packages: readonly string[], manager: PackageManager): string {
+  const installed = manager.installed(packages.map(manager.nameOf));
+  return `${manager.remove(packages)} || [ -z "$(${installed})" ]`;
 }
 
 function tarballInstallation(path: string): string {

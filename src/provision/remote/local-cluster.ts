@@ -4,6 +4,9 @@ import type { ClusterConfig } from '../../model/config.ts';
 import { renameNode } from '../../model/config-file/rename-node.ts';
 import { writeConfig } from '../../model/config-file/write-config.ts';
 import type { NodeDirectories } from '../../model/node-directories.ts';
+import { onAnyHost } from '../../model/package-manager/managers.ts';
+import { parseRepository, type Repository } from '../../model/package-manager/package-manager.ts';
+import { runProgram } from '../../programs/run-program.ts';
 import { createJoinToken } from '../join.ts';
 import type {} from '../local-types.ts';
 import type { ClusterSide } from './cluster-side.ts';
@@ -36,6 +39,11 @@ export class LocalCluster implements ClusterSide {
 
   async config(): Promise<ClusterConfig | undefined> {
     return (await this.#client.config()).config;
+  }
+
+  async repository(): Promise<Repository | undefined> {
+    const script = onAnyHost((manager) => manager.showRepository);
+    return parseRepository((await runProgram(['/bin/sh', '-c', script])).stdout);
   }
 
   async token(): Promise<string> {

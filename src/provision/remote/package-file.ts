@@ -2,21 +2,31 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { gunzipSync, zstdDecompressSync } from 'node:zlib';
+import { architectureOf } from '../../model/package-manager/managers.ts';
 import { LocalError } from '../local-types.ts';
+import { rpmHeader } from './rpm-header.ts';
 
 /** A file that holds the programs. */
 export interface PackageFile {
-  readonly kind: 'deb' | 'tarball';
+  readonly kind: 'deb' | 'rpm' | 'tarball';
   readonly file: string;
-  /** For a package: as dpkg names it. */
+  /** For a package: with its revision. */
   readonly version: string;
   /** The architecture as Debian names it. */
   readonly architecture: string;
   readonly sha256: string;
 }
 
-/** Reads the metadata of a package without dpkg, because a workstation may not have it. Throws a `LocalError`. */
+/** Reads the metadata of a package without dpkg and rpm, because a workstation may not have them. Throws a `LocalError`. */
 export function readPackageFile(file: string): PackageFile {
+  const about = packageAbout(file);
+  if (about !== undefined) return about;
+  const hint = 'give the .deb, .rpm or .tar.gz of holdfast with its own name';
+  throw new LocalError('bad-request', `${file} is not a package of holdfast`, hint);
+}
+
+/** The same; undefined for a file that is no package of holdfast. */
+export function packageAbout(file: string): PackageFile | undefined {
   const bytes = readBytes(file);
   const sha256 = createHash('sha256').update(bytes).digest('hex');
   const tarball = /^holdfast-(.+)-linux-([a-z0-9]+)\.tar\.gz$/.exec(basename(file));
@@ -24,11 +34,16 @@ export function readPackageFile(file: string): PackageFile {
   if (version !== undefined && architecture !== undefined) {
     return { kind: 'tarball', file, version, architecture, sha256 };
   }
-  const control = controlOf(bytes);
-  if (control?.get('Package') !== 'holdfast') {
-    const hint = 'give the .deb or .tar.gz of holdfast with its own name';
-    throw new LocalError('bad-request', `${file} is not a package of holdfast`, hint);
+  const rpm = rpmHeader(bytes);
+  if (rpm?.name === 'holdfast') {
+    const about = {
+      version: `${rpm.version}-${rpm.release}`,
+      architecture: architectureOf(rpm.architecture),
+    };
+    return { kind: 'rpm', file, ...about, sha256 };
   }
+  const control = controlOf(bytes);
+  if (control?.get('Package') !== 'holdfast') return undefined;
   const field = (name: string): string => control.get(name) ?? '';
   const deb = { version: field('Version'), architecture: field('Architecture') };
   return { kind: 'deb', file, ...deb, sha256 };

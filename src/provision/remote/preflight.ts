@@ -1,8 +1,11 @@
-import { packageOf } from '../../model/readiness/packages.ts';
-import { SYNCHRONIZE_CLOCK } from '../../model/time-sync.ts';
+import { apt, interruptedDpkg } from '../../model/package-manager/apt.ts';
+import { managerOf } from '../../model/package-manager/managers.ts';
+import type { PackageManager } from '../../model/package-manager/package-manager.ts';
+import { synchronizeClock } from '../../model/time-sync.ts';
 import type { LocalLink } from '../local-types.ts';
 import type { Fault, FaultTopic } from './fault.ts';
 import type { HostFacts } from './host-facts.ts';
+import { type InstallationPlan, packagesOf } from './installation-plan.ts';
 import { programPrefix } from './probe-script.ts';
 
 /** A host that answered: its facts, and its clock relative to this one's. */
@@ -18,13 +21,9 @@ export interface SurveyedHost {
 
 export interface PreflightQuestion {
   readonly port: number;
-  /** The package to be installed; undefined: holdfast must be installed already. */
-  readonly package:
-    | { readonly kind: 'deb' | 'tarball'; readonly version: string; readonly architecture: string }
-    | undefined;
+  /** What is going to be installed on a host. */
+  readonly planFor: (facts: HostFacts) => InstallationPlan;
   readonly cluster: string;
-  /** Missing packages of the configured services will be installed. */
-  readonly installs?: boolean;
   /** Other nodes run the services already: a host may join without them. */
   readonly hasOthers?: boolean;
   /** No service writes shared data, so that a host which freezes and wakes up does no harm. */
@@ -69,6 +68,10 @@ function warning(host: SurveyedHost, topic: FaultTopic, text: string, fix: strin
   return { host: host.host, severity: 'warning', topic, text, fix };
 }
 
+function managerOn({ facts }: SurveyedHost): PackageManager {
+  return managerOf(facts.distribution) ?? apt;
+}
+
 function sameHost(host: SurveyedHost, hosts: readonly SurveyedHost[]): readonly Fault[] {
   const before = hosts.slice(0, hosts.indexOf(host));
   const twin = before.find(({ facts }) => facts.bootId === host.facts.bootId);
@@ -85,25 +88,33 @@ function systemFaults(host: SurveyedHost, question: PreflightQuestion): readonly
   const { distribution, systemd, architecture } = host.facts;
   const faults: Fault[] = [];
   const isDebian = distribution.id === 'debian';
-  const isLike = distribution.like.split(' ').includes('debian');
-  if (!isDebian && !isLike && question.package?.kind !== 'tarball') {
-    const name = `${distribution.id} ${distribution.version}`.trim() || 'an unknown distribution';
+  const { holdfast: source, repository } = question.planFor(host.facts);
+  const manager = managerOf(distribution);
+  const name = `${distribution.id} ${distribution.version}`.trim() || 'an unknown distribution';
+  const isPackaged =
+    repository !== undefined || (source !== undefined && source.kind !== 'tarball');
+  if (manager === undefined && isPackaged) {
     const text = `runs ${name}, for which there is no package`;
-    faults.push(
-      fault(host, 'distribution', text, 'install Debian 12 or later, or use the tarball'),
-    );
+    faults.push(fault(host, 'distribution', text, 'use the tarball'));
+  } else if (
+    (source?.kind === 'deb' || source?.kind === 'rpm') &&
+    source.kind !== manager?.format
+  ) {
+    const text = `runs ${name}, which cannot install the ${source.kind}`;
+    const fix = `take the ${manager?.format}, or --repository for hosts of several kinds`;
+    faults.push(fault(host, 'distribution', text, fix));
   } else if (isDebian && Number(distribution.version) < 12) {
     const text = `runs Debian ${distribution.version}, which is too old`;
     faults.push(fault(host, 'distribution', text, 'upgrade it to Debian 12 or later'));
   }
   if (systemd === undefined) {
-    const fix = 'boot it with systemd: apt-get install systemd-sysv, then reboot';
+    const fix = `boot it with systemd: ${managerOn(host).hint('systemd-sysv')}, then reboot`;
     faults.push(fault(host, 'systemd', 'was not booted by systemd', fix));
   } else if (systemd < systemdMin) {
     const text = `has systemd ${systemd}, which is older than ${systemdMin}`;
     faults.push(fault(host, 'systemd', text, 'upgrade the distribution'));
   }
-  const wanted = question.package?.architecture;
+  const wanted = source?.kind === 'repository' ? undefined : source?.architecture;
   if (wanted !== undefined && wanted !== architecture) {
     const text = `is ${architecture}, and the package is for ${wanted}`;
     faults.push(fault(host, 'architecture', text, `take the package for ${architecture}`));
@@ -131,7 +142,7 @@ function clockFaults(host: SurveyedHost, hosts: readonly SurveyedHost[]): readon
   const others = hosts.find(({ clock }) => clock.aheadMs === middle);
   const words = `${Math.round(Math.abs(offMs) / 1000)} s ${offMs > 0 ? 'ahead of' : 'behind'}`;
   const text = `its clock is ${words} that of ${others?.host ?? 'the others'}`;
-  return [fault(host, 'time', text, SYNCHRONIZE_CLOCK)];
+  return [fault(host, 'time', text, synchronizeClock(managerOn(host)))];
 }
 
 /** Names are for people and for some resource agents; a wrong meaning is worse than none. */
@@ -204,7 +215,9 @@ function diskFaults(host: SurveyedHost): readonly Fault[] {
     const free = freeMb[directory];
     if (free === undefined || free >= mb) continue;
     const text = `${directory} has ${free} MB left, and ${mb} MB are needed`;
-    faults.push(fault(host, 'disk', text, 'apt-get clean, or make the file system larger'));
+    faults.push(
+      fault(host, 'disk', text, `${managerOn(host).cleanHint}, or make the file system larger`),
+    );
   }
   if (readOnly.length > 0) {
     const text = `${readOnly.join(', ')} cannot be written`;
@@ -251,64 +264,27 @@ function leftovers(
 
 function packageFaults(host: SurveyedHost, question: PreflightQuestion): readonly Fault[] {
   const { installed, isDpkgBroken, missing, distribution } = host.facts;
+  const { holdfast, brought, manager } = question.planFor(host.facts);
   const faults: Fault[] = [];
-  if (installed === undefined && question.package === undefined) {
-    const text = 'holdfast is not installed';
-    faults.push(fault(host, 'package', text, '--package holdfast_VERSION_ARCHITECTURE.deb'));
+  if (installed === undefined && holdfast === undefined) {
+    const fix = '--package FILE, or --repository URL --repository-key FILE';
+    faults.push(fault(host, 'package', 'holdfast is not installed', fix));
   }
-  if (isDpkgBroken && question.package?.kind === 'deb') {
+  const usesManager = brought.length > 0 || (holdfast !== undefined && holdfast.kind !== 'tarball');
+  if (isDpkgBroken && manager === apt && usesManager) {
     const text = 'dpkg was interrupted in the middle of an installation';
-    faults.push(fault(host, 'package', text, 'dpkg --configure -a'));
+    faults.push(fault(host, 'package', text, interruptedDpkg.hint));
   }
-  // With the package come the agents that it recommends.
-  const brought = installed === undefined && question.package?.kind === 'deb';
-  for (const agent of missing) {
-    if (brought && isFromRecommended(agent)) continue;
-    const name = debianPackageOf(agent, distribution);
-    if (question.installs === true && name !== undefined) continue;
-    const flag = question.installs === false ? ', or --install' : '';
+  for (const agent of missing.filter((thing) => !brought.includes(thing))) {
+    const names = managerOf(distribution) ? packagesOf(agent, distribution, true) : [];
     const fix =
-      name === undefined ? 'install the package that brings it' : `apt-get install ${name}${flag}`;
+      names.length === 0
+        ? 'install the package that brings it'
+        : `${manager.hint(...names)}, or --install`;
     const isProgram = agent.startsWith(programPrefix);
     const what = isProgram ? `the program ${agent.slice(programPrefix.length)}` : agent;
     const say = isProgram || question.hasOthers === true ? warning : fault;
     faults.push(say(host, 'agent', `lacks ${what}, which the configuration uses`, fix));
   }
   return faults;
-}
-
-/** Debian packages of the agents and units that a host lacks, without those that come with holdfast itself. */
-export function packagesToInstall({
-  missing,
-  distribution,
-  installed,
-}: HostFacts): readonly string[] {
-  const names = missing
-    .filter((agent) => installed !== undefined || !isFromRecommended(agent))
-    .flatMap((agent) => debianPackageOf(agent, distribution)?.split(' ') ?? []);
-  return [...new Set(names)];
-}
-
-/** Whether an agent comes with a package that the one of holdfast recommends. */
-export function isFromRecommended(agent: string): boolean {
-  return agent.startsWith('ocf:heartbeat:');
-}
-
-/** Which package brings an agent, or which packages may; undefined: that cannot be known. */
-export function debianPackageOf(
-  agent: string,
-  { id, version }: HostFacts['distribution'],
-): string | undefined {
-  // Ubuntu has split it, and has no package of the former name since 24.04.
-  const isSplit = id === 'ubuntu' && Number.parseInt(version, 10) >= 24;
-  if (isFromRecommended(agent)) {
-    return isSplit ? 'resource-agents-base resource-agents-extra' : 'resource-agents';
-  }
-  if (agent.startsWith('check:')) return 'monitoring-plugins';
-  if (agent.startsWith('fence_')) return 'fence-agents';
-  if (agent.startsWith(programPrefix)) return packageOf(agent.slice(programPrefix.length));
-  const [kind, unit = ''] = agent.split(':');
-  return kind === 'systemd'
-    ? (packageOf(unit) ?? unit.replace(/(?:@.*)?(?:\.service)?$/, ''))
-    : undefined;
 }

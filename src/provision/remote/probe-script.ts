@@ -1,9 +1,12 @@
 import type { AgentSpec } from '../../model/agent-spec.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
+import { interruptedDpkg } from '../../model/package-manager/apt.ts';
+import { onAnyHost } from '../../model/package-manager/managers.ts';
 import { needsOf } from '../../model/readiness/needs.ts';
 import { packageOf } from '../../model/readiness/packages.ts';
+import { quoted } from '../../model/shell-words.ts';
 import { unitName } from '../../model/unit-name.ts';
-import { quoted } from './shell-words.ts';
+import { neighbourPrograms } from '../../runtime/resources/announcements.ts';
 
 export interface ProbeQuestion {
   /** Names of the other nodes. */
@@ -14,28 +17,35 @@ export interface ProbeQuestion {
   readonly fenceAgents: readonly string[];
   /** Programs of known packages that resources run. */
   readonly programs?: readonly string[];
+  /** A floating address is one of IPv6. */
+  readonly hasIpv6?: boolean;
 }
 
 /** The prefix in front of a program among the missing things of a host. */
 export const programPrefix = 'program:';
 
+/** Announces IPv6 addresses; it is part of the package with the resource agents. */
+export const neighbourProgram: string = `${programPrefix}send_ua`;
+
 /** What to look for on a host that is to run these resources of a configuration. */
 export function neededBy(
   primitives: readonly PrimitiveConfig[],
   { fencing }: Pick<ClusterConfig, 'fencing'>,
-): Pick<ProbeQuestion, 'agents' | 'fenceAgents' | 'programs'> {
-  const programs = primitives
-    .flatMap(needsOf)
-    .filter(({ kind, what }) => kind === 'program' && packageOf(what) !== undefined);
+): Pick<ProbeQuestion, 'agents' | 'fenceAgents' | 'programs' | 'hasIpv6'> {
+  const needs = primitives.flatMap(needsOf);
+  const programs = needs.filter(
+    ({ kind, what }) => kind === 'program' && packageOf(what) !== undefined,
+  );
   return {
     agents: [...new Map(primitives.map(({ agent }) => [JSON.stringify(agent), agent])).values()],
     fenceAgents: [...new Set((fencing?.devices ?? []).map(({ agent }) => agent))],
     programs: [...new Set(programs.map(({ what }) => what))],
+    hasIpv6: needs.some(({ kind, what }) => kind === 'address' && what.includes(':')),
   };
 }
 
 /**
- * The questions to a server without holdfast, written for sh(1) and Debian's essential packages. The script changes
+ * The questions to a server without holdfast, written for sh(1) and the essential packages. The script changes
  * nothing. Its answers are read by `parseHostFacts`.
  */
 export function probeScript(question: ProbeQuestion): string {
@@ -46,6 +56,11 @@ export function probeScript(question: ProbeQuestion): string {
   );
   const needs = [
     ...agents.flatMap(agentCheck),
+    ...(question.hasIpv6 === true
+      ? [
+          `${neighbourPrograms.map((path) => `[ -x ${path} ]`).join(' || ')} || say missing ${neighbourProgram}`,
+        ]
+      : []),
     ...programs.map(
       (name) =>
         `command -v ${quoted(name)} >/dev/null || say missing ${quoted(`${programPrefix}${name}`)}`,
@@ -75,7 +90,7 @@ function agentCheck(agent: AgentSpec): readonly string[] {
     case 'check':
       if (agent.program === '') return [];
       return needs(
-        `[ -x ${quoted(`/usr/lib/nagios/plugins/${agent.program}`)} ] || command -v ${quoted(agent.program)} >/dev/null`,
+        `[ -x ${quoted(`/usr/lib/nagios/plugins/${agent.program}`)} ] || [ -x ${quoted(`/usr/lib64/nagios/plugins/${agent.program}`)} ] || command -v ${quoted(agent.program)} >/dev/null`,
         `check:${agent.program}`,
       );
     case 'fence':
@@ -112,10 +127,9 @@ elif [ -e /var/lib/holdfast/log ]; then say old-log yes; fi
 for unit in pacemaker corosync keepalived sbd; do
   if systemctl is-active --quiet $unit 2>/dev/null; then say stack $unit; fi
 done
-installed=$(dpkg-query -W -f '\${db:Status-Status} \${Version}' holdfast 2>/dev/null) || installed=
-case $installed in
-  'installed '*) say installed "\${installed#installed }" ;;
-  *) if [ -x /usr/bin/holdfast ]; then say installed "$(/usr/bin/holdfast --version 2>/dev/null | awk '{print $NF; exit}')"; fi ;;
-esac
+installed=$(${onAnyHost((manager) => manager.installed(['holdfast']))})
+if [ -z "$installed" ] && [ -x /usr/bin/holdfast ]; then installed=$(/usr/bin/holdfast --version 2>/dev/null | head -n 1); fi
+say installed "\${installed##* }"
+say repository "$(${onAnyHost((manager) => manager.showRepository)} | base64 -w 0)"
 if systemctl is-active --quiet holdfast 2>/dev/null; then say active yes; fi
-if command -v dpkg >/dev/null && [ -n "$(dpkg --audit 2>/dev/null)" ]; then say dpkg-broken yes; fi`;
+if ${interruptedDpkg.test}; then say dpkg-broken yes; fi`;

@@ -1,7 +1,7 @@
+import { quoted } from '../../model/shell-words.ts';
 import type { Fault } from './fault.ts';
 import type { SurveyedHost } from './preflight.ts';
 import { deviceOf } from './preflight.ts';
-import { quoted } from './shell-words.ts';
 
 /** One way that is to be tried: from an address of one host to an address of another, on one path. */
 export interface Reach {

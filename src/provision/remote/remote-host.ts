@@ -1,9 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { type RemoteResult, SshConnection, type SshOptions } from '../ssh/ssh-connection.ts';
+import { quoted } from '../../model/shell-words.ts';
+import { openSession } from '../ssh/open-session.ts';
 import { SshError } from '../ssh/ssh-error.ts';
+import {
+  type RemoteResult,
+  runRemote,
+  type SshOptions,
+  type SshSession,
+} from '../ssh/ssh-session.ts';
 import type { SshTarget } from '../ssh/ssh-settings.ts';
-import { quoted } from './shell-words.ts';
 
 const shortMs = 30_000;
 const uploadMs = 300_000;
@@ -28,10 +34,10 @@ export class RemoteHost {
   /** The host's own name, without a domain. */
   readonly hostname: string;
   readonly user: string;
-  readonly #connection: SshConnection;
+  readonly #connection: SshSession;
   readonly #shell: string;
 
-  private constructor(host: string, hostname: string, connection: SshConnection, shell: string) {
+  private constructor(host: string, hostname: string, connection: SshSession, shell: string) {
     this.host = host;
     this.hostname = hostname;
     this.user = connection.user;
@@ -41,13 +47,13 @@ export class RemoteHost {
 
   /** Throws a `SshError`, also where the user may not become root. */
   static async open(host: string, target: SshTarget, options: SshOptions): Promise<RemoteHost> {
-    const connection = await SshConnection.open(target, options);
+    const connection = await openSession(target, options);
     try {
-      const who = await connection.run(`echo ${mark}; id -u; uname -n`, '', shortMs);
+      const who = await runRemote(connection, `echo ${mark}; id -u; uname -n`, '', shortMs);
       const [uid = '', name = ''] = ownWords(who.stdout).split('\n');
       const hostname = name.split('.')[0] ?? '';
       if (uid === '0') return new RemoteHost(host, hostname, connection, 'sh -s');
-      const sudo = await connection.run('sudo -n true', '', shortMs);
+      const sudo = await runRemote(connection, 'sudo -n true', '', shortMs);
       if (sudo.exitCode !== 0) throw noSudo(connection.user, sudo.stderr.trim());
       return new RemoteHost(host, hostname, connection, 'sudo -n sh -s');
     } catch (error) {
@@ -59,7 +65,7 @@ export class RemoteHost {
   /** Runs a script of sh(1) as root. It is never seen in the list of processes: secrets may be in it. */
   async sh(script: string, timeoutMs: number = shortMs): Promise<RemoteResult> {
     const whole = `echo ${mark}\n${words}${script}`;
-    const result = await this.#connection.run(this.#shell, whole, timeoutMs);
+    const result = await runRemote(this.#connection, this.#shell, whole, timeoutMs);
     return { ...result, stdout: ownWords(result.stdout) };
   }
 
@@ -75,7 +81,7 @@ export class RemoteHost {
     const made = await this.shOrThrow('mktemp', 'mktemp -d /var/tmp/holdfast.XXXXXX');
     const path = `${made.trim()}/${name}`;
     const sink = `${this.#shell.replace(/sh -s$/, '')}sh -c ${quoted(`cat > ${quoted(path)}`)}`;
-    const sent = await this.#connection.run(sink, createReadStream(file), uploadMs);
+    const sent = await runRemote(this.#connection, sink, createReadStream(file), uploadMs);
     const check = `chmod 0755 ${quoted(made.trim())} && echo ${quoted(`${sha256}  ${path}`)} | sha256sum -c --quiet`;
     if (sent.exitCode === 0 && (await this.sh(check, shortMs)).exitCode === 0) return path;
     await this.sh(`rm -rf ${quoted(made.trim())}`);
@@ -85,7 +91,7 @@ export class RemoteHost {
   /** How far its clock is ahead of this machine's. */
   async clock(): Promise<{ readonly aheadMs: number; readonly toleranceMs: number }> {
     const before = Date.now();
-    const { stdout } = await this.#connection.run(`echo ${mark}; date +%s%3N`, '', shortMs);
+    const { stdout } = await runRemote(this.#connection, `echo ${mark}; date +%s%3N`, '', shortMs);
     const after = Date.now();
     const aheadMs = Number(ownWords(stdout).trim()) - (before + after) / 2;
     return { aheadMs, toleranceMs: (after - before) / 2 };
@@ -96,19 +102,16 @@ export class RemoteHost {
     command: string,
     onText: (all: string) => void,
   ): Promise<{ readonly end: () => void; readonly ended: Promise<string> }> {
-    const { promise: ended, resolve } = Promise.withResolvers<string>();
-    const channel = await this.#connection.start(command, (opened) => {
-      let all = '';
-      opened.setEncoding('utf8');
-      opened.on('data', (text: string) => {
+    let all = '';
+    const { stdin, ended } = await this.#connection.start(command, ({ stdout, stderr }) => {
+      stdout.setEncoding('utf8');
+      stdout.on('data', (text: string) => {
         all += text;
         onText(all);
       });
-      opened.stderr.resume();
-      opened.on('error', () => {}); // It may have ended before its input.
-      opened.on('close', () => resolve(all));
+      stderr.resume();
     });
-    return { end: () => channel.end(), ended };
+    return { end: () => stdin.end(), ended: ended.then(() => all) };
   }
 
   close(): void {
@@ -138,7 +141,7 @@ export function noSudo(user: string, words: string): SshError {
     new SshError('privileges', message, fix);
   if (/not found/.test(words)) {
     const message = `${user} is not root, and sudo is not installed`;
-    return refuse(message, 'log in as root, or apt-get install sudo');
+    return refuse(message, 'log in as root, or install sudo');
   }
   // sudoers(5), requiretty: the default of older distributions of the RHEL family.
   if (/must have a tty/.test(words)) {

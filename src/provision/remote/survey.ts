@@ -1,6 +1,6 @@
 import { isName } from '../../model/ids.ts';
-import type { SshOptions } from '../ssh/ssh-connection.ts';
 import { SshError } from '../ssh/ssh-error.ts';
+import type { SshOptions } from '../ssh/ssh-session.ts';
 import { type SshTarget, sshTargetText } from '../ssh/ssh-settings.ts';
 import type { Fault, FaultTopic } from './fault.ts';
 import { type HostFacts, parseHostFacts } from './host-facts.ts';

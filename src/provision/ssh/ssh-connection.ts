@@ -1,9 +1,9 @@
 import { appendFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Duplex, Readable } from 'node:stream';
-import ssh2, { type Client, type ClientChannel, type ConnectConfig } from 'ssh2';
+import type { Duplex } from 'node:stream';
+import ssh2, { type Client, type ConnectConfig } from 'ssh2';
+import { quoted } from '../../model/shell-words.ts';
 import { runProgram } from '../../programs/run-program.ts';
-import { quoted } from '../remote/shell-words.ts';
 import { hasAuthority, isCertified, scannedCertificates } from './host-certificate.ts';
 import {
   hostKeyOf,
@@ -16,28 +16,20 @@ import {
 } from './known-hosts.ts';
 import { SshError } from './ssh-error.ts';
 import { type Login, loginOf } from './ssh-login.ts';
+import {
+  connectionLost,
+  type RemoteCommand,
+  runRemote,
+  type SshOptions,
+  type SshSession,
+} from './ssh-session.ts';
 import { readSshSettings, type SshSettings, type SshTarget } from './ssh-settings.ts';
-
-export interface SshOptions {
-  /** A file in place of the user's, as `ssh -F`. */
-  readonly configFile: string | undefined;
-  /** Unknown hosts are accepted and remembered; a changed key is still refused. */
-  readonly acceptNewHostKeys: boolean;
-}
-
-export interface RemoteResult {
-  readonly exitCode: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
 
 const connectMs = 10_000;
 const keepaliveMs = 5_000;
-/** Of what a command prints, no more than this is kept. */
-const outputMax = 4 << 20;
 
-/** A host to which one has come in over SSH: its key was known, and it knows one of ours. */
-export class SshConnection {
+/** A login by the library ssh2: the key of the host was known, and it knows one of ours. */
+export class SshConnection implements SshSession {
   readonly user: string;
   readonly #client: Client;
   readonly #through: SshConnection | undefined;
@@ -49,11 +41,7 @@ export class SshConnection {
   }
 
   /** Throws a `SshError` that names the problem and its fix. */
-  static async open(target: SshTarget, options: SshOptions): Promise<SshConnection> {
-    const settings = await readSshSettings(target, options.configFile).catch((cause: unknown) => {
-      const message = cause instanceof Error ? cause.message : String(cause);
-      throw new SshError('configuration', message, 'correct the SSH configuration', cause);
-    });
+  static async open(settings: SshSettings, options: SshOptions): Promise<SshConnection> {
     const jump = settings.jumps.at(-1);
     if (jump === undefined) return connectTo(settings, options, undefined);
     // All but the last jump are the way to that one, as `ssh -J a,b` does.
@@ -77,9 +65,9 @@ export class SshConnection {
     options: SshOptions,
   ): Promise<SshConnection> {
     const earlier = before.at(-1);
-    if (earlier === undefined) return SshConnection.open(jump, options);
-    const through = await SshConnection.#openJump(earlier, before.slice(0, -1), options);
     const settings = await readSshSettings(jump, options.configFile);
+    if (earlier === undefined) return SshConnection.open(settings, options);
+    const through = await SshConnection.#openJump(earlier, before.slice(0, -1), options);
     return connectTo(settings, options, through);
   }
 
@@ -87,62 +75,25 @@ export class SshConnection {
     return new SshConnection(client, user, through);
   }
 
-  /** Runs a command with this on its standard input, and waits for its end. */
-  async run(command: string, input: string | Readable, timeoutMs: number): Promise<RemoteResult> {
-    const { promise, resolve, reject } = Promise.withResolvers<RemoteResult>();
-    const collect = (channel: ClientChannel): void => {
-      const output = { stdout: '', stderr: '' };
-      const keep = (stream: Readable, name: 'stdout' | 'stderr'): void => {
-        stream.setEncoding('utf8');
-        stream.on('data', (text: string) => {
-          if (output[name].length < outputMax) output[name] += text;
-        });
-      };
-      keep(channel, 'stdout');
-      keep(channel.stderr, 'stderr');
-      let exitCode: number | undefined;
-      channel.on('exit', (code: number | null) => {
-        exitCode = code ?? 255;
-      });
-      channel.on('close', () => {
-        if (exitCode !== undefined) resolve({ exitCode, ...output });
-        else reject(new SshError('lost', 'the connection was lost', 'run the same command again'));
-      });
-    };
-    const channel = await this.start(command, collect);
-    const timer = setTimeout(() => {
-      channel.destroy();
-      const words = `'${command.slice(0, 40)}' did not end within ${timeoutMs / 1000} s`;
-      reject(new SshError('timeout', words, 'look what keeps the host busy, then run it again'));
-    }, timeoutMs);
-    channel.on('error', () => {}); // What is left to write when the command has ended.
-    if (typeof input === 'string') channel.end(input);
-    else input.pipe(channel);
-    try {
-      return await promise;
-    } finally {
-      clearTimeout(timer);
-    }
-  }
-
-  /**
-   * Starts a command whose streams the caller uses. It must attach its listeners in `onChannel`: the whole output of a
-   * short command can arrive in one packet, before the promise resolves.
-   */
-  start(command: string, onChannel: (channel: ClientChannel) => void): Promise<ClientChannel> {
+  start(command: string, onStart: (started: RemoteCommand) => void): Promise<RemoteCommand> {
     return new Promise((resolve, reject) => {
-      const fail = (cause: Error | undefined): void =>
-        reject(
-          new SshError('lost', 'the connection was lost', 'run the same command again', cause),
-        );
       try {
         this.#client.exec(command, (error, channel) => {
-          if (error !== undefined) return fail(error);
-          onChannel(channel);
-          resolve(channel);
+          if (error !== undefined) return reject(connectionLost(error));
+          const { promise: ended, resolve: end } = Promise.withResolvers<number | undefined>();
+          let exitCode: number | undefined;
+          channel.on('exit', (code: number | null) => {
+            exitCode = code ?? 255;
+          });
+          channel.on('close', () => end(exitCode));
+          channel.on('error', () => {}); // A command may end before its input.
+          const streams = { stdin: channel, stdout: channel, stderr: channel.stderr };
+          const started = { ...streams, ended, abort: (): void => void channel.destroy() };
+          onStart(started);
+          resolve(started);
         });
       } catch (error) {
-        fail(error instanceof Error ? error : undefined);
+        reject(connectionLost(error));
       }
     });
   }
@@ -170,7 +121,7 @@ async function connectTo(
 ): Promise<SshConnection> {
   const { host, port, user, proxyCommand } = settings;
   if (proxyCommand !== undefined && settings.jumps.length === 0) {
-    const message = `ProxyCommand is set for ${host}, which holdfast does not run`;
+    const message = `ProxyCommand is set for ${host}, which only ssh(1) runs`;
     throw new SshError('configuration', message, 'use ProxyJump in the SSH configuration');
   }
   const login = loginOf(settings);
@@ -233,7 +184,7 @@ class HostKeyCheck {
     const { stdout } =
       this.#through === undefined
         ? await runProgram(argv, { timeoutMs })
-        : await this.#through.run(argv.map(quoted).join(' '), '', timeoutMs);
+        : await runRemote(this.#through, argv.map(quoted).join(' '), '', timeoutMs);
     return scannedCertificates(stdout);
   }
 
@@ -334,6 +285,14 @@ function explained(
   }
   if (error.code === 'ECONNREFUSED') {
     return new SshError('unreachable', `${place} refuses connections`, 'start sshd there', error);
+  }
+  if (error.level === 'handshake') {
+    return new SshError(
+      'handshake',
+      `${place}: ${error.message}`,
+      'install the client of OpenSSH',
+      error,
+    );
   }
   const isSilent = error.level === 'client-timeout' || error.code === 'ETIMEDOUT';
   const why = isSilent ? `${place} does not answer` : `${place}: ${error.message}`;

@@ -4,6 +4,7 @@ export type SshProblem =
   | 'unreachable'
   | 'unknown-host-key'
   | 'changed-host-key'
+  | 'handshake'
   | 'denied'
   | 'privileges'
   | 'lost'

@@ -21,6 +21,7 @@ export interface SshSettings {
   /** The name under which its key is known. */
   readonly hostKeyAlias: string | undefined;
   readonly identityFiles: readonly string[];
+  readonly certificateFiles: readonly string[];
   /** No other key is offered, whatever the agent holds. */
   readonly identitiesOnly: boolean;
   /** Socket of the agent that holds keys. */
@@ -61,14 +62,19 @@ export async function readSshSettings(
   target: SshTarget,
   configFile: string | undefined,
 ): Promise<SshSettings> {
-  const argv = [
+  const limits = { timeoutMs: questionMs };
+  const end = await runProgram(['ssh', '-G', ...sshArguments(target, configFile)], limits);
+  return parseSshSettings(end.kind === 'missing' ? '' : outputOf(end), target);
+}
+
+/** The last arguments of ssh(1) before the command. */
+export function sshArguments(target: SshTarget, configFile: string | undefined): readonly string[] {
+  return [
     ...(configFile === undefined ? [] : ['-F', configFile]),
     ...(target.user === undefined ? [] : ['-l', target.user]),
     ...(target.port === undefined ? [] : ['-p', String(target.port)]),
+    ...['--', target.host],
   ];
-  const limits = { timeoutMs: questionMs };
-  const end = await runProgram(['ssh', '-G', ...argv, '--', target.host], limits);
-  return parseSshSettings(end.kind === 'missing' ? '' : outputOf(end), target);
 }
 
 /** Reads what `ssh -G` prints: a keyword and its value on each line. */
@@ -107,6 +113,7 @@ export function parseSshSettings(text: string, target: SshTarget): SshSettings {
     port,
     hostKeyAlias: one('hostkeyalias'),
     identityFiles: (values.get('identityfile') ?? defaultIdentities).map(expanded).map(atHome),
+    certificateFiles: (values.get('certificatefile') ?? []).map(expanded).map(atHome),
     identitiesOnly: one('identitiesonly') === 'yes',
     agent: agentSocket(values.get('identityagent')?.[0]),
     jumps: (one('proxyjump')?.split(',') ?? []).flatMap((jump) => parseSshTarget(jump) ?? []),

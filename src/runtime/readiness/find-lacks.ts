@@ -1,8 +1,10 @@
+import { readFileSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { unreachable } from '../../base/assert.ts';
 import { parseAgent } from '../../model/agent-spec.ts';
 import { instanceId, type ResourceId } from '../../model/ids.ts';
+import { localManager } from '../../model/package-manager/managers.ts';
 import type { Lack } from '../../model/readiness/lacks.ts';
 import type { Need } from '../../model/readiness/needs.ts';
 import { packageOf, rivalOf } from '../../model/readiness/packages.ts';
@@ -101,13 +103,13 @@ async function agentTrouble(name: string, places: AgentPlaces): Promise<Trouble 
   const text = `there is no agent ${name}`;
   const copy = `install ${name} as on the other nodes`;
   if (agent?.kind === 'ocf') {
-    const fix = agent.provider === 'heartbeat' ? 'apt-get install resource-agents' : copy;
+    const fix = agent.provider === 'heartbeat' ? installHint('resource-agents') : copy;
     return await missing(join(places.ocfRoot, 'resource.d', agent.provider, agent.type), text, fix);
   }
   if (agent?.kind === 'lsb')
     return await missing(resolve(places.lsbDirectory, agent.script), text, copy);
   if (agent?.kind !== 'check') return undefined;
-  const fix = 'apt-get install monitoring-plugins';
+  const fix = installHint('monitoring-plugins');
   const found = await Promise.all(
     places.pluginDirectories.map((directory) => missing(join(directory, agent.program), text, fix)),
   );
@@ -122,7 +124,11 @@ function programFix(program: string, trouble: string): string {
 
 function installation(name: string): string {
   const known = packageOf(name);
-  return known === undefined ? `install ${name} as on the other nodes` : `apt-get install ${known}`;
+  return known === undefined ? `install ${name} as on the other nodes` : installHint(known);
+}
+
+function installHint(name: string): string {
+  return localManager(readFileSync).hint(name);
 }
 
 function portTrouble(

@@ -25,7 +25,10 @@ interface Announcement extends HeldAddress {
 }
 
 /** Where the resource-agents package has it. */
-const neighbourPrograms = ['/usr/libexec/heartbeat/send_ua', '/usr/lib/heartbeat/send_ua'];
+export const neighbourPrograms: readonly string[] = [
+  '/usr/libexec/heartbeat/send_ua',
+  '/usr/lib/heartbeat/send_ua',
+];
 
 /** Exit code of sh(1) for a command that is not there. */
 const notFound = 127;

@@ -105,7 +105,7 @@ describe('holdfast doctor', () => {
     const [net0, net1] = healthyHost('charlie').links;
     spoil('charlie', {
       machineId: 'machine-alpha',
-      packages: {},
+      packages: { 'resource-agents': '1:4.0-1' },
       links: [net0, net1].flatMap((link) =>
         link === undefined ? [] : [{ ...link, mtu: link === net1 ? 9000 : 1500 }],
       ),
@@ -114,10 +114,16 @@ describe('holdfast doctor', () => {
       expect.stringMatching(/^warning time \w+: its clock is 7 s behind that of/),
       expect.stringMatching(/^warning time \w+: its clock is 7 s behind that of/),
       expect.stringMatching(/^warning names -: alpha and charlie have the same machine-id/),
-      expect.stringMatching(/^warning versions -: resource-agents differs: .*charlie none/),
+      expect.stringMatching(/^warning versions -: resource-agents differs: .*charlie 1:4.0-1/),
       expect.stringMatching(/^warning mtu -: the MTU on net1 differs: .*charlie 9000/),
     ]);
     expect((await run('doctor')).exitCode).toBe(1);
+  });
+
+  test('accepts a host without resource agents, and one of another distribution', async () => {
+    spoil('bravo', { packages: {} });
+    spoil('charlie', { packageManager: 'dnf', packages: { 'resource-agents': '4.10.0-71.el9' } });
+    expect(await findings()).toEqual([]);
   });
 
   test('measures what the cluster waits for', async () => {

@@ -1,5 +1,14 @@
 import type { HostFacts } from '../../../src/provision/remote/host-facts.ts';
+import type { PackageFile } from '../../../src/provision/remote/package-file.ts';
 import type { SurveyedHost } from '../../../src/provision/remote/preflight.ts';
+
+export const someDeb: PackageFile = {
+  kind: 'deb',
+  file: '/x.deb',
+  version: '1',
+  architecture: 'amd64',
+  sha256: '',
+};
 
 /** A server on which nothing is wrong: number `n` of its kind. */
 export function soundFacts(n: number, more: Partial<HostFacts> = {}): HostFacts {

@@ -1,18 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { faultText } from '../../../src/provision/remote/fault.ts';
 import type { HostFacts } from '../../../src/provision/remote/host-facts.ts';
-import {
-  packagesToInstall,
-  preflight,
-  type SurveyedHost,
-} from '../../../src/provision/remote/preflight.ts';
+import { planInstallation } from '../../../src/provision/remote/installation-plan.ts';
+import { preflight, type SurveyedHost } from '../../../src/provision/remote/preflight.ts';
 import { reachesOf, reachFaults } from '../../../src/provision/remote/reach-probe.ts';
-import { sound } from './facts.ts';
+import { someDeb, sound } from './facts.ts';
 
 const question = {
   port: 7400,
   cluster: 'demo',
-  package: { kind: 'deb', version: '1', architecture: 'amd64' },
+  planFor: (facts: HostFacts) => planInstallation(facts, someDeb, 'none'),
 } as const;
 
 function faultsOf(...hosts: readonly SurveyedHost[]): readonly string[] {
@@ -33,7 +30,12 @@ describe('what speaks against a server', () => {
     [
       'another distribution',
       { distribution: { id: 'fedora', like: 'rhel', version: '40' } },
-      /^host2: runs fedora 40/,
+      /^host2: runs fedora 40, which cannot install the deb; fix: take the rpm/,
+    ],
+    [
+      'a distribution without a package',
+      { distribution: { id: 'arch', like: '', version: '' } },
+      /fix: use the tarball/,
     ],
     [
       'an old Debian',
@@ -96,9 +98,10 @@ describe('what speaks against a server', () => {
       missing: ['systemd:nginx', 'systemd:nginx.service'],
     };
     const bare = { ...host, facts };
-    const asked = { ...question, installs: true, isStateless: true };
+    const planFor = (about: HostFacts) => planInstallation(about, someDeb, 'all');
+    const asked = { ...question, planFor, isStateless: true };
     expect(preflight([sound(1), bare], asked)).toEqual([]);
-    expect(packagesToInstall(facts)).toEqual(['nginx']);
+    expect(planFor(facts).services).toEqual(['nginx']);
   });
 
   test('a clock is held against the others, not against this machine', () => {
@@ -183,14 +186,16 @@ describe('ways between servers', () => {
 
   test('names the packages of the distribution for missing agents', () => {
     const missing = ['ocf:heartbeat:nginx'];
-    const installed = '0.1.0-1';
+    const installed = someDeb.version;
     const ubuntu = (version: string) => ({ id: 'ubuntu', like: 'debian', version });
-    expect(withTrouble({ missing, installed })[0]).toMatch(/apt-get install resource-agents$/);
+    expect(withTrouble({ missing, installed })[0]).toMatch(
+      /apt-get install resource-agents, or --install$/,
+    );
     expect(withTrouble({ missing, installed, distribution: ubuntu('22.04') })[0]).toMatch(
-      /apt-get install resource-agents$/,
+      /apt-get install resource-agents, or --install$/,
     );
     expect(withTrouble({ missing, installed, distribution: ubuntu('24.04') })[0]).toMatch(
-      /apt-get install resource-agents-base resource-agents-extra$/,
+      /apt-get install resource-agents-base resource-agents-extra, or --install$/,
     );
   });
 });

@@ -54,6 +54,7 @@ describe('how a host is reached', () => {
     );
     expect(await readSshSettings(target, file)).toEqual({
       asked: 'alpha',
+      certificateFiles: [],
       user: 'admin',
       host: '192.0.2.7',
       port: 2200,

@@ -44,6 +44,7 @@ export default class ClusterCreate extends SshCommand {
     'code 111: a server does not meet the requirements; 112: some servers failed.';
   static override examples: string[] = [
     'cluster create -f cluster.yaml --nodes root@alpha,root@bravo,root@charlie --package holdfast_*.deb',
+    'cluster create -f cluster.yaml --install --repository https://example.org/holdfast --repository-key holdfast.asc',
     'cluster create demo --nodes admin@192.0.2.1,admin@192.0.2.2,admin@192.0.2.3 --dry-run',
   ];
   static override args: ArgInput<{ name: string | undefined }> = {
@@ -78,7 +79,7 @@ export default class ClusterCreate extends SshCommand {
     const hosts = await wantedHosts(flags, written.parsed);
     const config = hosts.length > 2 ? await withoutTwoNodes(written) : written;
     const { createCluster } = await import('../../../provision/remote/create-cluster.ts');
-    const { readPackageFile } = await import('../../../provision/remote/package-file.ts');
+    const { readSource } = await import('../../../provision/remote/package-source.ts');
     const { hostText } = await import('../../../provision/remote/survey.ts');
     const { faultText } = await import('../../../provision/remote/fault.ts');
     const output = this.jsonEnabled() ? process.stderr : process.stdout;
@@ -88,7 +89,7 @@ export default class ClusterCreate extends SshCommand {
       cluster: name,
       hosts,
       config,
-      package: flags.package === undefined ? undefined : readPackageFile(flags.package),
+      package: readSource(flags),
       installs: flags.install,
       links: await readNetworks(flags.link),
       port: flags.port,

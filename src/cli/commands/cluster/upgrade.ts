@@ -3,11 +3,13 @@ import type { FlagInput } from '@oclif/core/interfaces';
 import { problemsOf } from '../../../api/problems.ts';
 import type { StatusReport } from '../../../api/requests.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { withoutRevision } from '../../../model/package-manager/package-manager.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { confirm } from '../../confirm.ts';
 import { dryRunFlag, durationFlag, switchFlag, yesFlag } from '../../flags.ts';
-import { otherBuilds } from '../../installed-package.ts';
-import { type PackageFile, readPackageFile, refuseFormerLog } from '../../package-version.ts';
+import { otherBuilds, otherKinds } from '../../installed-package.ts';
+import { readPackageFile, refuseFormerLog, type UpgradePackage } from '../../package-version.ts';
+import { repositoryVersion } from '../../repository-version.ts';
 import { sharedWitnesses } from '../../shared-witness.ts';
 import { upgradeObstacle, upgradeOrder } from '../../upgrade-plan.ts';
 import { upgradeNode, watchAfter } from '../../upgrade-run.ts';
@@ -29,11 +31,13 @@ const NODE_TIMEOUT_MS = 300_000;
 export default class ClusterUpgrade extends ClusterCommand {
   static override summary = 'Upgrade all nodes one after the other, without downtime.';
   static override examples: string[] = [
+    'cluster upgrade --to latest',
     'cluster upgrade --package ./holdfast_0.2.1100-1_amd64.deb',
     'cluster upgrade --package ./holdfast_0.2.1100-1_amd64.deb --pause-after bravo --keep-level',
     'cluster upgrade --finish',
   ];
   static override flags: FlagInput<{
+    to: string | undefined;
     package: string | undefined;
     'pause-after': string | undefined;
     'keep-level': boolean;
@@ -42,7 +46,11 @@ export default class ClusterUpgrade extends ClusterCommand {
     yes: boolean;
     'dry-run': boolean;
   }> = {
-    package: text({ description: 'package or tarball to install', helpValue: 'FILE' }),
+    to: text({
+      description: 'version to install from the repository of each node',
+      helpValue: 'latest|VERSION',
+    }),
+    package: text({ description: 'deb, rpm or tarball to install', helpValue: 'FILE' }),
     'pause-after': text({
       description: 'pause after this node, or after N nodes; the same command continues',
       helpValue: 'NODE|N',
@@ -58,19 +66,33 @@ export default class ClusterUpgrade extends ClusterCommand {
 
   async run(): Promise<UpgradeResult> {
     const { flags } = await this.parse(ClusterUpgrade);
-    if (flags.finish === (flags.package !== undefined)) {
-      throw new UserError('bad-request', 'either --package FILE or --finish is required, not both');
+    if (
+      [flags.to, flags.package, flags.finish || undefined].filter((it) => it !== undefined)
+        .length !== 1
+    ) {
+      throw new UserError(
+        'bad-request',
+        'exactly one of --to VERSION, --package FILE and --finish is required',
+      );
     }
-    if (flags.package === undefined) return this.#finish([], undefined);
-    const found = await readPackageFile(flags.package);
+    const found = await wantedPackage(flags.to, flags.package);
+    if (found === undefined) return this.#finish([], undefined);
     refuseFormerLog(found);
     const status = await this.client.status();
     const rebuilt = await otherBuilds(this.client, status, found);
     const outdated = upgradeOrder(status, found.version, rebuilt);
     const shared = await sharedWitnesses(this.client, status, outdated);
     const nodes = outdated.filter((node) => !shared.has(node));
-    const batch = nodes.slice(0, batchSize(flags['pause-after'], nodes));
+    const unfit = await otherKinds(this.client, nodes, found);
+    const fit = nodes.filter((node) => !unfit.has(node));
+    const needs = [...unfit].map(([node, kind]) => `${node} needs ${kind}`);
+    if (fit.length === 0 && needs.length > 0) {
+      const message = `no outdated node can install this file: ${needs.join(', ')}`;
+      throw new UserError('bad-request', message, 'take that file, or --to VERSION');
+    }
+    const batch = fit.slice(0, batchSize(flags['pause-after'], fit));
     this.#showPlan(status, found, batch);
+    for (const need of needs) this.log(`note: ${need}: run the command again with that file`);
     for (const node of shared) {
       this.log(`note: ${node} is a shared witness: upgrade the package on its own machine`);
     }
@@ -87,7 +109,7 @@ export default class ClusterUpgrade extends ClusterCommand {
     }
     await confirm(`upgrade ${batch.join(', ')} to ${nameOf(found)}`, status.cluster, flags.yes);
     const upgraded = await this.#upgrade(status, found, batch, rebuilt, flags.timeout);
-    const left = nodes.slice(batch.length);
+    const left = nodes.filter((node) => !batch.includes(node));
     if (left.length === 0 && !flags['keep-level']) return this.#finish(upgraded, found.version);
     this.log(
       left.length > 0
@@ -100,12 +122,13 @@ export default class ClusterUpgrade extends ClusterCommand {
   /** One after the other; a node that loses its lease on the way has stopped and started its resources. */
   async #upgrade(
     before: StatusReport,
-    found: PackageFile,
+    found: UpgradePackage,
     nodes: readonly NodeId[],
     rebuilt: ReadonlySet<NodeId>,
     timeoutMs = NODE_TIMEOUT_MS,
   ): Promise<readonly string[]> {
-    const { file, version, debian } = found;
+    const { file, version } = found;
+    const source = file === undefined ? { version: nameOf(found) } : { file };
     const losses = new LeaseLosses(before, (node) => {
       const text = `${node} lost its lease during the upgrade: its resources were stopped, and started again there or elsewhere`;
       process.stderr.write(`warning: ${text}\n`);
@@ -113,15 +136,15 @@ export default class ClusterUpgrade extends ClusterCommand {
     const look = (status: StatusReport): void => losses.look(status);
     for (const node of nodes) {
       const say = (text: string): void => this.logToStderr(`${node}: ${text}`);
-      const build = rebuilt.has(node) ? debian : undefined;
-      await upgradeNode(this.client, { node, file, version, build, look, say, timeoutMs });
+      const build = rebuilt.has(node) ? found.build : undefined;
+      await upgradeNode(this.client, { node, source, version, build, look, say, timeoutMs });
       this.logToStderr(`${node}: runs ${nameOf(found)}`);
     }
     await watchAfter(this.client, look);
     return nodes;
   }
 
-  #showPlan(status: StatusReport, found: PackageFile, nodes: readonly NodeId[]): void {
+  #showPlan(status: StatusReport, found: UpgradePackage, nodes: readonly NodeId[]): void {
     const name = nameOf(found);
     if (nodes.length === 0) this.log(`unchanged: all nodes run ${name}`);
     else this.log(`to version ${name}, one after the other: ${nodes.join(', ')}`);
@@ -160,9 +183,18 @@ export default class ClusterUpgrade extends ClusterCommand {
   }
 }
 
-/** The version as dpkg names it, where it does. */
-function nameOf({ version, debian }: PackageFile): string {
-  return debian ?? version;
+async function wantedPackage(
+  to: string | undefined,
+  file: string | undefined,
+): Promise<UpgradePackage | undefined> {
+  if (to === undefined) return file === undefined ? undefined : readPackageFile(file);
+  const build = await repositoryVersion(to);
+  return { file: undefined, version: withoutRevision(build), build };
+}
+
+/** The version with its revision, if it has one. */
+function nameOf({ version, build }: UpgradePackage): string {
+  return build ?? version;
 }
 
 /** How many of the nodes come before the pause. */

@@ -15,7 +15,7 @@
         mode: "0644"
 
     - name: Install the package
-      # New images have no package lists yet, and apt would silently skip the recommended resource-agents.
+      # New images have no package lists yet, and apt would silently skip the recommended arping.
       ansible.builtin.shell: apt-get update -q && apt-get install -y -q {{ holdfast_package_path }}
       environment:
         DEBIAN_FRONTEND: noninteractive

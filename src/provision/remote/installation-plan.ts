@@ -1,0 +1,103 @@
+import { apt } from '../../model/package-manager/apt.ts';
+import { managerOf } from '../../model/package-manager/managers.ts';
+import type { PackageManager, Repository } from '../../model/package-manager/package-manager.ts';
+import { packageOf, rivalOf } from '../../model/readiness/packages.ts';
+import type { HostFacts } from './host-facts.ts';
+import { mustInstall, type PackageSource } from './package-source.ts';
+import { neighbourProgram, programPrefix } from './probe-script.ts';
+
+/**
+ * Which packages of services are installed. `known`: those of well-known programs and units. `all`: for other units also
+ * the package of the same name.
+ */
+export type ServiceChoice = 'none' | 'known' | 'all';
+
+/** What is installed on one host, in this order. Packages have Debian's names. */
+export interface InstallationPlan {
+  readonly manager: PackageManager;
+  /** To be added to the host. */
+  readonly repository: Repository | undefined;
+  readonly holdfast: PackageSource | undefined;
+  /** Packages with resource agents. */
+  readonly agents: readonly string[];
+  readonly services: readonly string[];
+  /** Debian starts a service with its installation, and the cluster must do that. */
+  readonly unitsToDisable: readonly string[];
+  /** The missing things of the host that these packages bring. */
+  readonly brought: readonly string[];
+}
+
+export function planInstallation(
+  facts: HostFacts,
+  source: PackageSource | undefined,
+  choice: ServiceChoice,
+): InstallationPlan {
+  const manager = managerOf(facts.distribution);
+  const holdfast = mustInstall(facts, source) ? source : undefined;
+  const comesWithHoldfast = holdfast !== undefined && holdfast.kind !== 'tarball';
+  const isWanted = (thing: string): boolean =>
+    choice === 'none'
+      ? comesWithHoldfast && isOfResourceAgents(thing)
+      : packagesOf(thing, facts.distribution, choice === 'all').length > 0;
+  const brought = manager === undefined ? [] : facts.missing.filter(isWanted);
+  const packages = (things: readonly string[]): readonly string[] => [
+    ...new Set(things.flatMap((thing) => packagesOf(thing, facts.distribution, true))),
+  ];
+  const isKnown = (it: Repository): boolean =>
+    it.url === facts.repository?.url && it.key === facts.repository.key;
+  return {
+    manager: manager ?? apt,
+    repository: source?.kind === 'repository' && !isKnown(source) ? source : undefined,
+    holdfast,
+    agents: packages(brought.filter(isOfResourceAgents)),
+    services: packages(brought.filter((thing) => !isOfResourceAgents(thing))),
+    // Other distributions do not start what they install.
+    unitsToDisable: manager === apt ? brought.flatMap(unitOf) : [],
+    brought,
+  };
+}
+
+/** The steps of a plan, for a dry run. */
+export function installationSteps(plan: InstallationPlan): readonly string[] {
+  const { manager, repository, holdfast, agents, services } = plan;
+  return [
+    ...(repository === undefined ? [] : [`add the repository ${repository.url}`]),
+    ...(holdfast === undefined ? [] : [`install ${sourceName(holdfast)}`]),
+    ...[agents, services]
+      .filter((packages) => packages.length > 0)
+      .map((packages) => `install ${packages.map(manager.nameOf).join(', ')}`),
+  ];
+}
+
+export function sourceName({ version }: PackageSource): string {
+  return version === undefined ? 'holdfast' : `holdfast ${version}`;
+}
+
+function isOfResourceAgents(thing: string): boolean {
+  return thing.startsWith('ocf:heartbeat:') || thing === neighbourProgram;
+}
+
+function unitOf(thing: string): readonly string[] {
+  if (thing.startsWith('systemd:')) return [thing.slice('systemd:'.length)];
+  const rival = thing.startsWith(programPrefix) && rivalOf(thing.slice(programPrefix.length));
+  return rival ? [rival] : [];
+}
+
+/** The packages that bring a missing agent, unit or program; none if that is not known. */
+export function packagesOf(
+  thing: string,
+  { id, version }: HostFacts['distribution'],
+  mayGuess: boolean,
+): readonly string[] {
+  if (isOfResourceAgents(thing)) {
+    // Ubuntu has split it, and has no package of the former name since 24.04.
+    const isSplit = id === 'ubuntu' && Number.parseInt(version, 10) >= 24;
+    return isSplit ? ['resource-agents-base', 'resource-agents-extra'] : ['resource-agents'];
+  }
+  if (thing.startsWith('check:')) return ['monitoring-plugins'];
+  if (thing.startsWith('fence_')) return ['fence-agents'];
+  const [, kind, name = ''] = /^(program|systemd):(.*)$/.exec(thing) ?? [];
+  const known = packageOf(name);
+  if (known !== undefined) return [known];
+  return kind === 'systemd' && mayGuess ? [name.replace(/(?:@.*)?(?:\.service)?$/, '')] : [];
+}
