@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { endText, outputOf, type ProgramEnd, ProgramError } from '../../src/base/program-end.ts';
+import { programHint } from '../../src/cli/program-hint.ts';
 import { runProgram } from '../../src/programs/run-program.ts';
 import {
   runProgram as runOnNode,
@@ -158,7 +159,7 @@ describe('a program that must succeed', () => {
     expect(error).toBeInstanceOf(ProgramError);
     expect(error).toMatchObject({
       message: expect.stringMatching(/^ls ended with exit code 2: .*No such file or directory$/),
-      hint: 'to see why, run: ls /no/such/place',
     });
+    expect(programHint(error as ProgramError)).toBe('to see why, run: ls /no/such/place');
   });
 });
