@@ -7,7 +7,7 @@ import { type InstanceStatus, works } from '../model/status.ts';
 import { mayOverlap } from '../model/takeover-needs.ts';
 import { isWarm } from '../model/warm-standby.ts';
 import type { StatusReport } from './requests.ts';
-import { isOutdated, seenStatus, sightsOf } from './seen-status.ts';
+import { isOutdated, seenStatus, sightsOf, unseenPlaces } from './seen-status.ts';
 
 /** Whether the asked node continues alone, and decides about this resource by itself. */
 export function isRunAlone(status: StatusReport, resource: ResourceId): boolean {
@@ -64,7 +64,20 @@ export function seenExplanation(
     .filter(({ node, presence }) => presence === 'joined' && sights.get(node) === 'unknown')
     .map(({ node }) => node)
     .filter((node) => logged.some((item) => item.node === node && isPlace(item)));
-  if (silent.length === 0) return planned;
+  if (silent.length === 0)
+    return planned.state === 'stopped' ? doubted(status, parts, planned) : planned;
   const text = `${resource} last ran on ${listText(silent)}, which is silent or being fenced; ${fact}`;
   return say('unknown', text, 'holdfast status');
+}
+
+/** The cluster does not run it, but a node that is cut off may. */
+function doubted(
+  status: StatusReport,
+  parts: readonly ResourceId[],
+  planned: Explanation,
+): Explanation {
+  const nodes = [...new Set(parts.flatMap((id) => unseenPlaces(status, id)))];
+  if (nodes.length === 0) return planned;
+  const statement = `${planned.statement}; but ${listText(nodes)} may be running it without contact with the cluster`;
+  return { ...planned, state: 'unknown', statement };
 }

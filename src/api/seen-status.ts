@@ -6,10 +6,11 @@
 
 import { beyondLease } from '../model/beyond-lease.ts';
 import { isBeingFenced } from '../model/fencing.ts';
-import { isExclusive, type NodeId, primitiveOf } from '../model/ids.ts';
+import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { settingsOf } from '../model/resource-settings.ts';
 import { primitiveById } from '../model/resources.ts';
 import type { InstanceStatus, MemberStatus, Order } from '../model/status.ts';
+import { mayOverlap, mayStillRun } from '../model/takeover-needs.ts';
 import { quorumState } from './quorum.ts';
 import { presentNodes } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';
@@ -74,6 +75,35 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
     return isOld || isSilentForAll(status, node) ? 'unknown' : 'known';
   };
   return new Map(status.facts.members.map((member) => [member.node, sightOf(member)]));
+}
+
+/**
+ * The other nodes on which a resource may be running although the asked node has no news of that: it ran there last, or
+ * outlasts a lease, or the other one of two nodes may have started it alone.
+ */
+export function unseenPlaces(status: StatusReport, id: ResourceId): readonly NodeId[] {
+  const { members, instances, level } = status.facts;
+  const sights = sightsOf(status);
+  const settings = settingsOf(status, id);
+  const mayBeAlone =
+    members.length === 2 && mayOverlap(settings, level) && settings.targetRole !== 'stopped';
+  const ranOn = (node: NodeId): boolean =>
+    instances.some(
+      (item) => item.node === node && primitiveOf(item.instance) === id && item.role !== 'stopped',
+    );
+  return members
+    .filter((member) => {
+      const { node, outlasting, keeps } = member;
+      const sight = sights.get(node);
+      if (node === status.self || sight === 'known') return false;
+      if (sight === 'unknown' ? ranOn(node) : outlasting?.includes(id) === true) return true;
+      return (
+        mayBeAlone &&
+        keeps?.includes(id) === true &&
+        (sight === 'unknown' || mayStillRun(member, id, false))
+      );
+    })
+    .map(({ node }) => node);
 }
 
 /** Members that take part now, without those that the log lists only because it cannot record their loss. */

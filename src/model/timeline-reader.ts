@@ -21,6 +21,8 @@ export class TimelineReader {
   readonly #unwitnessed = new Set<string>();
   /** When the leader had last heard the incarnations that it declared lost. */
   readonly #lastHeard = new Map<string, number>();
+  /** When each node joined last. */
+  readonly #lastJoinMs = new Map<NodeId, number>();
   /** The newest incarnation of each node so far. */
   readonly #incarnations = new Map<NodeId, number>();
   /** The last end of each node. */
@@ -43,6 +45,7 @@ export class TimelineReader {
   }
 
   #lookAhead({ atMs, what }: ClusterEvent): void {
+    if (what.kind === 'node-joined') this.#lastJoinMs.set(what.node, atMs);
     if (what.kind === 'node-joined' && what.unnoticed !== undefined) {
       this.#unwitnessed.add(keyOf({ node: what.node, incarnation: what.unnoticed }));
     }
@@ -89,8 +92,10 @@ export class TimelineReader {
         return this.#contactLost(what, atMs, number === UNREPORTED);
       case 'lease-ended':
         return this.#leaseEnded(what, atMs);
-      case 'alone-begun':
-        return what.hasBooted ? this.#bootedAlone(what, number === UNREPORTED) : undefined;
+      case 'alone-begun': {
+        const isStillAlone = number === UNREPORTED && atMs > (this.#lastJoinMs.get(what.node) ?? 0);
+        return what.hasBooted ? this.#bootedAlone(what, isStillAlone) : undefined;
+      }
       case 'alone-ended': {
         const end = { fromMs: atMs, why: `${what.node} joins again` };
         return this.#endOn(what.node, end, ({ instance }) => what.stopped.includes(instance));
@@ -147,12 +152,12 @@ export class TimelineReader {
   }
 
   /** The peer may have been running all the time: the log shows later whether its incarnation has ended. */
-  #bootedAlone({ node, peer }: Of<'alone-begun'>, isUnreported: boolean): void {
+  #bootedAlone({ node, peer }: Of<'alone-begun'>, isStillAlone: boolean): void {
     this.#endOn(node, this.#unseenEnd(node, `${node} was off`));
     const incarnation = this.#incarnations.get(peer);
     const wasOff =
       incarnation === undefined || this.#unwitnessed.has(keyOf({ node: peer, incarnation }));
-    if (!wasOff && !isUnreported) return;
+    if (!wasOff && !isStillAlone) return;
     const end = this.#unseenEnd(peer, `${node} has no contact with ${peer}`);
     this.#endOn(peer, { ...end, isUnknown: true });
   }

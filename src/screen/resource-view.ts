@@ -1,6 +1,6 @@
 import { lacksPrimary } from '../api/primary-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
-import { isOutdated, type Sight, seenStatus, sightsOf } from '../api/seen-status.ts';
+import { isOutdated, type Sight, seenStatus, sightsOf, unseenPlaces } from '../api/seen-status.ts';
 import { sortedTexts } from '../base/order.ts';
 import { agentName } from '../model/agent-spec.ts';
 import type { PrimitiveConfig, ResourceConfig } from '../model/config.ts';
@@ -110,6 +110,7 @@ function primitiveView(
   const mayRunElsewhere =
     (status.isOld && members.size > 1 && !held.stoppedByWish && status.facts.halt === undefined) ||
     facts.some(({ role, node }) => role !== 'stopped' && isUnknown(node)) ||
+    (status.facts.members.length === 2 && unseenPlaces(status, id).length > 0) ||
     all.some(({ action, node }) => action === 'start' && isUnknown(node));
   const state = stateOf(facts, facts.filter(isKnown), orders, mayRunElsewhere);
   const mayRunOn = (node: NodeId): boolean =>

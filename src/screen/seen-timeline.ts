@@ -1,6 +1,6 @@
 import type { StatusReport } from '../api/requests.ts';
-import { isOutdated, seenStatus, sightsOf } from '../api/seen-status.ts';
-import type { NodeId } from '../model/ids.ts';
+import { isOutdated, seenStatus, sightsOf, unseenPlaces } from '../api/seen-status.ts';
+import { isExclusive, type NodeId, primitiveOf } from '../model/ids.ts';
 import { isAlive, works } from '../model/status.ts';
 import type { TimelineSpan } from '../model/timeline.ts';
 
@@ -27,7 +27,12 @@ export function seenTimeline(
     const places = node === undefined ? [] : [node, ...also];
     const isHere = own !== undefined && works(own) && (status.own !== undefined || isOld);
     const [first, ...others] = new Set([...places.filter(isThere), ...(isHere ? [self] : [])]);
-    const isDoubted = places.length > 0 ? !places.every(isThere) : isOld && isUnknown !== true;
+    const isDoubted =
+      places.length > 0
+        ? !places.every(isThere)
+        : isUnknown !== true &&
+          (isOld ||
+            (isExclusive(instance) && unseenPlaces(status, primitiveOf(instance)).length > 0));
     if (!isDoubted && (!isHere || places.includes(self))) return [span];
     const present = { instance, fromMs: wallMs, untilMs: undefined, node: first };
     const where =

@@ -298,7 +298,7 @@ class Run {
 
   #checkScreensAtRest(): void {
     const truth = this.#truth;
-    if (truth === undefined || !this.#simulation.runFor(ANSWER_AGE_MS)) return;
+    if (truth === undefined || !this.#awaitQuiet(truth)) return;
     const { profile, kinds } = this.#plan;
     // Times are those of the leader, and in a storm a downtime may begin under one leader and end under another.
     const isOneClock = this.#hasNtp && kinds.every(({ name }) => name !== 'clock step');
@@ -307,6 +307,17 @@ class Run {
       truth.askAboutPast(profile !== 'storm' || isOneClock);
       return undefined;
     });
+  }
+
+  #awaitQuiet(truth: TruthChecker): boolean {
+    const simulation = this.#simulation;
+    for (const end = simulation.now + RECOVERY_LIMIT_MS; simulation.now < end; ) {
+      if (!simulation.runFor(ANSWER_AGE_MS)) return false;
+      if (truth.isQuiet) return true;
+      if (!this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'healed')) return false;
+    }
+    simulation.fail('liveness', 'recovery', 'the cluster does not come to rest');
+    return false;
   }
 
   /** In a healthy cluster, long enough after the last fault that all heartbeats count as regular. */

@@ -155,11 +155,18 @@ export type HeartToAgent =
       readonly addresses: readonly HeldAddress[];
       /** Set while the gate is shut: of which incarnation, and since when. The agent may have missed that. */
       readonly shut?: ShutGate;
+      /** The same if the gate has opened again. */
+      readonly wasShut?: ShutGate;
     }
   /** The lease was gained, or has ended. Renewals are not reported. */
   | { readonly kind: 'lease'; readonly incarnation: Incarnation; readonly standing: boolean }
-  /** The gate of an incarnation opened (operations may begin) or was shut. */
-  | { readonly kind: 'gate'; readonly incarnation: Incarnation; readonly open: boolean }
+  /** The gate of an incarnation opened (operations may begin) or was shut; `at`: when it was shut. */
+  | {
+      readonly kind: 'gate';
+      readonly incarnation: Incarnation;
+      readonly open: boolean;
+      readonly at?: Instant;
+    }
   /** Sent whenever a link or a peer changes its state, and regularly with new figures. */
   | { readonly kind: 'view'; readonly view: HeartView }
   /**
@@ -202,6 +209,8 @@ export interface PeerView {
   readonly heard: boolean;
   /** Since when, in ms before this report: silent if not heard, heard otherwise. */
   readonly forMs: number;
+  /** Of a silent peer: when it was last known to work. `forMs` leaves out the time in which this node was stalled. */
+  readonly lastAt?: Instant;
   /**
    * Nothing has come from it for longer than usual: it may fall silent next. Only reported of the one other node that runs
    * resources.

@@ -441,7 +441,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
       leaseUntil,
       promises,
       addresses,
-      ...(shutGate === undefined ? {} : { shut: shutGate }),
+      ...shutGate,
     });
     this.#guard.greet();
     this.#views.changed();

@@ -108,9 +108,10 @@ export class LeaseGuard {
     return this.#addresses.held;
   }
 
-  /** The last shutting of the normal gate, unless it has opened since. */
-  get shutGate(): ShutGate | undefined {
-    return this.#gate.isOpen ? undefined : this.#shutGate;
+  /** The last shutting of the normal gate. */
+  get shutGate(): { readonly shut?: ShutGate; readonly wasShut?: ShutGate } {
+    if (this.#shutGate === undefined) return {};
+    return this.#gate.isOpen ? { wasShut: this.#shutGate } : { shut: this.#shutGate };
   }
 
   /** Whether the end of the lease stops nothing at all. */
@@ -415,7 +416,7 @@ export class LeaseGuard {
     const incarnation = gate.incarnation ?? 0;
     if (!keeps) {
       this.#shutGate = { incarnation, at: now };
-      this.#out.toAgent({ kind: 'gate', incarnation, open: false });
+      this.#out.toAgent({ kind: 'gate', incarnation, open: false, at: now });
     }
     this.remember();
   }

@@ -90,7 +90,7 @@ export class Pace {
         continue;
       }
       const isSlow =
-        (areLearners(peer, lease) && pauseMs > 0 && isConnected(peer)) ||
+        (areLearners(peer, lease) && lease.standing(now) && pauseMs > 0 && isConnected(peer)) ||
         (mayBeSlow && (this.#isWitness ? peer.isSlow : peer.isWitness) && isSteady(peer, timing));
       if (isSlow) peer.slowDown(pauseMs, this.#isWitness ? pauseMs / slotsPerPause : 0);
       else if (peer.speedUp(now, timing, this.#isWitness)) peers.checkBy(peer.due(timing));

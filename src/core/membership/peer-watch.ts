@@ -18,6 +18,8 @@ const urgentIntervals = 0.5;
 const uneasyRounds = 50;
 /** The same with intervals above this one: a voter of many nodes is not to get twice the packets for half a minute. */
 const longInterval = { fromMs: 250, uneasyRounds: 12 } as const;
+/** Packets that are read this soon after a stall may have waited since its beginning. */
+const backlogMs = 20;
 const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
 
 /**
@@ -50,6 +52,9 @@ export class PeerWatch {
   #isLate = false;
   #changedAt: Instant;
   #heardAt: Instant;
+  #lastAt: Instant | undefined;
+  /** The end of the last stall of this node. */
+  #resumedAt: Instant = longAgo;
   /** When the peer last reported that it hears this node. */
   #heardSelfAt: Instant | undefined;
   #agent = false;
@@ -281,6 +286,7 @@ export class PeerWatch {
 
   /** This node was stalled: what it did not hear in that time says nothing about others. */
   stalled(now: Instant): void {
+    this.#resumedAt = now;
     this.grant.interrupted();
     if (this.#heard) this.#heardAt = now;
     this.#isLate = false;
@@ -293,6 +299,7 @@ export class PeerWatch {
       node: this.node,
       heard: this.#heard,
       forMs: msBetween(this.#changedAt, now),
+      ...this.#lastSign(),
       ...(this.#heard && this.#isLate ? { late: true } : {}),
       agent: this.#agent,
       incarnation: this.#incarnation,
@@ -302,7 +309,15 @@ export class PeerWatch {
     };
   }
 
+  /** Its last packet may have been under way for a round trip. */
+  #lastSign(): Pick<PeerView, 'lastAt'> {
+    if (this.#heard || this.#lastAt === undefined) return {};
+    const tripsMs = this.#links.flatMap(({ rttMs }) => rttMs ?? []);
+    return { lastAt: addMs(this.#lastAt, tripsMs.length === 0 ? 0 : -Math.min(...tripsMs)) };
+  }
+
   #hear(now: Instant): boolean {
+    if (msBetween(this.#resumedAt, now) > backlogMs) this.#lastAt = now;
     this.#heardAt = now;
     this.#isLate = false;
     this.#answerBy = undefined;

@@ -3,6 +3,7 @@ import { CLOCK_SET_LEVEL } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { isLarge, isWorker, later, type NodeContext } from './context.ts';
 import type { Applied, NodePart } from './node-part.ts';
+import type { Sent } from './transit-times.ts';
 
 /** Smaller differences between wall clocks do no harm, so times are not adjusted because of them. */
 export const CLOCK_STEP_MS = 10_000;
@@ -17,6 +18,7 @@ export interface ClockMessage {
   readonly stateMs: number;
   /** Index of the entry that it had applied last. */
   readonly index: number;
+  readonly sent?: Sent;
 }
 
 /**

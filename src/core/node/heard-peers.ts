@@ -36,7 +36,8 @@ export class HeardPeers {
   lastHeard(node: NodeId, incarnation: number): Instant | 'unknown' | undefined {
     const peer = peerView(this, node);
     if (peer === undefined || this.#viewAt === undefined || peer.heard) return undefined;
-    return peer.incarnation === incarnation ? addMs(this.#viewAt, -peer.forMs) : 'unknown';
+    if (peer.incarnation !== incarnation) return 'unknown';
+    return peer.lastAt ?? addMs(this.#viewAt, -peer.forMs);
   }
 
   /** Whether the heart reports that the peer is silent, or that it does not hear this node. */

@@ -1,8 +1,9 @@
 import type { ApiResponse } from '../../api/requests.ts';
-import { earliest, type Instant, msBetween } from '../../base/instant.ts';
+import { type Instant, msBetween } from '../../base/instant.ts';
+import { isBound } from '../../model/clone-shape.ts';
 import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
 import { type ClusterEvent, type LocalHappening, UNREPORTED } from '../../model/event.ts';
-import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
+import type { InstanceId, NodeId } from '../../model/ids.ts';
 import type { ExecutorEffect } from '../executor/executor-io.ts';
 import type { HeartToAgent, ShutGate } from '../membership/heart-protocol.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
@@ -17,8 +18,8 @@ import { UnloggedRuns } from './unlogged-runs.ts';
 import { UnreportedEvents } from './unreported-events.ts';
 import { isWitness } from './witness-role.ts';
 
-/** Changes are written to the disk this much later, so that the writes of a failover do not wait for them. */
-const WRITE_AFTER_MS = 1000;
+/** Times that were read from the disk went through the wall clock. */
+const SAME_TIME_MS = 1000;
 /** By then a node that has its lease again has heard all peers that are alive. */
 const PROPOSE_AFTER_MS = 1000;
 const PROPOSAL = 'local events';
@@ -45,7 +46,6 @@ export class LocalHistory implements NodePart {
   /** Silent peers that are in an event. */
   readonly #silent = new Set<NodeId>();
   #written: UnreportedEvents['all'];
-  #writeAt: Instant | undefined;
   /** Undefined: it has no lease, or has had it for long enough. */
   #proposeAt: Instant | undefined;
 
@@ -79,6 +79,7 @@ export class LocalHistory implements NodePart {
       this.#hasLease = message.leaseUntil !== undefined;
       this.#isCutOff = !this.#hasLease && message.incarnation !== 0;
       this.#unlogged.heartHello(context);
+      if (message.wasShut !== undefined) this.#unlogged.wasShut(message.wasShut, context);
       if (message.shut !== undefined) this.#missedShut(message.shut, context);
     } else if (message.kind === 'lease') {
       this.#hasLease = message.standing;
@@ -88,7 +89,7 @@ export class LocalHistory implements NodePart {
       this.viewChanged(context);
     } else if (message.kind === 'gate' && !message.open) {
       // Also of an incarnation that this node has just given up, because it is being fenced.
-      this.#shut({ incarnation: message.incarnation, at: context.now }, context);
+      this.#shut({ incarnation: message.incarnation, at: message.at ?? context.now }, context);
     }
   }
 
@@ -125,7 +126,7 @@ export class LocalHistory implements NodePart {
   }
 
   deadline(): Instant | undefined {
-    return earliest(this.#writeAt, this.#proposeAt);
+    return this.#proposeAt;
   }
 
   advance(context: NodeContext): void {
@@ -134,10 +135,7 @@ export class LocalHistory implements NodePart {
     const isBack = this.#hasLease && this.#proposeAt === undefined;
     if (isBack && this.#events.all.length > 0) this.#propose(context);
     if (this.#events.all === this.#written) return;
-    this.#writeAt ??= later(context, WRITE_AFTER_MS);
-    if (context.now < this.#writeAt) return;
     const isSame = this.#events.all.length === 0 && this.#written.length === 0;
-    this.#writeAt = undefined;
     this.#written = this.#events.all;
     if (!isSame) context.persist({ unreported: this.#events.stored() }, () => undefined);
   }
@@ -177,7 +175,7 @@ export class LocalHistory implements NodePart {
   /** The heart has shut the gate before this process started. An earlier process may have noted that. */
   #missedShut(shut: ShutGate, context: NodeContext): void {
     const isKnown = this.#events.all.some(
-      ({ what, at }) => what.kind === 'lease-ended' && msBetween(shut.at, at) > -WRITE_AFTER_MS,
+      ({ what, at }) => what.kind === 'lease-ended' && msBetween(shut.at, at) > -SAME_TIME_MS,
     );
     if (isKnown) this.#unlogged.shut(shut, inGate(context), context);
     else this.#shut(shut, context, true);
@@ -219,6 +217,8 @@ export class LocalHistory implements NodePart {
 function inGate({ state, self }: NodeContext): readonly InstanceId[] {
   return state.facts().instances.flatMap(({ instance, node, role, failed }) => {
     const isRunning = node === self && role !== 'stopped' && failed === undefined;
-    return isRunning && (isExclusive(instance) || role === 'promoted') ? [instance] : [];
+    const work = isRunning ? workOf(state, instance, self) : undefined;
+    if (work === undefined || !isBound(instance, work.shape)) return [];
+    return role === 'promoted' || !work.isOnlyDemoted ? [instance] : [];
   });
 }

@@ -52,6 +52,7 @@ import { SectionController } from './section-controller.ts';
 import { mayWrite, SharedWitnessWork } from './shared-witness-work.ts';
 import { ShorterSelfStop } from './shorter-self-stop.ts';
 import { TopicWatch } from './topic-watch.ts';
+import { TRANSIT_LEVEL, TransitTimes } from './transit-times.ts';
 import { WitnessRole } from './witness-role.ts';
 
 /** Number of ids for the requests that one agent process forwards. */
@@ -116,6 +117,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   readonly #parts: readonly NodePart[];
   readonly #clients: ClientRequests;
   readonly #context: NodeContext;
+  readonly #transit = new TransitTimes();
   #now: Instant;
   #out: NodeEffect[] = [];
   #trouble: readonly string[] = [];
@@ -348,7 +350,10 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'pair':
         return this.#pair.receive(from, message.message, this.#context);
       case 'propose':
-        return this.#batch.take(message.command, this.#context);
+        return this.#batch.take(
+          this.#transit.arrived(from, message.command, message.sent, this.#now),
+          this.#context,
+        );
       case 'feed-request':
         return this.#relay.asked(from, message, this.#context);
       case 'feed':
@@ -368,6 +373,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'distances':
         return this.#distances.receive(from, message, this.#context);
       case 'clock':
+        this.#transit.delayOf(from, message.sent, this.#now);
         return this.#clock.receive(from, message, this.#context);
       default:
         message satisfies never; // From a newer program: unknown messages are ignored.
@@ -549,7 +555,13 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   }
 
   #send(to: NodeId, message: PeerMessage): void {
-    this.#out.push({ kind: 'send', to, message });
+    const isTimed = message.kind === 'propose' || message.kind === 'clock';
+    if (isTimed && this.#log.state.level >= TRANSIT_LEVEL) {
+      const sent = { clock: Math.round(this.#start.wallOffsetMs / 1000), at: this.#now };
+      this.#out.push({ kind: 'send', to, message: { ...message, sent } });
+    } else {
+      this.#out.push({ kind: 'send', to, message });
+    }
   }
 
   // --- What follows from a step ----------------------------------------------------------------------------------

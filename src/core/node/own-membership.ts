@@ -2,6 +2,7 @@ import { unreachable } from '../../base/assert.ts';
 import { Basis } from '../../base/basis.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { addMs, type Instant, msBetween } from '../../base/instant.ts';
+import type { Command } from '../../model/command.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { isBeingFenced } from '../../model/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -48,6 +49,8 @@ export class OwnMembership {
   readonly #links: Pick<OwnLinks, 'addresses'>;
   readonly #proposals: PendingProposals;
   readonly #watchdogMs: number | undefined;
+  /** The indexes of the joins of this node that were on its disk when this process started. */
+  readonly #formerJoins: readonly number[];
   readonly #disk = new DiskReport();
   readonly #factsBasis = new Basis();
   #facts: readonly MemberFact[] = [];
@@ -68,8 +71,13 @@ export class OwnMembership {
   constructor(
     links: Pick<OwnLinks, 'addresses'>,
     proposals: PendingProposals,
-    host: Pick<NodeStart, 'watchdogMs' | 'sawHalt'> = {},
+    host: Pick<NodeStart, 'watchdogMs' | 'sawHalt'> &
+      Partial<Pick<NodeStart, 'disk' | 'self'>> = {},
   ) {
+    this.#formerJoins = (host.disk?.entries ?? []).flatMap((entry) => {
+      const command = entry.kind === 'command' ? (entry.command as Partial<Command>) : undefined;
+      return command?.kind === 'join' && command.node === host.self ? [entry.index] : [];
+    });
     this.#watchdogMs = host.watchdogMs;
     this.#sawHalt = host.sawHalt ?? false;
     this.#links = links;
@@ -170,8 +178,10 @@ export class OwnMembership {
         if (this.#waitsForStart(context) || !this.#wouldStay(member, context)) return;
         return this.#askJoin(member, context);
       case 'joining':
-        if (member.incarnation !== this.#phase.previous) this.#joined(member, context);
-        return;
+        if (member.incarnation === this.#phase.previous) return;
+        // The host may have been off since then, which only a new join shows.
+        if (this.#formerJoins.includes(member.incarnation)) return this.#askJoin(member, context);
+        return this.#joined(member, context);
       case 'member':
       case 'leaving':
         return this.#stay(member, context);

@@ -35,8 +35,11 @@ export function ownReport(
   const state = withLateResults(proposals, context);
   const hasLease = incarnation !== 0 && view?.leaseMs !== undefined;
   const isUsual = hasLease && stopped === 'nothing' && interim.state === undefined;
-  const copies = gates.isFirstOfBoot ? [] : state.unprobedCopies(self);
-  if (isUsual && state === context.state && copies.length === 0) return undefined;
+  const copies = (gates.isFirstOfBoot ? [] : state.unprobedCopies(self)).filter(
+    (instance) => endBy('incarnation', instance, state, self) !== 'stopped',
+  );
+  if (isUsual && state === context.state && !hasLateNews(proposals, context) && copies.length === 0)
+    return undefined;
   const isInterim = ({ instance }: { readonly instance: InstanceId }): boolean =>
     interim.takes(instance, context);
   const usual = partOf(state, self, (item) => !isInterim(item));
@@ -50,6 +53,13 @@ export function ownReport(
     ],
     orders: [...usual.orders.filter(({ instance }) => endOf(instance) === 'none'), ...alone.orders],
   };
+}
+
+/** For example the end of a task. */
+function hasLateNews(proposals: OwnSources['proposals'], { now }: NodeContext): boolean {
+  return proposals
+    .waiting(now)
+    .some(({ command, forMs }) => command.kind === 'section' && forMs >= LATE_MS);
 }
 
 function withLateResults(proposals: OwnSources['proposals'], context: NodeContext): ClusterState {
@@ -84,9 +94,7 @@ function endBy(stopped: Stopped, instance: InstanceId, state: ClusterState, self
   if (work === undefined || !isBound(instance, work.shape)) return 'none';
   if (beyondLease(work.primitive) !== undefined) return 'none';
   if (stopped === 'gate' && work.isKept) return 'none';
-  if (work.isOnlyDemoted) return 'demoted';
-  const isCopy = work.shape !== undefined && !work.shape.unique;
-  return isCopy && state.instance(instance, self)?.role !== 'promoted' ? 'none' : 'stopped';
+  return work.isOnlyDemoted ? 'demoted' : 'stopped';
 }
 
 function after(end: End, item: InstanceStatus): InstanceStatus {

@@ -7,6 +7,7 @@ import type { ClockMessage } from './cluster-clock.ts';
 import type { ReadMessage } from './current-reads.ts';
 import type { DistanceMessage } from './distances.ts';
 import type { FeedMessage } from './log-relay.ts';
+import type { Sent } from './transit-times.ts';
 
 /** Messages between agents over their streams. Any of them may be lost when a stream breaks. */
 export type PeerMessage =
@@ -16,7 +17,7 @@ export type PeerMessage =
   /** Pledges of T2, T3 and T7, and the question of T6. */
   | { readonly kind: 'pair'; readonly message: PairMessage }
   /** For the leader: append this to the log. Repeated until the log shows its effect. */
-  | { readonly kind: 'propose'; readonly command: Command }
+  | { readonly kind: 'propose'; readonly command: Command; readonly sent?: Sent }
   /** A client's request, forwarded to the leader of that term: no other one may accept it. */
   | {
       readonly kind: 'request';

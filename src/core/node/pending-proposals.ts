@@ -84,7 +84,9 @@ export class PendingProposals implements NodePart {
   due(now: Instant, hasAges = false): readonly Command[] {
     const due = [...this.#proposals.values()].filter(({ sendAt }) => sendAt <= now);
     for (const proposal of due) proposal.sendAt = addMs(now, REPEAT_MS);
-    return due.map((proposal) => (hasAges ? aged(proposal, now) : proposal.command));
+    return due.map(({ command, addedAt }) =>
+      hasAges ? aged(command, Math.round(msBetween(addedAt, now))) : command,
+    );
   }
 
   advance(context: NodeContext): void {
@@ -99,13 +101,12 @@ export class PendingProposals implements NodePart {
 }
 
 /** The command with the time that it has waited, so that the history shows when it happened. */
-function aged({ command, addedAt }: Proposal, now: Instant): Command {
-  const waitedMs = Math.round(msBetween(addedAt, now));
+export function aged(command: Command, waitedMs: number): Command {
   if (waitedMs === 0) return command;
   switch (command.kind) {
     case 'result':
     case 'failure':
-      return { ...command, agoMs: waitedMs };
+      return { ...command, agoMs: (command.agoMs ?? 0) + waitedMs };
     case 'local-events': {
       const reports = command.reports.map((item) => ({ ...item, agoMs: item.agoMs + waitedMs }));
       return { ...command, reports };

@@ -1,12 +1,16 @@
 import { type Instant, msBetween } from '../../base/instant.ts';
 import { beyondLease } from '../../model/beyond-lease.ts';
+import { isBound } from '../../model/clone-shape.ts';
 import type { LocalHappening } from '../../model/event.ts';
-import { type InstanceId, isExclusive } from '../../model/ids.ts';
+import type { InstanceId } from '../../model/ids.ts';
 import type { OperationResult } from '../../model/operation.ts';
 import type { Order } from '../../model/status.ts';
 import type { ShutGate } from '../membership/heart-protocol.ts';
 import type { NodeContext } from './context.ts';
 import { workOf } from './duties.ts';
+
+/** A failure that is found later than this has nothing to do with a gate that an earlier agent saw or missed. */
+const RECENT_MS = 60_000;
 
 /**
  * Starts and promotions that the end of a lease undoes before the applied log shows them, so that `lease-ended` does not name
@@ -18,6 +22,14 @@ export class UnloggedRuns {
   /** The last shutting of the gate, and the instances whose history is complete since. */
   #last: (ShutGate & { readonly known: Set<InstanceId> }) | undefined;
 
+  /** The gate was shut and has opened again before this agent started. */
+  #before: ShutGate | undefined;
+
+  wasShut(gate: ShutGate, { state }: NodeContext): void {
+    this.#before = gate;
+    this.#inherit(gate, state);
+  }
+
   heartHello({ state, self }: NodeContext): void {
     for (const { id, node, answer } of state.orders()) {
       if (node === self && answer === undefined) this.#inherited.set(id, this.#inherited.get(id));
@@ -27,6 +39,10 @@ export class UnloggedRuns {
   /** `named`: the instances that the applied log shows as running in the gate. */
   shut(gate: ShutGate, named: readonly InstanceId[], { state }: NodeContext): void {
     this.#last = { ...gate, known: new Set(named) };
+    this.#inherit(gate, state);
+  }
+
+  #inherit(gate: ShutGate, state: NodeContext['state']): void {
     for (const [id, shutAt] of this.#inherited) {
       const isOpen = state.order(id)?.incarnation === gate.incarnation;
       if (isOpen) this.#inherited.set(id, shutAt ?? gate.at);
@@ -54,14 +70,35 @@ export class UnloggedRuns {
   /** When the heart has ended an instance that is found to have failed; undefined: it has not, or the history has that. */
   endOf(instance: InstanceId, context: NodeContext): Instant | undefined {
     const { state, self, incarnation } = context;
-    if (this.#last?.incarnation !== incarnation || this.#last.known.has(instance)) return undefined;
     const isPromoted = state.instance(instance, self)?.role === 'promoted';
-    return needsLease(instance, isPromoted, context) ? this.#last.at : undefined;
+    if (!needsLease(instance, isPromoted, context)) return undefined;
+    const before = this.#before;
+    if (before?.incarnation === incarnation && ranBefore(instance, before.at, context))
+      return before.at;
+    const last = this.#last;
+    return last?.incarnation === incarnation && !last.known.has(instance) ? last.at : undefined;
   }
+}
+
+/** Whether the history has no start or promotion of the instance on this node since that recent time. */
+function ranBefore(instance: InstanceId, at: Instant, context: NodeContext): boolean {
+  const { state, self, now, wallMs } = context;
+  const agoMs = msBetween(at, now);
+  if (agoMs > RECENT_MS) return false;
+  return !state
+    .eventsAfter(0, Number.MAX_SAFE_INTEGER)
+    .some(
+      ({ what, atMs }) =>
+        (what.kind === 'done' || what.kind === 'resumed') &&
+        (what.action === 'start' || what.action === 'promote') &&
+        what.instance === instance &&
+        what.node === self &&
+        atMs > wallMs - agoMs,
+    );
 }
 
 function needsLease(instance: InstanceId, isPromoted: boolean, context: NodeContext): boolean {
   const work = workOf(context.state, instance, context.self);
   if (work === undefined || work.isKept || beyondLease(work.primitive) !== undefined) return false;
-  return isPromoted || isExclusive(instance);
+  return isBound(instance, work.shape) && (isPromoted || !work.isOnlyDemoted);
 }

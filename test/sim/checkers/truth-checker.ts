@@ -32,7 +32,7 @@ import { exclusiveInstances } from './recovery-checker.ts';
 
 /** The interval and the timeout of a monitor in the sample cluster. */
 const MONITOR_MS = 8000;
-/** With a longer `detect.min`, the slow heartbeats of a witness delay a loss up to `detect.max`. */
+/** With a longer `detect.min`, slow or late heartbeats often delay a loss up to `detect.max`. */
 const WIDE_AREA_MS = 3500;
 /** Time between two looks at power and faults of the hosts. */
 const HOSTS_MS = 100;
@@ -63,7 +63,7 @@ export class TruthChecker extends Observer {
   readonly #members = new Map<number, number>();
   readonly #withoutLease = new Set<number>();
   #term = 0;
-  #delayedUntilMs = 0;
+  #disturbedUntilMs = 0;
   /** Grows with each change of the pace, so that the rounds of the former one end. */
   #pace = 0;
   /** The last event that was compared with the past. */
@@ -87,6 +87,15 @@ export class TruthChecker extends Observer {
     };
     look();
     network.onChange(() => this.#mayBeBack());
+  }
+
+  /** Whether nothing has happened for as long as an answer may be old: a fault may have effects after its end. */
+  get isQuiet(): boolean {
+    return this.#simulation().now - this.#disturbedUntilMs >= ANSWER_AGE_MS;
+  }
+
+  #disturbed(untilMs: number): void {
+    this.#disturbedUntilMs = Math.max(this.#disturbedUntilMs, untilMs);
   }
 
   onCommit({ term }: Entry): void {
@@ -126,6 +135,7 @@ export class TruthChecker extends Observer {
     const simulation = this.#simulation();
     const { id: node } = simulation.host(host);
     if (isTaskRun(instance)) return this.#reality.resource(node, instance, active, atMs);
+    this.#disturbed(why === 'died unnoticed' ? atMs + MONITOR_MS : atMs);
     const resource = primitiveOf(instance);
     const { things, addresses } = simulation.world.kernel(host);
     const held = [...addresses.values()].filter(({ expiresAtMs }) => expiresAtMs > atMs);
@@ -246,15 +256,14 @@ export class TruthChecker extends Observer {
     const late: string[] = [];
     for (const { id, index, powered, agent, heart, quality } of hosts) {
       reality.power(id, powered, now);
-      if (!powered) continue;
       const isBlind = agent === undefined || agent.stalled || heart?.stalled === true;
+      if (isBlind) this.#disturbed(now);
+      if (!powered) continue;
       const isPoor = network.isPoor(index);
       if (isPoor) reality.delay(id, now);
       if (isBlind) reality.hide(id, now);
       if (quality !== goodAgents) reality.hide(id, now + MONITOR_MS);
-      // A report says how long it has waited on its node, but not how long in a stream or for a stalled leader.
-      if (isPoor || agent?.stalled === true) this.#delayedUntilMs = now + ANSWER_AGE_MS;
-      if (isBlind || quality !== goodAgents || now < this.#delayedUntilMs) late.push(id);
+      if (isBlind || quality !== goodAgents) late.push(id);
     }
     return late;
   }

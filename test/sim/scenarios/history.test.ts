@@ -340,3 +340,58 @@ describe('the history of a node without an agent', () => {
     expect(night.texts(host).join('\n')).toContain('while its agent did not work');
   });
 });
+
+describe('the history with a second fault', () => {
+  it('has an outage that began and ended while the node had no agent', () => {
+    const night = new Night({ nodes: 3 });
+    const { cluster } = night;
+    cluster.ownerOf('db').breakAgent(3000);
+    const undos = [0, 1].map((link) => cluster.faults.cutLink(link));
+    expect(cluster.simulation.waitFor(1500, () => cluster.ownersOf('db').length === 0, 1)).toBe(
+      true,
+    );
+    for (const undo of undos) undo();
+    night.untilMorning();
+    const [seenMs = 0] = night.client.gapsMs(['db']);
+    const [shown] = downtimesOf(knownEvents(night.answer(cluster.leader())), (id) => id === 'db');
+    expect(seenMs).toBeGreaterThan(1500);
+    expect((shown?.untilMs ?? 0) - (shown?.fromMs ?? 0)).toBeGreaterThan(seenMs - TOLERANCE_MS);
+  });
+
+  it('has a takeover of a node that crashes soon after it', () => {
+    const { night, voter, other } = Night.pair(1);
+    night.moveTo(voter);
+    voter.powerOff();
+    night.cluster.untilActive(site, 3000);
+    night.cluster.run(100);
+    other.killHeart(200);
+    night.cluster.run(3000);
+    voter.powerOn();
+    night.untilMorning();
+    night.expectTrueEverywhere(site);
+  });
+
+  it('counts from the power failure although the leader was stalled then', () => {
+    const night = new Night({ nodes: 3 });
+    const leader = night.cluster.leader();
+    const victim = night.cluster.otherThan(leader);
+    night.moveTo(victim);
+    victim.powerOff();
+    leader.stallHeart(350);
+    night.cluster.run(8000);
+    victim.powerOn();
+    night.untilMorning();
+    night.expectTrueEverywhere(['db']);
+  });
+
+  it('dates a report that has waited for a stalled leader', () => {
+    const night = new Night({ nodes: 3 });
+    const { cluster } = night;
+    const owner = cluster.otherThan(cluster.leader());
+    night.moveTo(owner);
+    cluster.leader().stallAgent(450);
+    cluster.simulation.world.kill(owner.index, instanceId('db'), true);
+    night.untilMorning();
+    night.expectTrueEverywhere(['db']);
+  });
+});

@@ -82,10 +82,11 @@ describe('on-fail: fence', () => {
       const owner = cluster.ownerOf('db');
       if (agent === 'is stalled') owner.stallAgent(1800);
       if (agent === 'is dead') owner.breakAgent(1800);
-      // Without a quorum no node is declared lost.
+      // Too short for a node to be declared lost.
       const undos = [0, 1].map((link) => cluster.faults.cutLink(link));
-      cluster.run(1200);
-      expect(cluster.ownersOf('db')).toEqual([]);
+      expect(cluster.simulation.waitFor(1500, () => cluster.ownersOf('db').length === 0, 1)).toBe(
+        true,
+      );
       for (const undo of undos) undo();
       cluster.untilActive(['db'], 10_000);
       cluster.run(2000);

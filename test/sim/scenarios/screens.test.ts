@@ -4,11 +4,13 @@ import type { StatusReport } from '../../../src/api/requests.ts';
 import { farmRow, farmViews } from '../../../src/features/farms/cli/farm-lines.ts';
 import { instanceRows } from '../../../src/features/services/cli/instance-rows.ts';
 import type { ServiceInstance } from '../../../src/features/services/model/catalog.ts';
+import { defaultNode } from '../../../src/model/config.ts';
+import { resourceId } from '../../../src/model/ids.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
 import { withAllFeatures } from '../all-features.ts';
 import { Balancers } from '../balancers.ts';
 import type { Host } from '../host.ts';
-import { cachesClone, primitive } from '../sample-cluster.ts';
+import { cachesClone, frontGroup, primitive } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
 import { textsOf } from '../truth/statements.ts';
 
@@ -23,6 +25,56 @@ function ownRow(cluster: Cluster, host: Host): readonly string[] | undefined {
 }
 
 describe('the status', () => {
+  it('notes that a node awaits its first lease, until it has one', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [unit] });
+    const { simulation } = cluster;
+    const isNoted = ({ index }: Host): boolean => {
+      const status = cluster.status(index);
+      return (
+        status !== undefined && problemsOf(status).some(({ code }) => code === 'lease-awaited')
+      );
+    };
+    simulation.powerOnAll();
+    expect(simulation.waitFor(3000, () => simulation.hosts.some(isNoted), 5)).toBe(true);
+    cluster.untilWhole(5000);
+    expect(simulation.hosts.some(isNoted)).toBe(false);
+  });
+
+  it('does not call stopped what the other one of two nodes may run alone', () => {
+    const cluster = new Cluster({
+      nodes: 2,
+      resources: [frontGroup({ overlap: 'allowed' })],
+    }).start();
+    const voter = cluster.leader();
+    cluster.configure(({ nodes }) => ({
+      nodes: { ...nodes, [voter.id]: { ...defaultNode, standby: true } },
+    }));
+    cluster.run(2000);
+    cluster.faults.isolate(voter.index);
+    cluster.run(4000);
+    expect(cluster.ownerOf('web')).not.toBe(voter);
+    const why = cluster.ask(voter.index, { kind: 'why', resource: resourceId('web') });
+    expect(why).toMatchObject({ explanation: { state: 'unknown' } });
+  });
+
+  it('does not show a promotable copy that the end of the lease has stopped', () => {
+    const cluster = new Cluster({ nodes: 3, change: withAllFeatures }).start();
+    const copy = cluster.otherThan(cluster.leader());
+    copy.killAgent();
+    cluster.faults.isolate(copy.index);
+    const { world } = cluster.simulation;
+    const runs = (): boolean => world.running(copy.index).some((id) => id.startsWith('pg:'));
+    expect(cluster.simulation.waitFor(8000, () => !runs(), 5)).toBe(true);
+    cluster.run(600);
+    expect(ownRow(cluster, copy)).not.toContain('pg');
+    const answer = cluster.ask(copy.index, { kind: 'events', after: 0, limit: 1000 });
+    const ended =
+      answer?.kind === 'events'
+        ? answer.unreported?.find(({ what }) => what.kind === 'lease-ended')
+        : undefined;
+    expect(JSON.stringify(ended)).toContain('"pg:');
+  });
+
   it('does not call a unit stopped that runs on after holdfast was killed for good', () => {
     const cluster = new Cluster({ nodes: 3, resources: [unit] }).start();
     const owner = cluster.ownerOf('backup');
