@@ -16,7 +16,7 @@ describe('a command that is proposed for a host', () => {
 
   beforeAll(async () => {
     ({ deb } = await packages.current());
-    cluster = await MachineCluster.up('test-remedy', deb, { packages: ['haproxy'] });
+    cluster = await MachineCluster.up('test-remedy', deb, { packages: ['faketime', 'haproxy'] });
     [alpha, gamma] = [cluster.lab.host('alpha'), cluster.lab.host('gamma')];
     await alpha.execOrThrow(['sh', '-c', copiedMachineId]);
     await alpha.execOrThrow(['cp', '/srv/cluster.yaml', '/run/lab/shared']);

@@ -1,4 +1,5 @@
 import type { ProblemCode } from '../../src/api/status-problem.ts';
+import { wallClockEnvironment } from '../lab/wall-clock.ts';
 
 /** A problem of the machine gamma, with the command that is proposed for it. Commands are lines for its shell. */
 export interface HostCase {
@@ -43,12 +44,41 @@ const moodyAgent = `cat > ${agent} <<'END' && chmod +x ${agent}
 if [ "$1" = monitor ] && [ -e /run/moody ]; then echo 'ocf-exit-reason:the queue is long' >&2; exit 190; fi
 END`;
 
-/** A package `fence-agents` in a repository that apt knows, and has not read yet. Only gamma has installed it. */
-const newPackage = `set -e; mkdir -p /srv/repository /tmp/p/DEBIAN; cd /srv/repository
-printf 'Package: fence-agents\nVersion: 99\nArchitecture: all\nMaintainer: t <t@example.org>\nDescription: test\n' > /tmp/p/DEBIAN/control
+/** A package in a repository that apt knows, and has not read yet. `fill`: lines that put its files below /tmp/p. */
+function offered(name: string, fill = ''): string {
+  return `set -e; rm -rf /tmp/p; mkdir -p /srv/repository /tmp/p/DEBIAN; cd /srv/repository
+printf 'Package: ${name}\nVersion: 99\nArchitecture: all\nMaintainer: t <t@example.org>\nDescription: test\n' > /tmp/p/DEBIAN/control
+${fill}
 dpkg-deb --build /tmp/p p.deb
 (cat /tmp/p/DEBIAN/control; echo Filename: ./p.deb; echo Size: $(stat -c %s p.deb); echo SHA256: $(sha256sum p.deb | cut -c-64)) > Packages
 echo 'deb [trusted=yes] file:/srv/repository ./' > /etc/apt/sources.list`;
+}
+
+/**
+ * Machines share one clock and must not set it. So holdfast gets a clock of its own (libfaketime), and the package has a
+ * stand-in for the NTP service that sets this one. `timedatectl` and `apt` are the real ones.
+ */
+const timeService = offered(
+  'systemd-timesyncd',
+  `units=/tmp/p/usr/lib/systemd; mkdir -p $units/system $units/ntp-units.d
+echo systemd-timesyncd.service > $units/ntp-units.d/80-systemd-timesync.list
+printf '[Service]\\nType=oneshot\\nRemainAfterExit=yes\\nExecStart=/bin/sh -c "${setClock('+0')}"\\n[Install]\\nWantedBy=multi-user.target\\n' > $units/system/systemd-timesyncd.service
+printf '#!/bin/sh\\nsystemctl daemon-reload && systemctl enable --now systemd-timesyncd\\n' > /tmp/p/DEBIAN/postinst
+chmod +x /tmp/p/DEBIAN/postinst`,
+);
+const clockDropIn = '/etc/systemd/system/holdfast.service.d/clock.conf';
+const clockLines = Object.entries(wallClockEnvironment).map(
+  (pair) => `Environment=${pair.join('=')}`,
+);
+const reloaded = 'systemctl daemon-reload && systemctl restart holdfast';
+const wrongClock = `${setClock('+100')}; mkdir -p $(dirname ${clockDropIn})
+echo '${['[Service]', ...clockLines].join('\n')}' > ${clockDropIn} && ${reloaded}`;
+const usualClock = `rm ${clockDropIn} && ${reloaded}`;
+
+function setClock(aheadS: string): string {
+  const file = wallClockEnvironment.FAKETIME_TIMESTAMP_FILE;
+  return `echo ${aheadS} > ${file}.new && mv ${file}.new ${file}`;
+}
 
 const coordination = 'holdfast-coordination.path holdfast-coordination';
 const stopCoordination = `systemctl stop ${coordination}`;
@@ -138,10 +168,26 @@ export const onHosts: readonly HostCase[] = [
   },
   {
     screen: 'doctor',
-    everywhere: newPackage,
+    everywhere: offered('fence-agents'),
     cause: 'dpkg -i /srv/repository/p.deb',
     finds: /fence-agents differs/,
     proposes: 'on all nodes: apt-get update && apt-get install fence-agents',
+  },
+  {
+    screen: 'status',
+    code: 'clocks-differ',
+    cause: `${timeService}\napt-get update\n${wrongClock}`,
+    finds: /the clock of gamma is [^:]+ ahead/,
+    proposes: 'on gamma: timedatectl set-ntp true || apt install systemd-timesyncd',
+    after: usualClock,
+  },
+  {
+    screen: 'doctor',
+    // The service is installed, and switched off.
+    cause: `${timeService}\ndpkg -i p.deb; systemctl disable --now systemd-timesyncd\n${wrongClock}`,
+    finds: /its clock is [^;]+ ahead of that of alpha/,
+    proposes: 'on both: timedatectl set-ntp true || apt install systemd-timesyncd',
+    after: usualClock,
   },
   {
     screen: 'status',

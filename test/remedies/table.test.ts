@@ -5,15 +5,7 @@ import { resourceId } from '../../src/model/ids.ts';
 import { nextStep } from '../../src/model/next-step.ts';
 import { reasonExamples } from '../model/reason-examples.ts';
 import { commandsIn, root, sourcesIn, textsOf } from './commands-in.ts';
-import {
-  inSimulation,
-  looks,
-  notExecuted,
-  onHosts,
-  ownSource,
-  recovery,
-  testedElsewhere,
-} from './table.ts';
+import { inSimulation, looks, onHosts, ownSource, recovery, testedElsewhere } from './table.ts';
 
 const proposing = [
   ...sourcesIn('api').filter((path) => /problem|explanation|redundancy/.test(path)),
@@ -52,7 +44,7 @@ const inCases = new Set([
   ...onHosts.flatMap(({ code }) => (code === undefined ? [] : [`problem ${code}`])),
 ]);
 
-const listed = [...Object.keys(testedElsewhere), ...Object.keys(notExecuted)];
+const listed = Object.keys(testedElsewhere);
 
 describe('the table of remedies (test/remedies/table.ts)', () => {
   test('has every command that is proposed, every problem, and every cause that a command ends', () => {

@@ -40,15 +40,7 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'problem site-unfit': 'test/e2e/tickets.test.ts',
   'problem ticket-unheld': 'test/e2e/tickets.test.ts',
   'problem secret-missing': 'test/e2e/secrets.test.ts',
+  // It proposes no command, and ends by itself.
+  'problem lease-awaited': 'test/sim/scenarios/screens.test.ts',
   'problem farm-drained': 'test/e2e/farms.test.ts',
-};
-
-const sharedClock = 'the hosts of a lab share the clock of the machine, and must not set it';
-
-/** The same for which no test executes the command, with the reason. */
-export const notExecuted: Readonly<Record<string, string>> = {
-  'timedatectl set-ntp': sharedClock,
-  'apt install': `it installs the NTP service; ${sharedClock}`,
-  'problem clocks-differ': sharedClock,
-  'problem lease-awaited': 'it proposes no command',
 };
