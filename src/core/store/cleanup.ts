@@ -1,4 +1,4 @@
-import type { Command } from '../../model/command.ts';
+import { type Command, FAILURE_FENCES_LEVEL } from '../../model/command.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { onFailOf } from '../../model/on-fail.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
@@ -81,9 +81,11 @@ function forgetFailures(state: State, command: Asked): boolean {
     state.instances.set(key, { ...status, failed: blocked, blocked: undefined });
     changed = true;
   }
-  if (endBlocks(state, command)) changed = true;
-  if (changed) endStopFencing(state, command.atMs);
-  return changed;
+  const isUnblocked = endBlocks(state, command);
+  if (changed || (isUnblocked && state.level >= FAILURE_FENCES_LEVEL)) {
+    endStopFencing(state, command.atMs);
+  }
+  return changed || isUnblocked;
 }
 
 /** An instance that was left as it is after its failure (`on-fail: block` or `fence`) is recovered now. */
