@@ -5,7 +5,6 @@ import type { MemberAddress } from '../../model/status.ts';
 import { isLarge, type NodeContext } from './context.ts';
 import { MovedPeers } from './moved-peers.ts';
 import type { NodeStart, PeerAddress } from './node-io.ts';
-import { lastVoters } from './voters-reached.ts';
 
 type Known = Pick<NodeStart, 'seeds' | 'secrets' | 'moved'>;
 
@@ -58,11 +57,14 @@ export class PeerBook {
     context.emit({ kind: 'peers', peers, secrets });
   }
 
-  /** The voters by the log, and those of which the heart has learned before the log. The same array while they are. */
+  /**
+   * The voters by the log and by the heart. The heart's set may be newer; or older, and then leases still depend on it (R2).
+   * The same array while they are.
+   */
   #votersOf(context: NodeContext): readonly NodeId[] {
     if (!isLarge(context)) return this.#voters;
     const { voters } = context.raft.configurationStatus().configuration;
-    const all = [...new Set([...voters, ...lastVoters(context).voters])];
+    const all = [...new Set([...voters, ...(context.view?.newest?.voters ?? [])])];
     if (!isSameData(all, this.#voters)) this.#voters = all;
     return this.#voters;
   }

@@ -20,6 +20,8 @@ export class FakeContext {
   heard: readonly NodeId[] = [beta, gamma];
   /** Whom these peers hear in turn. */
   readonly heardBy: Set<NodeId> = new Set([alpha]);
+  /** The newest voter set that the heart knows. */
+  newest: HeartView['newest'];
   /** Whether the leader may append now. */
   takes = true;
   /** Of the log; without a limit where no test says otherwise. */
@@ -42,7 +44,7 @@ export class FakeContext {
     const peers = this.heard.map(
       (node) => ({ node, heard: true, hears, links: [] }) as unknown as PeerView,
     );
-    return { leaseMs: undefined, peers };
+    return { leaseMs: undefined, peers, ...(this.newest && { newest: this.newest }) };
   }
 
   get raft(): unknown {

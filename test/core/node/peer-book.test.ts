@@ -1,8 +1,9 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { PeerBook } from '../../../src/core/node/peer-book.ts';
-import { linkId } from '../../../src/model/ids.ts';
+import { MESH_NODES_MAX } from '../../../src/model/cluster-size.ts';
+import { linkId, type NodeId, nodeId } from '../../../src/model/ids.ts';
 import type { MemberAddress } from '../../../src/model/status.ts';
-import { alpha, beta } from '../store/store-world.ts';
+import { alpha, beta, gamma } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';
 
 function at(link: string, host: string): MemberAddress {
@@ -42,4 +43,31 @@ it('a cluster has no shared key from feature level 11 on, also for nodes that it
   };
   expect(keysAt(10)).toHaveLength(1);
   expect(keysAt(11)).toEqual([]);
+});
+
+describe('in a large cluster', () => {
+  const others = Array.from({ length: MESH_NODES_MAX }, (_, at) => nodeId(`worker${at}`));
+
+  /** The peers of alpha's heart while the log has a newer voter set than the heart. */
+  function watched(ofHeart: readonly NodeId[], ofLog: readonly NodeId[]): readonly NodeId[] {
+    const fake = new FakeContext();
+    const nodes = [alpha, beta, gamma, ...others];
+    fake.world.join(...nodes);
+    for (const node of nodes) fake.world.apply({ kind: 'program', node, version: '1', level: 12 });
+    fake.world.apply({ kind: 'raise-level', level: 12, by: 'test' });
+    fake.voters = ofLog;
+    fake.newest = { configuration: 0, voters: ofHeart };
+    const book = new PeerBook(start);
+    book.advance(true, fake.context);
+    return book.sharedPaths([], alpha).map(({ node }) => node);
+  }
+
+  it('a voter answers the workers until its heart knows that it has lost its vote', () => {
+    expect(watched([alpha, beta], [beta])).toEqual(expect.arrayContaining(others));
+    expect(watched([beta], [beta])).toEqual([beta]);
+  });
+
+  it('a worker asks a voter for grants as long as its heart counts them', () => {
+    expect(watched([beta, gamma], [beta])).toEqual([beta, gamma]);
+  });
 });
