@@ -1,15 +1,16 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { accessRoles, socketNameOf } from '../model/access.ts';
+import { nodeDirectories } from '../model/node-directories.ts';
 import { ClusterError } from './cluster-error.ts';
 
 /**
  * The control socket: `HOLDFAST_SOCKET`, or in the run directory of this node the one by which this user may do most.
  */
 export function socketPath(environment: NodeJS.ProcessEnv): string {
-  const { HOLDFAST_SOCKET, HOLDFAST_RUN } = environment;
+  const { HOLDFAST_SOCKET } = environment;
   if (HOLDFAST_SOCKET) return HOLDFAST_SOCKET;
-  const directory = HOLDFAST_RUN || '/run/holdfast';
+  const directory = nodeDirectories(environment).run;
   const paths = accessRoles.map((role) => `${directory}/${socketNameOf(role)}`);
   const most = `${directory}/${socketNameOf('admin')}`;
   return process.geteuid?.() === 0 ? most : (paths.findLast(mayUse) ?? most);

@@ -15,6 +15,7 @@ export function nodeDirectories(
   return {
     etc: environment.HOLDFAST_ETC ?? '/etc/holdfast',
     state: environment.HOLDFAST_STATE ?? '/var/lib/holdfast',
-    run: environment.HOLDFAST_RUN ?? '/run/holdfast',
+    // For the command of a task, this variable is the number of its run.
+    run: environment.HOLDFAST_RUN?.replace(/^\d+$/, '') || '/run/holdfast',
   };
 }

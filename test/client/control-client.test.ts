@@ -200,6 +200,7 @@ describe('an agent that cannot be asked', () => {
 
   test('the socket is the one of the environment', () => {
     expect(socketPath({})).toBe('/run/holdfast/agent.sock');
+    expect(socketPath({ HOLDFAST_RUN: '812' }), 'in a task').toBe(socketPath({}));
     expect(socketPath({ HOLDFAST_RUN: '/tmp/r' })).toBe('/tmp/r/agent.sock');
     expect(socketPath({ HOLDFAST_RUN: '/tmp/r', HOLDFAST_SOCKET: '/tmp/s' })).toBe('/tmp/s');
   });
