@@ -31,6 +31,7 @@ const texts = files.filter(
 const startsProcesses: readonly string[] = [
   'src/features/coordination/cli/guarded-command.ts',
   'src/features/farms/balancer/udp/nft-session.ts',
+  'src/features/patch/cli/this-host.ts',
   'src/heart/agent-process.ts',
   'src/heart/host-reset.ts',
   'src/heart/service-manager.ts',

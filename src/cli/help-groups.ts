@@ -33,6 +33,7 @@ const general: readonly (readonly [subject: HelpSubject, words: string])[] = [
 export const commandGroups: readonly CommandGroup[] = general.map(([subject, list]) => {
   const words = list.split(' ');
   for (const { noun, after } of commandFeatures.filter((it) => it.subject === subject)) {
+    if (words.includes(noun)) continue;
     const before = words.indexOf(after?.overview ?? '');
     words.splice(before < 0 ? words.length : before + 1, 0, noun);
   }

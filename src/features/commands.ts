@@ -3,6 +3,7 @@
 export { featureCommands as alerts } from './alerts/cli.ts';
 export { featureCommands as coordination } from './coordination/cli.ts';
 export { featureCommands as farms } from './farms/cli.ts';
+export { featureCommands as patch } from './patch/cli.ts';
 export { featureCommands as rebalance } from './rebalance/cli.ts';
 export { featureCommands as secrets } from './secrets/cli.ts';
 export { featureCommands as services } from './services/cli.ts';

@@ -5,6 +5,7 @@ export { featurePort as coordination } from './coordination/port.ts';
 export { featurePort as farms } from './farms/port.ts';
 export { featurePort as fit } from './fit/port.ts';
 export { featurePort as mirrors } from './mirrors/port.ts';
+export { featurePort as patch } from './patch/port.ts';
 export { featurePort as secrets } from './secrets/port.ts';
 export { featurePort as services } from './services/port.ts';
 export { featurePort as sites } from './sites/port.ts';

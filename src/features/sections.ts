@@ -4,6 +4,7 @@ export { alerts } from './alerts/state.ts';
 export { coordination } from './coordination/state.ts';
 export { farms } from './farms/state.ts';
 export { mirrors } from './mirrors/state.ts';
+export { patch } from './patch/state.ts';
 export { secrets } from './secrets/state.ts';
 export { services } from './services/state.ts';
 export { sites } from './sites/state.ts';

@@ -128,6 +128,7 @@ const trials: Readonly<Record<string, Trial>> = {
   'farm add': { sets: ['shop', '10.0.0.12:80'] },
   'farm drain': { sets: ['shop', '10.0.0.12:80'] },
   'farm remove': { sets: ['shop', '10.0.0.12:80'] },
+  'cluster patch': { reads: ['--dry-run', 'true'] },
   rebalance: { reads: ['--dry-run'] },
   'secret list': { reads: [] },
   'secret set': { elsewhere: 'agents pass the value on: test/e2e/secrets.test.ts' },

@@ -16,6 +16,7 @@ export const inSimulation: readonly RemedyCase[] = [...ofStatus, ...ofWhy, ...of
 export const testedElsewhere: Readonly<Record<string, string>> = {
   'holdfast backup create': 'test/e2e/coordination.test.ts',
   'holdfast backup restore': 'test/e2e/coordination.test.ts',
+  'holdfast cluster patch': 'test/machines/patch.test.ts',
   'holdfast cluster upgrade': 'test/machines/remedies.test.ts',
   'holdfast farm drain': 'test/e2e/farms.test.ts',
   'holdfast node add': 'test/machines/create.test.ts',
@@ -39,6 +40,7 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'problem sites-differ': 'test/e2e/tickets.test.ts',
   'problem site-unfit': 'test/e2e/tickets.test.ts',
   'problem ticket-unheld': 'test/e2e/tickets.test.ts',
+  'problem patch-stopped': 'test/machines/patch.test.ts',
   'problem secret-missing': 'test/e2e/secrets.test.ts',
   // It proposes no command, and ends by itself.
   'problem lease-awaited': 'test/sim/scenarios/screens.test.ts',

@@ -1,0 +1,239 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { StatusReport } from '../../../api/requests.ts';
+import { defined } from '../../../base/assert.ts';
+import { checkHarm } from '../../../cli/check-harm.ts';
+import { switchNode } from '../../../cli/switch-node.ts';
+import { UserError } from '../../../cli/user-error.ts';
+import { ClusterError } from '../../../client/cluster-error.ts';
+import type { ControlClient } from '../../../client/control-client.ts';
+import { setNode } from '../../../model/config-file/edit-config.ts';
+import { writeConfig } from '../../../model/config-file/write-config.ts';
+import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { type Baseline, type Patch, type PatchStop, stepTexts, workingNode } from '../model.ts';
+import type { StepReport } from '../state.ts';
+import { newestPatch, PATCH_POLL_MS, patiently } from './patch-client.ts';
+import {
+  baselineOf,
+  failureSince,
+  patchObstacle,
+  resourcesOn,
+  unhealthy,
+  unsettled,
+} from './patch-plan.ts';
+import { bootId, needsReboot, runHere } from './this-host.ts';
+
+/** Time for an obstacle to pass by itself, as in `cluster upgrade`. */
+const CALM_MS = 60_000;
+/** Time for the agent to answer, and for a quorum, after a boot. */
+const AGENT_MS = 300_000;
+
+type Next = Omit<StepReport, 'serial'>;
+
+/**
+ * Performs the steps of this node from where the log says it is. It ends after the command, which may have replaced the
+ * files of holdfast; the agent then starts it again.
+ */
+export async function takeTurn(client: ControlClient): Promise<void> {
+  for (;;) {
+    const patch = await patiently(() => newestPatch(client), AGENT_MS);
+    const { self, wallMs } = await patiently(() => client.status(), AGENT_MS);
+    if (patch === undefined || workingNode(patch, wallMs) !== self) return;
+    await new Step(client, patch, self).perform();
+    if (patch.step === 'hand-over') return;
+  }
+}
+
+/** One step of this node. Each can be repeated after a crash, except the command. */
+class Step {
+  readonly #client: ControlClient;
+  readonly #patch: Patch;
+  readonly #node: NodeId;
+  readonly #endsAt: number;
+  #serial: number;
+  /** The log entry of the newest change that this step has made. */
+  #index = 0;
+
+  constructor(client: ControlClient, patch: Patch, node: NodeId) {
+    this.#client = client;
+    this.#patch = patch;
+    this.#node = node;
+    this.#serial = patch.serial;
+    this.#endsAt = performance.now() + patch.order.timeoutMs;
+  }
+
+  async perform(): Promise<void> {
+    process.stdout.write(`${this.#node} ${stepTexts[this.#patch.step]}\n`);
+    const next = await this.#work().catch((error: unknown) => {
+      if (!(error instanceof UserError || error instanceof ClusterError)) throw error;
+      return stop({ reason: error.message });
+    });
+    // A node that is not healthy must not get resources in a failover.
+    if (next.next === 'stop' && this.#patch.step === 'check') await this.#standby(true);
+    await this.#report(next);
+  }
+
+  async #work(): Promise<Next> {
+    switch (this.#patch.step) {
+      case 'wait':
+        return this.#wait();
+      case 'hand-over':
+        await this.#handOver();
+        await this.#report({ next: 'update' });
+        return this.#update();
+      case 'update':
+        return stop({ reason: 'the command was interrupted, and its result is unknown' });
+      case 'reboot':
+        return this.#reboot();
+      case 'check':
+        return this.#check();
+    }
+  }
+
+  async #wait(): Promise<Next> {
+    const { baseline, order, beganMs } = this.#patch;
+    if (baseline !== undefined) await this.#clearFailures(beganMs);
+    const status = await this.#untilCalm();
+    if (!order.allowStop) {
+      const { source, config } = await this.#ask(() => this.#client.config());
+      const text = setNode(source ?? writeConfig(config), this.#node, { standby: true });
+      await checkHarm(this.#client, text, undefined);
+    }
+    return { next: 'hand-over', baseline: baseline ?? baselineOf(status) };
+  }
+
+  /** After a repair, the failures of the former attempt must not keep resources off this node. */
+  async #clearFailures(sinceMs: number): Promise<void> {
+    const node = this.#node;
+    const { facts } = await this.#ask(() => this.#client.status());
+    const own = facts.failures.filter((it) => it.node === node && it.atMs >= sinceMs);
+    for (const resource of new Set(own.map(({ instance }) => primitiveOf(instance)))) {
+      this.#index = (await this.#ask(() => this.#client.ask('cleanup', { resource, node }))).index;
+    }
+  }
+
+  async #handOver(): Promise<void> {
+    const { done } = this.#patch;
+    try {
+      // On a patched node they show a broken update before this node gets it too.
+      for (const [i, resource] of done.length === 0 ? [] : this.#baseline.resources.entries()) {
+        await this.#move(resource, defined(done[i % done.length], 'a patched node'));
+        await this.#until((status) => this.#refuseFailure(status) ?? unsettled(status));
+      }
+      await this.#standby(true);
+      await this.#until((status) => {
+        this.#refuseFailure(status);
+        const left = status.facts.instances.find(
+          ({ node, role }) => node === this.#node && role !== 'stopped',
+        );
+        return left === undefined ? unsettled(status) : `${left.instance} still runs there`;
+      });
+      if (!this.#patch.order.allowStop) await this.#untilCalm();
+    } catch (error) {
+      // Nothing was changed on this node, and it may be the only one on which a resource works.
+      if (!this.#baseline.wasStandby) await this.#standby(false);
+      throw error;
+    }
+  }
+
+  async #update(): Promise<Next> {
+    const { argv, reboot } = this.#patch.order;
+    const { exitCode, text, output } = await runHere(argv, this.#node);
+    if (exitCode !== 0) return stop({ reason: `the command ${text}`, output });
+    const reboots = reboot === 'always' || (reboot !== 'never' && (await needsReboot(this.#node)));
+    return reboots ? { next: 'reboot', boot: bootId() } : { next: 'check' };
+  }
+
+  async #reboot(): Promise<Next> {
+    if (bootId() !== this.#patch.boot) return { next: 'check' };
+    // Another node may have failed while the command ran.
+    await this.#untilCalm();
+    await this.#ask(() => this.#client.ask('power', { node: this.#node, action: 'reboot' }));
+    await pause(this.#patch.order.timeoutMs);
+    return stop({ reason: 'the host has not begun its reboot' });
+  }
+
+  async #check(): Promise<Next> {
+    const { stay, settleMs, check } = this.#patch.order;
+    const baseline = this.#baseline;
+    const trouble = (status: StatusReport): string | undefined => {
+      this.#refuseFailure(status);
+      return unhealthy(status, baseline);
+    };
+    if (!baseline.wasStandby) await this.#standby(false);
+    await this.#until(trouble);
+    for (const resource of stay ? [] : baseline.resources) {
+      await this.#move(resource, this.#node);
+      await this.#until(trouble);
+    }
+    await this.#until(trouble, settleMs);
+    if (check === undefined) return { next: 'done' };
+    const { exitCode, text, output } = await runHere([check], this.#node);
+    return exitCode === 0 ? { next: 'done' } : stop({ reason: `the check ${text}`, output });
+  }
+
+  async #move(resource: string, to: NodeId): Promise<void> {
+    const status = await this.#ask(() => this.#client.status());
+    if (resourcesOn(status, to).includes(resource)) return;
+    try {
+      const move = () => this.#client.ask('move', { resource, to });
+      this.#index = (await this.#ask(move)).index;
+    } catch (error) {
+      // A rule may bind it to another resource, or it was deleted meanwhile.
+      if (!(error instanceof ClusterError)) throw error;
+      process.stdout.write(`${resource} does not move to ${to}: ${error.message}\n`);
+    }
+  }
+
+  get #baseline(): Baseline {
+    return defined(this.#patch.baseline, 'the baseline of a node that has begun');
+  }
+
+  #refuseFailure(status: StatusReport): undefined {
+    const failure = failureSince(status, this.#patch.sinceMs);
+    if (failure !== undefined) throw new UserError('unsatisfied', failure);
+  }
+
+  async #standby(standby: boolean): Promise<void> {
+    const [verb, options] = [standby ? 'standby' : 'online', { waitMs: undefined, dryRun: false }];
+    const change = () => switchNode(this.#client, this.#node, verb, { standby }, options);
+    this.#index = (await this.#ask(change)).index;
+  }
+
+  #untilCalm(): Promise<StatusReport> {
+    const endsAt = Math.min(this.#endsAt, performance.now() + CALM_MS);
+    const obstacle = (status: StatusReport) =>
+      patchObstacle(status, this.#node) ?? unsettled(status);
+    return this.#until(obstacle, 0, endsAt);
+  }
+
+  /** Waits until there has been no obstacle for `holdMs`. Rejects with the one that is left at `endsAt`. */
+  async #until(
+    obstacleIn: (status: StatusReport) => string | undefined,
+    holdMs = 0,
+    endsAt: number = this.#endsAt,
+  ): Promise<StatusReport> {
+    for (let freeSince: number | undefined; ; await pause(PATCH_POLL_MS)) {
+      const status = await this.#ask(() => this.#client.status());
+      const isBehind = status.raft.appliedIndex < this.#index;
+      const obstacle = isBehind ? 'this node is behind the log' : obstacleIn(status);
+      const now = performance.now();
+      freeSince = obstacle === undefined ? (freeSince ?? now) : undefined;
+      if (freeSince !== undefined && now - freeSince >= holdMs) return status;
+      if (obstacle !== undefined && now > endsAt) throw new UserError('timeout', obstacle);
+    }
+  }
+
+  async #report(next: Next): Promise<void> {
+    const body = { ...next, serial: this.#serial };
+    await this.#ask(() => this.#client.changeSection('patch', 'report', body));
+    this.#serial += 1;
+  }
+
+  #ask<T>(request: () => Promise<T>): Promise<T> {
+    return patiently(request, this.#patch.order.timeoutMs);
+  }
+}
+
+function stop(why: PatchStop): Next {
+  return { next: 'stop', ...why };
+}

@@ -1,0 +1,85 @@
+import { problemsOf } from '../../../api/problems.ts';
+import type { StatusReport } from '../../../api/requests.ts';
+import type { StatusProblem } from '../../../api/status-problem.ts';
+import { upgradeObstacle } from '../../../cli/upgrade-plan.ts';
+import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { resourceViews } from '../../../screen/resource-view.ts';
+import type { Baseline } from '../model.ts';
+
+/**
+ * The busiest node is first: its resources move back to it, which shows a broken update while all other nodes are untouched.
+ * Otherwise this node is last, so that its command can follow the patch for as long as possible.
+ */
+export function patchOrder(status: StatusReport, nodes: readonly NodeId[]): readonly NodeId[] {
+  const load = new Map(nodes.map((node) => [node, resourcesOn(status, node).length]));
+  const selfLast = (a: NodeId, b: NodeId): number =>
+    Number(a === status.self) - Number(b === status.self);
+  const [first, ...others] = nodes.toSorted(
+    (a, b) => (load.get(b) ?? 0) - (load.get(a) ?? 0) || selfLast(a, b) || (a < b ? -1 : 1),
+  );
+  return first === undefined ? [] : [first, ...others.toSorted(selfLast)];
+}
+
+/** The groups and single resources that run on this node and on no other. */
+export function resourcesOn(status: StatusReport, node: NodeId): readonly string[] {
+  const movable = new Set<string>(
+    status.resources.flatMap(({ id, kind }) =>
+      kind === 'primitive' || kind === 'group' ? id : [],
+    ),
+  );
+  return resourceViews(status)
+    .filter(({ name, nodes }) => movable.has(name) && nodes.join() === node)
+    .map(({ name }) => name);
+}
+
+/** Why the cluster cannot do without the node now; undefined: it can. */
+export function patchObstacle(status: StatusReport, node: NodeId): string | undefined {
+  const { facts, options, nodes, leaving = [] } = status;
+  if (facts.halt !== undefined) return 'the cluster is stopped';
+  if (options.maintenance) return 'the cluster is in maintenance, so nothing can move';
+  if (nodes[node]?.maintenance === true) return `${node} is in maintenance, so nothing can move`;
+  const gone = leaving[0] ?? facts.members.find(({ presence }) => presence === 'left')?.node;
+  if (gone !== undefined) return `${gone} has left the cluster, or is shutting down`;
+  if (!facts.members.some((it) => it.node === node && it.presence === 'joined')) {
+    return `${node} is not online`;
+  }
+  return upgradeObstacle(status, problemsOf(status), node);
+}
+
+export function baselineOf(status: StatusReport): Baseline {
+  return {
+    wasStandby: status.nodes[status.self]?.standby === true,
+    resources: resourcesOn(status, status.self),
+    problems: seriousProblems(status).map(problemKey),
+  };
+}
+
+/** Why the cluster is not as healthy as before the turn of this node; undefined: it is. */
+export function unhealthy(status: StatusReport, baseline: Baseline): string | undefined {
+  const known = new Set(baseline.problems);
+  const added = seriousProblems(status).find((item) => !known.has(problemKey(item)));
+  return added?.text ?? patchObstacle(status, status.self) ?? unsettled(status);
+}
+
+export function unsettled(status: StatusReport): string | undefined {
+  return status.settled ? undefined : 'the cluster has not settled';
+}
+
+/** The first failure of a resource since this time of the leader's clock, on any node. */
+export function failureSince({ facts }: StatusReport, sinceMs: number): string | undefined {
+  const failure = facts.failures.find(({ atMs }) => atMs >= sinceMs);
+  if (failure === undefined) return undefined;
+  const { instance, node, action, reason } = failure;
+  return `${primitiveOf(instance)} failed on ${node} (${action}): ${reason}`;
+}
+
+/** A patch that runs as a task is itself interrupted by a reboot, so tasks do not count. */
+function seriousProblems(status: StatusReport): readonly StatusProblem[] {
+  return problemsOf(status).filter(
+    ({ severity, code }) => severity !== 'note' && !code.startsWith('task-'),
+  );
+}
+
+function problemKey({ code, about = '' }: StatusProblem): string {
+  return `${code} ${about}`;
+}
