@@ -28,6 +28,8 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   { file: /^test\/lab\/(?:namespaces\.ts|machine\.sh)$/, text: /--propagation'?,? '?slave/ },
   // fast-check: how often a branch is taken.
   { file: /^test\/(?:core|e2e\/imports)\//, text: /\bweight: \w/ },
+  // An attribute of SVG.
+  { file: /^test\/pictures\//, text: /font-weight/ },
   // What alarm clocks do.
   { file: /^test\/driver\//, text: /\bring\(\)|\brings\b/ },
   // Pacemaker: names in its configurations.

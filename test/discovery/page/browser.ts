@@ -96,9 +96,9 @@ export class Browser {
     return result.value;
   }
 
-  /** The whole page as PNG. */
-  async screenshot(): Promise<Buffer> {
-    const options = { format: 'png', captureBeyondViewport: true };
+  /** The whole page as PNG, or only what the window shows. */
+  async screenshot(part: 'page' | 'window' = 'page'): Promise<Buffer> {
+    const options = { format: 'png', captureBeyondViewport: part === 'page' };
     const { data } = (await this.#ask('Page.captureScreenshot', options)) as {
       readonly data: string;
     };
