@@ -14,8 +14,13 @@ const resendMs = 250;
 const patienceMs = 300;
 /** The same while a majority hears the member although this node does not. */
 const heardPatienceMs = 5000;
-/** No round begins for this long after a join if the member is not heard yet: its first heartbeats are on their way. */
+/**
+ * No round begins for this long after a join if the member is not heard yet: its first heartbeats are on their way, or the
+ * view that shows them. It has no grant yet, so the voters would promise immediately.
+ */
 const arrivalMs = 300;
+/** … and at least for this share of the shortest D, which is two intervals: they are long in a large cluster. */
+const arrivalShare = 0.5;
 /** A member that is heard, but not as its present incarnation, may be catching up for this long. */
 const strangerMs = 2000;
 
@@ -94,12 +99,13 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
   readonly #appended = new Map<NodeId, Incarnation>();
   /** Since when a node is heard, but not as its present incarnation. */
   readonly #strangeSince = new Map<NodeId, Instant>();
-  /** Newest known incarnation of each node. */
-  readonly #incarnations = new Map<NodeId, Incarnation>();
-  /** When this node learned of a member's present incarnation, if there was an earlier one. */
+  /** The incarnation of each member in the last report; undefined before the first one. */
+  #incarnations: ReadonlyMap<NodeId, Incarnation> | undefined;
+  /** When this node learned that a member has joined. */
   readonly #arrivedAt = new Map<NodeId, Instant>();
   /** Two round trips to the farthest voter that is heard, in whole ms. */
   #distanceMs = 0;
+  #arrivalMs = arrivalMs;
   #effects: LossEffect[] = [];
 
   /**
@@ -188,6 +194,9 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
     for (const peer of view.peers) this.#peers.set(peer.node, peer);
     const roundTripsMs = this.#voters.map((voter) => roundTripMs(this.#peers.get(voter)));
     this.#distanceMs = Math.floor(2 * Math.max(0, ...roundTripsMs));
+    const grantsMs = view.peers.map(({ grantMs }) => grantMs);
+    const shortestMs = grantsMs.length === 0 ? 0 : Math.min(...grantsMs);
+    this.#arrivalMs = Math.max(arrivalMs, arrivalShare * shortestMs);
     this.#noteStrangers(now);
   }
 
@@ -203,10 +212,11 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
   }
 
   #noteArrivals(members: readonly LossMember[], now: Instant): void {
+    const before = this.#incarnations;
+    this.#incarnations = new Map(members.map(({ node, incarnation }) => [node, incarnation]));
+    if (before === undefined) return;
     for (const { node, incarnation } of members) {
-      const known = this.#incarnations.get(node);
-      if (known !== undefined && known !== incarnation) this.#arrivedAt.set(node, now);
-      this.#incarnations.set(node, incarnation);
+      if (before.get(node) !== incarnation) this.#arrivedAt.set(node, now);
     }
   }
 
@@ -294,7 +304,7 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
   #againAt(node: NodeId): Instant {
     const arrivedAt = this.#arrivedAt.get(node);
     const arrived =
-      arrivedAt === undefined ? instant(0) : addMs(arrivedAt, arrivalMs + this.#distanceMs);
+      arrivedAt === undefined ? instant(0) : addMs(arrivedAt, this.#arrivalMs + this.#distanceMs);
     const givenUpAt = this.#givenUpAt.get(node);
     if (givenUpAt === undefined) return arrived;
     const patience = this.#aliveByOthers(node) ? heardPatienceMs : patienceMs;

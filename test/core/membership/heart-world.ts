@@ -341,21 +341,11 @@ export class HeartWorld {
     });
   }
 
-  #startAgent(host: Host): void {
-    if (!host.up) return;
-    this.input(host, { kind: 'agent-up' });
-    host.agentUp = true;
-    const { timing } = this;
+  configure(host: Host, timing: HeartTiming): void {
     const peers = [...this.hosts.keys()].map((node) => ({
       node,
       addresses: this.links.map((link) => ({ link, host: '127.0.0.1', port: 1 })),
     }));
-    const members = [...this.hosts.values()].map((other) => ({
-      node: other.id,
-      incarnation: other.incarnation,
-      lost: false,
-    }));
-    this.say(host, { kind: 'hello', promises: [...host.promises.values()], floor: 0 });
     const onLeaseLost = this.options.onLeaseLost ?? 'stop';
     const role = this.options.witnesses?.includes(host.id) ? { witness: true as const } : {};
     this.say(host, {
@@ -366,6 +356,19 @@ export class HeartWorld {
       ...role,
       ...this.options.mode,
     });
+  }
+
+  #startAgent(host: Host): void {
+    if (!host.up) return;
+    this.input(host, { kind: 'agent-up' });
+    host.agentUp = true;
+    const members = [...this.hosts.values()].map((other) => ({
+      node: other.id,
+      incarnation: other.incarnation,
+      lost: false,
+    }));
+    this.say(host, { kind: 'hello', promises: [...host.promises.values()], floor: 0 });
+    this.configure(host, this.timing);
     this.say(host, { kind: 'voters', configuration: this.configuration, voters: this.voters });
     this.say(host, { kind: 'applied', index: 10, members });
     this.say(host, { kind: 'guard', version: 1, entries: [] });

@@ -28,9 +28,9 @@ class Rig {
   readonly sent: { readonly to: NodeId; readonly message: MembershipMessage }[] = [];
   readonly others: LossEffect[] = [];
 
-  constructor(voters: readonly NodeId[] = [l, a, b]) {
+  constructor(voters: readonly NodeId[] = [l, a, b], others = [{ node: x, incarnation: 4 }]) {
     this.step({ kind: 'voters', voters });
-    const members = [l, a, b, x].map((node) => ({ node, incarnation: 4 }));
+    const members = [...[l, a, b].map((node) => ({ node, incarnation: 4 })), ...others];
     this.step({ kind: 'members', members });
     this.step({ kind: 'lead', term: 3 });
     this.view();
@@ -300,6 +300,20 @@ describe('LossRounds', () => {
     rig.pass(1900);
     expect(rig.asked()).toEqual([]);
     rig.pass(200);
+    expect(rig.asked()).toEqual([l, a, b]);
+  });
+
+  it.each([
+    ['for the first time', [], 500, 300],
+    ['again', [{ node: x, incarnation: 2 }], 500, 300],
+    ['a cluster with long intervals', [], 2000, 1000],
+  ])('a member that joins %s gets time to be heard', (_how, before, grantMs, waitMs) => {
+    const rig = new Rig([l, a, b], before);
+    rig.step({ kind: 'members', members: [l, a, b, x].map((node) => ({ node, incarnation: 4 })) });
+    rig.view({ x: { heard: false, grantMs }, a: { grantMs }, b: { grantMs } });
+    rig.pass(waitMs - 1);
+    expect(rig.asked()).toEqual([]);
+    rig.pass(1);
     expect(rig.asked()).toEqual([l, a, b]);
   });
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { detectMinMsOf } from '../../../src/model/cluster-size.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { HeartWorld, type WorldOptions } from './heart-world.ts';
 import { calmed, linksOf, notesOf, peersOf } from './watched-world.ts';
@@ -126,6 +127,26 @@ describe('workers of a large cluster', () => {
     world.runFor(2500);
     expect(world.leaseStands(world.host('w3'))).toBe(true);
   });
+
+  it.each([
+    ['voters', voters, ['w0']],
+    ['workers', ['w0'], voters],
+  ])(
+    'keep their leases while the cluster grows and shrinks, if %s learn it first',
+    (_who, first, last) => {
+      const { world } = large(1);
+      const options = { detectMinMs: 100, detectMaxMs: world.timing.detectMaxMs };
+      for (const nodes of [200, 250, 300, 250, 200, 150, 100, 50, 100, 150]) {
+        const detectMinMs = detectMinMsOf(options, 12, nodes);
+        const timing = { ...world.timing, detectMinMs, intervalMs: detectMinMs / 4 };
+        for (const names of [first, last]) {
+          for (const name of names) world.configure(world.host(name), timing);
+          world.runFor(3000);
+        }
+      }
+      expectNo(world, 'lease-ended');
+    },
+  );
 
   it('keep their leases by the witness when another voter fails', () => {
     const { world } = large(3, { witnesses: ['c'] });

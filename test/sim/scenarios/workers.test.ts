@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { ViewSchedule } from '../../../src/core/membership/view-schedule.ts';
 import type { Entry } from '../../../src/core/raft/entry.ts';
 import { RaftLog } from '../../../src/core/raft/log.ts';
 import type { Command } from '../../../src/model/command.ts';
@@ -37,9 +38,12 @@ describe('a large cluster', () => {
     cluster.start();
   });
 
-  it('grows beyond the size of a mesh without an election', () => {
+  it('grows beyond the size of a mesh without an election or a loss', () => {
+    // The leader learns as late what its heart hears as with 1000 nodes.
+    onTestFinished(replaceMethod(ViewSchedule, 'sent', (sent, [, now]) => sent(1000, now)));
+    cluster.run(SILENCE_MS); // Before that no node can be lost.
     expect(addWorkers(cluster, 1600)).toBe(0);
-    cluster.run(SILENCE_MS);
+    cluster.run(1500);
     expect(cluster.lost()).toEqual([]);
   });
 
@@ -103,6 +107,22 @@ describe('a large cluster', () => {
     cluster.run(6000);
     expect(worker && cluster.status(worker).raft.quorate).toBe(false);
   });
+});
+
+it('a large cluster shrinks to a mesh without losing a node that stays', () => {
+  const cluster = new LargeCluster({ nodes: 17 });
+  cluster.start();
+  cluster.run(SILENCE_MS);
+  const leader = cluster.leader();
+  const gone = cluster.simulation.host(16);
+  gone.powerOff();
+  cluster.until('it is lost', 2000, () => cluster.lost().length > 0);
+  cluster.run(1000);
+  const removal = { node: gone.id, newDatagramSecret: undefined, by: 'test' };
+  cluster.simulation.request(leader.index, { kind: 'remove-node', ...removal }, () => {});
+  cluster.run(3000);
+  expect(cluster.machineOf(leader).state.memberCount).toBe(16);
+  expect(cluster.lost()).toEqual([gone.id]);
 });
 
 describe('deliberate bugs of a voter that passes the log on', () => {
