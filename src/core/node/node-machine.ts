@@ -3,65 +3,26 @@ import { assert, unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
 import type { Command } from '../../model/command.ts';
-import { defaultOptions } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
-import type { HeartToAgent, HeartView } from '../membership/heart-protocol.ts';
 import type { RaftEffect, RaftInput } from '../raft/contract.ts';
 import type { Entry } from '../raft/entry.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
-import { AppliedLog } from './applied-log.ts';
-import { Attributes } from './attributes.ts';
 import { ClientRequests } from './client-requests.ts';
-import { ClusterClock } from './cluster-clock.ts';
-import { CommitWatch } from './commit-watch.ts';
-import { Connections } from './connections.ts';
 import type { NodeContext, Unstamped } from './context.ts';
-import { CurrentReads } from './current-reads.ts';
 import { DiskQueue } from './disk-queue.ts';
-import { Distances } from './distances.ts';
-import { ExpectedStarts } from './expected-starts.ts';
-import { featureNodes, type PartAround } from './feature-node.ts';
-import { FenceController } from './fence-controller.ts';
-import { GateWatch } from './gate-watch.ts';
-import { HeardPeers } from './heard-peers.ts';
-import { HeartLink } from './heart-link.ts';
-import { InterimWork } from './interim-work.ts';
-import { Leadership } from './leadership.ts';
-import { LocalHistory } from './local-history.ts';
-import { LogRelay } from './log-relay.ts';
-import { LogSource } from './log-source.ts';
-import { isLookUp, LookUps } from './look-ups.ts';
-import { LossController } from './loss-controller.ts';
+import { NodeAssembly } from './node-assembly.ts';
 import type { NodeEffect, NodeInput, NodeStart } from './node-io.ts';
-import type { NodePart } from './node-part.ts';
 import { openRaft } from './open-raft.ts';
-import { OwnLinks } from './own-links.ts';
-import { OwnLoad } from './own-load.ts';
-import { OwnMembership } from './own-membership.ts';
-import { OwnReadiness } from './own-readiness.ts';
-import { OwnWork } from './own-work.ts';
-import { PairController } from './pair-controller.ts';
-import { PeerBook } from './peer-book.ts';
 import type { PeerMessage } from './peer-message.ts';
-import { PendingProposals } from './pending-proposals.ts';
-import { ProposalBatch } from './proposal-batch.ts';
-import { Reports } from './reports.ts';
-import { Requests } from './requests.ts';
-import { SectionController } from './section-controller.ts';
-import { mayWrite, SharedWitnessWork } from './shared-witness-work.ts';
-import { ShorterSelfStop } from './shorter-self-stop.ts';
-import { TopicWatch } from './topic-watch.ts';
-import { TRANSIT_LEVEL, TransitTimes } from './transit-times.ts';
-import { WitnessRole } from './witness-role.ts';
-
-/** Number of ids for the requests that one agent process forwards. */
-const FORWARDS_PER_PROCESS = 2 ** 20;
+import { mayWrite } from './shared-witness-work.ts';
+import { takeHeartMessage, takePeerMessage } from './take-message.ts';
+import { TRANSIT_LEVEL } from './transit-times.ts';
 
 /**
  * The agent of a node as one machine. It connects the inner machines and has no rules of its own: Raft replicates the
- * log, the store applies it, and the parts (`NodePart`) act on the result. It is long because it names every input,
- * message and effect once.
+ * log, the store applies it, and the parts (`NodePart`) act on the result. `NodeAssembly` has the parts;
+ * `take-message.ts` passes them the messages of peers and of the heart.
  *
  * A step has three stages:
  * 1. The input goes to the part that it concerns. Effects of Raft are handled in the same step: committed entries are
@@ -79,45 +40,10 @@ const FORWARDS_PER_PROCESS = 2 ** 20;
 export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   readonly #start: Omit<NodeStart, 'disk'>;
   readonly #raft: Raft;
-  readonly #log: AppliedLog;
-  readonly #proposals = new PendingProposals();
-  readonly #reports = new Reports(this.#proposals);
-  readonly #attributes = new Attributes(this.#proposals);
-  readonly #connections = new Connections(this.#attributes);
-  readonly #load = new OwnLoad(this.#attributes);
-  readonly #readiness = new OwnReadiness(this.#attributes);
+  readonly #parts: NodeAssembly;
   readonly #disk = new DiskQueue((effect) => this.#out.push(effect));
-  readonly #requests: Requests;
-  readonly #lookUps: LookUps;
-  readonly #currentReads: CurrentReads;
-  readonly #links: OwnLinks;
-  readonly #peers: PeerBook;
-  readonly #heard: HeardPeers;
-  readonly #gates = new GateWatch();
-  readonly #topics = new TopicWatch();
-  readonly #commits = new CommitWatch();
-  readonly #clock: ClusterClock;
-  readonly #membership: OwnMembership;
-  readonly #leadership: Leadership;
-  readonly #witnessRole = new WitnessRole();
-  readonly #batch = new ProposalBatch();
-  readonly #relay = new LogRelay();
-  readonly #source = new LogSource();
-  readonly #distances = new Distances();
-  readonly #heartLink: HeartLink;
-  readonly #work: OwnWork;
-  readonly #interim: InterimWork;
-  readonly #history: LocalHistory;
-  readonly #expected = new ExpectedStarts();
-  readonly #loss: LossController;
-  readonly #fencing: FenceController;
-  readonly #pair: PairController;
-  readonly #sections: SectionController;
-  /** The parts, in the order in which they act. */
-  readonly #parts: readonly NodePart[];
   readonly #clients: ClientRequests;
   readonly #context: NodeContext;
-  readonly #transit = new TransitTimes();
   #now: Instant;
   #out: NodeEffect[] = [];
   #trouble: readonly string[] = [];
@@ -132,91 +58,18 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   #proposed: number | undefined;
 
   constructor(start: NodeStart) {
-    const { disk, ...others } = start;
-    const { self, prng, now } = others;
+    const { disk: _, ...others } = start;
     this.#start = others; // Without the log as it was then, which may be large.
-    this.#now = now;
-    this.#clock = new ClusterClock(start.wallOffsetMs);
-    this.#log = new AppliedLog(disk.snapshot, start.logLimits?.snapshotEvery);
+    this.#now = start.now;
     this.#raft = openRaft(start);
-    const firstId = prng.uint32() * FORWARDS_PER_PROCESS;
-    this.#sections = new SectionController(start.firstOperation);
-    this.#requests = new Requests(firstId, this.#sections);
-    this.#currentReads = new CurrentReads(firstId);
-    this.#lookUps = new LookUps(this.#requests);
-    this.#peers = new PeerBook(start);
-    this.#heard = new HeardPeers(self);
-    this.#links = new OwnLinks(start.addresses, start.linksAt ?? 0);
-    this.#membership = new OwnMembership(this.#links, this.#proposals, start);
-    this.#heartLink = new HeartLink(disk.floor, disk.detectMaxMs);
-    this.#history = new LocalHistory(start, this.#proposals, this.#heard);
-    this.#interim = new InterimWork(start.firstOperation, {
-      record: (what) => this.#history.add(what, this.#context),
-      isGuarded: () => this.#heartLink.isGuarded,
-      isOpen: (incarnation) => this.#gates.isOpen(incarnation),
-      membership: this.#membership,
-      isConnected: () => this.#connections.isConnected,
-    });
-    this.#work = new OwnWork(
-      ...[start, this.#membership, this.#heartLink, this.#gates, this.#reports, this.#interim],
-      this.#history,
-    );
-    const around: PartAround = {
-      proposals: this.#proposals,
-      reports: this.#reports,
-      currentReads: this.#currentReads,
-      mayStart: (incarnation) => this.#gates.isOpen(incarnation) && this.#heartLink.isGuarded,
-      rejoin: (incarnation, context) => this.#membership.rejoin(incarnation, context),
-      processors: start.processors ?? 1,
-    };
-    this.#loss = new LossController(self, disk, this.#detectMaxMs(), now);
-    this.#pair = new PairController(prng);
-    this.#fencing = new FenceController(
-      { self, prng, firstRun: start.firstOperation },
-      this.#proposals,
-      this.#loss,
-      this.#pair,
-    );
-    this.#leadership = new Leadership(
-      () => this.#loss.mayChangeVoters,
-      (context) => this.#pair.mayLeave(context),
-    );
-    this.#parts = [
-      this.#clock,
-      start.isSharedWitness ? new SharedWitnessWork(this.#proposals, this.#reports) : this.#work,
-      this.#interim,
-      ...featureNodes.flatMap((feature) => feature.part?.(around) ?? []),
-      this.#connections,
-      this.#load,
-      this.#history,
-      this.#readiness,
-      this.#expected,
-      new ShorterSelfStop(this.#heartLink, this.#gates, this.#proposals),
-      this.#proposals,
-      this.#currentReads,
-      this.#loss,
-      this.#pair,
-      this.#fencing,
-      this.#sections,
-      // A new leader first appends that it leads, and then the requests that have waited for it.
-      this.#leadership,
-      this.#witnessRole,
-      this.#distances,
-      this.#batch,
-      this.#relay,
-      this.#source,
-      this.#requests,
-      this.#heartLink,
-      this.#log,
-    ];
-    this.#work.obey(this.#parts);
-    this.#clients = this.#makeClients();
+    this.#parts = new NodeAssembly(start, () => this.#context);
+    this.#clients = new ClientRequests({ ...this.#parts, trouble: () => this.#trouble });
     this.#context = this.#makeContext();
   }
 
   deadline(): Instant | undefined {
     const context = this.#context;
-    return this.#parts.reduce(
+    return this.#parts.all.reduce(
       (first, part) => earliest(first, part.deadline?.(context)),
       this.#raft.deadline(),
     );
@@ -236,8 +89,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   /** Checks everything in the inner machines: for tests and the simulator. */
   assertInvariants(): void {
     this.#raft.assertInvariants();
-    this.#log.state.assertInvariants();
-    this.#work.assertInvariants();
+    this.#parts.log.state.assertInvariants();
+    this.#parts.work.assertInvariants();
   }
 
   /** The answer to a request that only reads, without a step: the simulator can ask and leave its run as it is. */
@@ -251,7 +104,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   /** The state, for tests and the simulator. */
   get state(): ClusterState {
-    return this.#log.state;
+    return this.#parts.log.state;
   }
 
   get raft(): Raft {
@@ -260,11 +113,11 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   /** This shared witness needs a snapshot from a node: `sealed-snapshot`. */
   get wantsSnapshot(): boolean {
-    return this.#log.wantsSnapshot;
+    return this.#parts.log.wantsSnapshot;
   }
 
   get incarnation(): number {
-    return this.#membership.incarnation;
+    return this.#parts.membership.incarnation;
   }
 
   #take(input: NodeInput): void {
@@ -272,18 +125,18 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'wake':
         return this.#wake();
       case 'message':
-        return this.#receive(input.from, input.message);
+        return takePeerMessage(input.from, input.message, this.#parts, this.#context);
       case 'stream':
-        this.#relay.forget(input.peer);
-        this.#source.streamChanged(input.peer, input.up, this.#context);
+        this.#parts.relay.forget(input.peer);
+        this.#parts.source.streamChanged(input.peer, input.up, this.#context);
         if (!input.up) return;
-        this.#clock.connected(input.peer, this.#context);
+        this.#parts.clock.connected(input.peer, this.#context);
         this.#raftStep({ kind: 'stream-up', peer: input.peer });
-        if (input.peer === this.#raft.leader) this.#proposals.repeat(this.#now);
+        if (input.peer === this.#raft.leader) this.#parts.proposals.repeat(this.#now);
         return;
       case 'sealed-snapshot': {
-        const dropsTail = this.#log.beginsInPlainText;
-        if (!this.#log.adopt(input.index, input.data)) return;
+        const dropsTail = this.#parts.log.beginsInPlainText;
+        if (!this.#parts.log.adopt(input.index, input.data)) return;
         this.#isDirty = true;
         return this.#raftStep({ ...input, kind: 'snapshot', dropsTail });
       }
@@ -292,38 +145,43 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'disk-trouble':
         return this.#diskTrouble(input.reason);
       case 'heart':
-        return this.#hear(input.message);
+        if (input.message.kind === 'hello') this.#heartIsThere = true;
+        return takeHeartMessage(input.message, this.#parts, this.#context);
       case 'operation-done':
-        this.#interim.take(input, this.#context);
-        return this.#work.take(input, this.#context);
+        this.#parts.interim.take(input, this.#context);
+        return this.#parts.work.take(input, this.#context);
       case 'ended': {
-        const isInterim = this.#interim.takes(input.instance, this.#context);
-        return (isInterim ? this.#interim : this.#work).take(input, this.#context);
+        const isInterim = this.#parts.interim.takes(input.instance, this.#context);
+        return (isInterim ? this.#parts.interim : this.#parts.work).take(input, this.#context);
       }
       case 'appeared':
-        return this.#reports.appeared(input.resource, this.#membership.incarnation, this.#context);
+        return this.#parts.reports.appeared(
+          input.resource,
+          this.#parts.membership.incarnation,
+          this.#context,
+        );
       case 'restored':
-        return this.#reports.restored(input.instance, input.detail, this.#context);
+        return this.#parts.reports.restored(input.instance, input.detail, this.#context);
       case 'possible':
-        return this.#reports.possible(input.instance, this.#context);
+        return this.#parts.reports.possible(input.instance, this.#context);
       case 'connections':
-        return this.#connections.take(input.facts, this.#context);
+        return this.#parts.connections.take(input.facts, this.#context);
       case 'load':
-        return this.#load.take(input.load);
+        return this.#parts.load.take(input.load);
       case 'readiness':
-        return this.#readiness.take(input.lacks, input.listening);
+        return this.#parts.readiness.take(input.lacks, input.listening);
       case 'fence-done':
-        return this.#fencing.runDone(input.run, input.result, this.#context);
+        return this.#parts.fencing.runDone(input.run, input.result, this.#context);
       case 'port-answer':
-        for (const part of this.#parts) part.answered?.(input, this.#context);
+        for (const part of this.#parts.all) part.answered?.(input, this.#context);
         return;
       case 'request':
         return this.#clients.take(input.id, input.request, this.#context);
       case 'looked-up':
-        return this.#lookUps.found(input.id, input.response, this.#context);
+        return this.#parts.lookUps.found(input.id, input.response, this.#context);
       case 'wall-clock':
-        this.#history.clockSet(input.offsetMs, this.#context);
-        return this.#clock.set(input.offsetMs);
+        this.#parts.history.clockSet(input.offsetMs, this.#context);
+        return this.#parts.clock.set(input.offsetMs);
       default:
         return unreachable(input);
     }
@@ -333,127 +191,20 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     const context = this.#context;
     if (isDue(this.#raft.deadline(), this.#now)) this.#raftStep({ kind: 'wake' });
     else this.#hasNews = true; // A part is due, or was when it was last asked.
-    for (const part of this.#parts) {
+    for (const part of this.#parts.all) {
       if (!isDue(part.deadline?.(context), this.#now)) continue;
       this.#hasNews = true;
       part.wake?.(context);
     }
   }
 
-  #receive(from: NodeId, message: PeerMessage): void {
-    switch (message.kind) {
-      case 'raft':
-        this.#raftStep({ kind: 'message', from, message: message.message });
-        return this.#doubtLeader(from);
-      case 'loss':
-        return this.#loss.receive(from, message.message, this.#context);
-      case 'pair':
-        return this.#pair.receive(from, message.message, this.#context);
-      case 'propose':
-        return this.#batch.take(
-          this.#transit.arrived(from, message.command, message.sent, this.#now),
-          this.#context,
-        );
-      case 'feed-request':
-        return this.#relay.asked(from, message, this.#context);
-      case 'feed':
-        return this.#source.receive(from, message, this.#context);
-      case 'feed-end':
-        this.#relay.forget(from);
-        return this.#source.refused(from, this.#context);
-      case 'request':
-        return this.#peerRequest(from, message);
-      case 'response':
-        return this.#requests.response(message.id, message.response, this.#context);
-      case 'read-request':
-      case 'read-index':
-      case 'term-request':
-      case 'term-reply':
-        return this.#currentReads.receive(from, message, this.#context);
-      case 'distances':
-        return this.#distances.receive(from, message, this.#context);
-      case 'clock':
-        this.#transit.delayOf(from, message.sent, this.#now);
-        return this.#clock.receive(from, message, this.#context);
-      default:
-        message satisfies never; // From a newer program: unknown messages are ignored.
-    }
-  }
-
-  #peerRequest(node: NodeId, message: PeerMessage & { readonly kind: 'request' }): void {
-    const { id, term, request } = message;
-    if (isLookUp(request)) this.#lookUps.fromPeer(node, id, request, this.#context);
-    else this.#requests.fromPeer({ node, id }, term, request, this.#context);
-  }
-
   // --- The heart -------------------------------------------------------------------------------------------------
-
-  #hear(message: HeartToAgent): void {
-    this.#history.heartSays(message, this.#context);
-    switch (message.kind) {
-      case 'hello':
-        this.#heartIsThere = true;
-        this.#gates.heartHello();
-        this.#heartLink.reset();
-        this.#pair.heartHello(message.incarnation, this.#context);
-        this.#loss.heartHello(message.promises, this.#context);
-        this.#membership.heartHello(message.incarnation, this.#context);
-        this.#interim.leaseChanged(message.leaseUntil !== undefined);
-        break;
-      case 'lease':
-        this.#interim.leaseChanged(message.standing); // For all else the gate decides what follows.
-        break;
-      case 'gate':
-        this.#gates.changed(message);
-        break;
-      case 'view':
-        this.#takeView(message.view);
-        break;
-      case 'promised':
-      case 'heard':
-      case 'drained':
-        this.#loss.heartSays(message, this.#context);
-        break;
-      case 'guarded':
-        this.#heartLink.guarded(message.version);
-        break;
-      case 'address-done':
-        break; // For the address agent; the runtime passes it on.
-      case 'all-down':
-        this.#gates.allDown(message.retired);
-        this.#membership.allDown(message.retired, this.#context);
-        break;
-      case 'ping':
-        this.#out.push({ kind: 'heart', message: { kind: 'pong', ping: message.ping } });
-        return;
-      default:
-        return unreachable(message);
-    }
-    this.#isDirty = true;
-  }
-
-  #takeView(view: HeartView): void {
-    const news = this.#heard.changed(view, this.#now);
-    this.#history.viewChanged(this.#context);
-    this.#loss.viewChanged(this.#context);
-    this.#pair.viewChanged(this.#context);
-    this.#interim.viewChanged(this.#context);
-    this.#expected.viewChanged(this.#context);
-    this.#distances.advance(this.#context); // Raft needs its new rank before it learns of a silent leader.
-    for (const input of news) this.#raftStep(input);
-  }
-
-  /** A message that a leader sent before it fell silent may be read after that; it must not delay the election. */
-  #doubtLeader(from: NodeId): void {
-    if (from !== this.#raft.leader || !this.#heard.isSilent(from)) return;
-    this.#raftStep({ kind: 'peer-silent', peer: from });
-  }
 
   /** The agent's first message: valid promises, and the floor (R8). The heart answers with its own hello. */
   #helloHeart(): void {
     this.#hasSentHello = true;
-    this.#pair.begin(this.#context);
-    const { promises, floor } = this.#loss;
+    this.#parts.pair.begin(this.#context);
+    const { promises, floor } = this.#parts.loss;
     this.#out.push({ kind: 'heart', message: { kind: 'hello', promises, floor } });
     // Entries that are committed according to the disk are applied now: a learner has no deadline, and learns its
     // peers from them.
@@ -467,10 +218,10 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
    */
   #diskTrouble(reason: string | undefined): void {
     this.#trouble = reason === undefined ? [] : [reason];
-    this.#membership.diskChanged(reason, this.#now);
+    this.#parts.membership.diskChanged(reason, this.#now);
     this.#raftStep({ kind: 'disk', isFull: reason !== undefined });
     this.#out.push({ kind: 'note', note: { kind: 'disk-trouble', reason } });
-    if (reason !== undefined) this.#leadership.handOver(this.#context);
+    if (reason !== undefined) this.#parts.leadership.handOver(this.#context);
   }
 
   // --- Raft ------------------------------------------------------------------------------------------------------
@@ -500,9 +251,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         for (const entry of effect.entries) this.#apply(entry);
         return;
       case 'restore':
-        this.#log.restore(effect.snapshot);
-        this.#loss.restored(effect.snapshot.index, effect.snapshot.term, this.#context);
-        this.#requests.restored();
+        this.#parts.log.restore(effect.snapshot);
+        this.#parts.loss.restored(effect.snapshot.index, effect.snapshot.term, this.#context);
+        this.#parts.requests.restored();
         this.#isDirty = true;
         return;
       case 'role':
@@ -516,9 +267,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'release-file':
         return; // Only of snapshots in files.
       case 'leadership-confirmed':
-        return this.#currentReads.confirmed(effect.id, effect.index, this.#context);
+        return this.#parts.currentReads.confirmed(effect.id, effect.index, this.#context);
       case 'leadership-unconfirmed':
-        return this.#currentReads.unconfirmed(effect.id);
+        return this.#parts.currentReads.unconfirmed(effect.id);
       case 'note':
         this.#out.push({ kind: 'note', note: { kind: 'raft', note: effect.note } });
         return;
@@ -529,34 +280,36 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   #roleChanged({ role, term, leader }: RaftEffect & { readonly kind: 'role' }): void {
     const change = { isLeader: role === 'leader', term, leader };
-    for (const part of this.#parts) part.roleChanged?.(change, this.#context);
+    for (const part of this.#parts.all) part.roleChanged?.(change, this.#context);
     this.#isDirty = true;
   }
 
   #apply(entry: Entry): void {
-    const done = this.#log.apply(entry);
+    const done = this.#parts.log.apply(entry);
     // Of the contents of sections, this machine depends only on its own proposals.
-    const isSettled = this.#proposals.settle(this.#log.state);
-    if (isSettled || this.#log.state.changed === entry.index) this.#isDirty = true;
+    const isSettled = this.#parts.proposals.settle(this.#parts.log.state);
+    if (isSettled || this.#parts.log.state.changed === entry.index) this.#isDirty = true;
     if (done?.outcome.kind === 'refused') {
       this.#out.push({ kind: 'note', note: { kind: 'refused', text: done.outcome.message } });
     }
-    for (const part of this.#parts) part.applied?.({ entry, done }, this.#context);
+    for (const part of this.#parts.all) part.applied?.({ entry, done }, this.#context);
   }
 
   #append(commands: readonly Unstamped<Command>[]): number | undefined {
     this.#proposed = undefined;
-    const atMs = this.#clock.stampMs(this.#now);
+    const atMs = this.#parts.clock.stampMs(this.#now);
     const stamped = commands
-      .map((command) => ({ ...this.#history.timed(command, this.#context), atMs }) as Command)
-      .filter((command) => !this.#start.isSharedWitness || mayWrite(command, this.#log.state));
+      .map((command) => ({ ...this.#parts.history.timed(command, this.#context), atMs }) as Command)
+      .filter(
+        (command) => !this.#start.isSharedWitness || mayWrite(command, this.#parts.log.state),
+      );
     if (stamped.length > 0) this.#raftStep({ kind: 'propose', commands: stamped });
     return this.#proposed;
   }
 
   #send(to: NodeId, message: PeerMessage): void {
     const isTimed = message.kind === 'propose' || message.kind === 'clock';
-    if (isTimed && this.#log.state.level >= TRANSIT_LEVEL) {
+    if (isTimed && this.#parts.log.state.level >= TRANSIT_LEVEL) {
       const sent = { clock: Math.round(this.#start.wallOffsetMs / 1000), at: this.#now };
       this.#out.push({ kind: 'send', to, message: { ...message, sent } });
     } else {
@@ -571,41 +324,37 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     for (let round = 0; this.#isDirty; round += 1) {
       assert(round < 100, 'node: a step never settles');
       this.#isDirty = false;
-      this.#proposals.settle(this.#log.state);
+      this.#parts.proposals.settle(this.#parts.log.state);
       this.#checkLevel();
       if (this.#isAdmitted) {
-        this.#links.advance(this.#context);
-        this.#membership.advance(this.#context);
+        this.#parts.links.advance(this.#context);
+        this.#parts.membership.advance(this.#context);
       }
-      this.#peers.advance(this.#isAdmitted, this.#context);
+      this.#parts.peers.advance(this.#isAdmitted, this.#context);
       if (this.#heartIsThere) {
-        const membership = this.#isAdmitted ? this.#membership : undefined;
-        const peers = this.#peers.sharedPaths(this.#links.addresses, this.#start.self);
-        this.#heartLink.report(peers, membership, this.#interim, this.#context);
+        const membership = this.#isAdmitted ? this.#parts.membership : undefined;
+        const peers = this.#parts.peers.sharedPaths(this.#parts.links.addresses, this.#start.self);
+        this.#parts.heartLink.report(peers, membership, this.#parts.interim, this.#context);
       }
       this.#advance();
     }
     this.#advance();
-    this.#topics.look(this.#context);
-    const snapshot = this.#log.dueSnapshot(this.#now);
+    this.#parts.topics.look(this.#context);
+    const snapshot = this.#parts.log.dueSnapshot(this.#now);
     if (snapshot !== undefined) this.#raftStep(snapshot);
-    this.#commits.look(this.#raft, this.#now);
+    this.#parts.commits.look(this.#raft, this.#now);
   }
 
   /** The next entries of the log may be unknown to this program. */
   #checkLevel(): void {
     const { level } = this.#context;
-    if (this.#log.state.level <= level) return;
-    const reason = `the cluster uses feature level ${this.#log.state.level}, and version ${this.#start.version} knows ${level}: install the version of the other nodes`;
+    if (this.#parts.log.state.level <= level) return;
+    const reason = `the cluster uses feature level ${this.#parts.log.state.level}, and version ${this.#start.version} knows ${level}: install the version of the other nodes`;
     this.#out.push({ kind: 'unfit', reason });
   }
 
   #advance(): void {
-    for (const part of this.#parts) part.advance?.(this.#context);
-  }
-
-  #detectMaxMs(): number {
-    return (this.#log.state.config?.options ?? defaultOptions).detectMaxMs;
+    for (const part of this.#parts.all) part.advance?.(this.#context);
   }
 
   /**
@@ -613,26 +362,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
    * node needs to continue. Until the node has applied its admission, it uses what it got with it.
    */
   get #isAdmitted(): boolean {
-    return this.#log.state.index >= (this.#start.admittedAt ?? 0);
-  }
-
-  #makeClients(): ClientRequests {
-    return new ClientRequests({
-      all: this.#parts,
-      attributes: this.#attributes,
-      commits: this.#commits,
-      currentReads: this.#currentReads,
-      gates: this.#gates,
-      history: this.#history,
-      interim: this.#interim,
-      leadership: this.#leadership,
-      lookUps: this.#lookUps,
-      membership: this.#membership,
-      pair: this.#pair,
-      proposals: this.#proposals,
-      requests: this.#requests,
-      trouble: () => this.#trouble,
-    });
+    return this.#parts.log.state.index >= (this.#start.admittedAt ?? 0);
   }
 
   /** One object for the machine's whole life: its parts always see the present state. */
@@ -644,26 +374,26 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       level: this.#start.level ?? 1,
       raft: this.#raft,
       get state() {
-        return machine.#log.state;
+        return machine.#parts.log.state;
       },
       get now() {
         return machine.#now;
       },
       get wallMs() {
-        return machine.#clock.wallMs(machine.#now);
+        return machine.#parts.clock.wallMs(machine.#now);
       },
-      clockAheadMs: (peer) => this.#clock.aheadMs(peer),
+      clockAheadMs: (peer) => this.#parts.clock.aheadMs(peer),
       get incarnation() {
-        return machine.#membership.incarnation;
+        return machine.#parts.membership.incarnation;
       },
       get isLeading() {
-        return machine.#leadership.isReady;
+        return machine.#parts.leadership.isReady;
       },
       get view() {
-        return machine.#heard.view;
+        return machine.#parts.heard.view;
       },
       get stalledMs() {
-        return machine.#commits.stalledMs(machine.#now);
+        return machine.#parts.commits.stalledMs(machine.#now);
       },
       emit: (effect) => {
         this.#out.push(effect);

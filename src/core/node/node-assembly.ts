@@ -1,0 +1,167 @@
+import { defaultOptions } from '../../model/config.ts';
+import { AppliedLog } from './applied-log.ts';
+import { Attributes } from './attributes.ts';
+import { ClusterClock } from './cluster-clock.ts';
+import { CommitWatch } from './commit-watch.ts';
+import { Connections } from './connections.ts';
+import type { NodeContext } from './context.ts';
+import { CurrentReads } from './current-reads.ts';
+import { Distances } from './distances.ts';
+import { ExpectedStarts } from './expected-starts.ts';
+import { featureNodes, type PartAround } from './feature-node.ts';
+import { FenceController } from './fence-controller.ts';
+import { GateWatch } from './gate-watch.ts';
+import { HeardPeers } from './heard-peers.ts';
+import { HeartLink } from './heart-link.ts';
+import { InterimWork } from './interim-work.ts';
+import { Leadership } from './leadership.ts';
+import { LocalHistory } from './local-history.ts';
+import { LogRelay } from './log-relay.ts';
+import { LogSource } from './log-source.ts';
+import { LookUps } from './look-ups.ts';
+import { LossController } from './loss-controller.ts';
+import type { NodeStart } from './node-io.ts';
+import type { NodePart } from './node-part.ts';
+import { OwnLinks } from './own-links.ts';
+import { OwnLoad } from './own-load.ts';
+import { OwnMembership } from './own-membership.ts';
+import { OwnReadiness } from './own-readiness.ts';
+import { OwnWork } from './own-work.ts';
+import { PairController } from './pair-controller.ts';
+import { PeerBook } from './peer-book.ts';
+import { PendingProposals } from './pending-proposals.ts';
+import { ProposalBatch } from './proposal-batch.ts';
+import { Reports } from './reports.ts';
+import { Requests } from './requests.ts';
+import { SectionController } from './section-controller.ts';
+import { SharedWitnessWork } from './shared-witness-work.ts';
+import { ShorterSelfStop } from './shorter-self-stop.ts';
+import { TopicWatch } from './topic-watch.ts';
+import { TransitTimes } from './transit-times.ts';
+import { WitnessRole } from './witness-role.ts';
+
+/** Number of ids for the requests that one agent process forwards. */
+const FORWARDS_PER_PROCESS = 2 ** 20;
+
+/** The parts of the agent's machine, connected with each other. */
+export class NodeAssembly {
+  readonly log: AppliedLog;
+  readonly proposals: PendingProposals = new PendingProposals();
+  readonly reports: Reports = new Reports(this.proposals);
+  readonly attributes: Attributes = new Attributes(this.proposals);
+  readonly connections: Connections = new Connections(this.attributes);
+  readonly load: OwnLoad = new OwnLoad(this.attributes);
+  readonly readiness: OwnReadiness = new OwnReadiness(this.attributes);
+  readonly requests: Requests;
+  readonly lookUps: LookUps;
+  readonly currentReads: CurrentReads;
+  readonly links: OwnLinks;
+  readonly peers: PeerBook;
+  readonly heard: HeardPeers;
+  readonly transit: TransitTimes = new TransitTimes();
+  readonly gates: GateWatch = new GateWatch();
+  readonly topics: TopicWatch = new TopicWatch();
+  readonly commits: CommitWatch = new CommitWatch();
+  readonly clock: ClusterClock;
+  readonly membership: OwnMembership;
+  readonly leadership: Leadership;
+  readonly witnessRole: WitnessRole = new WitnessRole();
+  readonly batch: ProposalBatch = new ProposalBatch();
+  readonly relay: LogRelay = new LogRelay();
+  readonly source: LogSource = new LogSource();
+  readonly distances: Distances = new Distances();
+  readonly heartLink: HeartLink;
+  readonly work: OwnWork;
+  readonly interim: InterimWork;
+  readonly history: LocalHistory;
+  readonly expected: ExpectedStarts = new ExpectedStarts();
+  readonly loss: LossController;
+  readonly fencing: FenceController;
+  readonly pair: PairController;
+  readonly sections: SectionController;
+  /** The parts, in the order in which they act. */
+  readonly all: readonly NodePart[];
+
+  /** `context`: that of the machine, which is made after its parts. */
+  constructor(start: NodeStart, context: () => NodeContext) {
+    const { disk, self, prng, now } = start;
+    this.clock = new ClusterClock(start.wallOffsetMs);
+    this.log = new AppliedLog(disk.snapshot, start.logLimits?.snapshotEvery);
+    const firstId = prng.uint32() * FORWARDS_PER_PROCESS;
+    this.sections = new SectionController(start.firstOperation);
+    this.requests = new Requests(firstId, this.sections);
+    this.currentReads = new CurrentReads(firstId);
+    this.lookUps = new LookUps(this.requests);
+    this.peers = new PeerBook(start);
+    this.heard = new HeardPeers(self);
+    this.links = new OwnLinks(start.addresses, start.linksAt ?? 0);
+    this.membership = new OwnMembership(this.links, this.proposals, start);
+    this.heartLink = new HeartLink(disk.floor, disk.detectMaxMs);
+    this.history = new LocalHistory(start, this.proposals, this.heard);
+    this.interim = new InterimWork(start.firstOperation, {
+      record: (what) => this.history.add(what, context()),
+      isGuarded: () => this.heartLink.isGuarded,
+      isOpen: (incarnation) => this.gates.isOpen(incarnation),
+      membership: this.membership,
+      isConnected: () => this.connections.isConnected,
+    });
+    this.work = new OwnWork(
+      ...[start, this.membership, this.heartLink, this.gates, this.reports, this.interim],
+      this.history,
+    );
+    const around: PartAround = {
+      proposals: this.proposals,
+      reports: this.reports,
+      currentReads: this.currentReads,
+      mayStart: (incarnation) => this.gates.isOpen(incarnation) && this.heartLink.isGuarded,
+      rejoin: (incarnation, context) => this.membership.rejoin(incarnation, context),
+      processors: start.processors ?? 1,
+    };
+    this.loss = new LossController(
+      self,
+      disk,
+      (this.log.state.config?.options ?? defaultOptions).detectMaxMs,
+      now,
+    );
+    this.pair = new PairController(prng);
+    this.fencing = new FenceController(
+      { self, prng, firstRun: start.firstOperation },
+      this.proposals,
+      this.loss,
+      this.pair,
+    );
+    this.leadership = new Leadership(
+      () => this.loss.mayChangeVoters,
+      (context) => this.pair.mayLeave(context),
+    );
+    this.all = [
+      this.clock,
+      start.isSharedWitness ? new SharedWitnessWork(this.proposals, this.reports) : this.work,
+      this.interim,
+      ...featureNodes.flatMap((feature) => feature.part?.(around) ?? []),
+      this.connections,
+      this.load,
+      this.history,
+      this.readiness,
+      this.expected,
+      new ShorterSelfStop(this.heartLink, this.gates, this.proposals),
+      this.proposals,
+      this.currentReads,
+      this.loss,
+      this.pair,
+      this.fencing,
+      this.sections,
+      // A new leader first appends that it leads, and then the requests that have waited for it.
+      this.leadership,
+      this.witnessRole,
+      this.distances,
+      this.batch,
+      this.relay,
+      this.source,
+      this.requests,
+      this.heartLink,
+      this.log,
+    ];
+    this.work.obey(this.all);
+  }
+}

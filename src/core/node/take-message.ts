@@ -1,0 +1,129 @@
+/** Passes each message of a peer or of the heart to the parts that it concerns. */
+
+import { unreachable } from '../../base/assert.ts';
+import type { NodeId } from '../../model/ids.ts';
+import type { HeartToAgent, HeartView } from '../membership/heart-protocol.ts';
+import type { NodeContext } from './context.ts';
+import { isLookUp } from './look-ups.ts';
+import type { NodeAssembly } from './node-assembly.ts';
+import type { PeerMessage } from './peer-message.ts';
+
+export function takePeerMessage(
+  from: NodeId,
+  message: PeerMessage,
+  parts: NodeAssembly,
+  context: NodeContext,
+): void {
+  switch (message.kind) {
+    case 'raft':
+      context.raftStep({ kind: 'message', from, message: message.message });
+      return doubtLeader(from, parts, context);
+    case 'loss':
+      return parts.loss.receive(from, message.message, context);
+    case 'pair':
+      return parts.pair.receive(from, message.message, context);
+    case 'propose':
+      return parts.batch.take(
+        parts.transit.arrived(from, message.command, message.sent, context.now),
+        context,
+      );
+    case 'feed-request':
+      return parts.relay.asked(from, message, context);
+    case 'feed':
+      return parts.source.receive(from, message, context);
+    case 'feed-end':
+      parts.relay.forget(from);
+      return parts.source.refused(from, context);
+    case 'request':
+      return takeRequest(from, message, parts, context);
+    case 'response':
+      return parts.requests.response(message.id, message.response, context);
+    case 'read-request':
+    case 'read-index':
+    case 'term-request':
+    case 'term-reply':
+      return parts.currentReads.receive(from, message, context);
+    case 'distances':
+      return parts.distances.receive(from, message, context);
+    case 'clock':
+      parts.transit.delayOf(from, message.sent, context.now);
+      return parts.clock.receive(from, message, context);
+    default:
+      message satisfies never; // From a newer program: unknown messages are ignored.
+  }
+}
+
+function takeRequest(
+  node: NodeId,
+  message: PeerMessage & { readonly kind: 'request' },
+  parts: NodeAssembly,
+  context: NodeContext,
+): void {
+  const { id, term, request } = message;
+  if (isLookUp(request)) parts.lookUps.fromPeer(node, id, request, context);
+  else parts.requests.fromPeer({ node, id }, term, request, context);
+}
+
+/** A message that a leader sent before it fell silent may be read after that; it must not delay the election. */
+function doubtLeader(from: NodeId, parts: NodeAssembly, context: NodeContext): void {
+  if (from !== context.raft.leader || !parts.heard.isSilent(from)) return;
+  context.raftStep({ kind: 'peer-silent', peer: from });
+}
+
+export function takeHeartMessage(
+  message: HeartToAgent,
+  parts: NodeAssembly,
+  context: NodeContext,
+): void {
+  parts.history.heartSays(message, context);
+  switch (message.kind) {
+    case 'hello':
+      parts.gates.heartHello();
+      parts.heartLink.reset();
+      parts.pair.heartHello(message.incarnation, context);
+      parts.loss.heartHello(message.promises, context);
+      parts.membership.heartHello(message.incarnation, context);
+      parts.interim.leaseChanged(message.leaseUntil !== undefined);
+      break;
+    case 'lease':
+      parts.interim.leaseChanged(message.standing); // For all else the gate decides what follows.
+      break;
+    case 'gate':
+      parts.gates.changed(message);
+      break;
+    case 'view':
+      takeView(message.view, parts, context);
+      break;
+    case 'promised':
+    case 'heard':
+    case 'drained':
+      parts.loss.heartSays(message, context);
+      break;
+    case 'guarded':
+      parts.heartLink.guarded(message.version);
+      break;
+    case 'address-done':
+      break; // For the address agent; the runtime passes it on.
+    case 'all-down':
+      parts.gates.allDown(message.retired);
+      parts.membership.allDown(message.retired, context);
+      break;
+    case 'ping':
+      context.emit({ kind: 'heart', message: { kind: 'pong', ping: message.ping } });
+      return;
+    default:
+      return unreachable(message);
+  }
+  context.changed();
+}
+
+function takeView(view: HeartView, parts: NodeAssembly, context: NodeContext): void {
+  const news = parts.heard.changed(view, context.now);
+  parts.history.viewChanged(context);
+  parts.loss.viewChanged(context);
+  parts.pair.viewChanged(context);
+  parts.interim.viewChanged(context);
+  parts.expected.viewChanged(context);
+  parts.distances.advance(context); // Raft needs its new rank before it learns of a silent leader.
+  for (const input of news) context.raftStep(input);
+}
