@@ -99,7 +99,7 @@ export const leaseBugs: readonly Bug[] = [
     rule: 'R14',
     what: 'a voter grants to a holder that counts by an older voter set',
     seedsMax: 200,
-    firstSeed: 104,
+    firstSeed: 201,
     nodes: 4,
     kinds: ['voters change', 'pair cut', 'isolated', 'partition'],
     methods: () => [neverRefuse('newer-configuration', 'not-voter')],
