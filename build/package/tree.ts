@@ -51,6 +51,9 @@ export async function makeTree(options: TreeOptions): Promise<void> {
   const schema = `${JSON.stringify(configJsonSchema(), undefined, 2)}\n`;
   writeFileSync(at('usr/share/holdfast/holdfast.schema.json'), schema);
   cpSync(join(root, 'examples'), at(`${documentation}/examples`), { recursive: true });
+  for (const name of globSync('*.xml', { cwd: join(root, 'packaging/firewall') })) {
+    copy(`packaging/firewall/${name}`, at(`usr/lib/firewalld/services/${name}`), 0o644);
+  }
   writePages(at);
   writeFileSync(
     at(`${documentation}/copyright`),
@@ -107,6 +110,7 @@ const plainFiles: Readonly<Record<string, string>> = {
   'packaging/completion/holdfast.bash': 'usr/share/bash-completion/completions/holdfast',
   'packaging/completion/_holdfast': 'usr/share/zsh/vendor-completions/_holdfast',
   'packaging/completion/holdfast.fish': 'usr/share/fish/vendor_completions.d/holdfast.fish',
+  'packaging/firewall/ufw': 'etc/ufw/applications.d/holdfast',
   'packaging/debian/apt.conf': 'etc/apt/apt.conf.d/50holdfast',
   'packaging/debian/lintian-overrides': 'usr/share/lintian/overrides/holdfast',
 };

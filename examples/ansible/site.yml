@@ -3,4 +3,4 @@
   become: true
   gather_facts: false
   roles:
-    - holdfast
+    - holdfast.cluster.setup

@@ -73,6 +73,7 @@ export type SectionChange =
       readonly tokenId: string;
       readonly secretHash: string;
       readonly lifetimeMs: number;
+      readonly uses?: number | undefined;
       readonly by: string;
     }
   /** Gives this cluster a ticket, takes it back, or leaves it granted and unused. */

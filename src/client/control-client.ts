@@ -139,8 +139,14 @@ export class ControlClient {
     return this.#change('tickets/{ticket}', { ticket, state });
   }
 
-  createToken(tokenId: string, secretHash: string, lifetimeMs: number): Promise<DoneAnswer> {
-    return this.#change('tokens', { tokenId, secretHash, lifetimeMs });
+  createToken(
+    tokenId: string,
+    secretHash: string,
+    lifetimeMs: number,
+    uses = 1,
+  ): Promise<DoneAnswer> {
+    // Older agents refuse the key `uses`.
+    return this.#change('tokens', { tokenId, secretHash, lifetimeMs, ...(uses > 1 && { uses }) });
   }
 
   /** Asks a section of the replicated state. With `after` it waits until there is a newer version than that. */

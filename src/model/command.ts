@@ -319,6 +319,8 @@ export type Command = (
       readonly id: string;
       readonly secretHash: string;
       readonly untilMs: number;
+      /** Number of nodes that it admits, from feature level 12 on; absent: one. */
+      readonly uses?: number;
       readonly by: string;
     }
   /** A change of a section, from its feature level on; only `src/sections` knows what is in it. */

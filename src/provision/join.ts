@@ -54,7 +54,7 @@ const BUSY_PAUSE_MS = 300;
 
 type Admitted = JoinReply & { readonly kind: 'admitted' };
 
-/** Makes a token with which one node may join once. The secret is in it alone; the cluster keeps its hash. */
+/** Makes a token with which nodes may join. The secret is in it alone; the cluster keeps its hash. */
 export function createJoinToken(options: TokenOptions): Promise<TokenReport> {
   return explained(() => makeToken(options));
 }
@@ -67,7 +67,7 @@ async function makeToken(options: TokenOptions): Promise<TokenReport> {
   const addresses = signerAddresses(await client.status());
   const secret = randomBytes(16).toString('hex');
   const { tokenId, secretHash } = tokenMarks(secret);
-  await client.createToken(tokenId, secretHash, lifetimeMs);
+  await client.createToken(tokenId, secretHash, lifetimeMs, options.uses);
   const untilMs = Date.now() + lifetimeMs;
   const token = formatJoinToken({
     authority: fingerprint(authorityPem),

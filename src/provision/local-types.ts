@@ -65,6 +65,8 @@ export interface TokenOptions {
   /** Path of the control socket. */
   readonly socket: string;
   readonly lifetimeMs: number;
+  /** Number of nodes that it admits; default: one. */
+  readonly uses?: number;
   /** The user, for the events. */
   readonly by: string;
 }

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { runOrThrow } from '../lab/command.ts';
 import { Lab } from '../lab/lab.ts';
 import { projectRoot } from '../lab/project.ts';
 import { sshKeyFile } from '../lab/ssh.ts';
@@ -12,7 +13,10 @@ resources:
   job: { agent: process, with: { command: "sleep 54321" } }
 `;
 
-describe('the Ansible role of the examples, on hosts that were just installed', () => {
+const password = 'two $words "ä"';
+const example = join(projectRoot, 'examples/ansible');
+
+describe('the Ansible collection of the examples, on hosts that were just installed', () => {
   const packages = new TestPackages();
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-ansible-'));
   let lab: Lab;
@@ -42,27 +46,32 @@ describe('the Ansible role of the examples, on hosts that were just installed', 
       '    holdfast_cluster: demo',
       `    holdfast_package: ${deb}`,
       `    holdfast_config: ${join(directory, 'cluster.yaml')}`,
+      `    holdfast_secrets: { ipmi: '${password}' }`,
       '  hosts:',
       ...hosts,
       '',
     ].join('\n');
   }
 
+  const play = (...more: readonly string[]) => playbook(join(example, 'site.yml'), ...more);
+
   /** What became of each host: `changed`, `failed`, … by the last lines of the play. */
-  async function play(
+  async function playbook(
+    file: string,
     ...more: readonly string[]
   ): Promise<{ readonly changed: number; readonly failed: number; readonly text: string }> {
-    const example = join(projectRoot, 'examples/ansible');
     const argv = [
       'env',
       'ANSIBLE_HOST_KEY_CHECKING=False',
       `ANSIBLE_LOCAL_TEMP=${directory}`,
       `ANSIBLE_HOME=${directory}`,
+      'PYTHONDONTWRITEBYTECODE=1',
+      'LC_ALL=C.UTF-8',
       'ansible-playbook',
       ...['-i', join(directory, 'inventory.yml'), '--private-key', sshKeyFile(lab.directory)],
       ...['--ssh-common-args', '-F none -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR'],
       ...more,
-      join(example, 'site.yml'),
+      file,
     ];
     const { stdout, stderr } = await lab.execOutside(argv, { timeoutMs: 600_000 });
     const sum = (what: string): number =>
@@ -91,7 +100,9 @@ describe('the Ansible role of the examples, on hosts that were just installed', 
       'online',
       'online',
     ]);
-    const second = await play(...three);
+    const second = await play('-v', ...three);
+    expect(second.text).not.toContain('$words');
+    expect(await lab.host('gamma').readFile('/etc/holdfast/secrets/ipmi')).toContain(password);
     expect(second.failed, second.text).toBe(0);
     expect(second.changed, second.text).toBe(0);
   });
@@ -136,5 +147,22 @@ describe('the Ansible role of the examples, on hosts that were just installed', 
       if (stdout.trim() !== '') running.push(host.name);
     }
     expect(running).toHaveLength(1);
+  });
+
+  test('has modules that work in a playbook elsewhere, once it is installed', {
+    timeout: 900_000,
+  }, async () => {
+    const ansible = (...argv: readonly string[]) =>
+      runOrThrow(['env', `ANSIBLE_HOME=${directory}`, 'LC_ALL=C.UTF-8', ...argv]);
+    const source = join(example, 'collections/ansible_collections/holdfast/cluster');
+    await ansible('ansible-galaxy', 'collection', 'install', '--offline', source);
+    const modules = ['config', 'node', 'secret'].map((name) => `holdfast.cluster.${name}`);
+    const manual = JSON.parse(await ansible('ansible-doc', '--json', ...modules));
+    expect(Object.keys(manual)).toEqual(modules);
+    const played = await playbook(join(import.meta.dirname, 'testdata/ansible-modules.yml'));
+    expect(played.failed, played.text).toBe(0);
+    expect(played.text).toContain('All assertions passed');
+    const { nodes } = JSON.parse(await holdfast(lab.host('alpha'), 'node', 'list', '--json'));
+    expect(nodes).toMatchObject([{ state: 'online' }, { state: 'online' }, { state: 'online' }]);
   });
 });

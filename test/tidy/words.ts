@@ -22,6 +22,8 @@ export const forbiddenWords: readonly ForbiddenWord[] = [
 
 /** Words of others, where they speak. */
 export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[] = [
+  // A key of Zabbix.
+  { file: /zabbix-template\.yml$/, text: /master_item/ },
   // ip(8): how a port is put into a bridge.
   { file: /^test\/lab\//, text: /link set \S+ master / },
   // mount_namespaces(7): a kind of propagation.

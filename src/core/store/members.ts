@@ -12,7 +12,7 @@ import type { InstanceStatus, MemberStatus } from '../../model/status.ts';
 import { storedTexts } from '../../model/stored-texts.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
 import { LOSSES_KEPT } from '../../model/unsteady.ts';
-import { tokens, tokenTrouble } from '../../sections/tokens/tokens.ts';
+import { afterJoin, tokens, tokenTrouble } from '../../sections/tokens/tokens.ts';
 import { record } from './event-log.ts';
 import { endFencing, fencedAlone, fenceLost } from './fencing.ts';
 import { joinedWhileHalted } from './halt.ts';
@@ -30,7 +30,7 @@ const OUTLASTING_LEVEL = 10;
 /** The feature level from which on all nodes refuse more nodes than the limit. */
 const NODES_MAX_LEVEL = 11;
 
-/** A node becomes known; it joins by itself once it is connected. Uses up the token. */
+/** A node becomes known; it joins by itself once it is connected. Counts as a use of the token. */
 export function addNode(state: State, command: Of<'add-node'>): Outcome {
   const { tokenId } = command;
   const known = state.sections.of(tokens);
@@ -51,7 +51,7 @@ export function addNode(state: State, command: Of<'add-node'>): Outcome {
     return refused('conflict', `${limit}; run "holdfast node remove" for another one first`);
   }
   if (tokenId !== undefined && token !== undefined) {
-    known.set(tokenId, { ...token, usedBy: command.node });
+    known.set(tokenId, afterJoin(token, command.node));
   }
   state.members.set(command.node, {
     node: command.node,

@@ -98,6 +98,34 @@ describe('a node that is admitted', () => {
     expect(made.apply(admit)).toMatchObject({ kind: 'refused', code: 'bad-token', message });
   });
 
+  it('admits as many nodes as its token says, and counts no refused one', () => {
+    const made = world();
+    made.apply({ kind: 'token', id: 'one', secretHash: 'hash', untilMs: 9e9, uses: 2, by: 'ann' });
+    const admit = (name: string) =>
+      made.apply({ kind: 'add-node', node: nodeId(name), addresses: [], tokenId: 'one' });
+    expect(admit('n1')).toMatchObject({ kind: 'applied' });
+    expect(admit('n1')).toMatchObject({ kind: 'refused', code: 'exists' });
+    expect(admit('n2')).toMatchObject({ kind: 'applied' });
+    const message = 'the join token was used by 2 nodes, last by n2: it admits no more';
+    expect(admit('n3')).toMatchObject({ kind: 'refused', code: 'bad-token', message });
+  });
+
+  it('gets a token for several nodes only when all nodes can count its uses', () => {
+    const request = tokens.requests['create-token'];
+    if (request?.kind !== 'write') throw new Error('no such request');
+    const ask = (uses: number, level: number) =>
+      request.write(
+        new Map(),
+        { tokenId: 'one', secretHash: 'ab'.repeat(32), lifetimeMs: 60_000, uses },
+        { leader: undefined, config: configOf(), level, wallMs: 0, by: 'ann' },
+      );
+    expect(ask(2, 11)).toMatchObject({ kind: 'refuse', code: 'conflict' });
+    expect(ask(2, 12)).toMatchObject({ command: { uses: 2 } });
+    expect(ask(1, 11)).toMatchObject({ kind: 'append' });
+    expect(ask(1, 11)).not.toHaveProperty('command.uses');
+    expect(ask(0, 12)).toMatchObject({ kind: 'refuse' });
+  });
+
   it('is in the history once where its token is good no more', () => {
     const made = world();
     token(made, 900);

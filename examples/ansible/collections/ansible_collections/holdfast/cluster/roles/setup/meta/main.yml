@@ -1,5 +1,5 @@
 galaxy_info:
-  role_name: holdfast
+  role_name: setup
   author: The holdfast authors
   description: Makes a holdfast cluster and gives it its configuration
   license: Apache-2.0

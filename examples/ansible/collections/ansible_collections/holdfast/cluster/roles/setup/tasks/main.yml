@@ -94,9 +94,11 @@
       until: holdfast_token is skipped or holdfast_token.rc == 0
 
     - name: Join
-      ansible.builtin.command: >-
-        holdfast cluster join {{ (holdfast_token.stdout | from_json).token }} --json
-        --node {{ inventory_hostname }} --link {{ holdfast_links | join(' --link ') }}
+      ansible.builtin.command:
+        cmd: >-
+          holdfast cluster join - --json
+          --node {{ inventory_hostname }} --link {{ holdfast_links | join(' --link ') }}
+        stdin: "{{ (holdfast_token.stdout | from_json).token }}"
       register: holdfast_join
       changed_when: (holdfast_join.stdout | from_json).changed
       when: not ansible_check_mode
@@ -122,21 +124,18 @@
     | map(attribute='node') | intersect(ansible_play_hosts_all) | length == ansible_play_hosts_all | length
   when: not ansible_check_mode
 
-- name: See what the configuration would change
-  ansible.builtin.command:
-    cmd: holdfast apply -f - --dry-run --json
-    stdin: "{{ lookup('ansible.builtin.file', holdfast_config) }}"
-  register: holdfast_plan
-  check_mode: false
+# The loop has the names only: Ansible prints its items.
+- name: Store the secrets
+  holdfast.cluster.secret:
+    name: "{{ item }}"
+    value: "{{ holdfast_secrets[item] }}"
+  loop: "{{ holdfast_secrets | list }}"
   run_once: true
-  changed_when: (holdfast_plan.stdout | from_json).changed
-  when: ansible_check_mode and holdfast_status.rc == 0
+  when: not ansible_check_mode or holdfast_status.rc == 0
 
-- name: Give it the configuration
-  ansible.builtin.command:
-    cmd: holdfast apply -f - --wait={{ holdfast_wait }} --json
-    stdin: "{{ lookup('ansible.builtin.file', holdfast_config) }}"
-  register: holdfast_apply
+- name: Apply the configuration
+  holdfast.cluster.config:
+    content: "{{ lookup('ansible.builtin.file', holdfast_config) }}"
+    wait: "{{ holdfast_wait }}"
   run_once: true
-  changed_when: (holdfast_apply.stdout | from_json).changed
-  when: not ansible_check_mode
+  when: not ansible_check_mode or holdfast_status.rc == 0
