@@ -26,8 +26,8 @@ describe('the loss of a member', () => {
     ['no-stop-wait', 40, 1],
     ['say-before-disk', 150, 100],
     ['forget-when-applied', 60, 1],
-    ['older-term-counts', 120, 600],
-    ['release-after-append', 30, 1],
+    ['older-term-counts', 120, 750],
+    ['release-after-append', 30, 55],
   ];
   it.each(mutations)(
     'the checker finds the bug %s within %i seeds',

@@ -101,8 +101,8 @@ test('each virtual server is named with its line', () => {
   const { notes } = importSample('lvs');
   const named = notes.filter(({ text }) => text.startsWith('virtual_server'));
   expect(named.map(({ line, text }) => `${line} ${text}`)).toEqual([
-    '12 virtual_server 192.0.2.90 80: there is no load balancing by LVS; `farms:` does it with HAProxy',
-    '25 virtual_server 192.0.2.90 443: there is no load balancing by LVS; `farms:` does it with HAProxy',
+    '12 virtual_server 192.0.2.90 80: there is no load balancing by LVS; `farms:` does it with HAProxy, and for UDP with nftables',
+    '25 virtual_server 192.0.2.90 443: there is no load balancing by LVS; `farms:` does it with HAProxy, and for UDP with nftables',
   ]);
 });
 
