@@ -12,7 +12,8 @@ export const VERSION = '0.2.1242';
  * follow the clock of the leader when that is set, and the state says what a node that is down may still run.
  * Level 11: the state knows shared witnesses, the settings that commands made, the servers of the coordination service and
  * what nodes did without a quorum; schedules are read as cron reads them; a cluster has at most 500 nodes.
- * Level 12: see the formats in docs/operations.md, "Upgrade".
+ * Level 12: sites with tickets and mirrors, secrets, patches, warm standbys, farms for UDP and `on-fail: fence`; links take
+ * turns, and up to 1000 nodes have contact only with the voters.
  */
 export const FEATURE_LEVEL = 12;
 
