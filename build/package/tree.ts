@@ -51,6 +51,7 @@ export async function makeTree(options: TreeOptions): Promise<void> {
   const schema = `${JSON.stringify(configJsonSchema(), undefined, 2)}\n`;
   writeFileSync(at('usr/share/holdfast/holdfast.schema.json'), schema);
   cpSync(join(root, 'examples'), at(`${documentation}/examples`), { recursive: true });
+  cpSync(join(root, 'packaging/cockpit'), at('usr/share/cockpit/holdfast'), { recursive: true });
   for (const name of globSync('*.xml', { cwd: join(root, 'packaging/firewall') })) {
     copy(`packaging/firewall/${name}`, at(`usr/lib/firewalld/services/${name}`), 0o644);
   }

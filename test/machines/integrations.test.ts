@@ -3,10 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { browserPackages, prepare } from '../../build/prepare.ts';
 import { runOrThrow } from '../lab/command.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
 import { projectRoot } from '../lab/project.ts';
+import { CockpitSession } from './cockpit-session.ts';
 import { holdfast, install, TestPackages, until } from './machine-cluster.ts';
 
 const config = `cluster: demo
@@ -14,7 +16,7 @@ resources:
   job: { agent: process, with: { command: "sleep 54321" } }
 `;
 const programs = [
-  ...['ufw', 'firewalld'],
+  ...['cockpit-ws', 'cockpit-bridge', 'cockpit-system', 'ufw', 'firewalld'],
   ...['zabbix-agent', 'php-cli', 'php-mbstring', 'python3-jsonschema'],
 ];
 const monitoring = '/usr/share/doc/holdfast/examples/monitoring';
@@ -27,6 +29,7 @@ describe('holdfast with other programs of Debian', { timeout: 300_000 }, () => {
   let alpha: Host;
 
   beforeAll(async () => {
+    expect(await prepare({ packages: browserPackages })).toEqual([]);
     const { deb } = await packages.current();
     const system = { hosts: 3, machines: true, packages: programs };
     lab = await Lab.up({ name: 'test-others', owned: true, ...system });
@@ -123,6 +126,72 @@ describe('holdfast with other programs of Debian', { timeout: 300_000 }, () => {
     expect(value.figures.map(({ label }: { readonly label: string }) => label)).toEqual(
       [...template.matchAll(/@\.label=="(\w+)"/g)].map(([, label]) => label),
     );
+  });
+
+  describe('Cockpit', () => {
+    const password = 'only-in-this-test';
+    let session: CockpitSession;
+
+    beforeAll(async () => {
+      for (const [user, role] of [
+        ['ann', 'operate'],
+        ['bob', 'view'],
+      ]) {
+        const add = `useradd -m -s /bin/bash -G holdfast-${role} ${user}`;
+        await alpha.execOrThrow(['sh', '-c', `${add} && echo ${user}:${password} | chpasswd`]);
+      }
+      await alpha.execOrThrow(['systemctl', 'start', 'cockpit.socket']);
+      session = await CockpitSession.start(lab, alpha);
+    }, 120_000);
+    afterAll(() => session?.end());
+
+    async function confirmed(label: string, result: RegExp): Promise<void> {
+      await session.click(`[aria-label="${label}"]`);
+      await session.click('#confirm');
+      await session.sees('#answer', result);
+      await session.click('#close');
+    }
+
+    test('shows the status to the role view, and refuses its changes', async () => {
+      await session.logIn('bob', password);
+      await session.sees('h1', /^demo: no problems/);
+      await session.sees('#resources', /job\s+running\s+alpha/);
+      await session.click('[aria-label="Move job"]');
+      await session.click('#confirm');
+      await session.sees('#answer', /needs the role operate, and you have view/);
+      expect(await session.on('#confirm', 'it.disabled')).toBe(true);
+    });
+
+    test('lets the role operate move, pause and clean up, under its own name', async () => {
+      await session.logIn('ann', password);
+      await session.click('[aria-label="Move job"]');
+      await session.on('select', `{ it.value = 'gamma'; it.dispatchEvent(new Event('change')) }`);
+      await session.sees('#answer', /^would change.*gamma/s);
+      expect(await holdfast(alpha, 'resource', 'list')).toMatch(/job.*alpha/);
+      await session.click('#confirm');
+      await session.sees('#resources', /job\s+running\s+gamma/);
+      await session.click('#close');
+      await confirmed('Pause job', /^job .*maintenance/);
+      await session.sees('#resources', /not managed/);
+      await confirmed('Resume job', /^job .*maintenance/);
+      await lab.host('gamma').execOrThrow(['sh', '-c', 'kill $(pgrep -xf "sleep 54321")']);
+      const failures = async () =>
+        /failures=(\d+)/.exec((await alpha.exec(['holdfast', 'check'])).stdout)?.[1];
+      await until('the failure is known', async () => (await failures()) === '1');
+      await confirmed('Clean up job', /^(?!would|Waiting)./);
+      expect(await failures()).toBe('0');
+      await confirmed('Standby beta', /^beta is on standby/);
+      await confirmed('Online beta', /^beta may run resources/);
+      expect(await holdfast(alpha, 'audit', '--user', 'ann')).toMatch(/move job/);
+    });
+
+    test('shows no old tables while the agent is away', async () => {
+      await alpha.execOrThrow(['systemctl', 'stop', 'holdfast']);
+      await session.sees('h1', /no data/);
+      expect(await session.on('main', 'it.hidden')).toBe(true);
+      await alpha.execOrThrow(['systemctl', 'start', 'holdfast']);
+      await session.sees('h1', /^demo: no problems/);
+    });
   });
 
   test('the local check of Checkmk has one line for each state', async () => {

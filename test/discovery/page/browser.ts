@@ -105,6 +105,10 @@ export class Browser {
     return Buffer.from(data, 'base64');
   }
 
+  async clearCookies(): Promise<void> {
+    await this.#ask('Network.clearBrowserCookies');
+  }
+
   async end(): Promise<void> {
     this.#socket.close();
     const ended = once(this.#process, 'exit');
