@@ -8,7 +8,7 @@ import { unitName } from '../../model/unit-name.ts';
 import type { BusSocket } from '../dbus/bus-client.ts';
 import type { Gate } from '../gate/gate.ts';
 import { type AgentPlaces, agentPlaces, findUnits } from './find-agents.ts';
-import { causeInJournal, causeOfDeath } from './last-words.ts';
+import { causeInJournal, causeOfDeath, sinceArgument } from './last-words.ts';
 import { leaseEnded, ocf, result } from './result.ts';
 import { isDown, SystemdBus, type UnitState } from './systemd-bus.ts';
 import { NoAnswer, type Patience, patienceOf } from './systemd-connection.ts';
@@ -211,6 +211,7 @@ export class SystemdUnits {
       const problem = await this.#endAll([before, ...parts]);
       if (problem !== undefined) return [ocf.error, problem];
     }
+    const startedMs = Date.now();
     const end = await this.#bus.runJob('StartUnit', unit, patience);
     if (end === 'cancelled') return [ocf.error, 'cancelled', 'cancelled'];
     const state = await this.#bus.unitState(path, patienceOf(lastLookMs));
@@ -220,7 +221,8 @@ export class SystemdUnits {
       // Where it did not even begin, for something that it needs, the rest is known of a former run.
       const hasRun = state.invocation !== before.invocation;
       const known = hasRun ? state : { ...state, result: '', exitStatus: 0, invocation: '' };
-      return [ocf.error, failureOf(unit, end, known, await unitWords(known.invocation))];
+      const words = await unitWords(unit, known.invocation, startedMs);
+      return [ocf.error, failureOf(unit, end, known, words)];
     }
     this.#groups.note(unit, state);
     await this.#follow(path, operation.instance, unit);
@@ -408,10 +410,15 @@ function failureOf(unit: string, end: string, state: UnitState, words?: string):
 }
 
 /**
- * Why a unit has failed, from the journal.
+ * Why a unit has failed, from the journal. Lines that a busy journal takes up after the end of the unit have only its name.
  * @param invocation the id of that run (systemd.exec(5), `INVOCATION_ID`)
  */
-async function unitWords(invocation: string): Promise<string | undefined> {
+async function unitWords(
+  unit: string,
+  invocation: string,
+  startedMs: number,
+): Promise<string | undefined> {
   if (invocation === '') return undefined;
-  return await causeInJournal([`_SYSTEMD_INVOCATION_ID=${invocation}`]);
+  const matches = [`_SYSTEMD_INVOCATION_ID=${invocation}`, '+', `_SYSTEMD_UNIT=${unit}`];
+  return await causeInJournal(['--boot', sinceArgument(startedMs), ...matches]);
 }
