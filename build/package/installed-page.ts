@@ -6,5 +6,5 @@ export function installedPage(markdown: string): string {
   return markdown
     .replaceAll(/\[([^\]]+)\]\(dev\/[^)]*\)/g, '$1')
     .replaceAll('](../examples', '](examples')
-    .replaceAll('](../../docs/', '](../../');
+    .replaceAll(/\]\(((?:\.\.\/)+)docs\//g, ']($1');
 }
