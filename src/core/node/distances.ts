@@ -33,13 +33,20 @@ export class Distances implements NodePart {
   readonly #seen = new Basis();
   readonly #given = new Basis();
   #succession: readonly NodeId[] = [];
+  /**
+   * The order counts only in its term. A voter that has missed it may have the same rank as another one: after their first
+   * election, both go by the names.
+   */
+  #successionTerm = 0;
   #sendAt: Instant | undefined;
 
   receive(from: NodeId, message: DistanceMessage, context: NodeContext): void {
     // A shared witness is not trusted with more than its vote.
     if (context.state.member(from)?.isSharedWitness === true) return;
     this.#reports.set(from, { roundTrips: message.roundTrips, until: later(context, VALID_MS) });
-    if (from === context.raft.leader) this.#succession = message.succession ?? [];
+    if (from !== context.raft.leader) return;
+    this.#succession = message.succession ?? [];
+    this.#successionTerm = context.raft.term;
   }
 
   /** Runs at least with each report of the heart, so it needs no deadline. */
@@ -47,6 +54,7 @@ export class Distances implements NodePart {
     const { raft, self, view, now } = context;
     const { voters } = raft.configurationStatus().configuration;
     if (!voters.includes(self)) return;
+    if (this.#succession.length > 0 && raft.term !== this.#successionTerm) this.#succession = [];
     if (this.#seen.isNew(view, voters, raft.leader, this.#succession)) this.#rank(voters, context);
     if (this.#sendAt !== undefined && now < this.#sendAt) return;
     this.#sendAt = later(context, SEND_EVERY_MS);
@@ -64,6 +72,7 @@ export class Distances implements NodePart {
   #lead(voters: readonly NodeId[], context: NodeContext): void {
     const places = bestFirst(voters, (voter) => this.#of(voter, context), context);
     this.#succession = places.map(({ node }) => node);
+    this.#successionTerm = context.raft.term;
     this.#place.look(places, context);
   }
 

@@ -52,8 +52,15 @@ export class LeaderWatch {
     else if (this.isHeard(now)) this.rearm(now);
   }
 
-  /** If voters before this one fall silent while it waits, its turn comes earlier. */
+  /**
+   * If voters before this one fall silent while it waits, its turn comes earlier. Another rank also moves a running timeout,
+   * so that two candidates that have had the same one do not meet again.
+   */
   setDistance(rank: number, roundTripMs: number): void {
+    if (this.#queuedAt === undefined) {
+      const laterMs = (rank - this.#rank) * ROUND_TRIPS_PER_RANK * this.#roundTripMs;
+      this.#campaignAt = addMs(this.#campaignAt, laterMs);
+    }
     this.#rank = rank;
     this.#roundTripMs = roundTripMs;
     if (this.#queuedAt !== undefined) this.#campaignBy(addMs(this.#queuedAt, this.#turnMs));

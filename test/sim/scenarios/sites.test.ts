@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { Distances } from '../../../src/core/node/distances.ts';
 import { LeaderWatch } from '../../../src/core/raft/leader-watch.ts';
 import { statusScreen } from '../../../src/screen/status-screen.ts';
 import { replaceMethod } from '../bugs/bug.ts';
@@ -31,6 +32,23 @@ describe('a cluster over several sites', () => {
     const isLate = (seed: number): boolean =>
       leaderLossMs(new Cluster({ seed, nodes: 3, sites }).start()) > 2500;
     expect([1, 2, 3, 4, 5].some(isLate)).toBe(true);
+  });
+
+  it('needs only one more election if the voters know different orders, as after a reboot', () => {
+    const sites = { sizes: [1, 1, 1], roundTripMs: 150 };
+    onTestFinished(
+      replaceMethod(Distances, 'receive', (receive, [from, message, context]) =>
+        receive(from, { ...message, succession: [context.self] }, context),
+      ),
+    );
+    for (const seed of [1, 2, 3]) {
+      const cluster = new Cluster({ seed, nodes: 3, sites }).start();
+      moveLeader(cluster, cluster.ownerOf('db'));
+      cluster.run(11_000); // The leader sends its order every ten seconds.
+      const before = terms(cluster);
+      leaderLossMs(cluster);
+      expect(terms(cluster) - before).toBeLessThanOrEqual(2);
+    }
   });
 
   it('forms at 300 ms without any setting', () => {
