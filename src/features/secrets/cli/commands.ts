@@ -115,7 +115,7 @@ class SecretRemove extends ClusterCommand {
 function checkedName(name: string): string {
   if (isName(name)) return name;
   const hint = 'use at most 64 letters, digits and `._-`; the value is asked for';
-  throw new UserError('bad-request', 'this is no name of a secret', hint);
+  throw new UserError('bad-request', 'the name of the secret is not valid', hint);
 }
 
 /** A shared witness gets no secrets. */

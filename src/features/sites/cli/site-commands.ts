@@ -125,7 +125,7 @@ class SiteRemove extends ClusterCommand {
 
   async run(): Promise<{ readonly site: string }> {
     const { args, flags } = await this.parse(SiteRemove);
-    const what = `confirm that ${safeText(args.site)} is off or has no tickets: any more; otherwise two sites may run the same resources`;
+    const what = `confirm that ${safeText(args.site)} is off, or that its configuration no longer has \`tickets:\`; otherwise two sites may run the same resources`;
     await confirm(what, args.site, flags.yes);
     await this.client.changeSection('sites', 'remove', args);
     this.log(`site ${args.site} is removed`);
