@@ -1,5 +1,5 @@
 import './inspect-request.ts';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -7,6 +7,7 @@ import type { ApiRequest } from '../../src/api/requests.ts';
 import { ControlClient } from '../../src/client/control-client.ts';
 import { type Attempt, ControlServer } from '../../src/daemon/control-server.ts';
 import { requestRows } from '../docs/request-rows.ts';
+import { removeScratch } from '../remove-scratch.ts';
 import { inspect } from './inspect-request.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-declared-'));
@@ -25,7 +26,7 @@ const server = new ControlServer({
 beforeAll(() => server.listen());
 afterAll(async () => {
   await server.close();
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 const clientOf = (role: string): ControlClient =>

@@ -1,8 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type BackupContent, readBackup, writeBackup } from '../../src/cli/backup-file.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 const content: BackupContent = {
   cluster: 'demo',
@@ -22,7 +23,7 @@ beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'backup-'));
   file = join(directory, 'demo.backup');
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
+afterEach(() => removeScratch(directory));
 
 it('is read as it was written, and is for its owner alone', () => {
   writeBackup(file, content);

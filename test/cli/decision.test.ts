@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -9,6 +9,7 @@ import { DryRun } from '../../src/forecast/dry-run.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { KeptDecision } from '../../src/model/saved-state.ts';
 import { decide, runningState, siteText, wallMs } from '../forecast/sample.ts';
+import { removeScratch } from '../remove-scratch.ts';
 import { FakeAgent } from './support/fake-agent.ts';
 import { type CommandEnd, runCommand } from './support/run-command.ts';
 
@@ -48,7 +49,7 @@ describe('decisions', () => {
 
   afterEach(async () => {
     await agent.stop();
-    rmSync(directory, { recursive: true, force: true });
+    removeScratch(directory);
   });
 
   const run = (...argv: readonly string[]): Promise<CommandEnd> =>

@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { noteLines } from '../../src/cli/import-notes.ts';
 import type { Note } from '../../src/import/notes.ts';
+import { removeScratch } from '../remove-scratch.ts';
 import { type CommandEnd, runCommand } from './support/run-command.ts';
 
 const pair = join(import.meta.dirname, '../import/keepalived/testdata/pair');
@@ -12,7 +13,7 @@ let directory: string;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'import-'));
 });
-afterEach(() => rmSync(directory, { recursive: true }));
+afterEach(() => removeScratch(directory));
 
 function run(...args: readonly string[]): Promise<CommandEnd> {
   return runCommand(join(directory, 'no.sock'), 'import', 'keepalived', ...args);

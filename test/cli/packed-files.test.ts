@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -7,6 +7,7 @@ import { packReport } from '../../src/cli/commands/report.ts';
 import { readPackageFile } from '../../src/cli/package-version.ts';
 import { unpacked } from '../../src/cli/unpack.ts';
 import { runProgram } from '../../src/programs/run-program.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;
 beforeEach(() => {
@@ -16,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => {
   vi.unstubAllEnvs();
-  rmSync(directory, { recursive: true });
+  removeScratch(directory);
 });
 
 test.each(['bzip2', 'xz'])('a file packed with %s is unpacked, byte by byte', async (program) => {

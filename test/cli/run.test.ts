@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -7,6 +7,7 @@ import { commonExitCode, type NodeResult } from '../../src/cli/run/node-result.t
 import { NodeRun } from '../../src/cli/run/run-on-nodes.ts';
 import { ControlClient } from '../../src/client/control-client.ts';
 import { nodeId } from '../../src/model/ids.ts';
+import { removeScratch } from '../remove-scratch.ts';
 import { CommandHosts } from './support/command-hosts.ts';
 import { type CommandEnd, runCommand } from './support/run-command.ts';
 
@@ -21,7 +22,7 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   await hosts.stop();
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 describe('a command on several nodes', () => {

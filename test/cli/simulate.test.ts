@@ -1,10 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { savedSite, siteText } from '../forecast/sample.ts';
+import { removeScratch } from '../remove-scratch.ts';
 import { FakeAgent } from './support/fake-agent.ts';
 import { type CommandEnd, runCommand } from './support/run-command.ts';
 
@@ -32,7 +33,7 @@ describe('simulate', () => {
 
   afterEach(async () => {
     await agent.stop();
-    rmSync(directory, { recursive: true, force: true });
+    removeScratch(directory);
   });
 
   const run = (...argv: readonly string[]): Promise<CommandEnd> =>

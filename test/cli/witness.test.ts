@@ -1,8 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { serveWitness } from '../../src/features/witness/process/serve-witness.ts';
+import { removeScratch } from '../remove-scratch.ts';
 import { runCommand } from './support/run-command.ts';
 
 let directory: string;
@@ -18,7 +19,7 @@ afterEach(async () => {
   await stop?.();
   stop = undefined;
   vi.unstubAllEnvs();
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 async function start(): Promise<void> {

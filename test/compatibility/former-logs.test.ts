@@ -16,6 +16,7 @@ import { nodeId } from '../../src/model/ids.ts';
 import type { StoredState } from '../../src/runtime/disk/log-contract.ts';
 import { nodeLog, witnessLog } from '../../src/runtime/disk/log-kinds.ts';
 import { LogStore } from '../../src/runtime/disk/log-store.ts';
+import { removeScratch } from '../remove-scratch.ts';
 import { inMemory, PowerFailures, restore } from '../runtime/disk/power-failures.ts';
 import { identity, openLog, storedState } from '../runtime/disk/stored-state.ts';
 
@@ -31,7 +32,7 @@ beforeEach(() => {
   execFileSync('tar', ['--no-same-owner', '-xzf', archive, '-C', root]);
   expected = JSON.parse(readFileSync(join(root, 'state.json'), 'utf8'));
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
+afterEach(() => removeScratch(root));
 
 /** The format as former versions read it. They refuse to start with any but 1. */
 function formatIn(directory: string): number {

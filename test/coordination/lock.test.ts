@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { GuardedCommand } from '../../src/features/coordination/cli/guarded-command.ts';
 import { type Held, TreeLock } from '../../src/features/coordination/client/tree-lock.ts';
+import { removeScratch } from '../remove-scratch.ts';
 import { RunningService, type ServerProcess } from './support/running-service.ts';
 
 test('clients get a lock in the order in which they asked, with growing tokens', async () => {
@@ -30,7 +31,7 @@ test('clients get a lock in the order in which they asked, with growing tokens',
 
 test('at its deadline a command is ended with its children, also if they ignore SIGTERM', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'guarded-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  onTestFinished(() => removeScratch(directory));
   const file = join(directory, 'child');
   const script = 'trap "" TERM; sleep 600 & echo $! > "$FILE.new"; mv "$FILE.new" "$FILE"; wait';
   const options = { env: { FILE: file }, graceMs: 50, until: performance.now() + 600_000 };

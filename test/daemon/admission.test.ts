@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -10,6 +10,7 @@ import { linkId, nodeId } from '../../src/model/ids.ts';
 import { type JoinRequest, tokenMarks } from '../../src/runtime/identity/join-messages.ts';
 import { createAuthority, createRequest, fingerprint } from '../../src/runtime/pki/authority.ts';
 import { storeAuthority } from '../../src/runtime/pki/node-credentials.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 const clusterId = '0b0e7a52-6a0c-4f2e-9f0e-1f6f5c1b2a33';
 const done: ApiResponse = { kind: 'done', changed: true, index: 5, plan: undefined };
@@ -28,7 +29,7 @@ beforeAll(async () => {
   const links = [{ link: linkId('net0'), host: '10.0.0.2', port: 7400 }];
   request = { secret: 'open sesame', node: 'beta', links, requestPem };
 });
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+afterAll(() => removeScratch(directory));
 beforeEach(() => {
   asked = [];
   attempts = [];

@@ -9,6 +9,7 @@ import { AuditBook } from '../../src/daemon/audit-book.ts';
 import type { AuditRecord } from '../../src/model/audit.ts';
 import { auditText } from '../../src/model/audit-text.ts';
 import { type NodeId, nodeId } from '../../src/model/ids.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 const [alpha, bravo, charlie] = ['alpha', 'bravo', 'charlie'].map((name) => nodeId(name));
 if (alpha === undefined || bravo === undefined || charlie === undefined) throw new Error('names');
@@ -78,7 +79,7 @@ test('a newcomer is written down with its address, the name it wants and why it 
     refusal: 'it disconnected without a request',
   });
   const records = await audit.newest(10);
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
   expect(records.map((item) => auditText(item)).toSorted()).toEqual([
     'a stranger at 10.0.0.2: join: refused: it disconnected without a request',
     'bravo at 10.0.0.2: join with token 12ab: done',
@@ -95,7 +96,7 @@ test('a password does not reach the file, whatever the caller has masked', async
   const what = 'set app with.environment=DB_PASSWORD=hush1 with.command="curl -u ann:hush2 x"';
   new Audit(alpha, book).ordered({ by: 'ann', from: bravo, what });
   const [written] = await book.newest(1);
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
   expect(written?.what).toBe(
     'set app with.environment=DB_PASSWORD=*** with.command="curl -u ann:*** x"',
   );

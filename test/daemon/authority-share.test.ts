@@ -6,6 +6,7 @@ import { type AuthorityMessage, AuthorityShare } from '../../src/daemon/authorit
 import { type NodeId, nodeId } from '../../src/model/ids.ts';
 import { type CertificateAndKey, createAuthority } from '../../src/runtime/pki/authority.ts';
 import { loadAuthority, storeAuthority } from '../../src/runtime/pki/node-credentials.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 const clusterId = '0b0e7a52-6a0c-4f2e-9f0e-1f6f5c1b2a33';
 const [alpha, beta, gamma] = [nodeId('alpha'), nodeId('beta'), nodeId('gamma')];
@@ -34,7 +35,7 @@ beforeEach(() => {
   }
   shares = new Map([alpha, beta, gamma].map((node) => [node, share(node)]));
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
+afterEach(() => removeScratch(root));
 
 function directory(node: NodeId): string {
   return join(root, node);

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -11,6 +11,7 @@ import { type AccessRole, accessRoles, socketNameOf } from '../../src/model/acce
 import { nodeId } from '../../src/model/ids.ts';
 import { isOperatingChange } from '../../src/model/operating-change.ts';
 import { configOf } from '../cli/support/status-fixture.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 const text = `# the old password was hunter2
 cluster: demo
@@ -59,7 +60,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await server.close();
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 const codeOf = (attempt: Promise<unknown>): Promise<string> =>

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -12,6 +12,7 @@ import {
   storeAuthority,
   storeCredentials,
 } from '../../src/runtime/pki/node-credentials.ts';
+import { removeScratch } from '../remove-scratch.ts';
 import { clusterUuid, makeCredentials } from '../runtime/net/stream-hosts.ts';
 import { until } from '../runtime/net/until.ts';
 
@@ -24,7 +25,7 @@ beforeEach(async () => {
   authority = await createAuthority(clusterUuid);
   agents.clear();
 });
-afterEach(() => rmSync(root, { recursive: true }));
+afterEach(() => removeScratch(root));
 
 /** A node that has just joined; only alpha has the CA key. */
 async function start(name: string): Promise<CoordinationCertificate> {

@@ -5,7 +5,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
-  rmSync,
   writeFileSync,
 } from 'node:fs';
 import { createServer, type Server } from 'node:http';
@@ -23,6 +22,7 @@ import type { NodeDirectories } from '../../src/model/node-directories.ts';
 import { complete, type Written } from '../../src/model/settings/setting.ts';
 import { alpha, beta, configOf, gamma, StoreWorld } from '../core/store/store-world.ts';
 import { eventually } from '../eventually.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 let root: string;
 let directories: NodeDirectories;
@@ -73,7 +73,7 @@ beforeEach(() => {
   reports.length = 0;
   startKeeper();
 });
-afterEach(() => rmSync(root, { recursive: true }));
+afterEach(() => removeScratch(root));
 
 describe('the file of the coordination service', () => {
   test('exists only while this node runs the service', () => {

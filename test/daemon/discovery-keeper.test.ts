@@ -1,13 +1,5 @@
 import { createHash } from 'node:crypto';
-import {
-  chmodSync,
-  existsSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -22,6 +14,7 @@ import type { ClusterConfig } from '../../src/model/config.ts';
 import type { NodeDirectories } from '../../src/model/node-directories.ts';
 import { complete, type Written } from '../../src/model/settings/setting.ts';
 import { alpha, configOf } from '../core/store/store-world.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 let root: string;
 let directories: NodeDirectories;
@@ -56,7 +49,7 @@ beforeEach(() => {
   configure();
   startKeeper();
 });
-afterEach(() => rmSync(root, { recursive: true }));
+afterEach(() => removeScratch(root));
 
 describe('the file of the discovery service', () => {
   test('exists only while the configuration has the service, and only its process can read it', () => {

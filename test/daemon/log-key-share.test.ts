@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -6,6 +6,7 @@ import { LogKeyShare } from '../../src/daemon/log-key-share.ts';
 import { type NodeId, nodeId } from '../../src/model/ids.ts';
 import { type CertificateAndKey, createAuthority } from '../../src/runtime/pki/authority.ts';
 import { removeAuthorityKey, storeAuthority } from '../../src/runtime/pki/node-credentials.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 let root: string;
 let authority: CertificateAndKey;
@@ -16,7 +17,7 @@ beforeEach(async () => {
   authority = await createAuthority('c1b8b6a2-0000-4000-8000-000000000001');
   shares.clear();
 });
-afterEach(() => rmSync(root, { recursive: true }));
+afterEach(() => removeScratch(root));
 
 function start(name: string, role: 'voter' | 'learner'): LogKeyShare {
   const self = nodeId(name);

@@ -1,10 +1,11 @@
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { PackageCarrier, type PackageMessage } from '../../src/daemon/package-carrier.ts';
 import { PackageStore } from '../../src/daemon/package-store.ts';
 import { type NodeId, nodeId } from '../../src/model/ids.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 const [alpha, beta] = [nodeId('alpha'), nodeId('beta')];
 
@@ -26,7 +27,7 @@ beforeEach(() => {
   level = 12;
   carriers = new Map([alpha, beta].map((node) => [node, carrier(node)]));
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
+afterEach(() => removeScratch(root));
 
 function carrier(self: NodeId): PackageCarrier {
   return new PackageCarrier({

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readFileSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +12,7 @@ import { CommandServer } from '../../src/daemon/command-server.ts';
 import { standInNames, writeStandIns } from '../../src/daemon/stand-ins.ts';
 import { FakeContext } from '../core/node/fake-context.ts';
 import { alpha, beta } from '../core/store/store-world.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;
 let commands: string;
@@ -44,7 +45,7 @@ beforeEach(() => {
 
 afterEach(async () => {
   await server.close();
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 function answerTo(request: ApiRequest): ApiResponse {

@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { unitCommands } from '../../src/daemon/unit-commands.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;
 
@@ -31,7 +32,7 @@ beforeEach(() => {
     writeFileSync(join(directory, name), text, { mode: 0o755 });
   }
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
+afterEach(() => removeScratch(directory));
 
 /** Calls a command as an operation does, and returns how the real ones were called. */
 function call(gate: string, name: string, ...argv: readonly string[]): readonly string[] {

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundle } from '../../build/bundle.ts';
 import { projectRoot } from '../lab/project.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 /** Names the directory of the programs to the processes that vitest starts, one for each test file. */
 const variable = 'HOLDFAST_TEST_PROGRAMS';
@@ -28,7 +29,7 @@ export async function setup(): Promise<void> {
 export async function teardown(): Promise<void> {
   const directory = await builtPrograms();
   delete process.env[variable];
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 }
 
 async function build(): Promise<string> {

@@ -1,11 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../free-ports.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 test('examples/haproxy-pair repeats a GET whose server dies, and never a POST', async () => {
   const [port = 0, webPort = 0] = await freePorts(2);
@@ -32,7 +33,7 @@ test('examples/haproxy-pair repeats a GET whose server dies, and never a POST', 
   onTestFinished(() => {
     haproxy.kill('SIGKILL');
     web.close();
-    rmSync(directory, { recursive: true });
+    removeScratch(directory);
   });
   // On a connection that was used before, HAProxy leaves the decision to the client.
   const ask = (method: string, path: string): Promise<number | undefined> =>

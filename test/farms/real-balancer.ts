@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Driver } from '../../src/driver/driver.ts';
@@ -22,6 +22,7 @@ import {
 import type { FarmServer } from '../../src/features/farms/core/wanted-servers.ts';
 import { type FarmConfig, type FarmPlace, farmPlace } from '../../src/features/farms/model.ts';
 import { AlarmClock } from '../../src/runtime/time/alarm-clock.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 /** The controller with the HAProxy of this machine. Its file has nothing that needs root. */
 export class RealBalancer {
@@ -96,6 +97,6 @@ export class RealBalancer {
   async end(): Promise<void> {
     this.#driver.stop();
     await this.kill();
-    rmSync(this.directory, { recursive: true });
+    removeScratch(this.directory);
   }
 }

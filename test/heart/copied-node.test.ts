@@ -1,15 +1,16 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { waitAfterCopy } from '../../src/heart/copied-node.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'holdfast-copied-'));
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
+afterEach(() => removeScratch(directory));
 
 test('two copies of a node push each other out less and less often, up to every five minutes', () => {
   const waits = Array.from({ length: 11 }, (_, turn) => waitAfterCopy(directory, 1000 * turn));

@@ -12,13 +12,14 @@ import { endRun, nextRun, raiseRun } from '../../src/heart/run-number.ts';
 import { holdAlone } from '../../src/heart/sole-heart.ts';
 import { AlreadyRunning, isShortage, startProblem } from '../../src/heart/start-problem.ts';
 import type { NodeDirectories } from '../../src/model/node-directories.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'heart-'));
 });
 afterEach(() => {
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 function directories(): NodeDirectories {

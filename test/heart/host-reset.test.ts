@@ -1,9 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { HostReset } from '../../src/heart/host-reset.ts';
 import { eventually } from '../eventually.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;
 let path: string;
@@ -13,7 +14,7 @@ beforeEach(() => {
   writeFileSync(path, '');
 });
 afterEach(() => {
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 it('writes the letter to the file, without another process', () => {

@@ -1,10 +1,11 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { NetworkMemory } from '../../src/heart/network-memory.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { HeartNetwork } from '../../src/runtime/net/heart-network.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 const network: HeartNetwork = {
   peers: [{ node: nodeId('bravo'), number: 2, addresses: [], pairSecretBase64: 'cGFpcg==' }],
@@ -15,7 +16,7 @@ let directory: string;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'holdfast-network-'));
 });
-afterEach(() => rmSync(directory, { recursive: true }));
+afterEach(() => removeScratch(directory));
 
 test('the next heart finds the network that the last one was told of', () => {
   new NetworkMemory(directory, 'one').store(network);

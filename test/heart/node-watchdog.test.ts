@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { NodeWatchdog } from '../../src/heart/node-watchdog.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;
 let device: string;
@@ -14,7 +15,7 @@ beforeEach(() => {
   [device, other] = [join(directory, 'dog0'), join(directory, 'dog1')];
   for (const path of [device, other]) writeFileSync(path, '');
 });
-afterEach(() => rmSync(directory, { recursive: true }));
+afterEach(() => removeScratch(directory));
 
 /** What a heart of this node has; those before it have ended. */
 function ofNextHeart(): NodeWatchdog {

@@ -1,12 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface, type Interface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ServiceManager } from '../../src/heart/service-manager.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 /** In systemd's place: prints each message that comes to the socket, on one line. */
 const receiver = `
@@ -53,7 +54,7 @@ afterEach(() => {
   manager.kill('SIGKILL');
   systemd.kill('SIGKILL');
   said.close();
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 /** The next message but what is said to know that all before it was read. */

@@ -1,7 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runOrThrow } from '../lab/command.ts';
 import { projectRoot } from '../lab/project.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 const patienceMs = 900_000;
 
@@ -32,6 +33,6 @@ export class NpmProject {
   }
 
   remove(): void {
-    rmSync(this.directory, { recursive: true, force: true });
+    removeScratch(this.directory);
   }
 }

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -12,6 +12,7 @@ import {
   runProgramSync as runOnNodeSync,
 } from '../../src/runtime/run-program.ts';
 import { isAlive } from '../lab/processes.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 const modules = join(import.meta.dirname, '../../src');
 /** Longer than a busy machine needs. */
@@ -89,7 +90,7 @@ it.each([
     await expect.poll(() => isAlive(pid()), patience).toBe(false);
   } finally {
     child.kill('SIGKILL');
-    rmSync(directory, { recursive: true });
+    removeScratch(directory);
   }
 });
 

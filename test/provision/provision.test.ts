@@ -5,7 +5,6 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   writeFileSync,
 } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -21,6 +20,7 @@ import { loadNodeFile } from '../../src/runtime/identity/node-file.ts';
 import { fingerprint } from '../../src/runtime/pki/authority.ts';
 import { formatJoinToken } from '../../src/runtime/pki/join-token.ts';
 import { loadCredentials } from '../../src/runtime/pki/node-credentials.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 let root: string;
 let options: InitOptions;
@@ -36,7 +36,7 @@ beforeEach(() => {
   };
 });
 afterEach(() => {
-  rmSync(root, { recursive: true, force: true });
+  removeScratch(root);
 });
 
 /** Everything below the directories of the node, as far as there is anything. */

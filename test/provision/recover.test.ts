@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -10,6 +10,7 @@ import { initCluster, recoverQuorum } from '../../src/provision/local.ts';
 import type { RecoverOptions } from '../../src/provision/local-types.ts';
 import { LogStore } from '../../src/runtime/disk/log-store.ts';
 import { loadNodeFile } from '../../src/runtime/identity/node-file.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 const [alpha, bravo, charlie, delta] = ['alpha', 'bravo', 'charlie', 'delta'].map(nodeId) as [
   NodeId,
@@ -40,7 +41,7 @@ beforeEach(async () => {
   store.write(1, { raft: { term: 3, commit: 5, append: [...fourNodes()] } });
   await store.close();
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
+afterEach(() => removeScratch(root));
 
 function open(): Promise<LogStore> {
   return LogStore.open({

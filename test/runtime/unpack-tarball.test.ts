@@ -3,7 +3,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
-  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
@@ -14,12 +13,13 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { outputOf } from '../../src/base/program-end.ts';
 import { runProgram } from '../../src/programs/run-program.ts';
 import { unpackTarball, upgradeByTarball } from '../../src/runtime/unpack-tarball.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'holdfast-tarball-'));
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
+afterEach(() => removeScratch(directory));
 
 test('an upgrade by the tarball keeps a state directory that is a link to another disk, and modes of directories', async () => {
   const [tree, host, disk] = ['holdfast-2', 'host', 'disk'].map((name) => join(directory, name));

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
@@ -16,6 +16,7 @@ import {
 } from '../../src/features/sites/model/trust.ts';
 import { showToken } from '../../src/features/sites/provision.ts';
 import { runCommand } from '../cli/support/run-command.ts';
+import { removeScratch } from '../remove-scratch.ts';
 
 type Site = 'paris' | 'oslo';
 
@@ -34,7 +35,7 @@ beforeEach(async () => {
 });
 afterEach(() => {
   arbiter.close();
-  rmSync(directory, { recursive: true });
+  removeScratch(directory);
 });
 
 const command = (...argv: readonly string[]) =>

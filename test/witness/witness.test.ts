@@ -11,6 +11,7 @@ import { Witness } from '../../src/features/witness/process/witness.ts';
 import type { ClusterReport } from '../../src/features/witness/process/witness-protocol.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { NodeDirectories } from '../../src/model/node-directories.ts';
+import { removeScratch } from '../remove-scratch.ts';
 import { sendAsCopy } from './impostor.ts';
 import { createLoopbackCluster, type LoopbackCluster } from './loopback-cluster.ts';
 
@@ -30,7 +31,7 @@ beforeEach(() => {
 afterEach(async () => {
   await Promise.all(nodes.splice(0).map((node) => node.close()));
   await witness.stop();
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 function newWitness(): Witness {

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { apiError } from '../../../src/api/api-error.ts';
@@ -8,6 +8,7 @@ import { Audit } from '../../../src/daemon/audit.ts';
 import { AuditBook } from '../../../src/daemon/audit-book.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';
 import { MarkerGate } from '../../../src/runtime/gate/marker-gate.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 import { FakeAgent } from './fake-agent.ts';
 
 interface HostOfCommands {
@@ -39,7 +40,7 @@ export class CommandHosts {
   async stop(): Promise<void> {
     for (const { commands } of this.#hosts.values()) commands.close();
     await this.agent.stop();
-    rmSync(this.#directory, { recursive: true, force: true });
+    removeScratch(this.#directory);
   }
 
   /** A new agent process, after the former one was killed. */

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { apiError } from '../../../src/api/api-error.ts';
@@ -10,6 +10,7 @@ import type { ClusterEvent } from '../../../src/model/event.ts';
 import { explain } from '../../../src/model/explain.ts';
 import type { ResourceId } from '../../../src/model/ids.ts';
 import { runningState, savedFrom } from '../../forecast/sample.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 import { calm, configOf, linksOfAll, siteText } from './status-fixture.ts';
 
 type Configure = Extract<ApiRequest, { readonly kind: 'configure' }>;
@@ -63,7 +64,7 @@ export class FakeAgent {
 
   async stop(): Promise<void> {
     await this.server.close();
-    rmSync(this.directory, { recursive: true, force: true });
+    removeScratch(this.directory);
   }
 
   #answer(request: ApiRequest): ApiResponse {

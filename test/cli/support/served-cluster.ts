@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { apiError } from '../../../src/api/api-error.ts';
@@ -6,6 +6,7 @@ import type { ApiRequest, ApiResponse, StatusReport } from '../../../src/api/req
 import { ControlServer } from '../../../src/daemon/control-server.ts';
 import type { PresentCluster } from '../../../src/model/config-file/read-for-cluster.ts';
 import { sharedWitnessesIn } from '../../../src/model/shared-witness.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 import { Cluster, type ClusterShape } from '../../sim/support/cluster.ts';
 import { type CommandEnd, runCommand } from './run-command.ts';
 
@@ -47,7 +48,7 @@ export class ServedCluster {
 
   async stop(): Promise<void> {
     for (const server of this.#servers) await server.close();
-    rmSync(this.directory, { recursive: true, force: true });
+    removeScratch(this.directory);
   }
 
   socket(host = 0): string {

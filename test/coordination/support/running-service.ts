@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,6 +19,7 @@ import {
 } from '../../../src/runtime/pki/authority.ts';
 import { storeCredentials } from '../../../src/runtime/pki/node-credentials.ts';
 import { freePorts } from '../../free-ports.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 import { ask } from './bare-connection.ts';
 
 const program = join(import.meta.dirname, '../../../src/features/coordination/process/main.ts');
@@ -156,6 +157,6 @@ export class RunningService {
 
   async remove(): Promise<void> {
     await Promise.all(this.servers.map((server) => this.end(server, 'SIGKILL')));
-    rmSync(this.#directory, { recursive: true });
+    removeScratch(this.#directory);
   }
 }

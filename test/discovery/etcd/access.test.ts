@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -7,6 +7,7 @@ import { readEtcdFile } from '../../../src/features/services/port/etcd-file.ts';
 import { checkWrite, logIn } from '../../../src/features/services/process/etcd/access.ts';
 import { membersOf } from '../../../src/features/services/process/etcd/members.ts';
 import { nodeId } from '../../../src/model/ids.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 const usual = { port: 2379, listen: [], advertise: [], remoteWrites: false };
 const tls = { certificate: '', key: '' };
@@ -41,7 +42,7 @@ test('the list of members names other nodes only where the client can use them',
 
 test('a file that cannot be used closes the port instead of opening it to everyone', () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcd-users-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  onTestFinished(() => removeScratch(directory));
   const users = join(directory, 'users');
   const read = (text: string, more: object = {}): EtcdFile | string => {
     writeFileSync(users, text, { mode: 0o600 });

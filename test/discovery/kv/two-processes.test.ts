@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -11,6 +11,7 @@ import { discoveryFileText, localSocket } from '../../../src/features/services/m
 import { alivePath } from '../../../src/features/services/process/kv/key-state.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { RunningService, type ServerProcess } from '../../coordination/support/running-service.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 const program = join(import.meta.dirname, '../../../src/features/services/process/main.ts');
 /** Bounds what hangs. */
@@ -32,7 +33,7 @@ beforeAll(async () => {
 afterAll(async () => {
   for (const child of processes) child.kill('SIGKILL');
   await store?.remove();
-  rmSync(directory, { recursive: true });
+  removeScratch(directory);
 });
 
 /** The discovery service of a node whose agent does not run. The ports are those of no other process. */

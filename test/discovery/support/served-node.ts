@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +12,7 @@ import { DiscoveryServer } from '../../../src/features/services/process/discover
 import { services } from '../../../src/features/services/state.ts';
 import { alpha } from '../../core/store/store-world.ts';
 import { freePorts } from '../../free-ports.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 import { ServicesWorld } from '../../sections/services/services-world.ts';
 
 export interface Answer {
@@ -78,7 +79,7 @@ export class ServedNode {
   async stop(): Promise<void> {
     this.discovery.end();
     await this.stopAgent();
-    rmSync(this.directory, { recursive: true });
+    removeScratch(this.directory);
   }
 
   async startAgent(): Promise<void> {

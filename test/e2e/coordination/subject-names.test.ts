@@ -1,11 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { webcrypto, X509Certificate } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { JsonName } from '@peculiar/x509';
 import { expect, onTestFinished, test } from 'vitest';
 import { subjectNames } from '../../../src/features/coordination/process/subject-names.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 /** A value that begins with `#` is DER in hexadecimal digits. */
 const names: readonly JsonName[] = [
@@ -30,7 +31,7 @@ test('certificates have the same identity as in Java', async () => {
     texts.push((await X509CertificateGenerator.createSelfSigned(asked)).toString('pem'));
   }
   const directory = mkdtempSync(join(tmpdir(), 'subjects-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  onTestFinished(() => removeScratch(directory));
   const file = join(directory, 'all.pem');
   writeFileSync(file, `${texts.join('\n')}\n`);
   const program = join(import.meta.dirname, 'clients/Subjects.java');

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { nextDue } from '../../../src/features/tasks/calendar/due-times.ts';
 import { importCrontab } from '../../../src/features/tasks/import/import-crontab.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 import { schedules } from './crontab-lines.ts';
 
 const run = promisify(execFile);
@@ -59,7 +60,7 @@ beforeAll(async () => {
     for (const [name, { schedule }] of Object.entries(tasks)) imported.set(name, schedule);
   }
 });
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+afterAll(() => removeScratch(directory));
 
 /** cron gets its own mounts, without the crontabs of this machine. */
 const startCron = `mount -t tmpfs none /run && mount -t tmpfs none /var/spool &&

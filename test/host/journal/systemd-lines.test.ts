@@ -1,9 +1,10 @@
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { JournalPage, JournalQuery } from '../../../src/api/host-questions.ts';
 import { readSystemdLines } from '../../../src/host/journal/systemd-lines.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 /** Speaks as journalctl(1) does, from a file of entries: place, direction and following, no matches. */
 const program = `#!/usr/bin/env node
@@ -57,7 +58,7 @@ beforeEach(() => {
 });
 afterEach(() => {
   vi.unstubAllEnvs();
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 const plain: JournalQuery = {

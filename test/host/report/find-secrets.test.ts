@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -6,13 +6,14 @@ import type { ApiResponse } from '../../../src/api/requests.ts';
 import { findSecrets } from '../../../src/host/report/find-secrets.ts';
 import type { AgentParameter } from '../../../src/model/agent-metadata.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 let directory: string;
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'holdfast-secrets-'));
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
+afterEach(() => removeScratch(directory));
 
 function parameter(name: string, summary: string): AgentParameter {
   const plain = { required: false, reloadable: false, uniqueGroup: undefined, type: 'string' };

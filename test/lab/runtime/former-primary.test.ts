@@ -1,10 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { replaceData } from '../../../src/cli/replace-data.ts';
 import { type PgsqlCopy, pgsqlCopy } from '../../../src/model/pgsql-agent.ts';
 import { compareWithPrimary } from '../../../src/runtime/resources/former-primary.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 import { programs, Server } from './postgresql-server.ts';
 
 let root: string;
@@ -96,7 +97,7 @@ afterEach(() => {
   }
 });
 
-afterAll(() => rmSync(root, { recursive: true }));
+afterAll(() => removeScratch(root));
 
 describe('a former primary of a real PostgreSQL', { timeout: 120_000 }, () => {
   test('that was shut down while its replica was connected may follow it, and does', async () => {

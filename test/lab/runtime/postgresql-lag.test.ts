@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { PostgresqlLag } from '../../../src/features/fit/host/postgresql-lag.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 import { Server } from './postgresql-server.ts';
 
 const MB = 2 ** 20;
@@ -23,7 +24,7 @@ beforeAll(() => {
 
 afterAll(() => {
   replica?.stop();
-  rmSync(root, { recursive: true });
+  removeScratch(root);
 });
 
 describe('the lag of a real replica of PostgreSQL', { timeout: 60_000 }, () => {

@@ -1,5 +1,5 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { findControlGroupRoot } from '../../../src/runtime/gate/control-group.ts';
@@ -7,6 +7,7 @@ import { ControlGroupGate } from '../../../src/runtime/gate/control-group-gate.t
 import { Descendants } from '../../../src/runtime/gate/descendants.ts';
 import type { Cell, Gate } from '../../../src/runtime/gate/gate.ts';
 import { MarkerGate } from '../../../src/runtime/gate/marker-gate.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 /**
  * What an event brings about is there within this time, however busy the machine is, and long before anybody would
@@ -27,7 +28,7 @@ export async function until(holds: () => boolean, timeoutMs: number = 20_000): P
 
 export function temporaryDirectory(): { readonly path: string; readonly remove: () => void } {
   const path = mkdtempSync(join(tmpdir(), 'holdfast-test-'));
-  return { path, remove: () => rmSync(path, { recursive: true, force: true }) };
+  return { path, remove: () => removeScratch(path) };
 }
 
 /** The kinds of gate that can be had here, each made again below a directory of its own. */

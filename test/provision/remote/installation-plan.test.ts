@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -14,6 +14,7 @@ import {
   sourceFor,
 } from '../../../src/provision/remote/package-source.ts';
 import { neighbourProgram } from '../../../src/provision/remote/probe-script.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 import { someDeb, soundFacts } from './facts.ts';
 
 const key = '-----BEGIN PGP PUBLIC KEY BLOCK-----\n\nabc\n-----END PGP PUBLIC KEY BLOCK-----\n';
@@ -73,7 +74,7 @@ describe('an installation', () => {
 
 describe('the flags of a repository', () => {
   const directory = mkdtempSync(join(tmpdir(), 'key-'));
-  afterAll(() => rmSync(directory, { recursive: true }));
+  afterAll(() => removeScratch(directory));
   const secret = key.replaceAll('PUBLIC', 'PRIVATE');
 
   function read(url: string, text: string): PackageSource | undefined {

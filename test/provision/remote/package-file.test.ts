@@ -1,12 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
 import { readPackageFile } from '../../../src/provision/remote/package-file.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'package-file-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+afterAll(() => removeScratch(directory));
 
 /** An archive of ar(1) with these members. */
 function ar(members: Readonly<Record<string, Buffer>>): Buffer {

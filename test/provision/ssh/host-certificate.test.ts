@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -9,6 +9,7 @@ import {
   scannedCertificates,
 } from '../../../src/provision/ssh/host-certificate.ts';
 import { hostKeyOf, parseKnownHosts } from '../../../src/provision/ssh/known-hosts.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 const kinds = ['ed25519', 'ecdsa', 'rsa'] as const;
 const now = Date.UTC(2026, 10, 20);
@@ -25,7 +26,7 @@ beforeAll(() => {
     for (const who of ['authority', 'host']) keygen('-t', kind, '-N', '', '-f', `${who}-${kind}`);
   }
 });
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+afterAll(() => removeScratch(directory));
 
 /** Signs the key of a host, and judges it as a client that knows the authority for these names. */
 function judge(

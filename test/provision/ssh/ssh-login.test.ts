@@ -1,5 +1,5 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BaseAgent } from 'ssh2';
@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { loginOf } from '../../../src/provision/ssh/ssh-login.ts';
 import { parseSshSettings } from '../../../src/provision/ssh/ssh-settings.ts';
 import { eventually } from '../../eventually.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ssh-login-'));
 const socket = join(directory, 'agent');
@@ -25,7 +26,7 @@ beforeAll(async () => {
 });
 afterAll(() => {
   agent.kill();
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 /** What the agent's keys are called, in the order in which they are offered. */

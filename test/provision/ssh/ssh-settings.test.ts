@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -8,9 +8,10 @@ import {
   readSshSettings,
   sshTargetText,
 } from '../../../src/provision/ssh/ssh-settings.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ssh-settings-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+afterAll(() => removeScratch(directory));
 
 describe('whom somebody named', () => {
   test.each([

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { createConnection, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,6 +14,7 @@ import {
   type BusSignal,
   busDriver,
 } from '../../../src/runtime/dbus/bus-client.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 /** The limit only bounds what hangs, because the machine may be busy. */
 const waitMs = 60_000;
@@ -24,7 +25,7 @@ beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'holdfast-dbus-'));
   busPath = join(directory, 'bus');
 });
-afterEach(() => rmSync(directory, { recursive: true }));
+afterEach(() => removeScratch(directory));
 
 /** A client, and what it has received. */
 class Listener {

@@ -19,6 +19,7 @@ import {
   type KeeperOptions,
 } from '../../../src/runtime/decisions/decision-keeper.ts';
 import { decide, freshState, siteText, wallMs } from '../../forecast/sample.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 /** Decisions of a cluster that starts, each carried out before the next; then nodes come and go on standby. */
 function decisionsOf(count: number): readonly KeptDecision[] {
@@ -63,7 +64,7 @@ describe('a keeper of decisions', () => {
   });
 
   afterEach(() => {
-    rmSync(directory, { recursive: true, force: true });
+    removeScratch(directory);
   });
 
   const open = (over: Partial<KeeperOptions> = {}): DecisionKeeper =>

@@ -1,10 +1,11 @@
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Entry, RaftSnapshot } from '../../../src/core/raft/entry.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import type { LogWrite, StoredState } from '../../../src/runtime/disk/log-contract.ts';
 import { LogStore } from '../../../src/runtime/disk/log-store.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 import { inMemory, PowerFailures, restore } from './power-failures.ts';
 import { identity, openLog, storedState } from './stored-state.ts';
 
@@ -12,7 +13,7 @@ let root = '';
 beforeEach(() => {
   root = mkdtempSync(join(inMemory, 'holdfast-power-'));
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
+afterEach(() => removeScratch(root));
 
 /** Two of them do not fit into one segment. */
 const large = 'x'.repeat(140_000);

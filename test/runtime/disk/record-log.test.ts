@@ -21,6 +21,7 @@ import type {
   StoredRecords,
 } from '../../../src/runtime/disk/record-log-contract.ts';
 import { fc } from '../../properties.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 import { until } from '../net/until.ts';
 
 const identity = {
@@ -40,7 +41,7 @@ beforeEach(() => {
 
 afterEach(async () => {
   for (const log of logs.splice(0)) await log.close();
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 interface Opened {
@@ -141,7 +142,7 @@ describe('a log of records', () => {
     });
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 20 }), async (steps) => {
-        rmSync(directory, { recursive: true, force: true });
+        removeScratch(directory);
         let expected: string[] = [];
         let opened = await open();
         for (const [i, { term, commit, count, bytes, truncated, restarts }] of steps.entries()) {

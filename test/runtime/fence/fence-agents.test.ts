@@ -1,10 +1,11 @@
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { FenceDevice, FenceRun, FenceRunResult } from '../../../src/model/fencing.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { FenceAgents } from '../../../src/runtime/fence/fence-agents.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 /** An agent as those of the packages: key=value lines on its standard input, the status by exit code. */
 const agentText = `#!/bin/sh
@@ -98,7 +99,7 @@ beforeEach(() => {
 
 afterEach(() => {
   agents.close();
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 describe('what an agent says of itself', () => {

@@ -1,9 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Descendants } from '../../../src/runtime/gate/descendants.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 let directory: string;
 let descendants: Descendants;
@@ -16,7 +17,7 @@ beforeEach(() => {
 afterEach(() => {
   for (const child of children.splice(0)) child.kill('SIGKILL');
   for (const pid of descendants.of(() => true)) process.kill(pid, 'SIGKILL');
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 function start(script: string, env: NodeJS.ProcessEnv = process.env): void {

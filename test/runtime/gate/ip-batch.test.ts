@@ -1,8 +1,9 @@
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type IpAnswer, IpBatch } from '../../../src/runtime/gate/ip-batch.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 /**
  * Behaves as `ip -json -force -batch -` does, on commands of this test's own. With the argument `late` it keeps its output
@@ -41,7 +42,7 @@ describe.each([
   });
   afterEach(() => {
     batch.close();
-    rmSync(directory, { recursive: true });
+    removeScratch(directory);
   });
 
   const run = (...commands: string[]): Promise<IpAnswer> =>

@@ -13,6 +13,7 @@ import {
   fingerprint,
   signRequest,
 } from '../../../src/runtime/pki/authority.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 import { until } from './until.ts';
 
 const clusterId = 'c1b8b6a2-0000-4000-8000-000000000001';
@@ -48,7 +49,7 @@ beforeEach(() => {
 });
 afterEach(async () => {
   await Promise.all(started.splice(0).map((pairs) => pairs.close()));
-  rmSync(directory, { recursive: true });
+  removeScratch(directory);
 });
 
 /** The part of an agent that derives the secrets. */

@@ -1,4 +1,4 @@
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -6,6 +6,7 @@ import { instanceId } from '../../../src/model/ids.ts';
 import type { HeldAddress } from '../../../src/runtime/gate/addresses.ts';
 import { Announcements } from '../../../src/runtime/resources/announcements.ts';
 import { Launcher } from '../../../src/runtime/resources/launcher.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 const held: HeldAddress = {
   instance: instanceId('vip'),
@@ -52,16 +53,20 @@ describe('gratuitous ARP', () => {
     }
     troubles = [];
     launcher = new Launcher();
+    vi.spyOn(launcher, 'launch');
     const onChange = (_: HeldAddress, trouble: string | undefined): void => {
       troubles.push(trouble);
     };
     announcements = new Announcements({ launcher, onChange });
   });
-  afterEach(() => {
+  afterEach(async () => {
     announcements.close();
+    // An announcement that has begun still writes to the directory.
+    const launches = vi.mocked(launcher.launch).mock.results;
+    await Promise.all(launches.map(async ({ value }) => (await value).ended));
     launcher.close();
     vi.unstubAllEnvs();
-    rmSync(directory, { recursive: true });
+    removeScratch(directory);
   });
 
   test.each([

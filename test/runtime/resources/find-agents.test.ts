@@ -1,17 +1,18 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { unitName } from '../../../src/model/unit-name.ts';
 import { findAgents, writableByOthers } from '../../../src/runtime/resources/find-agents.ts';
 import { slicePath } from '../../../src/runtime/resources/unit-groups.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 describe('agents of this host', () => {
   let directory = '';
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), 'holdfast-agents-'));
   });
-  afterEach(() => rmSync(directory, { recursive: true }));
+  afterEach(() => removeScratch(directory));
 
   function write(path: string, mode: number): string {
     const full = join(directory, path);

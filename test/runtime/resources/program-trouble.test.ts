@@ -1,15 +1,16 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { programTrouble } from '../../../src/runtime/resources/program-trouble.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'programs-'));
 writeFileSync(join(directory, 'good'), '#!/bin/sh -e\n', { mode: 0o755 });
 writeFileSync(join(directory, 'sh'), '#!/bin/sh\n', { mode: 0o644 });
 writeFileSync(join(directory, 'windows'), '#!/bin/sh\r\n', { mode: 0o755 });
 writeFileSync(join(directory, 'python'), '#! /nowhere/python -u\n', { mode: 0o755 });
-afterAll(() => rmSync(directory, { recursive: true }));
+afterAll(() => removeScratch(directory));
 
 test.each([
   ['good', undefined],

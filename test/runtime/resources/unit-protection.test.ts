@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -10,6 +10,7 @@ import {
 } from '../../../src/runtime/resources/systemd-connection.ts';
 import { UnitProtection } from '../../../src/runtime/resources/unit-protection.ts';
 import { dropInText, needsPath, UnitTies } from '../../../src/runtime/resources/unit-ties.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 const patience = patienceOf(60_000);
 const parts: Readonly<Record<string, readonly string[]>> = {
@@ -59,7 +60,7 @@ beforeEach(() => {
 });
 afterEach(() => {
   protection.close();
-  rmSync(directory, { recursive: true });
+  removeScratch(directory);
 });
 
 function stateOf(id: string): UnitState {

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -9,6 +9,7 @@ import { nodeId, resourceId } from '../../../src/model/ids.ts';
 import { complete } from '../../../src/model/settings/setting.ts';
 import { MarkerGate } from '../../../src/runtime/gate/marker-gate.ts';
 import { Launcher } from '../../../src/runtime/resources/launcher.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 const task = resourceId('backup');
 const incarnation = 7;
@@ -65,7 +66,7 @@ afterEach(() => {
   for (const made of runners) made.close();
   for (const launcher of launchers) launcher.close();
   gate.putDown(incarnation, 'kill', []);
-  rmSync(directory, { recursive: true, force: true });
+  removeScratch(directory);
 });
 
 describe('a run of a task', () => {

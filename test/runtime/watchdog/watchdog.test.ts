@@ -1,9 +1,10 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { certainEndMs, parseWatchdog } from '../../../src/model/watchdog.ts';
 import { Watchdog } from '../../../src/runtime/watchdog/watchdog.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 let directory: string;
 let device: string;
@@ -13,7 +14,7 @@ beforeEach(() => {
   device = join(directory, 'watchdog0');
   writeFileSync(device, '');
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
+afterEach(() => removeScratch(directory));
 
 /** The kernel says that the device counts so long. */
 function counts(seconds: number): string {

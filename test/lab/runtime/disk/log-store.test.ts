@@ -1,8 +1,9 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { removeScratch } from '../../../remove-scratch.ts';
 import { projectRoot } from '../../project.ts';
 
 let directory = '';
@@ -11,7 +12,7 @@ beforeEach(() => {
   chmodSync(directory, 0o755);
 });
 afterEach(() => {
-  rmSync(directory, { recursive: true, force: true }); // Mounts were made in namespaces of their own only.
+  removeScratch(directory); // Mounts were made in namespaces of their own only.
 });
 
 const program = (name: string): string => join(import.meta.dirname, name);
