@@ -8,6 +8,8 @@ import type { NodePart } from './node-part.ts';
 import { isWitness } from './witness-role.ts';
 
 const SEND_EVERY_MS = 10_000;
+/** After a change, for the length of one usual pause: a new connection may lose the first reports, and measurements settle. */
+const SEND_SOON_MS = 1000;
 /** A report counts for this long. */
 const VALID_MS = 3 * SEND_EVERY_MS;
 
@@ -39,6 +41,8 @@ export class Distances implements NodePart {
    */
   #successionTerm = 0;
   #sendAt: Instant | undefined;
+  readonly #situation = new Basis();
+  #sendSoonUntil: Instant | undefined;
 
   receive(from: NodeId, message: DistanceMessage, context: NodeContext): void {
     // A shared witness is not trusted with more than its vote.
@@ -57,7 +61,8 @@ export class Distances implements NodePart {
     if (this.#succession.length > 0 && raft.term !== this.#successionTerm) this.#succession = [];
     if (this.#seen.isNew(view, voters, raft.leader, this.#succession)) this.#rank(voters, context);
     if (this.#sendAt !== undefined && now < this.#sendAt) return;
-    this.#sendAt = later(context, SEND_EVERY_MS);
+    const isSoon = this.#sendSoonUntil !== undefined && now < this.#sendSoonUntil;
+    this.#sendAt = later(context, isSoon ? SEND_SOON_MS : SEND_EVERY_MS);
     const own = ownRoundTrips(voters, context);
     this.#reports.set(self, { roundTrips: own, until: later(context, VALID_MS) });
     if (context.isLeading) this.#lead(voters, context);
@@ -92,6 +97,11 @@ export class Distances implements NodePart {
     if (this.#given.isNew(rank, farMs)) {
       context.raftStep({ kind: 'distance', rank, roundTripMs: farMs });
     }
+    // A new leader has sent no order yet, and a voter that has just started knows none.
+    const situation = farMs === 0 ? 'near' : [raft.term, raft.leader, ...rivals].join();
+    if (!this.#situation.isNew(situation) || farMs === 0) return;
+    this.#sendAt = undefined;
+    this.#sendSoonUntil = later(context, SEND_EVERY_MS);
   }
 
   /** The longest round trip between two voters that this node knows of. */

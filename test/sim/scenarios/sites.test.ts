@@ -34,7 +34,27 @@ describe('a cluster over several sites', () => {
     expect([1, 2, 3, 4, 5].some(isLate)).toBe(true);
   });
 
-  it('needs only one more election if the voters know different orders, as after a reboot', () => {
+  it('tells the order of elections immediately to a voter that has rebooted', () => {
+    const informed = new Set<string>();
+    onTestFinished(
+      replaceMethod(Distances, 'receive', (receive, [from, message, context]) => {
+        if (message.succession?.length === 3) informed.add(context.self);
+        receive(from, message, context);
+      }),
+    );
+    const cluster = new Cluster({ nodes: 3, sites: { sizes: [1, 1, 1], roundTripMs: 80 } }).start();
+    for (let loss = 0; loss < 4; loss += 1) {
+      const owner = cluster.ownerOf('db');
+      expect(leaderLossMs(cluster)).toBeLessThan(1500);
+      informed.clear();
+      owner.powerOn();
+      cluster.run(3000);
+      expect([...informed]).toContain(owner.id);
+      cluster.run(3000);
+    }
+  });
+
+  it('needs only one more election if the voters know different orders', () => {
     const sites = { sizes: [1, 1, 1], roundTripMs: 150 };
     onTestFinished(
       replaceMethod(Distances, 'receive', (receive, [from, message, context]) =>
@@ -44,7 +64,6 @@ describe('a cluster over several sites', () => {
     for (const seed of [1, 2, 3]) {
       const cluster = new Cluster({ seed, nodes: 3, sites }).start();
       moveLeader(cluster, cluster.ownerOf('db'));
-      cluster.run(11_000); // The leader sends its order every ten seconds.
       const before = terms(cluster);
       leaderLossMs(cluster);
       expect(terms(cluster) - before).toBeLessThanOrEqual(2);
