@@ -35,6 +35,8 @@ export class TimelineReader {
   #openOrders: readonly Of<'ordered'>[] = [];
   /** Orders that their node never answered, with the key of the incarnation that ended. */
   readonly #unanswered = new Map<Of<'ordered'>, string>();
+  /** For each node, the beginnings and ends of its times alone that have not been read yet. */
+  readonly #aloneAhead = new Map<NodeId, ('alone-begun' | 'alone-ended')[]>();
 
   constructor(events: readonly ClusterEvent[], isAsked: (instance: InstanceId) => boolean) {
     this.#isAsked = isAsked;
@@ -48,6 +50,9 @@ export class TimelineReader {
     if (what.kind === 'node-joined') this.#lastJoinMs.set(what.node, atMs);
     if (what.kind === 'node-joined' && what.unnoticed !== undefined) {
       this.#unwitnessed.add(keyOf({ node: what.node, incarnation: what.unnoticed }));
+    }
+    if (what.kind === 'alone-begun' || what.kind === 'alone-ended') {
+      this.#aloneAhead.set(what.node, [...(this.#aloneAhead.get(what.node) ?? []), what.kind]);
     }
     if (what.kind !== 'node-lost' || what.silentMs === undefined) return;
     if (what.silentMs === 'unknown') this.#unwitnessed.add(keyOf(what));
@@ -93,10 +98,12 @@ export class TimelineReader {
       case 'lease-ended':
         return this.#leaseEnded(what, atMs);
       case 'alone-begun': {
+        this.#aloneAhead.get(what.node)?.shift();
         const isStillAlone = number === UNREPORTED && atMs > (this.#lastJoinMs.get(what.node) ?? 0);
         return what.hasBooted ? this.#bootedAlone(what, isStillAlone) : undefined;
       }
       case 'alone-ended': {
+        this.#aloneAhead.get(what.node)?.shift();
         const end = { fromMs: atMs, why: `${what.node} joins again` };
         return this.#endOn(what.node, end, ({ instance }) => what.stopped.includes(instance));
       }
@@ -116,6 +123,11 @@ export class TimelineReader {
   #joined({ node, incarnation, unnoticed }: Of<'node-joined'>, atMs: number): void {
     this.#incarnations.set(node, incarnation);
     if (unnoticed !== undefined) this.#endOn(node, this.#unseenEnd(node, `${node} was off`));
+    // A node reports the end of its time alone, unless it has failed before. The join may seem to be the earlier one.
+    if (this.#aloneAhead.get(node)?.[0] !== 'alone-ended') {
+      const unseen = this.#unseenEnd(node, `${node} has failed while it was alone`);
+      for (const place of this.places.on(node)) if (place.isAlone) this.places.end(place, unseen);
+    }
     const end = { fromMs: atMs, why: `${node} joins again` };
     for (const place of this.places.on(node)) {
       if (isExclusive(place.instance)) this.places.end(place, end);
@@ -130,7 +142,8 @@ export class TimelineReader {
   /** A node without a quorum cannot distinguish a failed peer from a cut: the log shows later what it was. */
   #contactLost({ node, peers }: Of<'contact-lost'>, atMs: number, isUnreported: boolean): void {
     for (const peer of peers) {
-      if (peer.hasContinued === true) continue;
+      const isFormer = peer.incarnation < (this.#incarnations.get(peer.node) ?? 0);
+      if (peer.hasContinued === true || isFormer) continue;
       const fromMs = atMs - peer.silentMs;
       if (this.#unwitnessed.has(keyOf(peer))) {
         this.#endOn(peer.node, { fromMs, why: `${peer.node} is lost` });

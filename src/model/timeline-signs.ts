@@ -23,6 +23,8 @@ export class SignsOfLife {
   readonly #ownMs = new Map<NodeId, number>();
   /** Each member worked at this time, because the leader would have noticed a loss. */
   #allMs = 0;
+  /** The same for each node that is no member, when it last was one. It may run resources alone. */
+  readonly #formerMs = new Map<NodeId, number>();
   /** The present leader; its node is undefined if the election is older than the oldest event. */
   #leader: { readonly node?: NodeId; readonly sinceMs: number } = { sinceMs: 0 };
   #firstMs: number | undefined;
@@ -30,6 +32,10 @@ export class SignsOfLife {
   read({ atMs, what, follows }: ClusterEvent): void {
     this.#firstMs ??= atMs;
     if (what.kind === 'leader-elected') this.#leader = { node: what.node, sinceMs: atMs };
+    if (what.kind === 'node-joined') this.#formerMs.delete(what.node);
+    if (what.kind === 'node-lost' || what.kind === 'node-left') {
+      this.#formerMs.set(what.node, this.#allMs);
+    }
     if (ownKinds.includes(what.kind) && 'node' in what && what.node !== undefined) {
       this.#ownMs.set(what.node, atMs);
     }
@@ -40,6 +46,7 @@ export class SignsOfLife {
   }
 
   lastMs(node: NodeId): number {
-    return Math.max(this.#ownMs.get(node) ?? this.#firstMs ?? 0, this.#allMs);
+    const ownMs = this.#ownMs.get(node) ?? this.#firstMs ?? 0;
+    return Math.max(ownMs, this.#formerMs.get(node) ?? this.#allMs);
   }
 }

@@ -20,16 +20,30 @@ export interface Stretch {
 /** When and why something stopped working on a node. */
 export type End = Pick<Stretch, 'fromMs' | 'why' | 'isAtMost' | 'isUnknown'>;
 
+/** A change of the places of something. */
+interface Turn {
+  readonly change: End;
+  /** The nodes by the name of the place. */
+  readonly places: ReadonlyMap<string, NodeId>;
+}
+
 /** The stretches of one thing that may run in several places: it is away while it runs in none. */
 export class Track {
-  readonly #stretches: Stretch[] = [];
-  /** The nodes by the name of the place. */
-  readonly #places = new Map<string, NodeId>();
-  /** The latest end since the last beginning: ends may become known in another order than they happened. */
-  #end: End | undefined;
+  readonly #turns: Turn[] = [];
 
   get stretches(): readonly Stretch[] {
-    return this.#stretches;
+    return this.#turns.map(({ change, places }, at): Stretch => {
+      const { fromMs, why } = change;
+      const nextMs = this.#turns[at + 1]?.change.fromMs;
+      const untilMs = nextMs === undefined ? undefined : Math.max(fromMs, nextMs);
+      const [node, ...also] = places.values();
+      if (node !== undefined) {
+        return { fromMs, why, untilMs, node, ...(also.length === 0 ? {} : { also }) };
+      }
+      // A node has started it later because the other one was gone: so it was away.
+      const { isUnknown: _, ...known } = change;
+      return { ...(untilMs === undefined ? change : known), untilMs, node };
+    });
   }
 
   /** `instead`: places at which it is taken not to run any more, without a gap. */
@@ -39,38 +53,34 @@ export class Track {
     { fromMs, why }: Pick<Stretch, 'fromMs' | 'why'>,
     instead: readonly string[] = [],
   ): void {
-    if (this.#places.has(place)) return;
-    for (const other of instead) this.#places.delete(other);
-    this.#places.set(place, node);
-    this.#end = undefined;
-    this.#turn({ fromMs, why });
+    const last = this.#turns.at(-1);
+    if (last?.places.has(place)) return;
+    const others = [...(last?.places ?? [])].filter(([other]) => !instead.includes(other));
+    this.#turns.push({ change: { fromMs, why }, places: new Map([...others, [place, node]]) });
   }
 
+  /** An end may become known long after it happened: then the place is also removed from the stretches since. */
   end(place: string, end: End): void {
-    if (!this.#places.delete(place)) return;
-    if (this.#end === undefined || end.fromMs >= this.#end.fromMs) this.#end = end;
-    const { isUnknown } = end.isUnknown === true ? end : this.#end;
-    const away = { ...this.#end, ...(isUnknown === undefined ? {} : { isUnknown }) };
-    this.#turn(this.#places.size === 0 ? away : { fromMs: end.fromMs, why: end.why });
+    const turns = this.#turns;
+    const first = turns.findLastIndex(({ places }) => !places.has(place)) + 1;
+    const lastBefore = turns.findLastIndex(({ change }) => change.fromMs <= end.fromMs);
+    const at = Math.max(first, lastBefore);
+    const divided = turns[at];
+    if (divided === undefined) return;
+    const doubt = end.isUnknown === true ? { isUnknown: end.isUnknown } : {};
+    const since = [{ ...divided, change: end }, ...turns.splice(at + 1)];
+    for (const { change, places } of since) {
+      const others = [...places].filter(([other]) => other !== place);
+      turns.push({ change: { ...change, ...doubt }, places: new Map(others) });
+    }
   }
 
   /** Adds a gap that is over, unless the present stretch began after its beginning: then the gap is known. */
   interrupt(place: string, end: End, untilMs: number): void {
-    const node = this.#places.get(place);
-    if (node === undefined || (this.#stretches.at(-1)?.fromMs ?? 0) > end.fromMs) return;
+    const last = this.#turns.at(-1);
+    const node = last?.places.get(place);
+    if (last === undefined || node === undefined || last.change.fromMs > end.fromMs) return;
     this.end(place, end);
     this.begin(place, node, { fromMs: untilMs, why: undefined });
-  }
-
-  #turn(change: End): void {
-    const [node, ...also] = this.#places.values();
-    const before = this.#stretches.pop();
-    if (before !== undefined) {
-      // This node has started it because the other one was gone: so it was away.
-      const { isUnknown: _, ...known } = before;
-      this.#stretches.push({ ...known, untilMs: Math.max(before.fromMs, change.fromMs) });
-    }
-    const others = also.length === 0 ? {} : { also };
-    this.#stretches.push({ ...change, untilMs: undefined, node, ...others });
   }
 }

@@ -49,6 +49,58 @@ describe('a timeline', () => {
       isAtMost,
     ]);
 
+  const alone = {
+    kind: 'alone-begun',
+    node: bravo,
+    peer: alpha,
+    hasBooted: false,
+    report: 1,
+  } as const;
+  const startedAlone = {
+    kind: 'alone-started',
+    node: bravo,
+    instance: web,
+    reason,
+    report: 2,
+  } as const;
+
+  test('a late report of silence does not end what a later incarnation runs', () => {
+    const peers = [{ node: alpha, incarnation: 3, silentMs: 3000 }];
+    const list = events(
+      [2000, { kind: 'node-joined', node: alpha, incarnation: 9, unnoticed: 3 }],
+      [2100, done('start', 'started')],
+      [3000, { kind: 'contact-lost', node: bravo, peers, report: 1 }],
+    );
+    expect(away(list)).toEqual([]);
+  });
+
+  test('has an outage that becomes known after a start elsewhere', () => {
+    const list = events(
+      [100, alone],
+      [110, startedAlone],
+      [5000, done('start', 'started')],
+      [9000, { ...alone, hasBooted: true }],
+    );
+    expect(away(list)).toEqual([[110, 5000, true]]);
+  });
+
+  test('has the failure of a node that was alone, although the leader worked all the time', () => {
+    const before = [
+      [10, { kind: 'leader-elected', node: alpha, term: 2 }],
+      [50, { kind: 'node-lost', node: bravo, incarnation: 3, silentMs: 20 }],
+      [100, alone],
+      [110, startedAlone],
+      [50_000, ordered('probe')],
+      [60_000, { kind: 'node-joined', node: bravo, incarnation: 9 }],
+    ] as const;
+    expect(away(events(...before))).toEqual([[110, undefined, true]]);
+    const ended = [
+      60_002,
+      { kind: 'alone-ended', node: bravo, stopped: [web], report: 3 },
+    ] as const;
+    expect(away(events(...before, ended))).toEqual([[60_000, undefined, undefined]]);
+  });
+
   test.each([
     ['start', 'started'],
     ['promote', 'promoted'],

@@ -11,6 +11,8 @@ import { workOf } from './duties.ts';
 
 /** A failure that is found later than this has nothing to do with a gate that an earlier agent saw or missed. */
 const RECENT_MS = 60_000;
+/** The time of an order is that of the leader, whose clock may be this much ahead. */
+const CLOCKS_MS = 2000;
 
 /**
  * Starts and promotions that the end of a lease undoes before the applied log shows them, so that `lease-ended` does not name
@@ -25,9 +27,9 @@ export class UnloggedRuns {
   /** The gate was shut and has opened again before this agent started. */
   #before: ShutGate | undefined;
 
-  wasShut(gate: ShutGate, { state }: NodeContext): void {
+  wasShut(gate: ShutGate, context: NodeContext): void {
     this.#before = gate;
-    this.#inherit(gate, state);
+    this.#inherit(gate, context);
   }
 
   heartHello({ state, self }: NodeContext): void {
@@ -37,14 +39,16 @@ export class UnloggedRuns {
   }
 
   /** `named`: the instances that the applied log shows as running in the gate. */
-  shut(gate: ShutGate, named: readonly InstanceId[], { state }: NodeContext): void {
+  shut(gate: ShutGate, named: readonly InstanceId[], context: NodeContext): void {
     this.#last = { ...gate, known: new Set(named) };
-    this.#inherit(gate, state);
+    this.#inherit(gate, context);
   }
 
-  #inherit(gate: ShutGate, state: NodeContext['state']): void {
+  #inherit(gate: ShutGate, { state, now, wallMs }: NodeContext): void {
+    const shutMs = wallMs - msBetween(gate.at, now);
     for (const [id, shutAt] of this.#inherited) {
-      const isOpen = state.order(id)?.incarnation === gate.incarnation;
+      const order = state.order(id);
+      const isOpen = order?.incarnation === gate.incarnation && order.atMs < shutMs + CLOCKS_MS;
       if (isOpen) this.#inherited.set(id, shutAt ?? gate.at);
     }
   }
