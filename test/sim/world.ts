@@ -306,7 +306,9 @@ export class World implements WorldView {
       for (const instance of instances) {
         const address = kernel.addresses.get(instance);
         if (address === undefined || address.expiresAtMs <= this.#queue.now) continue;
-        address.expiresAtMs = this.#queue.now + lifetimeMs;
+        const expiresAtMs = this.#queue.now + lifetimeMs;
+        if (expiresAtMs < address.expiresAtMs) this.#watchExpiry(host, instance, expiresAtMs);
+        address.expiresAtMs = expiresAtMs;
       }
     });
   }
