@@ -1,4 +1,5 @@
 import type { HeartToAgent } from '../membership/heart-protocol.ts';
+import { FIRST_OUTSIDE } from './interim-state.ts';
 import type { OwnMembership } from './own-membership.ts';
 
 /**
@@ -32,9 +33,10 @@ export class GateWatch {
     this.#isClosing = !open;
   }
 
-  allDown(retired: number): void {
+  allDown({ incarnation, retired }: HeartToAgent & { readonly kind: 'all-down' }): void {
     this.#open = 0;
-    this.#retired = retired;
+    // After a time alone without a membership, the heart also retires the incarnation from before the boot.
+    if (this.#retired !== 0 || incarnation < FIRST_OUTSIDE) this.#retired = retired;
     this.#isClosing = false;
   }
 

@@ -7,7 +7,7 @@ import type { NodeContext, Unstamped } from './context.ts';
  * A node that is no member gets an incarnation above this in its assumed state. No index of the log is as high, so nothing
  * that it has begun can end in the gate of a later membership.
  */
-const FIRST_OUTSIDE = 2 ** 40;
+export const FIRST_OUTSIDE: number = 2 ** 40;
 
 /** The voter of a pair, if this node is the other one. */
 export function onlyVoterOf({ raft, self, state }: NodeContext): NodeId | undefined {

@@ -102,6 +102,7 @@ export class InterimWork implements NodePart {
   /** The other node has answered recently enough: it cannot be off for long, however busy both are. */
   #hasLease = false;
   #lookAt: Instant | undefined;
+  #leftCopies: readonly InstanceId[] = [];
   /** The settings of each resource, because they are asked for in every step. */
   readonly #settings = new WeakMap<ClusterConfig, ReadonlyMap<ResourceId, Settings>>();
 
@@ -119,6 +120,11 @@ export class InterimWork implements NodePart {
   /** The assumed state, while this node continues without a quorum. */
   get state(): ClusterState | undefined {
     return this.#interim?.state;
+  }
+
+  /** Copies that it ran alone, that have outlived that time, and that the cluster has not probed since. */
+  get leftCopies(): readonly InstanceId[] {
+    return this.#leftCopies;
   }
 
   report(context: NodeContext): InterimReport | undefined {
@@ -174,6 +180,12 @@ export class InterimWork implements NodePart {
   }
 
   advance(context: NodeContext): void {
+    const { state, self, incarnation } = context;
+    if (incarnation !== 0 && this.#leftCopies.length > 0) {
+      this.#leftCopies = this.#leftCopies.filter(
+        (copy) => state.instance(copy, self) === undefined && this.mayOverlap(copy, state),
+      );
+    }
     const interim = this.#interim;
     if (interim === undefined) return this.#consider(context);
     if (!this.#hasAll) {
@@ -358,7 +370,9 @@ export class InterimWork implements NodePart {
   /** `isStopped`: the heart stops all that runs here. */
   #end(context: NodeContext, isStopped = false): void {
     const { incarnation } = context;
-    this.#events.end(isStopped ? this.#running(context).filter(isExclusive) : [], context);
+    const running = isStopped ? this.#running(context) : [];
+    this.#events.end(running.filter(isExclusive), context);
+    this.#leftCopies = running.filter((instance) => !isExclusive(instance));
     const nothing = { orders: [], owned: [], absent: [], notices: [] };
     const gate = { gateOpen: false, gateShut: false };
     this.take(

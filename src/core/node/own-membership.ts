@@ -95,9 +95,9 @@ export class OwnMembership {
     this.#disk.changed(reason, now);
   }
 
-  /** The node has asked the heart to stop everything, and has no answer yet. */
+  /** The node has asked the heart to end an incarnation, and has no answer yet. */
   get isPuttingDown(): boolean {
-    return this.#phase.kind === 'putting-down';
+    return this.#phase.kind === 'putting-down' && this.#phase.former !== 0;
   }
 
   get hasLeft(): boolean {

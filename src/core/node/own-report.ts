@@ -17,7 +17,7 @@ const LATE_MS = 1000;
 /** The parts of a node that know more about its resources than the log. */
 export interface OwnSources {
   readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot'>;
-  readonly interim: Pick<InterimWork, 'state' | 'takes'>;
+  readonly interim: Pick<InterimWork, 'state' | 'takes' | 'leftCopies'>;
   readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
 }
@@ -35,14 +35,16 @@ export function ownReport(
   const state = withLateResults(proposals, context);
   const hasLease = incarnation !== 0 && view?.leaseMs !== undefined;
   const isUsual = hasLease && stopped === 'nothing' && interim.state === undefined;
-  const copies = (gates.isFirstOfBoot ? [] : state.unprobedCopies(self)).filter(
+  const unprobed = (gates.isFirstOfBoot ? [] : state.unprobedCopies(self)).filter(
     (instance) => endBy('incarnation', instance, state, self) !== 'stopped',
   );
+  const left = interim.state === undefined ? interim.leftCopies : [];
+  const copies = [...new Set([...unprobed, ...left])];
   if (isUsual && state === context.state && !hasLateNews(proposals, context) && copies.length === 0)
     return undefined;
   const isInterim = ({ instance }: { readonly instance: InstanceId }): boolean =>
     interim.takes(instance, context);
-  const usual = partOf(state, self, (item) => !isInterim(item));
+  const usual = partOf(state, self, (item) => !isInterim(item) && !left.includes(item.instance));
   const alone = partOf(interim.state, self, isInterim);
   const endOf = (instance: InstanceId): End => endBy(stopped, instance, state, self);
   return {

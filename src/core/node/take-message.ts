@@ -105,7 +105,7 @@ export function takeHeartMessage(
     case 'address-done':
       break; // For the address agent; the runtime passes it on.
     case 'all-down':
-      parts.gates.allDown(message.retired);
+      parts.gates.allDown(message);
       parts.membership.allDown(message.retired, context);
       break;
     case 'ping':

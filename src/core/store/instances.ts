@@ -59,7 +59,7 @@ export function order(state: State, command: Of<'order'>): Outcome {
     };
     state.orders.set(id, given);
     pending.add(given);
-    if (bringsDefinition(state, wanted)) keepDefinition(state, wanted.instance, wanted.node);
+    if (bringsDefinition(state, wanted)) keepDefinition(state, wanted);
     record(state, command.atMs, {
       kind: 'ordered',
       decision: command.decision,
@@ -264,14 +264,22 @@ function bringsDefinition(
  * An instance is stopped with the definition with which it was started, even
  * if the configuration changes in the meantime.
  */
-function keepDefinition(state: State, instance: InstanceId, node: NodeId): void {
+function keepDefinition(
+  state: State,
+  { action, instance, node }: Pick<Order, 'action' | 'instance' | 'node'>,
+): void {
   const primitive = definitionOn(state, instance, node);
-  if (primitive !== undefined) state.definitions.set(instanceKey(instance, node), primitive);
+  if (primitive === undefined) return;
+  const key = instanceKey(instance, node);
+  state.definitions.set(key, primitive);
+  if (action === 'probe') state.probedOnly.add(key);
+  else state.probedOnly.delete(key);
 }
 
 function setInstance(state: State, status: InstanceStatus): void {
   const key = instanceKey(status.instance, status.node);
   state.instances.set(key, status);
+  state.probedOnly.delete(key);
   if (status.role === 'stopped') state.definitions.delete(key);
   if (isLeftover(state, status)) state.instances.delete(key);
 }
@@ -316,7 +324,7 @@ export function unprobedCopies(state: State, node: NodeId): readonly InstanceId[
   const starts = [...state.orders.values()].filter(({ action }) => action !== 'probe');
   const starting = new Set(starts.map((order) => instanceKey(order.instance, order.node)));
   return unknown
-    .filter((key) => !starting.has(key))
+    .filter((key) => !starting.has(key) && !state.probedOnly.has(key))
     .map(fromInstanceKey)
     .filter((place) => place.node === node && !isExclusive(place.instance))
     .map(({ instance }) => instance);

@@ -15,7 +15,7 @@ type Listed = 'members' | 'instances' | 'orders';
  * images are this data. They differ in what an image leaves out, and in how their released formats write maps.
  */
 export interface StateData
-  extends Readonly<Omit<State, Listed | 'leaving' | 'definitions' | 'sections'>>,
+  extends Readonly<Omit<State, Listed | 'leaving' | 'definitions' | 'probedOnly' | 'sections'>>,
     Pick<ClusterStatus, Listed> {
   readonly leaving: readonly NodeId[];
   readonly definitions: readonly (readonly [key: string, PrimitiveConfig])[];
@@ -43,7 +43,8 @@ export type SnapshotData = Omit<StateData, 'instances'> & {
 
 /** The data shares the state's own objects and the sorted lists of its `facts`, so that making it costs little. */
 export function dataOf(state: State, { members, instances, orders }: ClusterStatus): StateData {
-  const { sections, members: _, leaving, instances: __, orders: ___, ...rest } = state;
+  const { sections, members: _, leaving, instances: __, orders: ___, ...all } = state;
+  const { probedOnly: ____, ...rest } = all;
   return {
     ...rest,
     definitions: sortedEntries(state.definitions),
@@ -65,6 +66,7 @@ export function stateOf(data: StateData): State {
     leaving: new Set(data.leaving),
     instances: InstanceTable.from(data.instances.map(withKey)),
     definitions: new Map(data.definitions),
+    probedOnly: new Set(),
     orders: new Map(data.orders.map((order) => [order.id, order])),
   };
 }

@@ -30,6 +30,8 @@ export interface State {
   readonly instances: InstanceTable;
   /** The definitions by `instance@node`: the resource as it was when its start was ordered; its stop uses this definition. */
   readonly definitions: Map<string, PrimitiveConfig>;
+  /** The keys of the definitions that only a probe has brought. For screens only, so not in snapshots. */
+  readonly probedOnly: Set<string>;
   /** The orders by id, oldest first. */
   readonly orders: Map<number, Order>;
   failures: readonly Failure[];
@@ -65,6 +67,7 @@ export function emptyState(): State {
     leaving: new Set(),
     instances: new InstanceTable(),
     definitions: new Map(),
+    probedOnly: new Set(),
     orders: new Map(),
     failures: [],
     locks: [],

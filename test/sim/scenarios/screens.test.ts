@@ -112,6 +112,41 @@ describe('the status', () => {
     expect(ownRow(cluster, host)).toEqual(['cache']);
   });
 
+  it('does not show the copy of a new clone while it is probed', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [] }).start();
+    const host = cluster.leader();
+    cluster.configure(() => ({ resources: [cachesClone()] }));
+    const isProbed = (): boolean =>
+      statusOf(cluster, host).facts.orders.some(
+        ({ action, node }) => action === 'probe' && node === host.id,
+      );
+    expect(cluster.simulation.waitFor(1000, isProbed, 1)).toBe(true);
+    expect(ownRow(cluster, host)).toEqual([]);
+  });
+
+  it('shows no copy from before its boot on a node that ran alone and joins again', () => {
+    const resources = [cachesClone(), frontGroup({ overlap: 'allowed' })];
+    const cluster = new Cluster({ nodes: 2, resources }).start();
+    const { simulation } = cluster;
+    const voter = cluster.leader();
+    const host = cluster.otherThan(voter);
+    host.powerOff();
+    cluster.run(2000);
+    voter.powerOff();
+    host.powerOn();
+    cluster.run(5000);
+    voter.powerOn();
+    const runs = (): boolean =>
+      simulation.world.running(host.index).some((id) => id.startsWith('cache'));
+    const isShown = (): boolean => ownRow(cluster, host)?.includes('cache') === true;
+    expect(simulation.waitFor(3000, () => runs() || isShown(), 3)).toBe(true);
+    const { orders } = statusOf(cluster, host).facts;
+    const isStarting = orders.some(
+      ({ instance, action }) => action === 'start' && instance.startsWith('cache'),
+    );
+    expect(runs() || isStarting).toBe(true);
+  });
+
   it('shows the copy of a clone on a node that is cut off, and not after its reboot', () => {
     const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
     const host = cluster.host(0);
