@@ -4,7 +4,14 @@ import type { FenceAction, FenceCause, FenceTry } from './fencing.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
 import type { Reason } from './reason.ts';
-import type { MemberAddress, NoticeType, Order, OrderAnswer, Unfit } from './status.ts';
+import type {
+  FailedMonitor,
+  MemberAddress,
+  NoticeType,
+  Order,
+  OrderAnswer,
+  Unfit,
+} from './status.ts';
 
 /** The feature level from which on the times in the state follow the clock of the leader. */
 export const CLOCK_SET_LEVEL = 10;
@@ -16,6 +23,9 @@ export const SELF_STOP_LEVEL = 12;
 
 /** The feature level from which on `on-fail: fence` fences after other operations than a stop. */
 export const FAILURE_FENCES_LEVEL = 12;
+
+/** The feature level from which on a failure names the monitor or probe that has found it. */
+export const FAILED_CHECK_LEVEL = 12;
 
 /** An event as its node reports it. Times are ages, because the clocks of the nodes may differ. */
 export interface LocalReport {
@@ -241,6 +251,8 @@ export type Command = (
       readonly byLease?: true;
       /** As in `OrderAnswer`. */
       readonly fences?: true;
+      /** Absent for the first monitor of the resource. Since feature level 12. */
+      readonly check?: FailedMonitor;
       /** For the history: it was last known to work this long before the failure was found. Since feature level 11. */
       readonly uncheckedMs?: number;
       /** As in `OrderAnswer`. */

@@ -13,15 +13,27 @@ import type { Failure } from './status.ts';
 /** The `on-fail` setting for a failure; undefined: there is none, or the resource no longer exists. */
 export function onFailOf(
   config: ClusterConfig,
-  { instance, action }: Pick<Failure, 'instance' | 'action'>,
+  { instance, action, check }: Pick<Failure, 'instance' | 'action' | 'check'>,
 ): OnFail | undefined {
   const primitive = primitiveById(config, primitiveOf(instance));
   if (primitive === undefined) return undefined;
-  const word = words[action];
+  const word = check === 'probe' ? check : words[action];
   if (word !== undefined) return onFailOfOperation(config, primitive, word);
-  // A death is what its first monitor would have seen.
-  const [monitor] = primitive.operations.monitors;
+  const monitor = failedMonitor(primitive, check);
   return monitor && onFailOfMonitor(config, primitive, monitor);
+}
+
+/** The monitor that has found a failure. The first one stands in for one that is not named, or no longer configured. */
+export function failedMonitor(
+  { operations: { monitors } }: PrimitiveConfig,
+  check: Failure['check'],
+): MonitorConfig | undefined {
+  if (typeof check !== 'object') return monitors[0];
+  const named = monitors.find(
+    ({ intervalMs, depth, role }) =>
+      intervalMs === check.intervalMs && depth === check.depth && role === check.role,
+  );
+  return named ?? monitors[0];
 }
 
 export function onFailOfMonitor(

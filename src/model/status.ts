@@ -1,3 +1,4 @@
+import type { MonitorConfig } from './config.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
 import type { Reason } from './reason.ts';
@@ -193,7 +194,12 @@ export interface Failure {
   readonly isCleared?: true;
   /** It has led to the fencing of its node (`on-fail: fence`). Since feature level 12. */
   readonly fences?: true;
+  /** The check whose `on-fail` applies; absent: the first monitor. Since feature level 12. */
+  readonly check?: FailedMonitor | 'probe';
 }
+
+/** What distinguishes the monitors of a resource. */
+export type FailedMonitor = Pick<MonitorConfig, 'intervalMs' | 'depth' | 'role'>;
 
 /**
  * What an order asks of a node. `migrate-to` and `migrate-from` are the two halves of a live migration, on the node

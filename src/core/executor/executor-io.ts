@@ -1,6 +1,6 @@
 import type { Instant } from '../../base/instant.ts';
 import type { CloneShape } from '../../model/clone-shape.ts';
-import type { PrimitiveConfig } from '../../model/config.ts';
+import type { MonitorConfig, PrimitiveConfig } from '../../model/config.ts';
 import type { InstanceId, NodeId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { InstanceRole, NoticeType, Order } from '../../model/status.ts';
@@ -162,6 +162,8 @@ export type ExecutorEffect =
       readonly reason: string;
       /** The instance was stopped because the lease ended. */
       readonly byLease?: true;
+      /** The monitor that has failed. */
+      readonly monitor?: MonitorConfig;
       /** For a monitor: when the instance was last known to work. */
       readonly workedAt?: Instant;
     };

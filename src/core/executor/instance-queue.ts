@@ -427,9 +427,9 @@ export class InstanceQueue {
     }
     const reason = checkReason(checked.role, result);
     const { workedAt } = this.#checks;
-    return this.#report(checked.assignment, 'monitor', result.exitCode, reason).map((failure) =>
-      workedAt === undefined ? failure : { ...failure, workedAt },
-    );
+    const found = { monitor: checked.monitor, ...(workedAt === undefined ? {} : { workedAt }) };
+    const failures = this.#report(checked.assignment, 'monitor', result.exitCode, reason);
+    return failures.map((failure) => ({ ...failure, ...found }));
   }
 
   /** Reports when a monitor finds the instance degraded, and when none of its monitors does any more. */

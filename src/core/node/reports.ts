@@ -1,13 +1,17 @@
 import { msBetween } from '../../base/instant.ts';
-import { HISTORY_LEVEL } from '../../model/command.ts';
+import { FAILED_CHECK_LEVEL, HISTORY_LEVEL } from '../../model/command.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { type FitNews, isSameFitness } from '../../model/fitness.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { monitorsOf } from '../../model/monitors.ts';
+import { failedMonitor } from '../../model/on-fail.ts';
+import type { FailedMonitor } from '../../model/status.ts';
 import type { ExecutorEffect } from '../executor/executor-io.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { EVENTS_KEPT } from '../store/event-log.ts';
 import { noticeTypeOf } from '../store/notified.ts';
 import type { NodeContext } from './context.ts';
+import { workOf } from './duties.ts';
 import type { PendingProposals } from './pending-proposals.ts';
 
 type Fences = { readonly fences?: true };
@@ -76,21 +80,13 @@ export class Reports {
 
   /** An instance failed under an assignment; reported once for each assignment. */
   failure(
-    {
-      instance,
-      assignment,
-      action,
-      exitCode,
-      reason,
-      byLease,
-      workedAt,
-      fences,
-    }: ExecutorEffect & { readonly kind: 'failure' } & Fences,
+    failure: ExecutorEffect & { readonly kind: 'failure' } & Fences,
     incarnation: number,
     context: NodeContext,
   ): void {
     const { self: node, wallMs: atMs, now } = context;
-    const what = { instance, assignment, action, exitCode, reason };
+    const { instance, assignment, action, exitCode, reason, byLease, workedAt, fences } = failure;
+    const what = { instance, assignment, action, exitCode, reason, ...checkOf(failure, context) };
     const cause = { ...(byLease && { byLease }), ...(fences && { fences }) };
     const isTimed = workedAt !== undefined && context.state.level >= HISTORY_LEVEL;
     const gap = isTimed ? { uncheckedMs: Math.round(msBetween(workedAt, now)) } : {};
@@ -193,4 +189,21 @@ export class Reports {
     const command = { kind: 'cleanup', resource, node, by: `holdfast on ${node}`, atMs } as const;
     this.#proposals.add(`possible ${instance}`, command, isFree, now);
   }
+}
+
+/** Names the monitor whose `on-fail` applies, unless it is the first one. A death counts for the first one of its role. */
+function checkOf(
+  { instance, action, monitor, byLease }: ExecutorEffect & { readonly kind: 'failure' },
+  { state, self }: NodeContext,
+): { readonly check?: FailedMonitor } {
+  const work = workOf(state, instance, self);
+  const status = state.instance(instance, self);
+  if (work === undefined || status === undefined) return {};
+  if (byLease === true || state.level < FAILED_CHECK_LEVEL) return {};
+  const { primitive, shape } = work;
+  const found = action === 'exit' ? monitorsOf(primitive, shape, status.role)[0] : monitor;
+  if (failedMonitor(primitive, found) === primitive.operations.monitors[0] || found === undefined)
+    return {};
+  const { intervalMs, depth, role } = found;
+  return { check: { intervalMs, depth, ...(role === undefined ? {} : { role }) } };
 }

@@ -98,7 +98,7 @@ function endBlocks(state: State, command: Asked): boolean {
     if (failed === undefined || failed.isCleared === true) continue;
     // The scheduler takes a failed stop that was cleaned up for a failed monitor.
     const action = failed.action === 'stop' ? 'monitor' : failed.action;
-    if (failed.fences !== true && onFailOf(config, { instance, action }) !== 'block') continue;
+    if (failed.fences !== true && onFailOf(config, { ...failed, action }) !== 'block') continue;
     if (!isMeant(state, command, instance, node)) continue;
     instances.set(key, { ...status, failed: { ...failed, isCleared: true } });
     changed = true;

@@ -16,6 +16,7 @@ import { listenersTo } from './notices.ts';
 import { PendingOrders, whyNotOrdered } from './order-guard.ts';
 import {
   failureOf,
+  hasProbeFailed,
   isWithdrawn,
   neverBegan,
   type StampedAnswer,
@@ -107,7 +108,10 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
   }
   const checked = answered.action === 'start' ? uncheckedCopy(state, next) : next;
   const isNew = checked.failed !== undefined && checked.failed !== before?.failed;
-  const after = isNew ? { ...checked, failed: marked(state, checked.failed, command) } : checked;
+  const probe = hasProbeFailed(state, answered, command) ? ({ check: 'probe' } as const) : {};
+  const after = isNew
+    ? { ...checked, failed: marked(state, { ...checked.failed, ...probe }, command) }
+    : checked;
   setInstance(state, after);
   if (answered.action === 'migrate-to') noteTarget(state, answered, command, after);
   const hasFailed = after.failed !== undefined || after.blocked !== undefined;
@@ -118,7 +122,7 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
       : (after.failed ?? after.blocked);
   if (failure !== undefined && failure !== before?.failed) {
     // An instance that was found running needs a repair; it is not a failure that counts.
-    if (answered.action !== 'probe') addFailure(state, failure);
+    if (answered.action !== 'probe' || failure.check === 'probe') addFailure(state, failure);
     recordFailure(state, failure, command);
     voidAfter(state, answered, failure);
   } else {
@@ -171,8 +175,9 @@ export function failure(state: State, command: Of<'failure'>): Outcome {
   const status = state.instances.get(instanceKey(command.instance, command.node));
   if (member?.incarnation !== command.incarnation || status === undefined) return unchanged;
   if (status.assignment !== command.assignment || status.failed !== undefined) return unchanged;
-  const { instance, node, action, exitCode, reason, atMs } = command;
-  const found = marked(state, { instance, node, action, exitCode, reason, atMs }, command);
+  const { instance, node, action, exitCode, reason, atMs, check } = command;
+  const what = { instance, node, action, exitCode, reason, atMs, ...(check && { check }) };
+  const found = marked(state, what, command);
   if (command.byLease === true) noteInterrupted(state, status);
   setInstance(state, { ...status, failed: found });
   addFailure(state, found);

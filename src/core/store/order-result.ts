@@ -1,4 +1,8 @@
+import { FAILED_CHECK_LEVEL } from '../../model/command.ts';
+import { primitiveOf } from '../../model/ids.ts';
+import { primitiveById } from '../../model/resources.ts';
 import type { Failure, InstanceStatus, Order, OrderAnswer } from '../../model/status.ts';
+import type { State } from './state.ts';
 
 /** An answer with the wall clock of its log entry. */
 export type StampedAnswer = OrderAnswer & { readonly atMs: number };
@@ -41,6 +45,18 @@ export function failureOf(order: Order, result: StampedAnswer): Failure {
     reason: result.reason,
     atMs: result.atMs,
   };
+}
+
+/** Whether a probe that has an `on-fail` of its own has found neither a running nor a stopped instance. */
+export function hasProbeFailed(
+  { config, level }: Pick<State, 'config' | 'level'>,
+  { action, instance }: Order,
+  { status, exitCode }: StampedAnswer,
+): boolean {
+  if (action !== 'probe' || level < FAILED_CHECK_LEVEL) return false;
+  const isClear = status === 'done' && [...RUNNING, ...PROMOTED, NOT_RUNNING].includes(exitCode);
+  const primitive = primitiveById(config, primitiveOf(instance));
+  return !isClear && primitive?.operations.onFail?.probe !== undefined;
 }
 
 /** Refused by the gate, or the host lacks the agent or something that a start needs. */

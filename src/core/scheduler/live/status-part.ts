@@ -1,5 +1,6 @@
 import { INFINITY_SCORE } from '../../../model/config.ts';
 import { awaitsFencing } from '../../../model/failure-fencing.ts';
+import { failedMonitor } from '../../../model/on-fail.ts';
 import type { Reason } from '../../../model/reason.ts';
 import type { ClusterStatus, TicketStatus } from '../../../model/status.ts';
 import { isActive, type Local, localAt } from '../facts.ts';
@@ -191,8 +192,12 @@ function failedInput(
     // Otherwise the action was refused before it began, but the policy would assume that it had an effect.
     return isPromoted ? { task, intervalMs: 0 } : undefined;
   }
-  const intervalMs = primitive.operations.monitors[0]?.intervalMs ?? 10_000;
-  return { task: 'monitor', intervalMs };
+  if (failure?.check === 'probe') return { task: 'monitor', intervalMs: 0 };
+  const monitor = failedMonitor(primitive, failure?.check);
+  const intervalMs = monitor?.intervalMs ?? 10_000;
+  const alike = primitive.operations.monitors.filter((other) => other.intervalMs === intervalMs);
+  const position = monitor === undefined ? 0 : alike.indexOf(monitor);
+  return { task: 'monitor', intervalMs, ...(position > 0 ? { position } : {}) };
 }
 
 /** Whether the instance is stopped in any case: its stop is in progress, or it needs a restart. */

@@ -267,6 +267,8 @@ export interface InstanceInput {
 export interface FailedInput {
   readonly task: string;
   readonly intervalMs: number;
+  /** Its position among several monitors with this interval; absent: the first. */
+  readonly position?: number;
   /** The message of the agent. */
   readonly text?: string | undefined;
   /** The cluster fences its node for it, and leaves the resource as it is until then. */

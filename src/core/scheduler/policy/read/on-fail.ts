@@ -29,8 +29,9 @@ export function responseTo(
   resource: DraftResource,
   task: string,
   intervalMs: number,
+  position?: number,
 ): Response {
-  const onFail = configuredResponse(resource, task, intervalMs);
+  const onFail = configuredResponse(resource, task, intervalMs, position);
   const isDropped = losesConnection(draft, resource, task, intervalMs);
   const explicit = explicitResponse(draft, resource, onFail);
   if (explicit !== undefined && !(isDropped && !resource.isManaged)) return explicit;
@@ -44,11 +45,11 @@ export function responseTo(
 export function responseToKnown(
   draft: Draft,
   resource: DraftResource,
-  { task, intervalMs, awaitsFencing }: FailedInput,
+  { task, intervalMs, position, awaitsFencing }: FailedInput,
 ): Response {
   if (awaitsFencing === true) return 'block';
-  if (configuredResponse(resource, task, intervalMs) !== 'fence') {
-    return responseTo(draft, resource, task, intervalMs);
+  if (configuredResponse(resource, task, intervalMs, position) !== 'fence') {
+    return responseTo(draft, resource, task, intervalMs, position);
   }
   return task === 'stop' ? 'block' : 'restart';
 }
@@ -86,8 +87,9 @@ function configuredResponse(
   resource: DraftResource,
   task: string,
   intervalMs: number,
+  position: number | undefined,
 ): OnFail | undefined {
-  const own = findOperation(resource, task, intervalMs);
+  const own = findOperation(resource, task, intervalMs, position);
   const onFail = own?.onFail;
   if (task === 'stop' && (onFail === 'standby' || onFail === 'demote' || onFail === 'stop')) {
     return undefined;
@@ -117,10 +119,12 @@ export function findOperation(
   resource: DraftResource,
   task: string,
   intervalMs: number,
+  position?: number,
 ): DraftResource['config']['operations'][number] | undefined {
   const matches = resource.config.operations.filter(
     (operation) => operation.name === task && operation.intervalMs === intervalMs,
   );
+  if (position !== undefined) return matches[position];
   return matches.find((operation) => operation.isEnabled) ?? matches[0];
 }
 
