@@ -148,11 +148,12 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
   const found: StatusProblem[] = [];
   const reported = new Set<ResourceId>();
   for (const assignment of status.assignments) {
-    const { instance, resource, node, reason } = assignment;
+    const { instance, resource, node } = assignment;
     const primitive = primitiveOf(instance);
     const isCopy = instance !== String(primitive);
     const isMissing = node === undefined || paused.has(instance);
     if (!isMissing || running.has(instance) || off.primitives.has(primitive)) continue;
+    const { reason } = assignment; // Computed when it is read, which takes long in a large cluster.
     // Copies of a clone above its limit or the number of nodes are not missing.
     if (isCopy && (surplus.has(reason.rule) || isNodeAway(reason))) continue;
     // A rule keeps the copy off the nodes that are left: the missing node is the problem, and not the rule.

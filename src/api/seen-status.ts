@@ -65,6 +65,7 @@ export type Sight = 'known' | 'unknown' | 'gone';
 
 export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
   const isOld = isOutdated(status);
+  const silent = silentForAll(status);
   const sightOf = ({ node, presence, incarnation }: MemberStatus): Sight => {
     if (node === status.self && (status.own !== undefined || presence === 'joined')) return 'known';
     if (presence === 'lost') return 'unknown';
@@ -72,7 +73,7 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
     // A node stops its resources as soon as it learns that it is being fenced.
     const { fencing } = status;
     if (fencing !== undefined && isBeingFenced(fencing.status, node, incarnation)) return 'unknown';
-    return isOld || isSilentForAll(status, node) ? 'unknown' : 'known';
+    return isOld || silent.has(node) ? 'unknown' : 'known';
   };
   return new Map(status.facts.members.map((member) => [member.node, sightOf(member)]));
 }
@@ -115,10 +116,12 @@ export function nodesInReach(status: StatusReport): readonly MemberStatus[] {
   );
 }
 
-function isSilentForAll({ peers }: StatusReport, node: NodeId): boolean {
-  const peer = peers.find((item) => item.node === node);
-  if (peer === undefined || peer.heard) return false;
+function silentForAll({ peers }: StatusReport): ReadonlySet<NodeId> {
   // Without any heartbeat since the start of this node, the silence may be much older.
-  if (peer.forMs < SILENT_MS && peer.hears.length > 0) return false;
-  return !peers.some(({ heard, hears }) => heard && hears.includes(node));
+  const silent = peers.filter(
+    ({ heard, forMs, hears }) => !heard && (forMs >= SILENT_MS || hears.length === 0),
+  );
+  if (silent.length === 0) return new Set();
+  const heardByOthers = new Set(peers.flatMap(({ heard, hears }) => (heard ? hears : [])));
+  return new Set(silent.map(({ node }) => node)).difference(heardByOthers);
 }
