@@ -21,6 +21,7 @@ const podman: BeyondLease = {
 };
 const address: BeyondLease = { why: 'the kernel keeps the address', instead: 'the agent address' };
 const volume: BeyondLease = { why: 'the kernel keeps the volume active' };
+const hana: BeyondLease = { why: 'sapstartsrv runs the database' };
 const served: BeyondLease = { why: 'the kernel keeps serving it' };
 
 /** Agents of ClusterLabs/resource-agents and DRBD that start no process of their own for what must run once only. */
@@ -48,6 +49,10 @@ export const agentsBeyondLease: Readonly<Record<string, BeyondLease>> = {
   'ocf:heartbeat:nvmet-port': served,
   'ocf:heartbeat:exportfs': served,
   'ocf:heartbeat:nfsserver': served,
+  'ocf:suse:SAPHana': hana,
+  'ocf:suse:SAPHanaController': hana,
+  'ocf:heartbeat:SAPHana': hana,
+  'ocf:heartbeat:SAPHanaController': hana,
   'ocf:heartbeat:Xinetd': { why: 'xinetd goes on serving it' },
   'ocf:heartbeat:smb-share': { why: 'Samba goes on serving it' },
   'ocf:heartbeat:ipsec': { why: 'the IPsec daemon keeps the tunnel' },
