@@ -46,6 +46,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/mirrors.test.ts',
   'test/e2e/notices.test.ts',
   'test/e2e/other-name.test.ts',
+  'test/e2e/pacemaker-commands.test.ts',
   'test/e2e/readiness.test.ts',
   'test/e2e/remedies.test.ts',
   'test/e2e/secrets.test.ts',

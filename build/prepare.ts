@@ -288,6 +288,9 @@ export const importPackages: readonly DebianPackage[] = ['cron', 'keepalived', '
 /** For tests of the scripts in docs/fit.md. */
 export const databasePackages: readonly DebianPackage[] = ['mariadb-server', 'redis-server'];
 
+/** For tests of hooks that call the commands of Pacemaker. */
+export const hookPackages: readonly DebianPackage[] = ['sudo', 'python3'];
+
 /** For tests of the status page. */
 export const browserPackages: readonly DebianPackage[] = ['chromium'];
 

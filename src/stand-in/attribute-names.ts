@@ -7,6 +7,11 @@ export function storedName(name: string): string {
   return resource === undefined ? name : promotionAttribute(instanceId(resource));
 }
 
+/** The name under which programs look for a stored attribute. */
+export function pacemakerName(stored: string): string {
+  return stored.replace(/^promotion-(?=.)/, 'master-');
+}
+
 /** The promotion score of the resource that an agent works for. */
 export function promotionName(
   given: string | undefined,

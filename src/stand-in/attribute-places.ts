@@ -28,7 +28,13 @@ export function attributesAt(report: LocalReport, place: Place): Readonly<Record
   if (place.node === undefined) return { ...clusterOptions(report), ...report.shared };
   const node = report.nodes.find((item) => item.node === place.node);
   if (place.scope === 'incarnation') return transientOf(report, place.node);
-  return { ...node?.configured, ...node?.kept };
+  return {
+    ...node?.configured,
+    ...node?.kept,
+    // In Pacemaker these states are attributes.
+    ...(node?.standby === true ? { standby: 'on' } : {}),
+    ...(node?.maintenance === true ? { maintenance: 'on' } : {}),
+  };
 }
 
 /** As in Pacemaker, other nodes no longer see these attributes when a node has left or is lost. */
@@ -51,7 +57,8 @@ function clusterOptions({
 }: LocalReport): Readonly<Record<string, string>> {
   return {
     'cluster-name': cluster,
-    'cluster-infrastructure': 'holdfast',
+    // The agents of SAP HANA look for the other nodes only if this text contains a name that they know.
+    'cluster-infrastructure': 'holdfast-in-place-of-corosync',
     'stonith-enabled': String(options.takeover === 'fencing'),
     'no-quorum-policy': 'stop',
     'maintenance-mode': String(options.maintenance),

@@ -7,6 +7,7 @@ import { transientOf } from './attribute-places.ts';
 import { type Section, sectionsOf } from './mon-sections.ts';
 import { optionSpecs, parseOptions, UsageError } from './options.ts';
 import { exit, type StandIn } from './stand-in.ts';
+import { xmlText } from './xml.ts';
 
 const specs = optionSpecs([
   '1 one-shot',
@@ -54,7 +55,7 @@ function xmlLines(report: LocalReport, sections: ReadonlySet<Section>): readonly
     '<?xml version="1.0"?>',
     '<pacemaker-result api-version="2.25" request="crm_mon -1 --output-as=xml">',
     ...element('dc', 'summary', [
-      `    <current_dc present="${leader !== ''}" name="${text(leader)}" with_quorum="${report.quorate}"/>`,
+      `    <current_dc present="${leader !== ''}" name="${xmlText(leader)}" with_quorum="${report.quorate}"/>`,
       `    <nodes_configured number="${nodes.length}"/>`,
     ]),
     ...element(
@@ -71,9 +72,9 @@ function xmlLines(report: LocalReport, sections: ReadonlySet<Section>): readonly
       'attributes',
       'node_attributes',
       facts.members.flatMap(({ node }) => [
-        `    <node name="${text(node)}">`,
+        `    <node name="${xmlText(node)}">`,
         ...Object.entries(transientOf(report, node)).map(
-          ([name, value]) => `      <attribute name="${text(name)}" value="${text(value)}"/>`,
+          ([name, value]) => `      <attribute name="${xmlText(name)}" value="${xmlText(value)}"/>`,
         ),
         '    </node>',
       ]),
@@ -88,7 +89,7 @@ function nodeElement(report: LocalReport, node: NodeId): string {
   const isOnline = member?.presence === 'joined';
   const config = report.nodes.find((item) => item.node === node);
   const running = activeOf(report).filter((item) => item.node === node).length;
-  return `<node name="${text(node)}" id="${member?.number ?? 0}" online="${isOnline}" standby="${config?.standby === true}" maintenance="${config?.maintenance === true}" pending="false" unclean="${member?.presence === 'lost'}" is_dc="${report.leader === node}" resources_running="${running}" type="member"/>`;
+  return `<node name="${xmlText(node)}" id="${member?.number ?? 0}" online="${isOnline}" standby="${config?.standby === true}" maintenance="${config?.maintenance === true}" pending="false" unclean="${member?.presence === 'lost'}" is_dc="${report.leader === node}" resources_running="${running}" type="member"/>`;
 }
 
 function resourceLines(
@@ -101,7 +102,7 @@ function resourceLines(
       return instanceLines(report, resource, indent);
     case 'group':
       return [
-        `${indent}<group id="${text(resource.id)}" number_resources="${resource.members.length}">`,
+        `${indent}<group id="${xmlText(resource.id)}" number_resources="${resource.members.length}">`,
         ...resource.members.flatMap((member) => instanceLines(report, member, `${indent}  `)),
         `${indent}</group>`,
       ];
@@ -109,7 +110,7 @@ function resourceLines(
       const isPromotable = 'promotable' in resource && resource.promotable !== undefined;
       const inner = resource.of === undefined ? [] : [resource.of];
       return [
-        `${indent}<clone id="${text(resource.id)}" multi_state="${isPromotable}">`,
+        `${indent}<clone id="${xmlText(resource.id)}" multi_state="${isPromotable}">`,
         ...inner.flatMap((of) => resourceLines(report, of, `${indent}  `)),
         `${indent}</clone>`,
       ];
@@ -123,7 +124,7 @@ function instanceLines(
   indent: string,
 ): readonly string[] {
   const active = activeOf(report).filter((item) => primitiveOf(item.instance) === primitive.id);
-  const common = `id="${text(primitive.id)}" resource_agent="${text(agentName(primitive.agent))}"`;
+  const common = `id="${xmlText(primitive.id)}" resource_agent="${xmlText(agentName(primitive.agent))}"`;
   if (active.length === 0) {
     return [
       `${indent}<resource ${common} role="Stopped" active="false" blocked="false" managed="true" failed="false" nodes_running_on="0"/>`,
@@ -131,7 +132,7 @@ function instanceLines(
   }
   return active.flatMap((item) => [
     `${indent}<resource ${common} role="${roleWord(report, item)}" active="true" orphaned="false" blocked="${item.blocked !== undefined}" managed="true" failed="${item.failed !== undefined}" failure_ignored="false" nodes_running_on="1">`,
-    `${indent}  <node name="${text(item.node)}" id="${numberOf(report, item.node)}" cached="true"/>`,
+    `${indent}  <node name="${xmlText(item.node)}" id="${numberOf(report, item.node)}" cached="true"/>`,
     `${indent}</resource>`,
   ]);
 }
@@ -189,14 +190,3 @@ function attributeLines(report: LocalReport, node: NodeId): readonly string[] {
   );
   return lines.length === 0 ? [] : [`  * Node: ${node}:`, ...lines];
 }
-
-function text(value: string): string {
-  return value.replace(/[&<>"]/g, (found) => entities[found] ?? found);
-}
-
-const entities: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-};

@@ -1,5 +1,6 @@
 import { ClusterError } from '../client/cluster-error.ts';
 import { attrdUpdater } from './attrd-updater.ts';
+import { cibadmin } from './cibadmin.ts';
 import { crmAttribute, promotionScore } from './crm-attribute.ts';
 import { crmMon } from './crm-mon.ts';
 import { crmNode } from './crm-node.ts';
@@ -12,6 +13,20 @@ const pacemakerd: StandIn = (_argv, { print }) => {
   print('Pacemaker 2.1.5 (as holdfast stands in for it)');
   return Promise.resolve(exit.ok);
 };
+
+const help: StandIn = (_argv, { print }) => {
+  print('holdfast answers this command of Pacemaker. The supported options are in its manual,');
+  print('page "Resource agents", section "Commands of Pacemaker".');
+  return Promise.resolve(exit.ok);
+};
+
+/** Options that every command has. */
+const common: ReadonlyMap<string, StandIn> = new Map([
+  ['--version', pacemakerd],
+  ['-$', pacemakerd],
+  ['--help', help],
+  ['-?', help],
+]);
 
 const refused =
   (hint: string): StandIn =>
@@ -27,7 +42,7 @@ export const standIns: Readonly<Record<string, StandIn>> = {
   crm_resource: crmResource,
   crm_mon: crmMon,
   pacemakerd,
-  cibadmin: refused('see "holdfast config show"'),
+  cibadmin,
   stonith_admin: refused('see "holdfast help fence"'),
 };
 
@@ -56,11 +71,13 @@ export async function runStandIn(
   try {
     const standIn = Object.hasOwn(standIns, name) ? standIns[name] : undefined;
     if (standIn === undefined) throw new UsageError('there is no such command');
-    const exitCode = await standIn(argv, { ...cluster, environment, print });
+    const run = common.get(argv.join(' ')) ?? standIn;
+    const exitCode = await run(argv, { ...cluster, environment, print });
     return { exitCode, stdout, stderr: '' };
   } catch (error) {
     const words = error instanceof Error ? error.message : String(error);
-    return { exitCode: exitCodeOf(error), stdout, stderr: `${name}: ${words}\n` };
+    const hint = error instanceof ClusterError && error.hint ? `  hint: ${error.hint}\n` : '';
+    return { exitCode: exitCodeOf(error), stdout, stderr: `${name}: ${words}\n${hint}` };
   }
 }
 
@@ -69,5 +86,6 @@ function exitCodeOf(error: unknown): number {
   if (error instanceof StandInError) return error.code;
   if (!(error instanceof ClusterError)) return exit.error;
   if (error.code === 'not-found') return exit.noSuch;
+  if (error.code === 'denied') return exit.denied;
   return error.code === 'timeout' ? exit.timeout : exit.unavailable;
 }

@@ -1,14 +1,17 @@
 import type { LocalReport } from '../api/requests.ts';
 
+/** Without a node: of the cluster. Without a value: deleted. */
+export interface AttributeChange {
+  readonly node: string | undefined;
+  readonly name: string;
+  readonly value: string | undefined;
+  readonly scope: 'incarnation' | 'kept';
+}
+
 /** The means of a stand-in: questions and requests to the agent of this node, and output. */
 export interface StandInContext {
   readonly local: () => Promise<LocalReport>;
-  readonly setAttribute: (what: {
-    readonly node: string | undefined;
-    readonly name: string;
-    readonly value: string | undefined;
-    readonly scope: 'incarnation' | 'kept';
-  }) => Promise<unknown>;
+  readonly setAttribute: (what: AttributeChange) => Promise<unknown>;
   readonly refresh: (resource: string | undefined, node: string | undefined) => Promise<unknown>;
   readonly cleanup: (resource: string | undefined, node: string | undefined) => Promise<unknown>;
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -23,9 +26,11 @@ export const exit = {
   ok: 0,
   error: 1,
   unimplemented: 3,
+  denied: 4,
   usage: 64,
   noHost: 68,
   unavailable: 69,
+  disconnected: 102,
   noSuch: 105,
   noQuorum: 106,
   timeout: 124,

@@ -195,6 +195,11 @@ describe('the cluster', () => {
     expect(await run('crm_attribute -t crm_config -n nothing -G -q')).toBe('exit 105');
   });
 
+  it('names its infrastructure so that the agents of SAP HANA look for the other nodes', async () => {
+    const name = await run('crm_attribute --type crm_config --name cluster-infrastructure -q');
+    expect(name).toMatch(/^holdfast.*corosync$/);
+  });
+
   it('shows a lost node alone, as offline and without its attributes, as the agent of SAP HANA expects', async () => {
     const score = 'crm_attribute -l reboot -N beta -n score';
     await run(`${score} -v 100`);
