@@ -39,8 +39,10 @@ export function seenExplanation(
   });
   if (isRunAlone(status, resource)) {
     const alone = `${self} continues alone without ${listText(status.raft.voters)}`;
-    if (!isHere) return say(planned.state, `${alone}: ${planned.statement}`, planned.command);
-    return say('running', `${alone} and ${resource} may overlap, so ${resource} runs on ${self}`);
+    if (isHere)
+      return say('running', `${alone} and ${resource} may overlap, so ${resource} runs on ${self}`);
+    const assumed = say(planned.state, `${alone}: ${planned.statement}`, planned.command);
+    return planned.state === 'stopped' ? doubted(status, parts, assumed) : assumed;
   }
   const here = own.length > 0 ? `a part of it runs on ${self}` : `it does not run on ${self}`;
   const fact = isHere ? `it runs on ${self}` : here;
@@ -76,7 +78,16 @@ function doubted(
   parts: readonly ResourceId[],
   planned: Explanation,
 ): Explanation {
-  const nodes = [...new Set(parts.flatMap((id) => unseenPlaces(status, id)))];
+  // A node that is alone plans without the other one, also while that is heard again.
+  const ignored =
+    status.interim === undefined
+      ? []
+      : status.facts.instances.filter(
+          (item) =>
+            item.node !== status.self && parts.includes(primitiveOf(item.instance)) && works(item),
+        );
+  const unseen = parts.flatMap((id) => unseenPlaces(status, id));
+  const nodes = [...new Set([...unseen, ...ignored.map(({ node }) => node)])];
   if (nodes.length === 0) return planned;
   const statement = `${planned.statement}; but ${listText(nodes)} may be running it without contact with the cluster`;
   return { ...planned, state: 'unknown', statement };

@@ -57,6 +57,22 @@ describe('the status', () => {
     expect(why).toMatchObject({ explanation: { state: 'unknown' } });
   });
 
+  it('does not call stopped what the voter may run, on a node that is alone and on standby', () => {
+    const cluster = new Cluster({
+      nodes: 2,
+      resources: [frontGroup({ overlap: 'allowed' })],
+    }).start();
+    const host = cluster.otherThan(cluster.leader());
+    cluster.configure(({ nodes }) => ({
+      nodes: { ...nodes, [host.id]: { ...defaultNode, standby: true } },
+    }));
+    cluster.run(2000);
+    cluster.faults.isolate(host.index);
+    cluster.run(4000);
+    const why = cluster.ask(host.index, { kind: 'why', resource: resourceId('web') });
+    expect(why).toMatchObject({ explanation: { state: 'unknown' } });
+  });
+
   it('does not show a promotable copy that the end of the lease has stopped', () => {
     const cluster = new Cluster({ nodes: 3, change: withAllFeatures }).start();
     const copy = cluster.otherThan(cluster.leader());
