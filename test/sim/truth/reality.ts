@@ -67,7 +67,8 @@ export class Reality {
     via?: string,
   ): string | undefined {
     const fromMs = isQuiet ? Number.POSITIVE_INFINITY : atMs - ANSWER_AGE_MS;
-    const oldestMs = (node: string): number => (node === asked ? fromMs : fromMs - this.#detectMs);
+    const oldestMs = (node: string): number =>
+      node === asked && (via ?? asked) === asked ? fromMs : fromMs - this.#detectMs;
     const lasts = (untilMs: number | undefined): boolean =>
       untilMs !== undefined && untilMs >= fromMs;
     const isLate = (node: string): boolean =>
