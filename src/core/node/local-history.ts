@@ -16,6 +16,7 @@ import type { NodePart } from './node-part.ts';
 import type { PendingProposals } from './pending-proposals.ts';
 import { UnloggedRuns } from './unlogged-runs.ts';
 import { UnreportedEvents } from './unreported-events.ts';
+import { WaitingFailures } from './waiting-failures.ts';
 import { isWitness } from './witness-role.ts';
 
 /** Times that were read from the disk went through the wall clock. */
@@ -40,6 +41,7 @@ export class LocalHistory implements NodePart {
   readonly #heard: Pick<HeardPeers, 'lastHeard'>;
   readonly #isSharedWitness: boolean;
   readonly #unlogged = new UnloggedRuns();
+  readonly #failures: WaitingFailures;
   #hasLease = false;
   /** The lease of a member has ended, and none has begun since. */
   #isCutOff = false;
@@ -60,6 +62,7 @@ export class LocalHistory implements NodePart {
       if (what.kind === 'contact-lost') for (const { node } of what.peers) this.#silent.add(node);
     }
     this.#proposals = proposals;
+    this.#failures = new WaitingFailures(proposals);
     this.#heard = heard;
     this.#isSharedWitness = isSharedWitness;
   }
@@ -132,6 +135,10 @@ export class LocalHistory implements NodePart {
   advance(context: NodeContext): void {
     if (this.#proposeAt !== undefined && context.now >= this.#proposeAt)
       this.#proposeAt = undefined;
+    if (this.#isCutOff) {
+      for (const { what, at } of this.#failures.newCopies(context)) this.add(what, context, at);
+    }
+    this.#events.remove((event) => this.#failures.isLogged(event, context));
     const isBack = this.#hasLease && this.#proposeAt === undefined;
     if (isBack && this.#events.all.length > 0) this.#propose(context);
     if (this.#events.all === this.#written) return;
@@ -162,12 +169,9 @@ export class LocalHistory implements NodePart {
       .reports(now)
       .filter(({ what, report }) => !hasReport(known, what.node, report))
       .map(({ agoMs, follows, what, report }) => event(agoMs, follows, { ...what, report }));
-    const failures = this.#proposals.waiting(now).flatMap(({ command, forMs }) => {
-      if (command.kind !== 'failure' || command.byLease === true || this.#hasLease) return [];
-      const { instance, node, action, exitCode, reason: text } = command;
-      const what = { kind: 'failed', instance, node, action, exitCode, text } as const;
-      return [event(Math.round(forMs), state.lastEvent, what)];
-    });
+    const failures = (this.#hasLease ? [] : this.#failures.others(now)).map(({ what, at }) =>
+      event(Math.round(msBetween(at, now)), state.lastEvent, what),
+    );
     const unreported = [...local, ...failures];
     return unreported.length === 0 ? answer : { ...answer, unreported };
   }
@@ -204,7 +208,7 @@ export class LocalHistory implements NodePart {
       hasReport(known.eventsAfter(0, Number.MAX_SAFE_INTEGER), self, report);
     // The nodes accept no events from a shared witness.
     const isWanted = state.level >= HISTORY_LEVEL && !this.#isSharedWitness;
-    this.#events.remove((report) => !isWanted || isIn(state, report));
+    this.#events.remove(({ report }) => !isWanted || isIn(state, report));
     const reports = this.#events.reports(now);
     const [first] = reports;
     if (first === undefined) return;

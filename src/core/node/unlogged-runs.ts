@@ -101,7 +101,12 @@ function ranBefore(instance: InstanceId, at: Instant, context: NodeContext): boo
     );
 }
 
-function needsLease(instance: InstanceId, isPromoted: boolean, context: NodeContext): boolean {
+/** Whether the end of the lease ends the instance, or its role. */
+export function needsLease(
+  instance: InstanceId,
+  isPromoted: boolean,
+  context: NodeContext,
+): boolean {
   const work = workOf(context.state, instance, context.self);
   if (work === undefined || work.isKept || beyondLease(work.primitive) !== undefined) return false;
   return isBound(instance, work.shape) && (isPromoted || !work.isOnlyDemoted);

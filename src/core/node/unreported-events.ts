@@ -61,8 +61,8 @@ export class UnreportedEvents {
     });
   }
 
-  remove(isGone: (report: number) => boolean): void {
-    const left = this.#waiting.filter(({ report }) => !isGone(report));
+  remove(isGone: (event: Waiting) => boolean): void {
+    const left = this.#waiting.filter((event) => !isGone(event));
     if (left.length < this.#waiting.length) this.#waiting = left;
   }
 

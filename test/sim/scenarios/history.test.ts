@@ -304,6 +304,33 @@ describe('the history of two nodes without a witness', () => {
     night.expectTrueEverywhere(site, 2);
   });
 
+  it.each([false, true])(
+    'has one failure of what is kept without a lease (agent crashes: %s)',
+    (crashes) => {
+      const night = new Night({
+        nodes: 2,
+        resources: [frontGroup(), primitive('db', { kind: 'process' })],
+        protection: 'keep',
+      });
+      const { cluster } = night;
+      const voter = cluster.leader();
+      const other = cluster.otherThan(voter);
+      night.moveTo(other);
+      voter.powerOff();
+      cluster.run(3000);
+      cluster.simulation.world.kill(other.index, instanceId('db'), true);
+      cluster.run(3000);
+      if (crashes) other.killAgent();
+      cluster.run(3000);
+      voter.powerOn();
+      night.untilMorning();
+      night.expectTrueEverywhere(['db'], 1);
+      const answer = cluster.ask(voter.index, { kind: 'events', after: 0, limit: 1000 });
+      const kinds = answer?.kind === 'events' ? answer.events.map(({ what }) => what.kind) : [];
+      expect(kinds.includes('alone-failed')).toBe(crashes);
+    },
+  );
+
   it.each(seeds)('shows both nodes while they were cut off from each other (seed %i)', (seed) => {
     const { night, voter, other } = Night.pair(seed);
     night.moveTo(voter);

@@ -1,0 +1,73 @@
+import { addMs, type Instant } from '../../base/instant.ts';
+import type { Command } from '../../model/command.ts';
+import type { ClusterEvent, LocalHappening } from '../../model/event.ts';
+import type { NodeContext } from './context.ts';
+import type { PendingProposals } from './pending-proposals.ts';
+import { needsLease } from './unlogged-runs.ts';
+
+type FailureCommand = Extract<Command, { readonly kind: 'failure' }>;
+type Failed = Extract<ClusterEvent['what'], { readonly kind: 'failed' }>;
+
+export interface WaitingFailure<What> {
+  readonly what: What;
+  readonly at: Instant;
+}
+
+/**
+ * Failures whose proposals wait for a quorum. A proposal ends with the agent's process or with the incarnation, so the
+ * failure of an instance that continues without a lease also becomes a local event, until the log has the original.
+ */
+export class WaitingFailures {
+  readonly #proposals: Pick<PendingProposals, 'waiting'>;
+  readonly #copied = new WeakSet<FailureCommand>();
+  readonly #copies = new WeakSet<LocalHappening>();
+
+  constructor(proposals: Pick<PendingProposals, 'waiting'>) {
+    this.#proposals = proposals;
+  }
+
+  /** The local events that are still to be made. */
+  newCopies(context: NodeContext): readonly WaitingFailure<LocalHappening>[] {
+    return this.#withoutCopy(context.now).flatMap(({ what: command, at }) => {
+      const { instance, node, uncheckedMs } = command;
+      const isPromoted = context.state.instance(instance, node)?.role === 'promoted';
+      const keepsAll = context.state.config?.options.onLeaseLost === 'keep';
+      if (!keepsAll && needsLease(instance, isPromoted, context)) return [];
+      const gap = uncheckedMs === undefined ? {} : { uncheckedMs };
+      const what = { ...failedOf(command), kind: 'alone-failed', ...gap } as const;
+      this.#copied.add(command);
+      this.#copies.add(what);
+      return [{ what, at }];
+    });
+  }
+
+  /** Those that are in no local event. */
+  others(now: Instant): readonly WaitingFailure<Failed>[] {
+    return this.#withoutCopy(now).map(({ what, at }) => ({ what: failedOf(what), at }));
+  }
+
+  /** Whether a local event is the copy of a failure that has reached the log after all. */
+  isLogged(
+    { what, follows }: { readonly what: LocalHappening; readonly follows: number },
+    { state }: NodeContext,
+  ): boolean {
+    if (what.kind !== 'alone-failed' || !this.#copies.has(what)) return false;
+    return state
+      .eventsAfter(follows, Number.MAX_SAFE_INTEGER)
+      .some(
+        ({ what: other }) =>
+          other.kind === 'failed' && other.instance === what.instance && other.node === what.node,
+      );
+  }
+
+  #withoutCopy(now: Instant): readonly WaitingFailure<FailureCommand>[] {
+    return this.#proposals.waiting(now).flatMap(({ command, forMs }) => {
+      if (command.kind !== 'failure' || command.byLease === true) return [];
+      return this.#copied.has(command) ? [] : [{ what: command, at: addMs(now, -forMs) }];
+    });
+  }
+}
+
+function failedOf({ instance, node, action, exitCode, reason: text }: FailureCommand): Failed {
+  return { kind: 'failed', instance, node, action, exitCode, text };
+}
