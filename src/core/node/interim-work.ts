@@ -48,7 +48,10 @@ export interface InterimHost {
   readonly isConnected: () => boolean;
   /** Keeps an event for the history of the cluster. */
   readonly record: (what: LocalHappening) => void;
-  readonly membership: Pick<OwnMembership, 'waitsSince' | 'isAlone' | 'beAlone' | 'endAlone'>;
+  readonly membership: Pick<
+    OwnMembership,
+    'waitsSince' | 'awaitsAllDown' | 'isAlone' | 'beAlone' | 'endAlone'
+  >;
 }
 
 /** The assumed state of the cluster while this node continues without a quorum. */
@@ -102,7 +105,7 @@ export class InterimWork implements NodePart {
   /** The other node has answered recently enough: it cannot be off for long, however busy both are. */
   #hasLease = false;
   #lookAt: Instant | undefined;
-  #leftCopies: readonly InstanceId[] = [];
+  #leftovers: readonly InstanceId[] = [];
   /** The settings of each resource, because they are asked for in every step. */
   readonly #settings = new WeakMap<ClusterConfig, ReadonlyMap<ResourceId, Settings>>();
 
@@ -122,9 +125,9 @@ export class InterimWork implements NodePart {
     return this.#interim?.state;
   }
 
-  /** Copies that it ran alone, that have outlived that time, and that the cluster has not probed since. */
-  get leftCopies(): readonly InstanceId[] {
-    return this.#leftCopies;
+  /** Instances that it ran alone and that still run: exclusive ones until the heart has stopped them, copies until their probe. */
+  get leftovers(): readonly InstanceId[] {
+    return this.#leftovers;
   }
 
   report(context: NodeContext): InterimReport | undefined {
@@ -180,12 +183,7 @@ export class InterimWork implements NodePart {
   }
 
   advance(context: NodeContext): void {
-    const { state, self, incarnation } = context;
-    if (incarnation !== 0 && this.#leftCopies.length > 0) {
-      this.#leftCopies = this.#leftCopies.filter(
-        (copy) => state.instance(copy, self) === undefined && this.mayOverlap(copy, state),
-      );
-    }
+    this.#leftovers = this.#leftovers.filter((instance) => this.#isLeftOver(instance, context));
     const interim = this.#interim;
     if (interim === undefined) return this.#consider(context);
     if (!this.#hasAll) {
@@ -203,6 +201,12 @@ export class InterimWork implements NodePart {
     if (interim.returnedAt === undefined) this.#schedule(interim, context);
     else if (this.#isDecided(interim, interim.returnedAt, context)) return this.#end(context);
     this.#follow(interim, context);
+  }
+
+  #isLeftOver(instance: InstanceId, { state, self, incarnation }: NodeContext): boolean {
+    if (isExclusive(instance)) return this.#host.membership.awaitsAllDown;
+    const isProbed = incarnation !== 0 && state.instance(instance, self) !== undefined;
+    return !isProbed && this.mayOverlap(instance, state);
   }
 
   #isOver({ isOutside, incarnation }: Interim, context: NodeContext): boolean {
@@ -372,7 +376,7 @@ export class InterimWork implements NodePart {
     const { incarnation } = context;
     const running = isStopped ? this.#running(context) : [];
     this.#events.end(running.filter(isExclusive), context);
-    this.#leftCopies = running.filter((instance) => !isExclusive(instance));
+    this.#leftovers = running;
     const nothing = { orders: [], owned: [], absent: [], notices: [] };
     const gate = { gateOpen: false, gateShut: false };
     this.take(

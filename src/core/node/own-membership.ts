@@ -100,6 +100,11 @@ export class OwnMembership {
     return this.#phase.kind === 'putting-down' && this.#phase.former !== 0;
   }
 
+  /** The same, also for what it ran without an incarnation. */
+  get awaitsAllDown(): boolean {
+    return this.#phase.kind === 'putting-down';
+  }
+
   get hasLeft(): boolean {
     return this.#phase.kind === 'left';
   }

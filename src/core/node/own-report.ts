@@ -17,7 +17,7 @@ const LATE_MS = 1000;
 /** The parts of a node that know more about its resources than the log. */
 export interface OwnSources {
   readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot'>;
-  readonly interim: Pick<InterimWork, 'state' | 'takes' | 'leftCopies'>;
+  readonly interim: Pick<InterimWork, 'state' | 'takes' | 'leftovers'>;
   readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
 }
@@ -38,9 +38,9 @@ export function ownReport(
   const unprobed = (gates.isFirstOfBoot ? [] : state.unprobedCopies(self)).filter(
     (instance) => endBy('incarnation', instance, state, self) !== 'stopped',
   );
-  const left = interim.state === undefined ? interim.leftCopies : [];
-  const copies = [...new Set([...unprobed, ...left])];
-  if (isUsual && state === context.state && !hasLateNews(proposals, context) && copies.length === 0)
+  const left = interim.state === undefined ? interim.leftovers : [];
+  const others = [...new Set([...unprobed, ...left])];
+  if (isUsual && state === context.state && !hasLateNews(proposals, context) && others.length === 0)
     return undefined;
   const isInterim = ({ instance }: { readonly instance: InstanceId }): boolean =>
     interim.takes(instance, context);
@@ -51,7 +51,7 @@ export function ownReport(
     instances: [
       ...usual.instances.map((item) => after(endOf(item.instance), item)),
       ...alone.instances,
-      ...copies.map((instance) => plain(instance, self, 'started')),
+      ...others.map((instance) => plain(instance, self, 'started')),
     ],
     orders: [...usual.orders.filter(({ instance }) => endOf(instance) === 'none'), ...alone.orders],
   };

@@ -163,6 +163,24 @@ describe('the status', () => {
     expect(runs() || isStarting).toBe(true);
   });
 
+  it('shows what a node ran alone after its boot until that has ended', () => {
+    const cluster = new Cluster({
+      nodes: 2,
+      resources: [frontGroup({ overlap: 'allowed' })],
+    }).start();
+    const { simulation } = cluster;
+    const voter = cluster.leader();
+    const host = cluster.otherThan(voter);
+    for (const each of [host, voter]) each.powerOff();
+    host.powerOn();
+    cluster.run(5000);
+    simulation.world.setUnkillable(host.index, true);
+    voter.powerOn();
+    const isBack = (): boolean => statusOf(cluster, host).interim === undefined;
+    expect(simulation.waitFor(3000, isBack, 5)).toBe(true);
+    expect(ownRow(cluster, host)).toContain('web');
+  });
+
   it('shows the copy of a clone on a node that is cut off, and not after its reboot', () => {
     const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
     const host = cluster.host(0);

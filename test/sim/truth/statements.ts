@@ -190,7 +190,8 @@ function problemStatements(status: StatusReport): readonly Statement[] {
     const ended = /(?:stopped its exclusive resources|; its resources have stopped)([^:]*)/.exec(
       text,
     );
-    if (ended !== null) {
+    // A long list of exceptions is shortened, and then says nothing about a single resource.
+    if (ended !== null && !/\d others/.test(ended[1] ?? '')) {
       const left = namesIn(ended[1] ?? '', all);
       const others = exclusive.filter((name) => !left.includes(name));
       claims.push(...each('absent', others, about));
