@@ -145,7 +145,7 @@ export interface InstanceStatus {
   readonly lookAgain?: true;
   /** Where a live migration has taken it: it runs here no more, and is to be stopped here once it runs there. */
   readonly migratedTo?: NodeId;
-  /** A live migration from that node has arrived, and its `migrate-from` has not been done yet. */
+  /** A live migration from that node has arrived, and its `migrate-from` has not been done yet. With `failed`: it may have. */
   readonly arrivingFrom?: NodeId;
 }
 

@@ -352,7 +352,7 @@ export class OwnMembership {
         ({ node, assignment, blocked }) =>
           isOurs(node) && assignment !== undefined && blocked === undefined,
       ) ||
-      orders.some((order) => isOurs(order.node))
+      orders.some(({ node, peer }) => isOurs(node) || (peer !== undefined && isOurs(peer)))
     );
   }
 

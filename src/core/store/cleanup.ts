@@ -6,6 +6,7 @@ import { resourceContains } from '../../model/resources.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { record } from './event-log.ts';
 import { endStopFencing } from './fencing.ts';
+import { UNFINISHED_MIGRATION_LEVEL } from './migrations.ts';
 import { endLocks } from './shutdown-locks.ts';
 import type { State } from './state.ts';
 
@@ -47,9 +48,14 @@ function forgetLosses(state: State, { resource, node: asked }: Asked): boolean {
  */
 export function refresh(state: State, command: Asked): Outcome {
   forgetFailures(state, command);
-  const busy = new Set(
-    [...state.orders.values()].map(({ instance, node }) => `${instance} ${node}`),
-  );
+  const busy = new Set<string>();
+  for (const { instance, node, peer } of state.orders.values()) {
+    busy.add(`${instance} ${node}`);
+    // A probe would find the machine that is just arriving, and have it stopped.
+    if (peer !== undefined && state.level >= UNFINISHED_MIGRATION_LEVEL) {
+      busy.add(`${instance} ${peer}`);
+    }
+  }
   for (const [key, status] of state.instances) {
     const { instance, node, failed, blocked } = status;
     if (!isMeant(state, command, instance, node) || busy.has(`${instance} ${node}`)) continue;

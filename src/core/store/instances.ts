@@ -12,6 +12,7 @@ import { definitionOn } from './definition-on.ts';
 import { record, recordEarlier } from './event-log.ts';
 import { uncheckedCopy } from './fitness.ts';
 import { noteInterrupted, noteRestored } from './interrupted.ts';
+import { noteArrival, noteUnfinished } from './migrations.ts';
 import { listenersTo } from './notices.ts';
 import { PendingOrders, whyNotOrdered } from './order-guard.ts';
 import {
@@ -233,20 +234,18 @@ export function restored(state: State, command: Of<'mended'>): Outcome {
   return applied;
 }
 
-/** The target node may run it from now on. After a failed migration it is unknown what is left there. */
+/** The target node may run it from now on, also after a failure. */
 function noteTarget(
   state: State,
-  { id, instance, node, peer }: Order,
-  { atMs: sinceMs }: StampedAnswer,
-  after: InstanceStatus,
+  order: Order,
+  { atMs }: StampedAnswer,
+  { failed, migratedTo }: InstanceStatus,
 ): void {
-  if (peer === undefined) return;
-  const key = instanceKey(instance, peer);
-  if (after.failed !== undefined) state.instances.delete(key);
-  if (after.migratedTo !== peer || after.failed !== undefined) return;
-  const owned = { role: 'started', assignment: id, arrivingFrom: node } as const;
-  const unhurt = { failed: undefined, blocked: undefined };
-  setInstance(state, { instance, node: peer, ...owned, ...unhurt, sinceMs });
+  if (order.peer === undefined) return;
+  if (failed !== undefined) {
+    state.instances.delete(instanceKey(order.instance, order.peer));
+    noteUnfinished(state, order, atMs);
+  } else if (migratedTo === order.peer) noteArrival(state, order, atMs);
 }
 
 function isBeginning(action: OrderAction): boolean {

@@ -18,6 +18,7 @@ import { endFencing, fencedAlone, fenceLost } from './fencing.ts';
 import { joinedWhileHalted } from './halt.ts';
 import { isCopyConfigured } from './instances.ts';
 import { noteAllInterrupted } from './interrupted.ts';
+import { noteUnfinished } from './migrations.ts';
 import { dropListener } from './notified.ts';
 import { sharedWitness } from './shared-witness.ts';
 import { endLocks, lockWhatRuns } from './shutdown-locks.ts';
@@ -360,6 +361,7 @@ function takeStartsForDone(state: State, node: NodeId): void {
   for (const order of [...state.orders.values()]) {
     if (order.node !== node) continue;
     state.orders.delete(order.id);
+    noteUnfinished(state, order, state.lastMs);
     if (order.action !== 'start' && order.action !== 'migrate-from') continue;
     state.instances.set(instanceKey(order.instance, node), {
       instance: order.instance,
@@ -395,6 +397,8 @@ function forgetNode(
     if (isExclusive(status.instance) || status.role === 'stopped') state.definitions.delete(key);
   }
   for (const order of state.orders.values()) {
-    if (order.node === node) state.orders.delete(order.id);
+    if (order.node !== node) continue;
+    state.orders.delete(order.id);
+    noteUnfinished(state, order, state.lastMs);
   }
 }

@@ -1,8 +1,9 @@
 import { canBeFenced } from '../../../model/fencing.ts';
+import type { Reason } from '../../../model/reason.ts';
 import { mayOverlap, mayStillRun, waitsForProof } from '../../../model/takeover-needs.ts';
 import { localAt, mayRun } from '../facts.ts';
 import type { NodeView } from '../nodes.ts';
-import type { Situation } from '../situation.ts';
+import { partOf, type Situation } from '../situation.ts';
 import type { Instance, Part } from '../units.ts';
 
 /** Nodes that are gone and ran the instance; a lost one may still run it. */
@@ -12,10 +13,16 @@ export function formerOwners(
   orphans: Situation['orphans'],
 ): readonly NodeView[] {
   if (instance.home !== undefined) return [];
+  const part = partOf(situation, instance);
   return situation.nodes.filter((node) => {
     if (node.presence !== 'lost' && node.presence !== 'down') return false;
+    const local = localAt(instance.locals, node.index);
+    // A migration may have brought it there before the node joined again, and was lost before its probe.
+    const isWorker = situation.config.nodes[node.id]?.role !== 'witness';
+    const isUnprobed = part.settings.migrate && isWorker && local.state === 'unknown';
     return (
-      mayRun(localAt(instance.locals, node.index)) ||
+      mayRun(local) ||
+      (isUnprobed && mustWaitFor(situation, part, node)) ||
       orphans.some((orphan) => orphan.node === node && mayRun(orphan.local))
     );
   });
@@ -29,7 +36,19 @@ export function mustWaitFor(situation: Situation, part: Part, node: NodeView): b
   return mayStillRun(node, id, needsProofOf(situation, part, node));
 }
 
+/** Why a part waits for the first of these nodes that may still run it; undefined: none may. */
+export function waitForLost(
+  situation: Situation,
+  part: Part,
+  nodes: readonly NodeView[],
+): Reason | undefined {
+  const lost = nodes.find((node) => mustWaitFor(situation, part, node));
+  if (lost === undefined) return undefined;
+  const proof = needsProofOf(situation, part, lost) ? ({ needsProof: true } as const) : {};
+  return { rule: 'waits-for-lost-node', resource: part.primitive.id, node: lost.id, ...proof };
+}
+
 /** Whether it waits for the proof that the node is off, not only for the end of its lease. */
-export function needsProofOf({ config }: Situation, part: Part, { id }: NodeView): boolean {
+function needsProofOf({ config }: Situation, part: Part, { id }: NodeView): boolean {
   return waitsForProof(part, config.options, canBeFenced(config.fencing, id));
 }

@@ -14,6 +14,8 @@
  * Invariants:
  *  - An order in progress is not planned a second time: the step of the policy becomes the order.
  *  - A start waits for all probes, stops and migrations of its instance, on all nodes.
+ *  - A live migration that has arrived is completed first. One that did not finish is stopped on its target only after
+ *    the instance has ended on its source.
  *  - While a node that is gone may still run an exclusive instance, its start is blocked (`lost-owners.ts`). The same
  *    is true for a promotion while that node may hold the promoted role.
  *  - Resources and nodes in maintenance get no new actions except probes, with two exceptions: stops on a node that
@@ -31,7 +33,8 @@ import { nodeAt, partOf, type Situation } from '../situation.ts';
 import type { Instance } from '../units.ts';
 import { type Draft, type DraftMarks, DraftPad } from './draft.ts';
 import type { OwnStep, StepIndex } from './judge.ts';
-import { formerOwners, mustWaitFor, needsProofOf } from './lost-owners.ts';
+import { formerOwners, mustWaitFor, waitForLost } from './lost-owners.ts';
+import { type Migration, migrationsOf } from './migrations.ts';
 import { type OrphanDraft, orphanDrafts } from './orphan-actions.ts';
 import { nextRestored } from './restorable.ts';
 import type { Verdict } from './verdict.ts';
@@ -85,6 +88,9 @@ class Work {
     this.#addRestored();
     for (const drafts of this.#ofInstance) this.#waitForOwn(drafts);
     this.#waitForSteps();
+    for (const instance of situation.instances) {
+      for (const migration of migrationsOf(situation, instance)) this.#finish(instance, migration);
+    }
     this.#waitForOrphans();
     this.#waitForPromotions();
     for (const link of this.#input.links.all) {
@@ -161,9 +167,13 @@ class Work {
     if (action === 'stop' && local.order?.action === 'probe') return;
     const reason =
       action === 'stop' ? stopReason(situation, verdict, instance, node, local) : own.reason();
+    const part = partOf(situation, instance);
     const draft = this.#pad.write(action, instance.id, node, reason, {
       ...(step.peer === undefined ? {} : { peer: step.peer as never }),
-      blockedBy: step.blockedBy,
+      blockedBy:
+        action === 'migrate-to'
+          ? (waitForLost(situation, part, formerOwners(situation, instance, [])) ?? step.blockedBy)
+          : step.blockedBy,
     });
     this.#byStep.set(step.id, this.#add(instance, draft));
   }
@@ -181,7 +191,8 @@ class Work {
       if (!isActive(local) && local.order?.action !== 'start' && !arrives) continue;
       // On a node that leaves, everything ends in any case: an ordinary stop is better than a kill.
       if (isFrozen ? !node.leaving : node.handsOff !== undefined) continue;
-      if (!isFrozen && verdict.node === index && !arrives) continue;
+      const isTarget = this.#find(instance, 'migrate-from', node) !== undefined;
+      if (!isFrozen && verdict.node === index && !arrives && !isTarget) continue;
       const action = local.order?.action;
       if (action === 'stop' || action === 'probe' || local.migratedTo !== undefined) continue;
       if (this.#find(instance, 'stop', node) !== undefined) continue;
@@ -209,13 +220,51 @@ class Work {
     this.#add(instance, this.#pad.write(action, instance.id, node, reason));
   }
 
-  /** Whether a live migration from or to this node is planned. The stop of the source comes after it. */
+  /**
+   * Whether a live migration from or to this node is planned. The stop of the source comes after it. A second copy on the
+   * target is not part of it.
+   */
   #isMovingLive(instance: Instance, node: NodeView): boolean {
+    if (this.#find(instance, 'migrate-to', node) !== undefined) return true;
+    const isTarget = this.#find(instance, 'migrate-from', node) !== undefined;
+    return isTarget && !isActive(localAt(instance.locals, node.index));
+  }
+
+  /** What else the instance needs comes after a migration that has begun, also if the policy has changed its mind. */
+  #finish(instance: Instance, { phase, source, target }: Migration): void {
+    const { situation, verdicts } = this.#input;
     const drafts = this.#ofInstance[instance.index] ?? [];
-    return drafts.some(
-      ({ action, node: at }) =>
-        at === node.id && (action === 'migrate-to' || action === 'migrate-from'),
-    );
+    if (phase === 'unfinished') {
+      const stop = this.#find(instance, 'stop', target);
+      if (stop === undefined || stop.inFlight || target.leaving) return;
+      const isEnding = ({ action }: Draft): boolean => action === 'stop' || action === 'probe';
+      this.#wait(stop, ...drafts.filter((draft) => draft.node === source.id && isEnding(draft)));
+      const reason = waitForLost(situation, partOf(situation, instance), [source]);
+      if (reason !== undefined) this.#blocked.set(stop, reason);
+      return;
+    }
+    let first =
+      phase === 'arrived'
+        ? this.#find(instance, 'migrate-from', target)
+        : this.#find(instance, phase === 'sending' ? 'migrate-to' : 'stop', source);
+    if (first === undefined && phase === 'arrived') {
+      const verdict = verdicts[instance.index];
+      if (verdict?.node === undefined || verdict.frozen !== undefined) return;
+      if (target.presence !== 'joined' || target.handsOff !== undefined) return;
+      if (localAt(instance.locals, target.index).order !== undefined) return;
+      const resource = primitiveOf(instance.id);
+      const reason: Reason = { rule: 'migrates', resource, from: source.id, to: target.id };
+      const draft = this.#pad.write('migrate-from', instance.id, target, reason, {
+        peer: source.id,
+      });
+      first = this.#add(instance, draft);
+    }
+    if (first === undefined) return;
+    // Nothing runs there any more. The policy would put this stop after a migration back to that node.
+    if (phase === 'taken') this.#before.set(first, ownWaits(drafts, first));
+    for (const later of drafts) {
+      if (!later.inFlight && later.action !== 'probe') this.#wait(later, first);
+    }
   }
 
   #start({ instance, step }: OwnStep, verdict: Verdict, node: NodeView): Draft {
@@ -225,17 +274,9 @@ class Work {
     );
     const former = formerOwners(situation, instance, orphans);
     const part = partOf(situation, instance);
-    const resource = part.primitive.id;
-    const lost = former.find((owner) => mustWaitFor(situation, part, owner));
-    const isProofNeeded = lost !== undefined && needsProofOf(situation, part, lost);
     const isAlive = instance.notable.some((other) => isActive(localAt(instance.locals, other)));
     const takenFrom = isAlive ? undefined : former[0];
-    const waitsForNode: Reason | undefined = lost && {
-      rule: 'waits-for-lost-node',
-      resource,
-      node: lost.id,
-      ...(isProofNeeded ? { needsProof: true } : {}),
-    };
+    const waitsForNode = waitForLost(situation, part, former);
     const pause = pauseOf(situation, partOf(situation, instance), node.index);
     const blockedOrphan = orphans.find(
       ({ node: at, local }) => at.presence === 'joined' && local.state === 'blocked',
@@ -364,13 +405,7 @@ class Work {
                 (orphan.local.isPromoted || orphan.local.order?.action === 'promote'),
             )),
       );
-      const isProofNeeded = lost !== undefined && needsProofOf(situation, part, lost);
-      const reason: Reason | undefined = lost && {
-        rule: 'waits-for-lost-node',
-        resource: part.primitive.id,
-        node: lost.id,
-        ...(isProofNeeded ? { needsProof: true } : {}),
-      };
+      const reason = lost && waitForLost(situation, part, [lost]);
       for (const promotion of promotions) {
         this.#wait(promotion, ...under);
         if (reason !== undefined) this.#blocked.set(promotion, reason);
@@ -479,7 +514,12 @@ function ownWaits(drafts: readonly Draft[], later: Draft): Draft[] {
       (other) => other !== later && other.action !== 'promote' && other.action !== 'demote',
     );
   }
-  if (later.action === 'migrate-to') return drafts.filter((other) => other.action === 'probe');
+  if (later.action === 'migrate-to') {
+    // A second copy, or what an earlier migration has left.
+    const isLeftOver = ({ action, node }: Draft): boolean =>
+      action === 'stop' && node !== later.node;
+    return drafts.filter((other) => other.action === 'probe' || isLeftOver(other));
+  }
   return drafts.filter((other) => other.inFlight && other.node === later.node);
 }
 
@@ -522,6 +562,8 @@ function stopReason(
   if (verdict.node === node.index) return verdict.restart ?? verdict.reason;
   const active = instance.notable
     .filter((other) => isActive(localAt(instance.locals, other)))
+    // The target of a migration that did not finish was not found running.
+    .filter((other) => localAt(instance.locals, other).arrivingFrom === undefined)
     .map((other) => nodeAt(situation, other));
   const isTwice = active.length > 1 && isActive(local);
   if (isTwice && isActive(localAt(instance.locals, verdict.node))) {

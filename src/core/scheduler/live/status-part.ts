@@ -17,6 +17,7 @@ import type {
 } from '../policy/input.ts';
 import { nodeAt, partOf, type Situation } from '../situation.ts';
 import type { Instance, Part } from '../units.ts';
+import { migrationsOf } from './migrations.ts';
 import type { Names } from './names.ts';
 
 export type StatusPart = Pick<
@@ -157,12 +158,19 @@ function instanceInput(
   const { state, failure, migratedTo, isPromoted } = local;
   const target = migratedTo && situation.nodeIndex.get(migratedTo);
   const hasLeft = target !== undefined && isActive(localAt(instance.locals, target));
+  // The target has joined again since, so the migration cannot be completed.
+  const isBrokenOff =
+    target !== undefined &&
+    !hasLeft &&
+    nodeAt(situation, target).presence === 'joined' &&
+    localAt(instance.locals, target).arrivingFrom === undefined;
   const role = isPromoted && failure?.action !== 'demote' ? 'promoted' : 'started';
   const failed = failedInput(situation, part, instance, local);
-  const isToStop = state === 'failed' || isRestarted(situation, part, instance, local);
+  const isToStop =
+    state === 'failed' || isBrokenOff || isRestarted(situation, part, instance, local);
   return {
     role: hasLeft ? 'stopped' : role,
-    migratesTo: migratedTo,
+    migratesTo: isBrokenOff ? undefined : migratedTo,
     failed,
     mustStop: isToStop && failed === undefined && state !== 'blocked',
     // After a failed start there is nothing to reload.
@@ -238,6 +246,13 @@ function wishedPlaces(source: StatusSource): readonly BanInput[] {
     const part = partOf(situation, instance);
     if (part.frozen !== undefined) continue;
     const resource = names.inWishes(instance);
+    // The room on the target of a migration is taken, so no other resource may get it in the meantime.
+    for (const { phase, source: from, target } of migrationsOf(situation, instance)) {
+      if ((phase !== 'sending' && phase !== 'arrived') || resource === undefined) continue;
+      const ends = { from: from.id, to: target.id };
+      const reason: Reason = { rule: 'migrates', resource: part.primitive.id, ...ends };
+      places.push({ resource, node: target.id, score: INFINITY_SCORE - 1, reason, isHabit: true });
+    }
     for (const index of resource === undefined ? [] : currentPlaces(instance)) {
       const score = wishFor(source, part, instance, index);
       const node = nodeAt(situation, index).id;

@@ -1,0 +1,34 @@
+import type { Failure, InstanceStatus, Order } from '../../model/status.ts';
+import { instanceKey, type State } from './state.ts';
+
+/** From this feature level on, the target of a migration that did not finish counts as running the instance (ADR 92). */
+export const UNFINISHED_MIGRATION_LEVEL = 12;
+
+/** The source has reported success: the target may run the instance from now on. */
+export function noteArrival(state: State, order: Order, sinceMs: number): void {
+  noteTarget(state, order, sinceMs, { assignment: order.id, failed: undefined });
+}
+
+/**
+ * The order has failed, or its answer will never come. A hypervisor does not know that, and may complete the transfer
+ * later. So a probe of the target proves nothing: the instance must be stopped there, after it has ended on the source.
+ */
+export function noteUnfinished(state: State, order: Order, atMs: number): void {
+  const { instance, node: source, peer: node } = order;
+  if (order.action !== 'migrate-to' || node === undefined) return;
+  if (state.level < UNFINISHED_MIGRATION_LEVEL) return;
+  const reason = `the live migration from ${source} did not finish`;
+  const failed: Failure = { instance, node, action: 'migrate-from', exitCode: 1, reason, atMs };
+  noteTarget(state, order, atMs, { assignment: undefined, failed });
+}
+
+function noteTarget(
+  { instances, members, level }: State,
+  { instance, node: arrivingFrom, peer: node }: Order,
+  sinceMs: number,
+  known: Pick<InstanceStatus, 'assignment' | 'failed'>,
+): void {
+  if (node === undefined || (level >= UNFINISHED_MIGRATION_LEVEL && !members.has(node))) return;
+  const status = { instance, node, role: 'started', ...known, arrivingFrom } as const;
+  instances.set(instanceKey(instance, node), { ...status, blocked: undefined, sinceMs });
+}
