@@ -30,7 +30,10 @@ const prefix = 'ocf:heartbeat:';
 
 const stopped = 'stopped within the self-stop time';
 /** What became of these was seen in other tests. */
-const seenIn: Readonly<Record<string, string>> = { podman: '`test/machines/containers.test.ts`' };
+const seenIn: Readonly<Record<string, string>> = {
+  podman: '`test/machines/containers.test.ts`',
+  VirtualDomain: '`test/e2e/services/virtual-machine.test.ts`',
+};
 const outlasts = 'needs fencing: its processes outlast the self-stop time';
 
 interface Trial {

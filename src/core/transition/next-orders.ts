@@ -9,6 +9,9 @@ export const ORDERS_PER_NODE = 32;
 /** With this number of quick orders no further order may follow another one: a new plan comes first. */
 export const CHAIN_MAX = 128;
 
+/** The default of the option `migrations-at-once`. */
+const MIGRATIONS_PER_NODE = 2;
+
 interface QuickOrder {
   /** Position in the list of orders. */
   readonly place: number;
@@ -19,6 +22,8 @@ interface QuickOrder {
 export interface OrderLimits {
   /** Orders that a node works on at the same time. Default: `ORDERS_PER_NODE`. */
   readonly perNodeMax?: number;
+  /** Live migrations in which a node takes part at the same time. Default: `MIGRATIONS_PER_NODE`. */
+  readonly migrationsMax?: number | undefined;
   /**
    * Whether actions on an instance take only a moment. Then the actions that wait for it on its node are ordered
    * together with it, without a round through the log in between. Default: none, because an order that waits for a long
@@ -39,6 +44,7 @@ export function nextOrders(
   status: ClusterStatus,
   {
     perNodeMax = ORDERS_PER_NODE,
+    migrationsMax = MIGRATIONS_PER_NODE,
     isQuick = () => false,
     isWithheld = () => false,
   }: OrderLimits = {},
@@ -49,6 +55,9 @@ export function nextOrders(
   }
   const busy = new Map<NodeId, number>();
   for (const order of status.orders) busy.set(order.node, (busy.get(order.node) ?? 0) + 1);
+  const migrating = status.orders.flatMap(endsOf);
+  const isFull = (node: NodeId): boolean =>
+    migrating.filter((end) => end === node).length >= migrationsMax;
   const orders: NewOrder[] = [];
   /** The quick orders, by the ids of their actions. */
   const quick = new Map<string, QuickOrder>();
@@ -64,12 +73,21 @@ export function nextOrders(
     const isFirst = before.length === 0;
     const load = busy.get(node) ?? 0;
     if (isFirst ? load >= perNodeMax : quick.size >= CHAIN_MAX) continue;
+    if (action.action === 'migrate-to') {
+      if (endsOf(action).some(isFull)) continue;
+      migrating.push(...endsOf(action));
+    }
     if (isFirst) busy.set(node, load + 1);
     if (isQuick(instance)) quick.set(id, { place: orders.length, node, instance });
     const after = before.flatMap((item) => item?.place ?? []);
     orders.push({ ...orderFor(action, incarnation), ...(isFirst ? {} : { after }) });
   }
   return orders;
+}
+
+/** The two nodes between which an action transfers a resource; none for other actions. */
+function endsOf({ action, node, peer }: Pick<NewOrder, 'action' | 'node' | 'peer'>): NodeId[] {
+  return action === 'migrate-to' && peer !== undefined ? [node, peer] : [];
 }
 
 function isChainable({ action, after }: PlannedAction): boolean {

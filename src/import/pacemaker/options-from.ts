@@ -48,7 +48,6 @@ const times: ReadonlySet<string> = new Set([
 
 const reasons: ReadonlyMap<string, string> = table({
   'batch-limit': 'see `operations-at-once`, which counts for each node',
-  'migration-limit': 'migrations wait for what they depend on only',
   'load-threshold': 'see `operations-at-once`',
   'cluster-delay': 'times on the network are measured',
   'cluster-recheck-interval': 'rules with a time take effect when it comes',
@@ -180,6 +179,7 @@ export function optionsFrom(sets: PairSets, place: Place): ClusterOptions {
     health: healthFrom(options),
     ...lockFrom(options),
     ...limitFrom(options),
+    ...migrationLimitFrom(options),
     stopAll: options.is('stop-all-resources', false),
     stopRemoved: options.is('stop-removed-resources', true),
     startFailure: options.is('start-failure-is-fatal', true) ? 'ban' : 'restart',
@@ -219,6 +219,13 @@ function lockFrom(options: OptionReader): Pick<ClusterOptions, 'shutdownLockMs'>
 function limitFrom(options: OptionReader): Pick<ClusterOptions, 'operationsAtOnce'> {
   const limit = Number(options.text('node-action-limit') ?? 0);
   return Number.isInteger(limit) && limit > 0 ? { operationsAtOnce: Math.min(limit, 1000) } : {};
+}
+
+/** A negative number means no limit there. */
+function migrationLimitFrom(options: OptionReader): Pick<ClusterOptions, 'migrationsAtOnce'> {
+  const limit = Number(options.text('migration-limit') ?? 0);
+  if (!Number.isInteger(limit) || limit === 0) return {};
+  return { migrationsAtOnce: limit < 0 ? 1000 : Math.min(limit, 1000) };
 }
 
 /** The action for a lost node. */

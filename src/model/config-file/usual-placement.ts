@@ -1,11 +1,13 @@
 import type { ClusterConfig, PlacementStrategy } from '../config.ts';
+import { hasDefinedMemory } from '../defined-memory.ts';
 import { allPrimitives } from '../resources.ts';
 
 /** The default strategy: capacities count as soon as a resource or task uses some. */
 export function usualPlacement(
-  config: Pick<ClusterConfig, 'resources' | 'tasks'>,
+  config: Pick<ClusterConfig, 'resources' | 'tasks' | 'defaults'>,
 ): PlacementStrategy {
   const users = [...allPrimitives(config), ...(config.tasks ?? [])];
   const countsCapacity = users.some(({ uses }) => Object.keys(uses ?? {}).length > 0);
-  return countsCapacity ? 'utilization' : 'default';
+  const hasMachines = allPrimitives(config).some((item) => hasDefinedMemory(config, item));
+  return countsCapacity || hasMachines ? 'utilization' : 'default';
 }

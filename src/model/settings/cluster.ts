@@ -206,6 +206,14 @@ export const clusterSettings = {
     means:
       'number of agent operations that begin simultaneously on a node. An operation that takes longer than 2 s no longer counts; stops, demotions and floating addresses never wait',
   },
+  migrationsAtOnce: {
+    key: 'migrations-at-once',
+    integer: [1, 1000],
+    otherwise: '2',
+    since: 12,
+    means:
+      'number of [live migrations](../examples/virtual-machine/README.md) in which a node takes part simultaneously, as source or target. The others wait, and keep running',
+  },
   stopAll: { key: 'stop-all', type: 'flag', default: false, means: 'no resource runs' },
   stopRemoved: {
     key: 'stop-removed',

@@ -94,6 +94,15 @@ export const resourceSettings = {
     means:
       '`true` or `{ timeout, on-fail }`: it moves live, without a stop, if its agent supports that',
   },
+  autoMemory: {
+    key: 'auto-memory',
+    type: 'flag',
+    default: false,
+    omitted: true,
+    since: 12,
+    means:
+      '`true`: a `VirtualDomain` uses the `memory` that its definition names, in MiB ([more](../examples/virtual-machine/README.md#memory))',
+  },
   unhealthyNodes: {
     key: 'unhealthy-nodes',
     type: 'flag',

@@ -4,7 +4,13 @@ import {
   nextOrders,
   ORDERS_PER_NODE,
 } from '../../../src/core/transition/next-orders.ts';
-import { type InstanceId, instanceId, nodeId, resourceId } from '../../../src/model/ids.ts';
+import {
+  type InstanceId,
+  instanceId,
+  type NodeId,
+  nodeId,
+  resourceId,
+} from '../../../src/model/ids.ts';
 import type { Plan, PlannedAction } from '../../../src/model/plan.ts';
 import { alpha, beta, StoreWorld } from '../store/store-world.ts';
 
@@ -54,6 +60,34 @@ describe('the orders that a plan allows now', () => {
     made.apply({ kind: 'lost', node: alpha, incarnation: made.incarnation(alpha) });
     const elsewhere = { ...ready, node: nodeId('gamma') };
     expect(nextOrders(plan(ready, elsewhere), made.state.facts())).toEqual([]);
+  });
+
+  it('have no node in more migrations than the limit, as source or target', () => {
+    const made = world();
+    made.join(beta);
+    const gamma = nodeId('gamma');
+    const migration = (name: string, node: NodeId, peer: NodeId): PlannedAction => ({
+      ...ready,
+      action: 'migrate-to',
+      instance: instanceId(name),
+      node,
+      peer,
+    });
+    const all = [
+      migration('a', alpha, gamma),
+      migration('b', beta, gamma),
+      migration('c', alpha, gamma),
+      migration('d', alpha, beta),
+    ];
+    const facts = made.state.facts();
+    const names = (status: typeof facts, migrationsMax?: number): string =>
+      nextOrders(plan(...all), status, { migrationsMax })
+        .map(({ instance }) => instance)
+        .join('');
+    expect([names(facts, 1), names(facts), names(facts, 3)]).toEqual(['a', 'abd', 'abcd']);
+    const [first] = nextOrders(plan(migration('e', alpha, beta)), facts);
+    const orders = first === undefined ? [] : [{ ...first, id: 1, decision: 1, atMs: 0 }];
+    expect(names({ ...facts, orders }, 1)).toBe('');
   });
 
   it('are not more for one node at a time than it can bear', () => {

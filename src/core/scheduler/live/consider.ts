@@ -1,3 +1,4 @@
+import { withDefinedMemory } from '../../../model/defined-memory.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { desiredCopies } from '../desired-copies.ts';
 import { readLinks } from '../links.ts';
@@ -21,7 +22,9 @@ export interface Considered extends JudgeInput {
 
 /** Reads the facts, asks the policy, and decides about each instance. */
 export function consider(given: Snapshot): Considered {
-  const split = splitWarmGroups(given);
+  const config = withDefinedMemory(given.config, given.status);
+  const whole = config === given.config ? given : { ...given, config };
+  const split = splitWarmGroups(whole);
   const copies = desiredCopies(split);
   const { snapshot } = copies;
   const situation = readSituation(snapshot);
@@ -30,6 +33,6 @@ export function consider(given: Snapshot): Considered {
   const answer = askPolicy(snapshot, situation, ties, copies);
   const steps = indexSteps(situation, answer);
   const input = { situation, links, answer, steps };
-  const written = split === given ? <T>(value: T): T => value : asWritten;
+  const written = split === whole ? <T>(value: T): T => value : asWritten;
   return { ...input, ties, written, verdicts: reachVerdicts(input) };
 }

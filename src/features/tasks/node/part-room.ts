@@ -1,5 +1,6 @@
 import type { NodeContext } from '../../../core/node/context.ts';
 import { type Amounts, countsCapacity, timesFitting, withoutUse } from '../../../model/capacity.ts';
+import { withDefinedMemory } from '../../../model/defined-memory.ts';
 import { primitiveOf } from '../../../model/ids.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
 import { primitiveById } from '../../../model/resources.ts';
@@ -63,10 +64,11 @@ function freeBesideResources({ state, self, incarnation, wallMs }: Around): Amou
     wallMs - sinceMs < RETURN_MS &&
     settingsOf(config, primitiveOf(instance)).targetRole !== 'stopped' &&
     !instances.some((it) => it.instance === instance && it.node !== node && it.role !== 'stopped');
+  const sized = withDefinedMemory(config, state.facts());
   for (const status of instances) {
     const { instance, node, role } = status;
     if (node !== self) continue;
-    const uses = primitiveById(config, primitiveOf(instance))?.uses;
+    const uses = primitiveById(sized, primitiveOf(instance))?.uses;
     if (uses === undefined) continue;
     if (role === 'stopped' && !starting.has(instance) && !returns(status)) continue;
     free = withoutUse(free, uses);
