@@ -25,6 +25,7 @@ export type DebianPackage =
   | 'dnsmasq-base'
   | 'dpkg'
   | 'dpkg-dev'
+  | 'drbd-utils'
   | 'e2fsprogs'
   | 'etcd-server'
   | 'faketime'
@@ -47,6 +48,8 @@ export type DebianPackage =
   | 'libcppunit-dev'
   | 'libcurator-recipes-java'
   | 'libstdc++6-arm64-cross'
+  | 'libvirt-clients'
+  | 'libvirt-daemon-system'
   | 'libzookeeper-mt-dev'
   | 'lintian'
   | 'make'
@@ -69,6 +72,7 @@ export type DebianPackage =
   | 'python3-consul'
   | 'python3-etcd'
   | 'python3-kazoo'
+  | 'qemu-system-x86'
   | 'qemu-user'
   | 'redis-server'
   | 'resource-agents'
@@ -108,6 +112,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'dnsmasq-base': ['dnsmasq'],
   dpkg: ['dpkg-deb'],
   'dpkg-dev': ['dpkg-source'],
+  'drbd-utils': ['drbdadm', '/usr/lib/ocf/resource.d/linbit/drbd'],
   e2fsprogs: ['mkfs.ext4'],
   'etcd-server': ['etcd'],
   faketime: ['faketime'],
@@ -130,6 +135,8 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'libcppunit-dev': ['/usr/include/cppunit/Test.h'],
   'libcurator-recipes-java': ['/usr/share/java/curator-recipes.jar'],
   'libstdc++6-arm64-cross': ['/usr/aarch64-linux-gnu/lib/libstdc++.so.6'],
+  'libvirt-clients': ['virsh'],
+  'libvirt-daemon-system': ['libvirtd', '/etc/libvirt/qemu.conf'],
   'libzookeeper-mt-dev': ['/usr/include/zookeeper/zookeeper.h'],
   lintian: ['lintian'],
   make: ['make'],
@@ -152,6 +159,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'python3-consul': ['/usr/lib/python3/dist-packages/consul/base.py'],
   'python3-etcd': ['/usr/lib/python3/dist-packages/etcd/client.py'],
   'python3-kazoo': ['/usr/lib/python3/dist-packages/kazoo/client.py'],
+  'qemu-system-x86': ['qemu-system-x86_64'],
   'qemu-user': ['qemu-aarch64'],
   'redis-server': ['redis-server', 'redis-cli'],
   'resource-agents': ['/usr/lib/ocf/resource.d/heartbeat/Dummy'],
@@ -291,6 +299,14 @@ export const databasePackages: readonly DebianPackage[] = ['mariadb-server', 're
 /** For tests of hooks that call the commands of Pacemaker. */
 export const hookPackages: readonly DebianPackage[] = ['sudo', 'python3'];
 
+/** For examples/virtual-machine and examples/drbd. */
+export const libvirtAndDrbdPackages: readonly DebianPackage[] = [
+  'drbd-utils',
+  'libvirt-clients',
+  'libvirt-daemon-system',
+  'qemu-system-x86',
+];
+
 /** For tests of the status page. */
 export const browserPackages: readonly DebianPackage[] = ['chromium'];
 
@@ -338,6 +354,9 @@ export async function prepare(options: PrepareOptions): Promise<readonly DebianP
     if (wanted.some((item) => item.startsWith(name))) {
       await runProgram(['systemctl', 'disable', `${name}.service`]);
     }
+  }
+  if (wanted.includes('libvirt-daemon-system')) {
+    await runProgram(['systemctl', 'disable', 'libvirtd.service', 'libvirt-guests.service']);
   }
   const left = missingOf(wanted);
   if (left.length === 0) say('All Debian packages that this needs are installed now.');

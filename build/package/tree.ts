@@ -90,6 +90,8 @@ const programs: Readonly<Record<string, string>> = {
   'packaging/check-downgrade': `${library}/check-downgrade`,
   'packaging/after-install': `${library}/after-install`,
   'packaging/before-remove': `${library}/before-remove`,
+  'packaging/drbd-fence-peer': `${library}/drbd-fence-peer`,
+  'packaging/drbd-unfence-peer': `${library}/drbd-unfence-peer`,
   'packaging/before-stop': `${library}/before-stop`,
 };
 

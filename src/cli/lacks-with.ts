@@ -1,8 +1,10 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import type { ClusterConfig } from '../model/config.ts';
-import { primitiveOf } from '../model/ids.ts';
+import { type NodeId, primitiveOf } from '../model/ids.ts';
 import { listeningIn, type NodeLack, READINESS_LEVEL } from '../model/readiness/lacks.ts';
+import type { Need } from '../model/readiness/needs.ts';
 import { needsOn } from '../model/readiness/node-needs.ts';
 import { primitiveById } from '../model/resources.ts';
 
@@ -22,9 +24,6 @@ export async function lacksWith(
   const listening = members.flatMap(({ attributes }) => listeningIn(attributes));
   const asked = members.filter(
     ({ presence, level = 1 }) => presence === 'joined' && level >= READINESS_LEVEL,
-  );
-  const late = new Promise<undefined>((resolve) =>
-    setTimeout(() => resolve(undefined), ANSWER_MS).unref(),
   );
   const answers = asked.map(async ({ node, attributes: own }): Promise<readonly NodeLack[]> => {
     const facts = {
@@ -50,19 +49,26 @@ export async function lacksWith(
         (need) => !met.has(JSON.stringify(need)) && (need.kind !== 'port' || removed.length === 0),
       )
       .slice(0, NEEDS_MAX);
-    if (needs.length === 0) return [];
-    const response = await Promise.race([
-      client.ask('lacks', { node, needs }).catch(withoutAnswer),
-      late,
-    ]);
-    return response?.answer.kind === 'lacks'
-      ? response.answer.lacks.map((lack) => ({ ...lack, node }))
-      : [];
+    return needs.length === 0 ? [] : await askLacks(client, node, needs);
   });
   return (await Promise.all(answers)).flat();
 }
 
-function withoutAnswer(error: unknown): undefined {
+export async function askLacks(
+  client: ControlClient,
+  node: NodeId,
+  needs: readonly Need[],
+): Promise<readonly NodeLack[]> {
+  const response = await Promise.race([
+    client.ask('lacks', { node, needs }).catch(withoutAnswer),
+    pause(ANSWER_MS, undefined, { ref: false }),
+  ]);
+  return response?.answer.kind === 'lacks'
+    ? response.answer.lacks.map((lack) => ({ ...lack, node }))
+    : [];
+}
+
+export function withoutAnswer(error: unknown): undefined {
   if (error instanceof ClusterError) return undefined;
   throw error;
 }

@@ -9,6 +9,7 @@ import { fencingDoubt } from '../model/config-file/unproven-fencing.ts';
 import { instanceId, type NodeId } from '../model/ids.ts';
 import { lackLines } from '../model/readiness/lacks.ts';
 import { allPrimitives, primitiveById } from '../model/resources.ts';
+import { drbdWarnings } from './drbd-warnings.ts';
 import { commandFeatures } from './feature-commands.ts';
 import { lacksWith } from './lacks-with.ts';
 import { unstoppableWarnings } from './unstoppable-warnings.ts';
@@ -32,6 +33,7 @@ export async function parameterWarnings(
   const lines = [
     ...unstoppableWarnings(after, new Set(fresh.map(({ id }) => id))),
     ...fencingWarnings(before, after),
+    ...(await drbdWarnings(client, after)),
     ...ofFeatures.flatMap((found) => found.lines),
     ...earlyAddressStops(after).map(({ message, hint }) => `${message}; ${hint}`),
   ];

@@ -2,6 +2,7 @@
 
 export { featureCommands as alerts } from './alerts/cli.ts';
 export { featureCommands as coordination } from './coordination/cli.ts';
+export { featureCommands as drbd } from './drbd/cli.ts';
 export { featureCommands as farms } from './farms/cli.ts';
 export { featureCommands as patch } from './patch/cli.ts';
 export { featureCommands as rebalance } from './rebalance/cli.ts';

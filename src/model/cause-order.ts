@@ -83,6 +83,7 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
   unusable: 'agent',
   'not-promotable': 'agent',
   unfit: 'agent',
+  'data-outdated': 'agent',
 
   'copy-replaced': 'none',
   'new-member': 'none',

@@ -1,4 +1,5 @@
 import type { ClusterConfig } from './config.ts';
+import type { DrbdChange } from './drbd.ts';
 import type { LocalHappening } from './event.ts';
 import type { FenceAction, FenceCause, FenceTry } from './fencing.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
@@ -206,6 +207,8 @@ export type Command = (
       readonly report: number;
     }
   | { readonly kind: 'fence-check'; readonly by: string }
+  /** Changes which nodes of a DRBD resource may be promoted; from feature level 12 on. */
+  | ({ readonly kind: 'drbd-ban'; readonly by: string } & DrbdChange)
   | {
       readonly kind: 'configure';
       readonly config: ClusterConfig;

@@ -92,6 +92,7 @@ const steps: Steps = {
   'active-twice': none,
   unusable: cleanupNamed,
   'not-promotable': none,
+  'data-outdated': () => look('status'),
   unfit: (_, resource) => look(`why ${resource} --all-nodes`),
 
   colocation: colocationStep,

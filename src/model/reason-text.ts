@@ -87,6 +87,8 @@ const texts: Texts = {
     score === undefined
       ? `the agent has set no promotion score for ${primitiveOf(instance)} on ${node}`
       : `the agent does not allow ${primitiveOf(instance)} to be promoted on ${node} (promotion score ${scoreText(score)})`,
+  'data-outdated': ({ resource, node, current }) =>
+    `${resource} has written on ${listText(current)} without ${node}, which has old data`,
   unfit: ({ instance, node, text }) => `${instance} on ${node} is not fit: ${text}`,
 
   failed: ({ instance, node, action, text }) =>

@@ -284,6 +284,13 @@ export type Reason =
       readonly node: NodeId;
       readonly text: string;
     }
+  /** DRBD has written on the nodes in `current` without this one. */
+  | {
+      readonly rule: 'data-outdated';
+      readonly resource: ResourceId;
+      readonly node: NodeId;
+      readonly current: readonly NodeId[];
+    }
   | { readonly rule: 'promoted-limit'; readonly resource: ResourceId; readonly max: number }
   /** Only one of the two may run this action at a time, and the other one is running it. */
   | {

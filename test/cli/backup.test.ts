@@ -52,6 +52,15 @@ test('the mask of a secret is refused as its value, with the place', async () =>
   expect((await served.run('config', 'show')).out).toBe(site);
 });
 
+test('a restore does not bring back a former ban of DRBD', async () => {
+  await served.run('backup', 'create', path('whole'));
+  const kept = { '': { 'drbd-current-r0': 'alpha 7', season: 'winter' } };
+  writeBackup(path('banned'), { ...readBackup(path('whole')), kept });
+  await served.run('backup', 'restore', path('banned'), '--yes');
+  const { out } = await served.run('attribute', 'list');
+  expect([out.includes('season'), out.includes('drbd')]).toEqual([true, false]);
+});
+
 test('a restore names the nodes whose attributes it cannot restore yet', async () => {
   await served.run('backup', 'create', path('whole'));
   const kept = { delta: { rack: '4' }, echo: { rack: '5' }, foxtrot: {} };

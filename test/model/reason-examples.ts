@@ -222,6 +222,10 @@ export const reasonExamples: { readonly [R in Reason['rule']]: readonly [Reason,
     { rule: 'promotion', instance, node: alpha, score: 100 },
     'the agent gives web on alpha a promotion score of 100',
   ],
+  'data-outdated': [
+    { rule: 'data-outdated', resource: resourceId('web'), node: alpha, current: [nodeId('bravo')] },
+    'web has written on bravo without alpha, which has old data',
+  ],
   unfit: [
     { rule: 'unfit', instance, node: alpha, text: 'only 3 % of the disk is free' },
     `${instance} on alpha is not fit: only 3 % of the disk is free`,

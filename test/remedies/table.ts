@@ -19,6 +19,8 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'holdfast cluster patch': 'test/machines/patch.test.ts',
   'holdfast cluster upgrade': 'test/machines/remedies.test.ts',
   'holdfast farm drain': 'test/e2e/farms.test.ts',
+  'holdfast fence drbd-override': 'test/e2e/services/drbd.test.ts',
+  'problem drbd-outdated': 'test/e2e/services/drbd.test.ts',
   'holdfast node add': 'test/machines/create.test.ts',
   'holdfast resource reinit': 'test/machines/postgresql.test.ts',
   'holdfast site join': 'test/e2e/tickets.test.ts',

@@ -28,6 +28,7 @@ import {
 } from '../change-command.ts';
 import { readConfigFile } from '../config-input.ts';
 import { confirm, isAtTerminal } from '../confirm.ts';
+import { drbdWarnings } from '../drbd-warnings.ts';
 import { switchFlag, yesFlag } from '../flags.ts';
 import type { KeptText } from '../keep-settings.ts';
 import { keptNote } from '../kept-note.ts';
@@ -103,6 +104,7 @@ export default class Apply extends ChangeCommand {
       checkRevision(flags.index, present.version);
     }
     this.doubt(ignoredRoles(wanted, status));
+    if (isSame) this.doubt(await drbdWarnings(this.client, wanted));
     const after = isSame ? undefined : kept.config;
     const preview =
       after === undefined ? noPreview : await this.#preview(present, after, status, flags);

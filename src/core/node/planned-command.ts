@@ -2,6 +2,7 @@ import type { ApiRequest, ApiResponse, SectionChange } from '../../api/requests.
 import { unreachable } from '../../base/assert.ts';
 import { type ClusterConfig, INFINITY_SCORE } from '../../model/config.ts';
 import { KEPT_LEVEL } from '../../model/config-revision.ts';
+import { DRBD_LEVEL } from '../../model/drbd.ts';
 import { levelsFor, noFencing } from '../../model/fencing.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { linkAddressText, sameAddress } from '../../model/member-links.ts';
@@ -123,6 +124,8 @@ export function plannedCommand(
       return confirmCommand(request, context);
     case 'fence-check':
       return checkCommand(request, context);
+    case 'drbd-ban':
+      return drbdCommand(request, context);
     case 'ask-host':
     case 'upgrade-node':
     case 'upgrades':
@@ -276,6 +279,15 @@ function confirmCommand({ node, by }: Of<'fence-confirm'>, { state }: NodeContex
   const isDoubted = presence === 'lost' || (presence === 'down' && proof === 'lease');
   if (!isDoubted) return unchanged(state.index);
   return append({ kind: 'down', node, incarnation, proof: 'confirmed', by });
+}
+
+function drbdCommand(request: Of<'drbd-ban'>, { state }: NodeContext): Next {
+  if (state.level < DRBD_LEVEL) {
+    const message = `the handlers for DRBD need feature level ${DRBD_LEVEL}`;
+    return refuse('bad-request', message, 'holdfast cluster upgrade --finish');
+  }
+  const { kind, change, drbd, node, peers, index, by } = request;
+  return append({ kind, change, drbd, node, peers, index, by });
 }
 
 function checkCommand({ by }: Of<'fence-check'>, { state }: NodeContext): Next {

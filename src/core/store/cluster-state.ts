@@ -24,6 +24,7 @@ import { cleanup, refresh } from './cleanup.ts';
 import { clockSet } from './clock-set.ts';
 import { bootstrap, configure, wish, wishDone } from './configuration.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
+import { changeDrbdBan } from './drbd-bans.ts';
 import { localEvents, record } from './event-log.ts';
 import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } from './fencing.ts';
 import { fitness } from './fitness.ts';
@@ -377,6 +378,8 @@ export class ClusterState {
         return fenceChecked(state, command);
       case 'fence-check':
         return fenceCheck(state);
+      case 'drbd-ban':
+        return changeDrbdBan(state, command);
       case 'configure':
         return configure(state, command);
       case 'wish':

@@ -21,6 +21,8 @@ export const needKinds = [
   'address',
   /** `192.0.2.1:80`, `[::]:80`; `*:80` for all addresses of both families. */
   'port',
+  /** The name of a resource of DRBD. It can start without them, so only `apply` asks for this. */
+  'drbd-handlers',
 ] as const;
 
 /** Something that a host must have, or must have free, so that a resource can start there. */
@@ -33,6 +35,8 @@ export interface Need {
   /** For an address: the parameters of these names. */
   readonly device?: string | undefined;
   readonly prefix?: string | undefined;
+  /** For DRBD: its configuration, if that is not in the usual place. */
+  readonly file?: string | undefined;
 }
 
 type Parameters = PrimitiveConfig['parameters'];
@@ -141,9 +145,19 @@ export function isNeeds(value: unknown): value is readonly Need[] {
   return (
     Array.isArray(value) &&
     value.every((item) => {
-      const { resource, kind, what, sharedWith = [], device = '', prefix = '' } = Object(item);
+      const {
+        resource,
+        kind,
+        what,
+        sharedWith = [],
+        device = '',
+        prefix = '',
+        file = '',
+      } = Object(item);
       const isList = Array.isArray(sharedWith) && sharedWith.every(isText);
-      return needKinds.includes(kind) && isList && [resource, what, device, prefix].every(isText);
+      return (
+        needKinds.includes(kind) && isList && [resource, what, device, prefix, file].every(isText)
+      );
     })
   );
 }

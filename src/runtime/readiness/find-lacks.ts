@@ -26,7 +26,7 @@ export interface HostFacts {
 
 type Trouble = Omit<Lack, 'resources'>;
 
-/** What this host lacks: the first unmet need of each resource. Starts no program, and changes nothing. */
+/** What this host lacks: the first unmet need of each resource. Changes nothing, and starts a program only for DRBD. */
 export async function findLacks(needs: readonly Need[], host: HostFacts): Promise<readonly Lack[]> {
   // A cable that is out is reported as a missing connection.
   const devices = host.devices?.map((device) => ({ ...device, hasCarrier: true }));
@@ -93,6 +93,8 @@ async function troubleOf(
     }
     case 'port':
       return portTrouble(need, listeners);
+    case 'drbd-handlers':
+      return await (await import('./drbd-trouble.ts')).drbdTrouble(what, need.file);
     default:
       return unreachable(kind);
   }

@@ -15,6 +15,7 @@ import { nodeAt, partOf, readSituation, type Situation } from '../situation.ts';
 import { type Ties, tiedUnits } from '../ties.ts';
 import type { Instance, Unit } from '../units.ts';
 import { Names } from './names.ts';
+import { outdatedCopies } from './outdated-copies.ts';
 import { readinessWishes } from './readiness-wishes.ts';
 import { statusPart } from './status-part.ts';
 import { unpromotableCopies } from './unfit-copies.ts';
@@ -120,7 +121,7 @@ function inputFor(
     // With utilization, the policy itself places settled units first.
     resources: countsCapacity ? known : stayingFirst(situation, known),
     constraints: own.toSorted(byStrength),
-    unpromotable: wanted.unpromotable,
+    unpromotable: [...outdatedCopies(snapshot), ...wanted.unpromotable],
     bans: [
       ...failureBans(situation),
       ...copyBans(situation),
