@@ -63,7 +63,7 @@ function withMemory<Resource extends ResourceConfig>(
   return { ...resource, uses: { ...resource.uses, memory } };
 }
 
-/** The memory of a domain of libvirt in MiB, rounded up (formatdomain, "Memory Allocation"); undefined: it names none. */
+/** The memory of a domain of libvirt in MiB, rounded up (see "Domain XML format" of libvirt); undefined: it names none. */
 export function memoryIn(definition: string): number | undefined {
   const text = definition.replace(/<!--.*?(?:-->|$)|<metadata>.*?(?:<\/metadata>|$)/gs, '');
   const [, attributes = '', amount] =

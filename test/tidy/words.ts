@@ -39,6 +39,8 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
     file: /^(?:src|test)\/import\/pacemaker\//,
     text: /stonith|suicide|masters?\b|'Slave'/i,
   },
+  // DRBD: the name of a fencing policy.
+  { file: /drbd/, text: /resource-and-stonith/ },
   // pcs: its word for fencing, for whom it is in the fingers.
   { file: /^src\/cli\/command-table\.ts$/, text: /\['stonith / },
   // OCF 1.0: names that agents of before its 1.1 ask for, and commands that agents call.

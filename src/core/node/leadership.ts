@@ -235,7 +235,7 @@ export class Decisions {
     if (plan.actions.some(isWithheld))
       this.#lookAt = earliest(this.#lookAt, later(context, WITHHELD_LOOK_MS));
     const all = nextOrders(plan, context.state.facts(), {
-      migrationsMax: context.state.config?.options.migrationsAtOnce,
+      migrationsMax: context.state.config?.options.migrationsMax,
       isQuick: quickOf(context),
       isWithheld,
     });

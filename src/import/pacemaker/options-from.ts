@@ -222,10 +222,10 @@ function limitFrom(options: OptionReader): Pick<ClusterOptions, 'operationsAtOnc
 }
 
 /** A negative number means no limit there. */
-function migrationLimitFrom(options: OptionReader): Pick<ClusterOptions, 'migrationsAtOnce'> {
+function migrationLimitFrom(options: OptionReader): Pick<ClusterOptions, 'migrationsMax'> {
   const limit = Number(options.text('migration-limit') ?? 0);
   if (!Number.isInteger(limit) || limit === 0) return {};
-  return { migrationsAtOnce: limit < 0 ? 1000 : Math.min(limit, 1000) };
+  return { migrationsMax: limit < 0 ? 1000 : Math.min(limit, 1000) };
 }
 
 /** The action for a lost node. */

@@ -206,7 +206,7 @@ export const clusterSettings = {
     means:
       'number of agent operations that begin simultaneously on a node. An operation that takes longer than 2 s no longer counts; stops, demotions and floating addresses never wait',
   },
-  migrationsAtOnce: {
+  migrationsMax: {
     key: 'migrations-at-once',
     integer: [1, 1000],
     otherwise: '2',

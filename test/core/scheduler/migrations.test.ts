@@ -69,6 +69,14 @@ describe('a live migration', () => {
     fc.assert(property, runs(15));
   });
 
+  test('takes the machine from a node that leaves', () => {
+    const made = new MigrationWorld();
+    const incarnation = made.world.incarnation(alpha);
+    made.world.apply({ kind: 'leaving', node: alpha, incarnation, on: true });
+    made.settle();
+    expect([made.boots, ...made.copies]).toEqual([1, bravo]);
+  });
+
   test('whose source is lost may have arrived: the target is stopped before another node starts', () => {
     const made = underWay();
     made.moveTo(charlie);

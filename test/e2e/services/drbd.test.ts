@@ -20,6 +20,7 @@ import { SharedDisk } from './shared-disk.ts';
 import { SqlClient } from './sql-client.ts';
 
 const hosts = ['alpha', 'bravo'];
+const command = join(drbdHome, 'bin/holdfast');
 const patience = { timeout: 180_000, interval: 200 };
 const application = { host: '10.77.0.120', user: 'postgres', password: '' };
 /** Hosts are lost again and again here, and the test switches them on. */
@@ -111,7 +112,7 @@ async function cutReplication(primary: Host): Promise<void> {
 }
 
 async function warningsOfApply(host: Host, text: string): Promise<string> {
-  const argv = [join(drbdHome, 'bin/holdfast'), 'apply', '-f', '-'];
+  const argv = [command, 'apply', '-f', '-'];
   const { exitCode, stderr } = await host.exec(argv, { input: text });
   expect(exitCode, stderr).toBe(0);
   return stderr;
@@ -154,10 +155,7 @@ describe('examples/drbd, with a model in the place of the kernel module', () => 
     for (const { name } of pair) power.setMode(name, 'refuses');
     await cluster.lab.partition(hosts.map((name) => [name]));
     await expect.poll(calls, patience).toEqual(['fence-peer called']);
-    const other = await peer.exec([
-      join(drbdHome, 'bin/holdfast'),
-      ...['fence', 'drbd-ban', 'r0', '--wait=8s'],
-    ]);
+    const other = await peer.exec([command, ...['fence', 'drbd-ban', 'r0', '--wait=8s']]);
     expect([other.exitCode, ...calls()]).toEqual([124, 'fence-peer called']);
     power.heal();
     await expect.poll(() => cluster.running.length, patience).toBe(1);
@@ -183,14 +181,16 @@ describe('examples/drbd, with a model in the place of the kernel module', () => 
     const [primary, peer] = await synchronizedPair();
     await cutReplication(primary);
     await warningsOfApply(primary, `${config}# An older file.\n`);
-    await untilCommits();
+    const move = await primary.exec([command, 'resource', 'move', 'database', peer.name, '--wait']);
+    expect(move.exitCode).not.toBe(0);
+    await untilServedBy(primary);
     const before = kernelLog(peer);
     await power.switchOff(primary.name);
     await cluster.until(
       'the primary is known to be off',
       ({ facts, settled }) => settled && facts.members.some(({ proof }) => proof === 'fencing'),
     );
-    const screen = await peer.exec([join(drbdHome, 'bin/holdfast'), 'status', '--all']);
+    const screen = await peer.exec([command, 'status', '--all']);
     expect(screen.stdout.replace(/\s+/g, ' ')).toContain('holdfast fence drbd-override r0 NODE');
     const handler = ['env', 'DRBD_RESOURCE=r0', join(drbdHome, 'drbd-fence-peer')];
     expect([(await peer.exec(handler)).exitCode, kernelLog(peer)]).toEqual([6, before]);

@@ -97,10 +97,10 @@ describe('examples/virtual-machine', () => {
     expect(await holdfast(host, ['attribute', 'list'])).toMatch(/memory-of-web +32 /);
     expect(serialOf(cluster.host('alpha'))).toBe('');
     expect(bootsIn(cluster.lab)).toBe(1);
-    await cluster.configure(config(32));
   });
 
   it('migrates it without a reboot, for a move and for a standby', async () => {
+    await cluster.configure(config(32));
     const [target] = othersThan(await settledHost());
     await holdfast(target, ['resource', 'move', 'web', target.name]);
     expect(await settledHost()).toBe(target);
@@ -138,6 +138,7 @@ describe('examples/virtual-machine', () => {
   });
 
   it('has one copy after a migration that failed', async () => {
+    await cluster.configure(config(32));
     const source = await settledHost();
     const boots = bootsIn(cluster.lab);
     await beginStuckMigration(source, othersThan(source)[0]);
