@@ -24,7 +24,9 @@ export async function drbdWarnings(
   if (level < DRBD_LEVEL) {
     return ['the handlers for DRBD only work after: holdfast cluster upgrade --finish'];
   }
-  const working = members.filter(({ presence }) => presence === 'joined');
+  const working = members.filter(
+    ({ node, presence }) => presence === 'joined' && config.nodes[node]?.role !== 'witness',
+  );
   const lacks = await Promise.all(working.map(({ node }) => askLacks(client, node, needs)));
   const same = Map.groupBy(lacks.flat(), ({ resources, text, fix }) =>
     JSON.stringify([resources, text, fix]),

@@ -1,5 +1,6 @@
 import { endText } from '../../../base/program-end.ts';
 import { UserError } from '../../../cli/user-error.ts';
+import { ClusterError } from '../../../client/cluster-error.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { runProgram } from '../../../programs/run-program.ts';
 
@@ -17,6 +18,8 @@ export async function askDrbd(drbd: string, nodes: readonly NodeId[]): Promise<D
   const end = await runProgram(['drbdsetup', 'events2', '--now', drbd], { timeoutMs: 20_000 });
   if (end.exitCode === 0) return drbdStateIn(end.stdout, drbd, nodes);
   const message = `the state of ${drbd} is unknown: ${endText(end)}`;
+  // Like an agent that does not answer, this is worth another try.
+  if (end.kind === 'timed-out') throw new ClusterError('timeout', message);
   throw new UserError('unavailable', message, `drbdadm status ${drbd}`);
 }
 

@@ -10,6 +10,7 @@ export interface Known {
   readonly blocked?: true;
   readonly promoted?: true;
   readonly migratedTo?: string;
+  readonly arrivingFrom?: string;
   readonly stoppedBy?: number;
   readonly order?: 'start' | 'stop';
 }
@@ -56,5 +57,6 @@ function statusOf(at: Place, what: Known): Omit<InstanceStatus, keyof Place> {
     sinceMs: 0,
     ...(what.stoppedBy === undefined ? {} : { lastStop: { order: what.stoppedBy, reason } }),
     ...(what.migratedTo === undefined ? {} : { migratedTo: nodeId(what.migratedTo) }),
+    ...(what.arrivingFrom === undefined ? {} : { arrivingFrom: nodeId(what.arrivingFrom) }),
   };
 }

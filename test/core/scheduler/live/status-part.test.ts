@@ -73,7 +73,9 @@ describe('what the policy knows of instances', () => {
   });
 
   test('a live migration is under way until the other node has taken over', () => {
-    const leaving = told(web({ 'web@alpha': { migratedTo: 'bravo' } }));
+    const given = { 'web@alpha': { migratedTo: 'bravo' } };
+    expect(knownOn(told(web(given)), 'alpha')).toEqual([{ role: 'started', mustStop: true }]);
+    const leaving = told(web({ ...given, 'web@bravo': { arrivingFrom: 'alpha' } }));
     expect(knownOn(leaving, 'alpha')).toEqual([{ role: 'started', migratesTo: 'bravo' }]);
     const arrived = told(web({ 'web@alpha': { migratedTo: 'bravo' }, 'web@bravo': {} }));
     expect(knownOn(arrived, 'alpha')).toEqual([{ role: 'stopped', migratesTo: 'bravo' }]);
