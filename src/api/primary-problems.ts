@@ -1,7 +1,7 @@
 import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { notPromotedText } from '../model/explain.ts';
-import { type InstanceId, primitiveOf } from '../model/ids.ts';
+import { type InstanceId, type NodeId, primitiveOf } from '../model/ids.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { Reason } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
@@ -25,7 +25,10 @@ export function promotionProblems(status: StatusReport): readonly StatusProblem[
         const text = `${clone.id} has no primary yet, because it has just been started for the first time: ${cause}`;
         return problem('warning', 'not-promoted', clone.id, text, next);
       }
-      const text = `${clone.id} has no primary: ${cause}`;
+      const lost = lostPrimary(status, clone);
+      const doubt =
+        lost === undefined ? '' : `. Its copy on ${lost}, which is lost, may still be promoted`;
+      const text = `${clone.id} has no primary: ${cause}${doubt}`;
       return problem('critical', 'not-promoted', clone.id, text, next);
     });
 }
@@ -56,6 +59,15 @@ export function lacksPrimary(status: StatusReport, clone: ResourceConfig): boole
   const isPrimary = (copy: InstanceStatus): boolean =>
     copy.role === 'promoted' && works(copy) && !isDemoted(copy);
   return copies.length > 0 && !copies.some(isPrimary);
+}
+
+/** The node of a promoted copy that is lost, and not yet known to have stopped it. */
+export function lostPrimary({ facts }: StatusReport, clone: ResourceConfig): NodeId | undefined {
+  const lost = facts.members.filter(({ presence }) => presence === 'lost').map(({ node }) => node);
+  return facts.instances.find(
+    ({ instance, node, role }) =>
+      role === 'promoted' && lost.includes(node) && isPartOf(clone, instance),
+  )?.node;
 }
 
 /** Whether a primary may come without a person: one is chosen, or only the agents do not allow one yet. */

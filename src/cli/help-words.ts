@@ -48,6 +48,7 @@ const others: Readonly<Record<string, string>> = {
   up: 'of a link: packets arrive.',
   promoted: 'the active copy of a promotable clone, such as the primary of a database.',
   unpromoted: 'a passive copy of a promotable clone, such as a replica.',
+  'primary lost': 'the node of the promoted copy is lost, and may still be running it.',
   'no primary': 'copies of a promotable clone run, and none of them is promoted.',
   managed: 'the cluster may start, stop and move it.',
   unmanaged: 'the cluster only monitors it. To end it: holdfast resource manage NAME.',

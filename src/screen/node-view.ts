@@ -24,7 +24,7 @@ export interface NodeView {
   readonly state: NodeState;
   readonly vote: 'leader' | 'voter' | 'learner' | 'witness' | '-';
   readonly runs: readonly string[];
-  /** The asked node has no news of it: `runs` is empty, and it may run anything. */
+  /** It may run more than `runs`: the asked node has no news of it, or its copies have not been probed since its join. */
   readonly runsUnknown?: true;
   readonly sinceMs: number;
   /** Links to it that are up, of all; undefined for this node itself, and if the two exchange no heartbeats. */
@@ -67,7 +67,7 @@ function nodeView(
     state: stateOf(status, member, sight),
     vote: voteOf(status, member),
     runs: here ? sortedTexts(new Set(started.map(runningName))) : [],
-    ...(sight === 'unknown' ? { runsUnknown: true } : {}),
+    ...(sight === 'unknown' || status.unprobed?.includes(node) ? { runsUnknown: true } : {}),
     sinceMs: member.sinceMs,
     links:
       node === status.self || isUnwatched(status, node)

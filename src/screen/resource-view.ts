@@ -1,4 +1,4 @@
-import { lacksPrimary } from '../api/primary-problems.ts';
+import { lacksPrimary, lostPrimary } from '../api/primary-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { isOutdated, type Sight, seenStatus, sightsOf, unseenPlaces } from '../api/seen-status.ts';
 import { sortedTexts } from '../base/order.ts';
@@ -35,6 +35,8 @@ export interface ResourceView {
   readonly promoted: readonly string[];
   /** For a promotable clone and its parts: copies run, and the promoted one is missing. */
   readonly lacksPrimary?: true;
+  /** With `lacksPrimary`: it may still be promoted on a lost node. */
+  readonly isPrimaryLost?: true;
   /** Wall clock, ms since 1970; undefined where it has no single answer. */
   readonly sinceMs: number | undefined;
   readonly stoppedByWish: boolean;
@@ -89,7 +91,8 @@ function viewsOf(
   const whole = holderView(resource, holders.length, parts, held);
   const views = [isWarm(resource) ? warmView(resource, whole, parts) : whole, ...parts];
   if (!lacksPrimary(status, resource)) return views;
-  return views.map((view) => ({ ...view, lacksPrimary: true }));
+  const doubt = lostPrimary(status, resource) === undefined ? {} : { isPrimaryLost: true as const };
+  return views.map((view) => ({ ...view, lacksPrimary: true, ...doubt }));
 }
 
 function primitiveView(
@@ -221,8 +224,9 @@ function warmView(
 }
 
 /** The state of a resource for people. */
-export function stateText({ state, stoppedByWish, lacksPrimary }: ResourceView): string {
-  if (state === 'running' && lacksPrimary) return 'no primary';
+export function stateText(view: ResourceView): string {
+  const { state, stoppedByWish, lacksPrimary, isPrimaryLost } = view;
+  if (state === 'running' && lacksPrimary) return isPrimaryLost ? 'primary lost' : 'no primary';
   return state === 'stopped' && stoppedByWish ? 'stopped (on request)' : state;
 }
 

@@ -55,6 +55,10 @@ export class GateWatch {
     return this.#retired === 0;
   }
 
+  get isClosing(): boolean {
+    return this.#isClosing;
+  }
+
   isOpen(incarnation: number): boolean {
     return incarnation !== 0 && this.#open === incarnation;
   }

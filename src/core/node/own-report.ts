@@ -16,7 +16,7 @@ const LATE_MS = 1000;
 
 /** The parts of a node that know more about its resources than the log. */
 export interface OwnSources {
-  readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot'>;
+  readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot' | 'isClosing'>;
   readonly interim: Pick<InterimWork, 'state' | 'takes' | 'leftovers'>;
   readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
@@ -33,11 +33,14 @@ export function ownReport(
   const { self, incarnation, view } = context;
   const stopped = gates.stopped(membership);
   const state = withLateResults(proposals, context);
-  const hasLease = incarnation !== 0 && view?.leaseMs !== undefined;
+  const hasLease = incarnation !== 0 && view?.leaseMs !== undefined && !gates.isClosing;
   const isUsual = hasLease && stopped === 'nothing' && interim.state === undefined;
-  const unprobed = (gates.isFirstOfBoot ? [] : state.unprobedCopies(self)).filter(
-    (instance) => endBy('incarnation', instance, state, self) !== 'stopped',
-  );
+  const unprobed = (gates.isFirstOfBoot ? [] : state.unprobedCopies())
+    .filter(
+      ({ node, instance }) =>
+        node === self && endBy('incarnation', instance, state, self) !== 'stopped',
+    )
+    .map(({ instance }) => instance);
   const left = interim.state === undefined ? interim.leftovers : [];
   const others = [...new Set([...unprobed, ...left])];
   if (isUsual && state === context.state && !hasLateNews(proposals, context) && others.length === 0)

@@ -65,6 +65,7 @@ export function statusReport(
     actions: planned?.plan.actions ?? [],
     bans: planned?.plan.bans ?? [],
     ...firstStartReport(context),
+    ...(planned?.settled === false ? unprobedReport(context) : {}),
     fencing: fencingReport(context),
     ...featureReports(context),
     ...(metrics.length === 0 ? {} : { metrics }),
@@ -82,6 +83,13 @@ function firstStartReport({ state, wallMs }: NodeContext): Pick<StatusReport, 'f
   const history = () => state.eventsAfter(0, Number.POSITIVE_INFINITY);
   const clones = firstStarts(state.config?.resources ?? [], state.facts(), history, wallMs);
   return clones.length === 0 ? {} : { firstStarts: clones };
+}
+
+function unprobedReport({ state, self }: NodeContext): Pick<StatusReport, 'unprobed'> {
+  const unprobed = [...new Set(state.unprobedCopies().map(({ node }) => node))].filter(
+    (node) => node !== self && state.member(node)?.presence === 'joined',
+  );
+  return unprobed.length === 0 ? {} : { unprobed };
 }
 
 function featureReports(context: NodeContext): Partial<StatusReport> {

@@ -209,8 +209,8 @@ export class ClusterState {
   }
 
   /** Copies of clones that ran on a node before it joined again, and have not been probed since. */
-  unprobedCopies(node: NodeId): readonly InstanceId[] {
-    return unprobedCopies(this.#state, node);
+  unprobedCopies(): ReturnType<typeof unprobedCopies> {
+    return unprobedCopies(this.#state);
   }
 
   /** The present definition of the resource, with the parameters that apply on that node. */

@@ -2,7 +2,7 @@ import { cloneShapeOf } from '../../model/clone-shape.ts';
 import type { Command } from '../../model/command.ts';
 import { defaultSettings } from '../../model/config.ts';
 import { mayFenceFor } from '../../model/failure-fencing.ts';
-import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
+import { type InstanceId, isExclusive, primitiveOf } from '../../model/ids.ts';
 import { isLasting } from '../../model/on-fail.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
@@ -322,7 +322,7 @@ export function isCopyConfigured({ config, level }: State, instance: InstanceId)
   return level < UNCLONED_LEVEL || cloneShapeOf(config, id) !== undefined;
 }
 
-export function unprobedCopies(state: State, node: NodeId): readonly InstanceId[] {
+export function unprobedCopies(state: State): readonly Pick<Order, 'instance' | 'node'>[] {
   const unknown = [...state.definitions.keys()].filter((key) => !state.instances.has(key));
   if (unknown.length === 0) return [];
   const starts = [...state.orders.values()].filter(({ action }) => action !== 'probe');
@@ -330,8 +330,7 @@ export function unprobedCopies(state: State, node: NodeId): readonly InstanceId[
   return unknown
     .filter((key) => !starting.has(key) && !state.probedOnly.has(key))
     .map(fromInstanceKey)
-    .filter((place) => place.node === node && !isExclusive(place.instance))
-    .map(({ instance }) => instance);
+    .filter(({ instance }) => !isExclusive(instance));
 }
 
 /** Forgets instances that do not run and are not configured. */

@@ -6,6 +6,7 @@ import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
 import { works } from '../../model/status.ts';
 import { type BackEnd, type BalancerStatus, NO_INSTANCE } from './model/farm-status.ts';
+import { balancerName } from './model.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
@@ -74,6 +75,15 @@ export function seenFarms(report: StatusReport): readonly SeenFarm[] {
       const { farm, node, sinceMs } = balancer;
       const sight = sights.get(node) ?? 'gone';
       if (sight === 'gone') return { farm, node, sinceMs };
+      const isStopped = instances.some(
+        (item) =>
+          item.node === node &&
+          item.role === 'stopped' &&
+          primitiveOf(item.instance) === balancerName(farm),
+      );
+      // Its report of that may be late.
+      const { backEnds: _, ...idle } = balancer;
+      if (isStopped && sight === 'known') return idle;
       // The reports of the asked node also need the log.
       const isLate = isOld || (node === report.self && !report.lease.standing);
       return sight === 'unknown' || isLate ? { ...balancer, isUnknown: true } : balancer;

@@ -7,6 +7,7 @@ import type { ServiceInstance } from '../../../src/features/services/model/catal
 import { defaultNode } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
+import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
 import { withAllFeatures } from '../all-features.ts';
 import { Balancers } from '../balancers.ts';
 import type { Host } from '../host.ts';
@@ -108,8 +109,9 @@ describe('the status', () => {
     const owner = cluster.ownerOf('backup');
     cluster.simulation.world.setUnkillable(owner.index, true);
     cluster.faults.isolate(owner.index);
-    cluster.run(700);
+    cluster.run(520);
     expect(statusOf(cluster, owner).own).toBeDefined();
+    cluster.run(180);
     expect(ownRow(cluster, owner)).toEqual(['backup']);
     cluster.simulation.world.setUnkillable(owner.index, false);
     cluster.run(2000);
@@ -181,6 +183,20 @@ describe('the status', () => {
     expect(ownRow(cluster, host)).toContain('web');
   });
 
+  it('does not say that another node runs nothing while its copies wait for their probe', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+    const leader = cluster.leader();
+    const host = cluster.otherThan(leader);
+    const heal = cluster.faults.isolate(host.index);
+    cluster.run(2000);
+    heal();
+    const row = () => nodeViews(statusOf(cluster, leader)).find(({ node }) => node === host.id);
+    expect(cluster.simulation.waitFor(5000, () => row()?.state === 'online', 5)).toBe(true);
+    expect(row()?.runsUnknown).toBe(true);
+    cluster.untilWhole(5000);
+    expect([row()?.runs, row()?.runsUnknown]).toEqual([['cache'], undefined]);
+  });
+
   it('shows the copy of a clone on a node that is cut off, and not after its reboot', () => {
     const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
     const host = cluster.host(0);
@@ -210,6 +226,30 @@ describe('the screens of features', () => {
     for (const host of [0, 1]) cluster.host(host).powerOff();
     cluster.run(6000);
     expect(rows()).toEqual([['shop', 'unknown', '10.0.0.101 on an unknown node']]);
+  });
+
+  it('do not repeat the last report of a balancer that is stopped', () => {
+    const cluster = started();
+    const status = statusOf(cluster, cluster.host(2));
+    const instances = status.facts.instances.map((item) =>
+      item.node === 'alpha' ? { ...item, role: 'stopped' as const } : item,
+    );
+    const [farm] = farmViews({ ...status, facts: { ...status.facts, instances } });
+    expect(farm?.backEnds[0]?.balancers.map(({ node }) => node)).toEqual(['bravo']);
+  });
+
+  it('do not say "no primary" while its lost node may still run it', () => {
+    const cluster = started();
+    const { instances } = statusOf(cluster, cluster.host(0)).facts;
+    const primary = instances.find(({ role }) => role === 'promoted') ?? expect.fail('no primary');
+    const owner = cluster.ownerOf(primary.instance);
+    const state = (): string | undefined =>
+      resourceViews(statusOf(cluster, cluster.otherThan(owner)))
+        .filter(({ name }) => name === 'pg')
+        .map(stateText)[0];
+    cluster.faults.isolate(owner.index);
+    cluster.simulation.waitFor(6000, () => state()?.includes('primary') === true, 50);
+    expect(state()).toBe('primary lost');
   });
 
   it('call no instance of a service available on a node that is cut off', () => {
