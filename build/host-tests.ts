@@ -7,6 +7,9 @@ export const measuring: readonly string[] = [
   'test/e2e/service-catalog.test.ts',
 ];
 
+/** Needs the agents of SUSE, which no archive of Debian has: `npm run soak` runs it only with HOLDFAST_SAPHANASR. */
+export const sapHanaTest = 'test/e2e/sap-hana/sap-hana.test.ts';
+
 /**
  * Tests on hosts that `npm run soak` runs instead of `npm test`:
  * - the lab itself, whose faults show in the tests that use it;
@@ -49,6 +52,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/pacemaker-commands.test.ts',
   'test/e2e/readiness.test.ts',
   'test/e2e/remedies.test.ts',
+  sapHanaTest,
   'test/e2e/secrets.test.ts',
   'test/e2e/services/coordination-clients.test.ts',
   'test/e2e/services/coordination-examples.test.ts',

@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { leftToSoak } from './host-tests.ts';
+import { leftToSoak, sapHanaTest } from './host-tests.ts';
 import { countByLastLine, countSeeds } from './outcomes.ts';
 import { type Part, type PartResult, PartRunner, summary } from './parts.ts';
 import {
@@ -48,6 +48,14 @@ function propertyFiles(): readonly string[] {
   return globSync('test/**/*.test.ts', { cwd: root }).filter((file) =>
     readFileSync(join(root, file), 'utf8').includes("/properties.ts'"),
   );
+}
+
+/** A part only where the agents of SUSE are given (docs/sap-hana.md). */
+function sapHanaParts(): readonly SoakPart[] {
+  if (!process.env.HOLDFAST_SAPHANASR) return [];
+  const part = { name: 'sap-hana', project: 'lab', report: reportOf('sap-hana') } as const;
+  const packages = [...testPackages, ...hookPackages];
+  return [{ ...vitestPart({ ...part, files: [sapHanaTest], minutesMax: 30 }), packages }];
 }
 
 /** All parts by their names. Those that can go on for as long as one likes get so many minutes. */
@@ -129,7 +137,7 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
     {
       ...vitestPart({
         ...{ name: 'hosts', project: 'lab', report: reportOf('hosts') },
-        files: leftToSoak,
+        files: leftToSoak.filter((file) => file !== sapHanaTest),
         minutesMax: 30,
       }),
       packages: [
@@ -144,6 +152,7 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
         importPackages,
       ].flat(),
     },
+    ...sapHanaParts(),
     {
       name: 'clients',
       packages: suitePackages,

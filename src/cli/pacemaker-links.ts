@@ -28,7 +28,7 @@ export function pacemakerLinks(directory: string): readonly PacemakerLink[] {
   });
 }
 
-/** Makes the missing links: all of them, or none. */
+/** Makes all links, or none. Those to another copy of holdfast, which may be gone, are replaced. */
 export function installLinks(directory: string, program: string): void {
   const links = pacemakerLinks(directory);
   const foreign = links.filter(({ state }) => state === 'foreign').map(({ path }) => path);
@@ -38,10 +38,12 @@ export function installLinks(directory: string, program: string): void {
     throw new UserError('unsafe', message, hint);
   }
   const made: string[] = [];
-  for (const { path } of links.filter(({ state }) => state === 'missing')) {
+  for (const { path, state } of links) {
+    if (state === 'installed' && readlinkSync(path) === program) continue;
     try {
+      if (state === 'installed') rmSync(path);
       symlinkSync(program, path);
-      made.push(path);
+      if (state === 'missing') made.push(path);
     } catch (cause) {
       for (const each of made) rmSync(each);
       throw notWritten(path, cause);

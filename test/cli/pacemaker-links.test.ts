@@ -2,6 +2,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  readlinkSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -28,6 +29,12 @@ describe('the links for the commands of Pacemaker', () => {
     removeLinks(directory);
     removeLinks(directory);
     expect(readdirSync(directory)).toEqual([]);
+  });
+
+  it('point to the copy of holdfast that has installed them last', () => {
+    installLinks(directory, '/srv/try/bin/holdfast');
+    installLinks(directory, program);
+    expect(readlinkSync(join(directory, 'crm_mon'))).toBe(program);
   });
 
   it.each([

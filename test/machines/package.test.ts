@@ -169,6 +169,19 @@ printf '%s\\n' "\${COMPREPLY[@]}"`;
     expect(exitCode).toBe(0);
   });
 
+  test('the commands of Pacemaker stay during an upgrade, and are removed with the package', async () => {
+    await install(host, files.deb);
+    await holdfast(host, 'resource', 'commands', '--install');
+    await host.copyIn(files.deb, '/srv/again.deb');
+    await host.execOrThrow(['dpkg', '--install', '/srv/again.deb']);
+    expect(await says('/usr/sbin/crm_mon', '--version')).toContain('holdfast');
+    await host.execOrThrow(['sh', '-c', 'rm /usr/sbin/cibadmin && touch /usr/sbin/cibadmin']);
+    await host.execOrThrow(['apt-get', 'remove', '-y', '-q', 'holdfast']);
+    const names = ['-name', 'crm_*', '-o', '-name', 'attrd_*', '-o', '-name', 'cibadmin'];
+    expect(await says('find', '/usr/sbin', ...names)).toBe('/usr/sbin/cibadmin');
+    await install(host, files.deb);
+  });
+
   test('a node whose package is removed keeps who it is; a purge leaves nothing', async () => {
     const link = ['--link', host.address(0)];
     await holdfast(host, 'cluster', 'init', 'solo', ...link);

@@ -41,6 +41,8 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   },
   // DRBD: the name of a fencing policy.
   { file: /drbd/, text: /resource-and-stonith/ },
+  // SAP HANA: a role of its name server.
+  { file: /^test\/e2e\/sap-hana\/programs\.sh$/, text: /=master\b/ },
   // pcs: its word for fencing, for whom it is in the fingers.
   { file: /^src\/cli\/command-table\.ts$/, text: /\['stonith / },
   // OCF 1.0: names that agents of before its 1.1 ask for, and commands that agents call.
