@@ -78,6 +78,7 @@ export type DebianPackage =
   | 'resource-agents'
   | 'rpm'
   | 'spin'
+  | 'sudo'
   | 'systemd'
   | 'systemd-container'
   | 'udhcpc'
@@ -165,6 +166,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'resource-agents': ['/usr/lib/ocf/resource.d/heartbeat/Dummy'],
   rpm: ['rpmbuild', 'rpmsign'],
   spin: ['spin'],
+  sudo: ['sudo'],
   systemd: ['systemctl', 'busctl', '/lib/systemd/systemd'],
   'systemd-container': ['systemd-nspawn'],
   udhcpc: ['udhcpc'],
