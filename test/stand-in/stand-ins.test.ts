@@ -136,19 +136,22 @@ describe('an attribute of a node', () => {
 });
 
 describe('a promotion score', () => {
-  it.each(['crm_master -Q -l reboot -v 100', 'crm_attribute -p -v 100', 'crm_master -v 100'])(
-    'is set by %s',
-    async (line) => {
-      await run(line);
-      commit();
-      expect(fake.world.state.member(alpha)?.attributes).toEqual({ 'promotion-web': '100' });
-      expect(await run('crm_master -G -q')).toBe('100');
-      expect(await run('crm_attribute -l reboot -N alpha -n master-web -G -q')).toBe('100');
-      await run('crm_master -D');
-      commit();
-      expect(fake.world.state.member(alpha)?.attributes).toEqual({});
-    },
-  );
+  it.each([
+    'crm_master -Q -l reboot -v 100',
+    'crm_attribute -p -v 100',
+    'crm_master -v 100',
+    // SAPHanaController: its first argument is empty.
+    'crm_attribute  -v 100 --promotion',
+  ])('is set by %s', async (line) => {
+    await run(line);
+    commit();
+    expect(fake.world.state.member(alpha)?.attributes).toEqual({ 'promotion-web': '100' });
+    expect(await run('crm_master -G -q')).toBe('100');
+    expect(await run('crm_attribute -l reboot -N alpha -n master-web -G -q')).toBe('100');
+    await run('crm_master -D');
+    commit();
+    expect(fake.world.state.member(alpha)?.attributes).toEqual({});
+  });
 });
 
 it.each([
