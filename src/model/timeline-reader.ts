@@ -237,6 +237,9 @@ export class TimelineReader {
     const end = { fromMs: atMs - what.downMs, why: `${what.node} has lost its lease` };
     if (what.action === 'start') this.places.interrupt(what, end, atMs);
     else this.places.interruptPromotion(what, end, atMs);
+    // Another event may have reported the same end.
+    if (what.action === 'promote') return this.places.promote(what, atMs);
+    this.#begin({ instance: what.instance, node: what.node, isAlone: false }, atMs, undefined);
   }
 
   #failed(what: Of<'failed' | 'alone-failed'>, atMs: number): void {

@@ -74,6 +74,16 @@ describe('a timeline', () => {
     expect(away(list)).toEqual([]);
   });
 
+  test('a repeated start ends the outage that the end of a lease has begun', () => {
+    const own = { node: alpha, report: 1 };
+    const list = events(
+      [20, done('start', 'started')],
+      [100, { kind: 'lease-ended', ...own, incarnation: 3, stopped: [web], demoted: [] }],
+      [1000, { kind: 'resumed', ...own, instance: web, action: 'start', downMs: 900 }],
+    );
+    expect(away(list)).toEqual([[100, 1000, undefined]]);
+  });
+
   test('has an outage that becomes known after a start elsewhere', () => {
     const list = events(
       [100, alone],

@@ -4,6 +4,9 @@ import type { InstanceId, NodeId } from '../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import type { State } from './state.ts';
 
+/** From this feature level on, a late event may precede what has happened to its instance on other nodes. */
+const OWN_NODE_LEVEL = 12;
+
 /** Number of events kept on every node; older ones are in the journal. */
 export const EVENTS_KEPT = 1000;
 
@@ -22,11 +25,14 @@ export function record(state: State, atMs: number, what: Happening, follows?: nu
 export function recordEarlier(
   state: State,
   { atMs, agoMs }: { readonly atMs: number; readonly agoMs?: number | undefined },
-  what: Happening & { readonly instance: InstanceId },
+  what: Happening & { readonly instance: InstanceId; readonly node: NodeId },
 ): void {
   if (agoMs === undefined) return record(state, atMs, what);
   const before = state.events.findLast(
-    (event) => 'instance' in event.what && event.what.instance === what.instance,
+    ({ what: other }) =>
+      'instance' in other &&
+      other.instance === what.instance &&
+      (other.node === what.node || state.level < OWN_NODE_LEVEL),
   );
   record(state, atMs - agoMs, what, before?.number ?? 0);
 }
