@@ -351,6 +351,8 @@ export interface PeerReport {
   readonly agent: boolean;
   readonly hears: readonly NodeId[];
   readonly grantMs: number;
+  /** Its heartbeats name no incarnation: it has booted or given its incarnation up, or is only just joining. */
+  readonly isOutside?: true;
   /** How far its wall clock is ahead of that of the answering node; absent: not known. */
   readonly clockAheadMs?: number;
 }

@@ -13,7 +13,7 @@ import type { InstanceStatus, MemberStatus, Order } from '../model/status.ts';
 import { mayOverlap, mayStillRun } from '../model/takeover-needs.ts';
 import { quorumState } from './quorum.ts';
 import { presentNodes } from './redundancy.ts';
-import type { StatusReport } from './requests.ts';
+import type { PeerReport, StatusReport } from './requests.ts';
 import { isUnwatched } from './unwatched-nodes.ts';
 
 /** The instances and unanswered orders of the asked node, as it knows them itself. */
@@ -24,6 +24,8 @@ export interface OwnReport {
 
 /** A node that is silent for this long is normally lost; the voters wait longer after their start or late heartbeats. */
 const SILENT_MS = 2000;
+/** Even slow heartbeats name a new incarnation within this time. */
+const JOIN_HEARD_MS = 4000;
 
 /** The status with the asked node's own knowledge in place of what the log says about that node. */
 export function seenStatus(status: StatusReport): StatusReport {
@@ -66,13 +68,17 @@ export type Sight = 'known' | 'unknown' | 'gone';
 export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
   const isOld = isOutdated(status);
   const silent = silentForAll(status);
-  const sightOf = ({ node, presence, incarnation }: MemberStatus): Sight => {
+  const outside = new Map(
+    status.peers.filter(({ isOutside }) => isOutside).map((peer) => [peer.node, peer]),
+  );
+  const sightOf = ({ node, presence, incarnation, sinceMs }: MemberStatus): Sight => {
     if (node === status.self && (status.own !== undefined || presence === 'joined')) return 'known';
     if (presence === 'lost') return 'unknown';
     if (presence !== 'joined') return 'gone';
     // A node stops its resources as soon as it learns that it is being fenced.
     const { fencing } = status;
     if (fencing !== undefined && isBeingFenced(fencing.status, node, incarnation)) return 'unknown';
+    if (hasRestarted(outside.get(node), status.wallMs - sinceMs)) return 'unknown';
     return isOld || silent.has(node) ? 'unknown' : 'known';
   };
   return new Map(status.facts.members.map((member) => [member.node, sightOf(member)]));
@@ -105,6 +111,11 @@ export function unseenPlaces(status: StatusReport, id: ResourceId): readonly Nod
       );
     })
     .map(({ node }) => node);
+}
+
+/** Whether a member is heard without the incarnation that the log still has, and not because that is new. */
+function hasRestarted(peer: PeerReport | undefined, joinedForMs: number): boolean {
+  return peer !== undefined && joinedForMs > Math.min(peer.forMs, JOIN_HEARD_MS) + SILENT_MS;
 }
 
 /** Members that take part now, without those that the log lists only because it cannot record their loss. */

@@ -13,20 +13,26 @@ export class CommitWatch {
   #since: Instant | undefined;
   /** Since its start this node has once had a leader, and nothing that waited for its commit. */
   #wasCurrent = false;
+  /** A commit that this node knows of and has not applied, because its own disk is slow. */
+  #behind: { readonly commit: number; readonly since: Instant } | undefined;
 
   /** Call it after every step. */
   look(raft: Pick<Raft, 'leader' | 'configurationStatus'>, now: Instant): void {
-    const { commit, lastIndex } = raft.configurationStatus();
+    const { commit, applied, lastIndex } = raft.configurationStatus();
     const isWaiting = raft.leader === undefined || lastIndex > commit;
     if (!isWaiting) this.#since = undefined;
     else if (this.#since === undefined || commit !== this.#commit) this.#since = now;
     this.#commit = commit;
-    this.#wasCurrent ||= !isWaiting;
+    if (applied >= (this.#behind?.commit ?? 0)) {
+      this.#behind = applied < commit ? { commit, since: now } : undefined;
+    }
+    this.#wasCurrent ||= !isWaiting && applied >= commit;
   }
 
   /** Whether the applied state may lack what has happened some seconds ago. */
   isOutdated(now: Instant): boolean {
-    return !this.#wasCurrent || (this.stalledMs(now) ?? 0) >= OUTDATED_MS;
+    const behindMs = msBetween(this.#behind?.since ?? now, now);
+    return !this.#wasCurrent || Math.max(this.stalledMs(now) ?? 0, behindMs) >= OUTDATED_MS;
   }
 
   /** How long entries have been waiting for their commit; undefined: none are waiting. */

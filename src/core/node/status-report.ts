@@ -140,6 +140,7 @@ function peerReports(context: NodeContext): readonly PeerReport[] {
     agent: peer.agent,
     hears: peer.hears,
     grantMs: peer.grantMs,
+    ...(peer.heard && peer.incarnation === 0 ? { isOutside: true as const } : {}),
   }));
 }
 

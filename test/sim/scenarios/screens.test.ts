@@ -197,6 +197,15 @@ describe('the status', () => {
     expect([row()?.runs, row()?.runsUnknown]).toEqual([['cache'], undefined]);
   });
 
+  it('does not show the former resources of a node that has booted and not joined yet', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [unit] }).start();
+    const host = cluster.otherThan(cluster.leader());
+    const status = statusOf(cluster, cluster.leader());
+    const peers = status.peers.map((peer) => ({ ...peer, isOutside: true as const, forMs: 50 }));
+    const row = nodeViews({ ...status, peers }).find(({ node }) => node === host.id);
+    expect(row?.runsUnknown).toBe(true);
+  });
+
   it('shows the copy of a clone on a node that is cut off, and not after its reboot', () => {
     const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
     const host = cluster.host(0);
