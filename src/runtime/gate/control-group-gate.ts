@@ -23,6 +23,7 @@ import {
   type PutDownSignal,
 } from './gate.ts';
 import { describeProcess, readText, signalProcess } from './proc.ts';
+import { putDownProcess } from './put-down-process.ts';
 import { markedBySlack } from './timer-slack.ts';
 
 const sharedName = 'shared';
@@ -89,13 +90,13 @@ export class ControlGroupGate implements Gate {
       }
     } else {
       for (const group of [directory, ...controlGroups]) {
-        for (const pid of processesBelow(group)) signalProcess(pid, 'SIGTERM');
+        for (const pid of processesBelow(group)) putDownProcess(pid, signal);
       }
     }
     const left = this.#leftInGroups(gate, controlGroups);
     if (left.length > 0 && !this.#isLookDue(gate, signal)) return left;
     const escaped = this.#escaped(gate, controlGroups);
-    for (const pid of escaped) signalProcess(pid, signal === 'kill' ? 'SIGKILL' : 'SIGTERM');
+    for (const pid of escaped) putDownProcess(pid, signal);
     // Processes that were found count as remaining even if they have ended by now: one may have forked, so the next
     // search must find none.
     return [...left, ...escaped.map(describeProcess)];

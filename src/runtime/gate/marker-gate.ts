@@ -29,6 +29,7 @@ import {
   readText,
   signalProcess,
 } from './proc.ts';
+import { putDownProcess } from './put-down-process.ts';
 
 /** Marks of one gate: those from `markOf(gate)` up to this many more. */
 const marksPerGate = 2 ** 21;
@@ -70,14 +71,13 @@ export class MarkerGate implements Gate {
     controlGroups: readonly string[],
   ): readonly string[] {
     this.#shut(gate);
-    const name = signal === 'kill' ? 'SIGKILL' : 'SIGTERM';
-    for (const pid of markedProcesses(gate)) signalProcess(pid, name);
+    for (const pid of markedProcesses(gate)) putDownProcess(pid, signal);
     for (const group of controlGroups) {
       if (signal === 'kill') {
         writeControl(group, 'cgroup.freeze', '1');
         killGroup(group);
       } else {
-        for (const pid of processesBelow(group)) signalProcess(pid, name);
+        for (const pid of processesBelow(group)) putDownProcess(pid, signal);
       }
     }
     return this.left(gate, controlGroups);

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { instanceId } from '../../../src/model/ids.ts';
@@ -93,6 +93,20 @@ for (const { kind, make } of gateKinds()) {
       expect(gate.makeCell(5, web, 'start-2')).toBeUndefined();
       expect(gate.left(5, []).join()).toMatch(/process \d+ \((sh|sleep)\)/);
       await until(() => gate.putDown(5, 'kill', []).length === 0);
+    });
+
+    test.each([
+      ['mariadbd', 'SIGKILL'],
+      ['mysqld', 'SIGKILL'],
+      ['postgres', 'SIGTERM'],
+    ])('a polite put-down ends %s with %s', async (name, signal) => {
+      gate.open(5);
+      const program = join(directory.path, name);
+      symlinkSync('/bin/sleep', program);
+      const ended = exitOf(enter(opened(gate.makeCell(5, web, 'start-1')), program, '1000'));
+      await until(() => gate.left(5, []).join().includes(`(${name})`));
+      gate.putDown(5, 'term', []);
+      expect(await ended).toBe(signal);
     });
 
     test('a gate that opens again takes operations again', async () => {
