@@ -70,6 +70,10 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
     file: /^(?:docs\/fit\.md|test\/e2e\/fit-scripts\.test\.ts)$/,
     text: /master_\w+|show master status|replication slave|role:slave/,
   },
+  {
+    file: /^(?:examples\/mariadb\/|test\/e2e\/data\/mariadb|docs\/dev\/adr\/0095)/,
+    text: /(?:master|slave)[_-]|_(?:master|slave)|(?:replication|stop) slave|role=(?:master|slave)|change master/i,
+  },
   // ZooKeeper: names that monitoring tools read.
   { file: /^(?:src\/features|test)\/coordination\//, text: /'znode_count'|zk_znode_count/ },
   // RFC 2253: a component of a domain in the subject of a certificate.

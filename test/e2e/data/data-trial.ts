@@ -17,6 +17,8 @@ export interface DataClient {
 export interface DataService {
   /** The first one writes as applications do; others may write to single nodes. */
   readonly clients: readonly DataClient[];
+  /** All hosts take writes. Then a split brain is any write that a host confirms after its fault. */
+  readonly hasSeveralPrimaries?: boolean;
   /** The host that serves the first client; waits until there is one, and another than `except`. */
   serving(except?: Host): Promise<Host>;
   /** Waits until a host is a full part of the service again, and does what the README demands for that. */
@@ -118,10 +120,13 @@ export class DataTrial {
     const from = await this.#service.serving();
     const beginMs = performance.now();
     await fault(from);
+    const faultMs = performance.now();
     const to = await this.#service.serving(from);
     await this.untilWrites();
     const during = this.#confirmed.filter(({ sentMs }) => sentMs > beginMs);
-    const takenMs = during.find(({ by }) => by === to.name)?.doneMs ?? Infinity;
+    const takenMs = this.#service.hasSeveralPrimaries
+      ? faultMs
+      : (during.find(({ by }) => by === to.name)?.doneMs ?? Infinity);
     const late = during.filter(({ by, sentMs }) => by === from.name && sentMs > takenMs);
     await repair(from);
     await this.#service.rejoin(from);
