@@ -65,6 +65,7 @@ interface ProcessRecord {
 
 const pollMs = 10;
 const readyPollMs = 25;
+/** Time for the first ready checks of a start. Later ones get more, so that a slow check can succeed. */
 const readyTryMs = 2_000;
 const logBytesMax = 1024 * 1024;
 /** Share of the stop timeout that the process has to end by itself before it is killed. */
@@ -246,14 +247,20 @@ export class Processes {
     signal: AbortSignal | undefined,
   ): Promise<NotReady | undefined> {
     const { ready } = parameters;
+    const begun = performance.now();
     let endedHow: string | undefined;
+    const end = new AbortController();
     const ended = child.ended.then((how) => {
       endedHow = how;
+      end.abort();
     });
+    const over = signal === undefined ? end.signal : AbortSignal.any([signal, end.signal]);
     for (let last = 'not asked yet'; ; await Promise.race([ended, pause(readyPollMs)])) {
       if (!isLaunching(child.pid)) {
         if (ready === undefined) await Promise.race([ended, pause(settleMs)]);
-        const problem = ready && (await this.#isReady(operation, ready, until));
+        const now = performance.now();
+        const tryMs = Math.max(1, Math.min(Math.max(readyTryMs, 2 * (now - begun)), until - now));
+        const problem = ready && (await this.#isReady(operation, ready, tryMs, over));
         // On a busy host the report of its end may come later.
         const runs = endedHow === undefined && isRunning(child.pid);
         if (runs && problem === undefined) return undefined;
@@ -269,13 +276,13 @@ export class Processes {
   async #isReady(
     operation: Operation,
     ready: ReadyCheck,
-    until: number,
+    tryMs: number,
+    signal: AbortSignal | undefined,
   ): Promise<string | undefined> {
-    const tryMs = Math.max(1, Math.min(readyTryMs, until - performance.now()));
-    if (ready.kind === 'port') return await portProblem(ready.host, ready.port, tryMs);
-    if (ready.kind === 'url') return await urlProblem(ready.url, tryMs);
+    if (ready.kind === 'port') return await portProblem(ready.host, ready.port, tryMs, signal);
+    if (ready.kind === 'url') return await urlProblem(ready.url, tryMs, { signal });
     if (ready.kind === 'socket') {
-      return await urlProblem('http://localhost/', tryMs, { socketPath: ready.path });
+      return await urlProblem('http://localhost/', tryMs, { socketPath: ready.path, signal });
     }
     const { gate, outputDirectory } = this.#options;
     const name = `ready-${operation.id}-${Math.round(performance.now() * 1000)}`;
@@ -287,6 +294,7 @@ export class Processes {
       argv: ready.argv,
       environment: { PATH: servicePath },
       timeoutMs: tryMs,
+      ...(signal && { signal }),
       outputDirectory,
     });
     if (end.kind === 'exited' && end.code === 0) return undefined;
@@ -331,7 +339,8 @@ export class Processes {
     if (ready === undefined || (operation.checkLevel ?? 0) === 0 || signal?.aborted) {
       return [ocf.ok, `${describeProcess(main)} runs`];
     }
-    const problem = await this.#isReady(operation, ready, performance.now() + operation.timeoutMs);
+    const problem = await this.#isReady(operation, ready, operation.timeoutMs, signal);
+    if (signal?.aborted) return [ocf.error, 'cancelled', 'cancelled'];
     if (problem === undefined) return [ocf.ok, `${describeProcess(main)} is ready`];
     return [ocf.error, `${describeProcess(main)} runs but is not ready: ${problem}`];
   }

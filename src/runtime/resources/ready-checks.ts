@@ -5,9 +5,10 @@ export async function portProblem(
   host: string,
   port: number,
   timeoutMs: number,
+  signal?: AbortSignal,
 ): Promise<string | undefined> {
   const { promise, resolve } = Promise.withResolvers<string | undefined>();
-  const socket = connect({ host, port });
+  const socket = connect({ host, port, signal });
   const timer = setTimeout(() => resolve('no answer'), timeoutMs);
   socket.once('connect', () => resolve(undefined));
   socket.once('error', (error) => resolve(error.message));
@@ -24,13 +25,13 @@ export async function portProblem(
 export async function urlProblem(
   url: string,
   timeoutMs: number,
-  place: { readonly socketPath?: string } = {},
+  options: { readonly socketPath?: string; readonly signal?: AbortSignal | undefined } = {},
 ): Promise<string | undefined> {
   const { get } = url.startsWith('https:')
     ? process.getBuiltinModule('node:https')
     : process.getBuiltinModule('node:http');
   const { promise, resolve } = Promise.withResolvers<string | undefined>();
-  const request = get(url, { agent: false, ...place }, (response) => {
+  const request = get(url, { agent: false, ...options }, (response) => {
     response.destroy();
     const code = response.statusCode ?? 0;
     resolve(code >= 200 && code < 400 ? undefined : `HTTP status ${code}`);

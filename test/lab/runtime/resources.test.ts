@@ -522,6 +522,16 @@ for (const { kind, make } of gateKinds()) {
       expect(answer.durationMs).toBeGreaterThan(150);
     });
 
+    // It takes seconds, and the kind of the gate does not matter.
+    if (kind === gateKinds()[0]?.kind) {
+      test('a slow ready command has the time of the start, and of the monitor', async () => {
+        const slow = { command: 'sleep 1000', ready: 'sleep 2.1' };
+        expect(await perform('start', process_, slow)).toMatchObject({ exitCode: 0 });
+        const deep = await perform('monitor', process_, slow, { checkLevel: 10 });
+        expect(deep).toMatchObject({ exitCode: 0 });
+      });
+    }
+
     test('a process runs as its user, in its directory, with its environment', async () => {
       const out = join(directory.path, 'out');
       writeFileSync(out, '');
