@@ -149,7 +149,9 @@ export class Checks {
     this.#decide(instance, check, verdict);
     const hasFailed = verdict === 'failed' && check.attribute === undefined;
     if (hasFailed || (good && verdict === 'ok')) return answer;
-    const progress = count < needed ? ` (${count} of ${needed})` : '';
+    // Status shows the first reason while the check is degraded, and with an attribute that can be for days.
+    const isCounted = count < needed && (good || check.attribute === undefined);
+    const progress = isCounted ? ` (${count} of ${needed})` : '';
     const reason = `${answer.reason}${progress}`;
     return { ...answer, status: 'done', exitCode: degraded, reason };
   }

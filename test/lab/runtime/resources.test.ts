@@ -362,6 +362,13 @@ for (const { kind, make } of gateKinds()) {
         expect(await step('monitor', true)).toEqual([190, 'web web-answers failed']);
       });
 
+      test('with an attribute its reason has no count, because status keeps showing the first one', async () => {
+        const parameters = { command: 'sh -c "echo dead; exit 1"', attribute: 'web-answers' };
+        await perform('start', check, parameters);
+        const answer = await perform('monitor', check, parameters);
+        expect(answer).toMatchObject({ exitCode: 190, reason: 'dead' });
+      });
+
       test('with a mistake in its parameters it says which', async () => {
         const wrong = (parameters: Readonly<Record<string, string>>): Promise<OperationResult> =>
           perform('start', check, parameters);
