@@ -30,6 +30,8 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/data/data-trial.test.ts',
   'test/e2e/data/galera.test.ts',
   'test/e2e/data/mariadb.test.ts',
+  'test/e2e/data/nfs.test.ts',
+  'test/e2e/data/rabbitmq.test.ts',
   'test/e2e/debian-agents.test.ts',
   'test/e2e/decisions.test.ts',
   'test/e2e/discovery/dns-clients.test.ts',

@@ -47,6 +47,7 @@ export type DebianPackage =
   | 'libc6-dev'
   | 'libcppunit-dev'
   | 'libcurator-recipes-java'
+  | 'libnfs-utils'
   | 'libstdc++6-arm64-cross'
   | 'libvirt-clients'
   | 'libvirt-daemon-system'
@@ -56,6 +57,7 @@ export type DebianPackage =
   | 'man-db'
   | 'mariadb-server'
   | 'ndisc6'
+  | 'nfs-ganesha-vfs'
   | 'nftables'
   | 'nginx'
   | 'openipmi'
@@ -73,7 +75,9 @@ export type DebianPackage =
   | 'python3-etcd'
   | 'python3-kazoo'
   | 'qemu-system-x86'
+  | 'python3-pika'
   | 'qemu-user'
+  | 'rabbitmq-server'
   | 'redis-server'
   | 'resource-agents'
   | 'rpm'
@@ -135,6 +139,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'libc6-dev': ['/usr/include/stdio.h'],
   'libcppunit-dev': ['/usr/include/cppunit/Test.h'],
   'libcurator-recipes-java': ['/usr/share/java/curator-recipes.jar'],
+  'libnfs-utils': ['nfs-ls'],
   'libstdc++6-arm64-cross': ['/usr/aarch64-linux-gnu/lib/libstdc++.so.6'],
   'libvirt-clients': ['virsh'],
   'libvirt-daemon-system': ['libvirtd', '/etc/libvirt/qemu.conf'],
@@ -144,6 +149,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'man-db': ['man'],
   'mariadb-server': ['mariadbd', 'mariadb'],
   ndisc6: ['ndisc6'],
+  'nfs-ganesha-vfs': ['ganesha.nfsd', '/etc/ganesha/vfs.conf', 'rpcinfo'],
   nftables: ['nft'],
   nginx: ['nginx'],
   openipmi: ['ipmi_sim'],
@@ -161,7 +167,9 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'python3-etcd': ['/usr/lib/python3/dist-packages/etcd/client.py'],
   'python3-kazoo': ['/usr/lib/python3/dist-packages/kazoo/client.py'],
   'qemu-system-x86': ['qemu-system-x86_64'],
+  'python3-pika': ['/usr/lib/python3/dist-packages/pika/connection.py'],
   'qemu-user': ['qemu-aarch64'],
+  'rabbitmq-server': ['rabbitmqctl'],
   'redis-server': ['redis-server', 'redis-cli'],
   'resource-agents': ['/usr/lib/ocf/resource.d/heartbeat/Dummy'],
   rpm: ['rpmbuild', 'rpmsign'],
@@ -309,6 +317,14 @@ export const libvirtAndDrbdPackages: readonly DebianPackage[] = [
   'qemu-system-x86',
 ];
 
+/** For tests of examples/nfs and examples/rabbitmq. */
+export const fileAndQueuePackages: readonly DebianPackage[] = [
+  'libnfs-utils',
+  'nfs-ganesha-vfs',
+  'python3-pika',
+  'rabbitmq-server',
+];
+
 /** For tests of the status page. */
 export const browserPackages: readonly DebianPackage[] = ['chromium'];
 
@@ -344,11 +360,13 @@ export async function prepare(options: PrepareOptions): Promise<readonly DebianP
   // They are wanted in the hosts of the lab only, not on the ports of this machine.
   for (const name of [
     'etcd',
+    'nfs-ganesha',
     'nginx',
     'haproxy',
     'postgresql',
     'patroni',
     'prometheus',
+    'rabbitmq-server',
     'mariadb',
     'redis-server',
     'unbound',
