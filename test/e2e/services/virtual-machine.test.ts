@@ -65,6 +65,11 @@ async function settledHost(): Promise<Host> {
   return host;
 }
 
+/** A host that the test before has fenced may still be booting. */
+async function configure(text: string): Promise<void> {
+  await cluster.configure(text, await settledHost());
+}
+
 async function untilTicks(host: Host): Promise<void> {
   const { length } = serialOf(host);
   await expect.poll(() => serialOf(host).length, patience).toBeGreaterThan(length + 5);
@@ -100,7 +105,7 @@ describe('examples/virtual-machine', () => {
   });
 
   it('migrates it without a reboot, for a move and for a standby', async () => {
-    await cluster.configure(config(32));
+    await configure(config(32));
     const [target] = othersThan(await settledHost());
     await holdfast(target, ['resource', 'move', 'web', target.name]);
     expect(await settledHost()).toBe(target);
@@ -138,7 +143,7 @@ describe('examples/virtual-machine', () => {
   });
 
   it('has one copy after a migration that failed', async () => {
-    await cluster.configure(config(32));
+    await configure(config(32));
     const source = await settledHost();
     const boots = bootsIn(cluster.lab);
     await beginStuckMigration(source, othersThan(source)[0]);
@@ -150,7 +155,7 @@ describe('examples/virtual-machine', () => {
 
   it('has one copy if a migration arrives after the cluster has lost its source', async () => {
     // As in a pair. Otherwise the end of the lease kills virsh, and libvirt cancels the migration.
-    await cluster.configure(config(32).replace('options:\n', 'options:\n  on-lease-lost: keep\n'));
+    await configure(config(32).replace('options:\n', 'options:\n  on-lease-lost: keep\n'));
     const source = await settledHost();
     const [target, third] = othersThan(source);
     await beginStuckMigration(source, target);
