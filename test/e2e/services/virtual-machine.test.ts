@@ -154,8 +154,8 @@ describe('examples/virtual-machine', () => {
   });
 
   it('has one copy if a migration arrives after the cluster has lost its source', async () => {
-    // As in a pair. Otherwise the end of the lease kills virsh, and libvirt cancels the migration.
-    await configure(config(32).replace('options:\n', 'options:\n  on-lease-lost: keep\n'));
+    // The end of the lease kills virsh. Without this option libvirt then cancels the migration.
+    await configure(config(32).replace('force_stop:', 'migrate_options: --p2p\n      force_stop:'));
     const source = await settledHost();
     const [target, third] = othersThan(source);
     await beginStuckMigration(source, target);
