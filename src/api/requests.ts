@@ -353,6 +353,8 @@ export interface PeerReport {
   readonly grantMs: number;
   /** Its heartbeats name no incarnation: it has booted or given its incarnation up, or is only just joining. */
   readonly isOutside?: true;
+  /** It is back after a time alone, and may still run resources that the facts lack. */
+  readonly isReturning?: true;
   /** How far its wall clock is ahead of that of the answering node; absent: not known. */
   readonly clockAheadMs?: number;
 }

@@ -71,6 +71,7 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
   const outside = new Map(
     status.peers.filter(({ isOutside }) => isOutside).map((peer) => [peer.node, peer]),
   );
+  const returning = status.peers.find(({ isReturning }) => isReturning)?.node;
   const sightOf = ({ node, presence, incarnation, sinceMs }: MemberStatus): Sight => {
     if (node === status.self && (status.own !== undefined || presence === 'joined')) return 'known';
     if (presence === 'lost') return 'unknown';
@@ -79,7 +80,7 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
     const { fencing } = status;
     if (fencing !== undefined && isBeingFenced(fencing.status, node, incarnation)) return 'unknown';
     if (hasRestarted(outside.get(node), status.wallMs - sinceMs)) return 'unknown';
-    return isOld || silent.has(node) ? 'unknown' : 'known';
+    return isOld || silent.has(node) || node === returning ? 'unknown' : 'known';
   };
   return new Map(status.facts.members.map((member) => [member.node, sightOf(member)]));
 }

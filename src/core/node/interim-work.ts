@@ -34,7 +34,7 @@ const BOOT_MS = 3000;
 /** While clients cannot reach this node, it checks that again after this time. */
 const LOOK_AGAIN_MS = 500;
 /** How long after its return the cluster may take to decide about the resources that run here. */
-const RETURN_MS = 10_000;
+export const RETURN_MS = 10_000;
 /** Ids of operations differ from those of the ordinary executor. */
 const FIRST_ID = 2 ** 40;
 

@@ -6,14 +6,17 @@ import {
   type StatusReport,
 } from '../../api/requests.ts';
 import { defaultOptions } from '../../model/config.ts';
+import { inOrderOfTime } from '../../model/event-order.ts';
 import { canFence, mayLookAt, noFencing } from '../../model/fencing.ts';
 import { firstStarts } from '../../model/first-start.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { certainEndMs } from '../../model/watchdog.ts';
 import { heldByStorm } from '../fencing/fence-step.ts';
+import type { PeerView } from '../membership/heart-protocol.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
 import { featureNodes } from './feature-node.ts';
+import { RETURN_MS } from './interim-work.ts';
 import { mayStop } from './leave-check.ts';
 import { planNow } from './planning.ts';
 import { lastVoters } from './voters-reached.ts';
@@ -140,8 +143,19 @@ function peerReports(context: NodeContext): readonly PeerReport[] {
     agent: peer.agent,
     hears: peer.hears,
     grantMs: peer.grantMs,
+    ...(isReturning(context, peer) ? { isReturning: true as const } : {}),
     ...(peer.heard && peer.incarnation === 0 ? { isOutside: true as const } : {}),
   }));
+}
+
+/** The history has the beginning of its time alone and not the end. That report may be lost, so the time is limited. */
+function isReturning({ state }: NodeContext, { node, heard, forMs }: PeerView): boolean {
+  if (!heard || forMs > RETURN_MS || state.members().length !== 2) return false;
+  const kinds = ['alone-begun', 'alone-ended', 'node-joined'];
+  const own = state
+    .eventsAfter(0, Number.POSITIVE_INFINITY)
+    .filter(({ what }) => kinds.includes(what.kind) && 'node' in what && what.node === node);
+  return inOrderOfTime(own).at(-1)?.what.kind === 'alone-begun';
 }
 
 /** Undefined if there is no device and no node was ever to be fenced. */

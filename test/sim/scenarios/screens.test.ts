@@ -206,6 +206,19 @@ describe('the status', () => {
     expect(row?.runsUnknown).toBe(true);
   });
 
+  it('does not trust the log about a node that is back and still runs something alone', () => {
+    const cluster = new Cluster({
+      nodes: 2,
+      resources: [frontGroup({ overlap: 'allowed' })],
+    }).start();
+    const voter = cluster.leader();
+    const host = cluster.otherThan(voter);
+    const status = statusOf(cluster, voter);
+    const peers = status.peers.map((peer) => ({ ...peer, isReturning: true as const }));
+    const row = nodeViews({ ...status, peers }).find(({ node }) => node === host.id);
+    expect(row?.runsUnknown).toBe(true);
+  });
+
   it('shows the copy of a clone on a node that is cut off, and not after its reboot', () => {
     const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
     const host = cluster.host(0);
