@@ -101,20 +101,14 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
       note: `from seed ${firstSeed}`,
       count: countSeeds,
     },
-    {
-      name: 'tickets',
+    ...['tickets', 'disks'].map((name) => ({
+      name,
       packages: [],
-      argv: [
-        process.execPath,
-        'test/sim/main.ts',
-        'tickets',
-        `--seed=${firstSeed}`,
-        '--failures=10000',
-      ],
+      argv: [process.execPath, 'test/sim/main.ts', name, `--seed=${firstSeed}`, '--failures=10000'],
       minutesMax: 15,
       note: `from seed ${firstSeed}`,
       count: countSeeds,
-    },
+    })),
     {
       name: 'dues',
       packages: [],

@@ -38,6 +38,7 @@ const startsProcesses: readonly string[] = [
   'src/host/commands/host-command.ts',
   'src/host/journal/systemd-lines.ts',
   'src/provision/ssh/openssh-session.ts',
+  'src/runtime/fence/disk-worker.ts',
   'src/runtime/gate/ip-batch.ts',
   'src/runtime/resources/holder-questions.ts',
   'src/runtime/resources/kernel-events.ts',

@@ -15,6 +15,8 @@ export interface FencingReport {
 export interface FenceDeviceReport {
   readonly id: string;
   readonly agent: string;
+  /** Set if the device consists of shared disks. */
+  readonly disks?: readonly string[];
   readonly nodes: readonly NodeId[];
   /** Members that look at it from time to time. */
   readonly runners: readonly NodeId[];

@@ -35,7 +35,7 @@ const verbs: Readonly<Record<string, string>> = {
   rule: 'list prefer avoid never only together apart order add delete',
   ticket: 'list standby',
   config: 'show history rollback edit check diff schema',
-  fence: 'status test history create set levels delete confirm',
+  fence: 'status test history create init set levels delete confirm',
   import: 'keepalived pacemaker',
   maintenance: 'on off',
   backup: 'create show restore',

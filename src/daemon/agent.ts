@@ -17,7 +17,6 @@ import { sharedWitnessesIn } from '../model/shared-witness.ts';
 import type { MemberAddress } from '../model/status.ts';
 import { DecisionKeeper } from '../runtime/decisions/decision-keeper.ts';
 import { LogStore } from '../runtime/disk/log-store.ts';
-import { FenceAgents } from '../runtime/fence/fence-agents.ts';
 import { openGates } from '../runtime/gate/open-gates.ts';
 import { hasSystemd } from '../runtime/has-systemd.ts';
 import {
@@ -44,6 +43,7 @@ import { completeConfig } from './complete-config.ts';
 import { ControlServer } from './control-server.ts';
 import { CopiedNodes } from './copied-nodes.ts';
 import { FeaturePorts } from './feature-ports.ts';
+import { FenceDevices } from './fence-devices.ts';
 import { GuardUnits } from './guard-units.ts';
 import { clearHalt, markHalt } from './halt-mark.ts';
 import { HeartPort } from './heart-port.ts';
@@ -92,7 +92,7 @@ export class Agent {
   readonly #decisions: DecisionKeeper;
   readonly #guards: GuardUnits;
   readonly #ports: FeaturePorts;
-  readonly #fenceAgents = new FenceAgents();
+  readonly #fenceDevices: FenceDevices;
   readonly #askedNodes: AskedNodes;
   readonly #refusals = new Refusals(() => this.#clock.now());
   readonly #copied: CopiedNodes;
@@ -120,6 +120,7 @@ export class Agent {
     this.#heart = new HeartPort(
       (message) => {
         if (message.kind === 'copied') return this.#copied.seen(message.node);
+        if (message.kind === 'no-grant') return this.#fenceDevices.heartSays(message);
         if (message.kind === 'view') {
           for (const { node: peer, links } of message.view.peers) {
             for (const { link, up, rttMs } of links) this.#streams.linkState(peer, link, up, rttMs);
@@ -199,9 +200,15 @@ export class Agent {
       send: (to, message) => this.#peerGate.send(to, message),
       ask: (request) => this.#ask(request),
     });
+    this.#fenceDevices = new FenceDevices({
+      self: node.node,
+      clusterId: node.clusterId,
+      node: () => this.#machine,
+      toHeart: (message) => this.#heart.sendDisk(message),
+    });
     this.#askedNodes = new AskedNodes({
       self: node.node,
-      agents: this.#fenceAgents,
+      agents: this.#fenceDevices.agents,
       configure: (request) => this.#request(request, () => {}),
     });
     this.#load = new LoadMeter({
@@ -231,7 +238,7 @@ export class Agent {
       },
       audit: (attempt) => this.#peerRequests.audit.attempt(attempt),
       complete: (config) =>
-        completeConfig(config, this.#machine.state, node.node, this.#fenceAgents),
+        completeConfig(config, this.#machine.state, node.node, this.#fenceDevices.agents),
     });
     this.#commands = new CommandServer({
       socket: commandSocket,
@@ -295,6 +302,7 @@ export class Agent {
       this.#peerRequests.look();
       this.#ports.look();
       this.#load.look();
+      this.#fenceDevices.look();
       this.#readiness.look();
     });
     this.#driver.feed({ kind: 'wake' });
@@ -319,7 +327,7 @@ export class Agent {
     ]);
     this.#peerRequests.close();
     this.#resources.close();
-    this.#fenceAgents.close();
+    this.#fenceDevices.close();
     this.#heart.close();
     this.#options.onEnd(0);
   }
@@ -394,6 +402,7 @@ export class Agent {
       case 'persist':
         return this.#log.write(effect.ticket, effect.write);
       case 'heart':
+        this.#fenceDevices.look();
         if (effect.message.kind === 'guard') return this.#guards.send(effect.message);
         return this.#heart.send(effect.message);
       case 'operate': {
@@ -416,14 +425,14 @@ export class Agent {
         return this.#resources.followConnections(effect.needs);
       case 'fence-run': {
         const { run } = effect;
-        return this.#fenceAgents.run(run, (result) =>
+        return this.#fenceDevices.run(run, (result) =>
           this.#driver.feed({ kind: 'fence-done', run: run.id, result }),
         );
       }
       case 'port-call':
         return this.#ports.perform(effect);
       case 'fence-cancel':
-        return this.#fenceAgents.cancel(effect.run);
+        return this.#fenceDevices.cancel(effect.run);
       case 'respond': {
         const respond = this.#waiting.get(effect.id);
         this.#waiting.delete(effect.id);
@@ -443,6 +452,7 @@ export class Agent {
         this.#ports.changed(effect.topic);
         this.#control.changed(effect.topic);
         if (effect.topic !== 'events') return;
+        this.#fenceDevices.look();
         void this.#askedNodes.look(this.#machine.state);
         if (this.#machine.state.configVersion !== this.#preparedVersion) this.#prepareUnits();
         return;

@@ -2,8 +2,10 @@ import { canonicalJson } from '../base/canonical-json.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { LateProblem } from '../model/config-file/problem-at.ts';
+import { slotPlace } from '../model/fence-disk.ts';
 import type { FenceDevice } from '../model/fencing.ts';
 import type { NodeId } from '../model/ids.ts';
+import { watchdogVariable } from '../model/watchdog.ts';
 import type { FenceAgents } from '../runtime/fence/fence-agents.ts';
 import { type Completed, withAskedNodes } from './asked-nodes.ts';
 
@@ -33,6 +35,7 @@ export async function completeConfig(
       ...masksForSecrets(written, before),
       ...addressProblems(written, state.members(), before),
       ...zones,
+      ...missingWatchdogs(written, state),
       ...late,
     ],
   };
@@ -50,7 +53,10 @@ async function fencingProblems(
 ): Promise<readonly LateProblem[]> {
   const known = new Set(before?.fencing?.devices.map((device) => canonicalJson(device)));
   const devices = (config.fencing?.devices ?? []).filter(
-    (device) => !known.has(canonicalJson(device)) && (device.runners?.includes(self) ?? true),
+    (device) =>
+      device.disks === undefined &&
+      !known.has(canonicalJson(device)) &&
+      (device.runners?.includes(self) ?? true),
   );
   const found: LateProblem[] = [];
   for (const device of devices) {
@@ -59,6 +65,25 @@ async function fencingProblems(
     }
   }
   return found;
+}
+
+/** A disk fences a node only with its watchdog. A node that the device names already is left to `status`. */
+function missingWatchdogs({ fencing }: ClusterConfig, state: ClusterState): readonly LateProblem[] {
+  return (fencing?.devices ?? []).flatMap(({ id, disks, targets }) => {
+    const lacking = targets
+      .map(({ node }) => node)
+      .filter((node) => slotPlace(state.config?.fencing, state.fencing, node) === undefined)
+      .filter((node) => {
+        const member = state.member(node);
+        return member?.presence === 'joined' && member.watchdogMs === undefined;
+      });
+    if (disks === undefined || lacking.length === 0) return [];
+    return {
+      path: ['fencing', 'devices', id, 'nodes'],
+      message: `a disk can only fence a node that has a watchdog, and there is none on ${lacking.join(', ')}`,
+      hint: `there, run "systemctl edit holdfast", add Environment='${watchdogVariable}=/dev/watchdog0 5s' under [Service], then stop and start holdfast`,
+    };
+  });
 }
 
 function pathOf({ id, secrets }: FenceDevice, parameter: string | undefined): string[] {

@@ -1,5 +1,5 @@
 import type { AgentToHeart, HeldAddress } from '../core/membership/heart-protocol.ts';
-import type { ChannelFromAgent, ChannelToAgent } from '../heart/channel-messages.ts';
+import type { ChannelFromAgent, ChannelToAgent, DiskMessage } from '../heart/channel-messages.ts';
 import type { GateNumber } from '../model/gate-number.ts';
 import type { MemberAddress } from '../model/status.ts';
 import type { HeartNetwork } from '../runtime/net/heart-network.ts';
@@ -25,6 +25,10 @@ export class HeartPort implements HeartAddresses {
 
   send(message: AgentToHeart): void {
     this.#channel.send({ kind: 'machine', message });
+  }
+
+  sendDisk(message: DiskMessage): void {
+    this.#channel.send(message);
   }
 
   /** Before `configure`: the sockets must know the peers of whom the machine hears. */

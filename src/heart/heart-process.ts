@@ -23,6 +23,7 @@ import { AgentProcess } from './agent-process.ts';
 import type { ChannelFromAgent } from './channel-messages.ts';
 import { waitAfterCopy } from './copied-node.ts';
 import { DeferredWrites } from './deferred-writes.ts';
+import type { DiskLink } from './disk-link.ts';
 import { exitConfig } from './exit-config.ts';
 import { FormerAgent } from './former-agent.ts';
 import { HeartMemoryFile } from './heart-memory.ts';
@@ -58,6 +59,8 @@ export interface HeartProcessOptions {
   readonly onStopped: () => void;
   /** Resets this host unless it is fed while the lease stands. */
   readonly watchdog: NodeWatchdog;
+  /** Fencing over a shared disk. */
+  readonly disk: DiskLink;
   /** Resets this host immediately if not everything could be stopped. */
   readonly resetHost: (reason: string) => void;
 }
@@ -141,6 +144,10 @@ export class HeartProcess {
       note: this.#memory.loadNote(),
       now: this.#clock.now(),
       prng: new Prng(run),
+    });
+    options.disk.attach({
+      leaseUntil: () => heart.leaseUntil,
+      send: (message) => this.#agent.send(message),
     });
     this.#driver = new Driver<HeartInput, HeartEffect>(
       heart,
@@ -234,6 +241,7 @@ export class HeartProcess {
     clearInterval(this.#copyNotice);
     this.#deferredWrites.close();
     this.#outages.close();
+    this.#options.disk.close(this.#isStopping);
     this.#driver.stop();
     endRun(this.#options.directories.run);
     this.#addresses.close();
@@ -300,6 +308,8 @@ export class HeartProcess {
       this.#datagrams.relink(numbered(links));
       this.#configureNetwork({ peers, secrets });
       this.#deferredWrites.write('network', () => this.#network.store({ peers, secrets }));
+    } else if (message.kind !== 'machine') {
+      this.#options.disk.take(message);
     } else {
       this.#driver.feed({ kind: 'agent', message: message.message });
       this.#noteFloor(message.message);
@@ -318,6 +328,7 @@ export class HeartProcess {
   }
 
   #perform(effect: HeartEffect): void {
+    this.#options.disk.observe(effect);
     switch (effect.kind) {
       case 'send':
         return this.#datagrams.send(effect.to, effect.link, effect.packet);

@@ -6,6 +6,7 @@ import { nodeDirectories } from '../model/node-directories.ts';
 import { watchdogVariable } from '../model/watchdog.ts';
 import { loadNodeFile } from '../runtime/identity/node-file.ts';
 import { journal, keepJournal } from '../runtime/journal.ts';
+import { DiskLink } from './disk-link.ts';
 import { exitConfig } from './exit-config.ts';
 import { HeartProcess } from './heart-process.ts';
 import { HostReset, resetVariable } from './host-reset.ts';
@@ -32,9 +33,11 @@ async function main(): Promise<void> {
   await holdAlone(directories.run);
   const hostReset = new HostReset(process.env[resetVariable]);
   const leftovers = new Leftovers(directories.run, (reason) => hostReset.reset(reason));
-  const watchdog = new NodeWatchdog(directories.run);
+  const disk = new DiskLink({ directories, resetHost: (reason) => hostReset.reset(reason) });
+  await disk.resume();
+  const watchdog = new NodeWatchdog(directories.run, disk);
   try {
-    await begin(directories, hostReset, leftovers, watchdog);
+    await begin(directories, hostReset, leftovers, watchdog, disk);
   } catch (error) {
     const isLast = exitCodeOf(error) === exitConfig;
     await leftovers.end(isLast);
@@ -48,6 +51,7 @@ async function begin(
   hostReset: HostReset,
   leftovers: Leftovers,
   watchdog: NodeWatchdog,
+  disk: DiskLink,
 ): Promise<void> {
   const manager = new ServiceManager(process.env);
   const node = loadNodeFile(directories);
@@ -65,6 +69,7 @@ async function begin(
     onStopped: () => manager.end(),
     resetHost: (reason) => hostReset.reset(reason),
     watchdog,
+    disk,
   });
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => heart.stop());
   becomeRealTime();

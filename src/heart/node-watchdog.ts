@@ -4,6 +4,14 @@ import { parseWatchdog } from '../model/watchdog.ts';
 import { journal } from '../runtime/journal.ts';
 import { Watchdog, WatchdogError } from '../runtime/watchdog/watchdog.ts';
 
+/** What fencing over a shared disk has promised to other nodes about the watchdog. */
+export interface WatchdogBond {
+  mayFeed(): boolean;
+  mayDisarm(): boolean;
+}
+
+const noBond: WatchdogBond = { mayFeed: () => true, mayDisarm: () => true };
+
 /**
  * The watchdog of this node through all runs of its heart. A device counts on when a heart crashes or restarts. The next
  * heart may not open it, because the setting has changed or because it cannot start: then it must let the device go, or a
@@ -11,9 +19,13 @@ import { Watchdog, WatchdogError } from '../runtime/watchdog/watchdog.ts';
  */
 export class NodeWatchdog {
   readonly #note: string;
+  readonly #bond: WatchdogBond;
   #open: Watchdog | undefined;
+  /** The setting of a device that is armed at the first feed that is permitted. */
+  #waiting: string | undefined;
 
-  constructor(runDirectory: string) {
+  constructor(runDirectory: string, bond: WatchdogBond = noBond) {
+    this.#bond = bond;
     this.#note = join(runDirectory, 'watchdog');
   }
 
@@ -23,6 +35,9 @@ export class NodeWatchdog {
    * does not start.
    */
   arm(text: string | undefined): void {
+    // To open a device feeds it: a heart that crashes again and again would keep a fenced host alive.
+    this.#waiting = this.#bond.mayFeed() ? undefined : text;
+    if (this.#waiting !== undefined) return;
     const setting = parseWatchdog(text);
     if (typeof setting === 'string') throw new WatchdogError(setting);
     this.#open = setting === undefined ? undefined : Watchdog.open(setting);
@@ -31,7 +46,8 @@ export class NodeWatchdog {
   }
 
   feed(): void {
-    this.#open?.feed();
+    if (this.#waiting !== undefined) this.arm(this.#waiting);
+    else if (this.#bond.mayFeed()) this.#open?.feed();
   }
 
   /** See `Watchdog.leave`. */
@@ -43,6 +59,12 @@ export class NodeWatchdog {
 
   /** Nothing exclusive is left here, and no heart follows by itself: the host may run without being watched. */
   disarm(): void {
+    if (!this.#bond.mayDisarm()) {
+      return journal(
+        'error',
+        'heart: the watchdog resets this host unless holdfast starts again: the cluster does not know that its resources have stopped, and relies on the fence disk',
+      );
+    }
     if (this.#open === undefined) return this.#letGoNoted();
     this.#open.disarm();
     this.#open = undefined;

@@ -18,7 +18,7 @@ export type FenceAction = FencingConfig['action'];
 export interface FenceDevice
   extends Omit<Complete<typeof fenceDeviceSettings>, 'timeoutMs' | 'checkEveryMs'> {
   readonly id: string;
-  /** Name of the program (`fence_ipmilan`), or its absolute path. */
+  /** Name of the program (`fence_ipmilan`), or its absolute path; `DISK_AGENT` if the device has `disks`. */
   readonly agent: string;
   readonly targets: readonly FenceTarget[];
   /** The device itself said which these are, when the configuration was written. */
@@ -107,6 +107,8 @@ export interface FencingStatus {
   readonly checks: readonly FenceCheck[];
   /** Index of the newest wish for a check of all devices now. */
   readonly checkAsked: number;
+  /** For each device of disks: the index since which it has them and its slots. Absent until there was such a device. */
+  readonly disksSince?: Readonly<Record<string, number>>;
 }
 
 /**
@@ -192,6 +194,8 @@ export interface FenceRun {
   /** The configured name of the node on the device. */
   readonly plug: string | undefined;
   readonly timeoutMs: number;
+  /** Set if the device consists of disks. `incarnation`: that of the request. `isWithoutLog`: in the race of two voters. */
+  readonly disk?: { readonly incarnation: number; readonly isWithoutLog: boolean };
 }
 
 /** What came of it. Exit codes of fence agents: 0 done, or on; 2 with `status`: off; anything else: an error. */
@@ -202,6 +206,8 @@ export interface FenceRunResult {
   readonly reason: string;
   /** For `status`: the power as the agent printed it (`Status: OFF`); undefined: it printed none. */
   readonly power?: 'on' | 'off' | undefined;
+  /** The device has no query of the power status: it succeeds only if it knows that the node is off. */
+  readonly hasNoStatus?: true;
 }
 
 export const noFencingStatus: FencingStatus = { requests: [], checks: [], checkAsked: 0 };

@@ -23,6 +23,11 @@ export function cutsPower({ agent }: Pick<FenceDevice, 'agent'>): boolean {
   return !powerlessAgents.has(agent.slice(agent.lastIndexOf('/') + 1));
 }
 
+/** `fence_kdump` succeeds only when the kernel of the node has crashed: its state is gone, as without power. */
+function seesCrash({ agent }: Pick<FenceDevice, 'agent'>): boolean {
+  return /(?:^|\/)fence_kdump$/.test(agent);
+}
+
 /** Why two nodes cannot fence each other; undefined where they can. */
 export type TwoNodeLack =
   /** There are more or fewer nodes. */
@@ -45,8 +50,8 @@ export function twoNodeLack(
     const canRun = ({ runners }: FenceDevice): boolean =>
       other !== undefined && (runners === undefined || runners.includes(other));
     const levels = levelsFor(fencing, node).filter((level) => level.length > 0);
-    const isUsable = levels.some((level) => level.every(canRun));
-    const isPower = levels.every((level) => level.some(cutsPower));
+    const isUsable = levels.some((level) => level.every(canRun) && level.some(cutsPower));
+    const isPower = levels.every((level) => level.some(cutsPower) || level.some(seesCrash));
     if (!isUsable || !isPower) return { kind: 'no-device', node };
   }
   return undefined;

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { floatingIp, type TestCluster } from '../e2e/cluster.ts';
+import { DiskCluster } from '../e2e/disk-cluster.ts';
 import { gapAfter, type ObserverReport } from '../lab/observation.ts';
 import {
   agentPid,
@@ -104,6 +105,12 @@ const fencedScenarios: readonly Scenario[] = [
   },
 ];
 
+/** With a shared disk and a watchdog of 5 s, in the default profile. */
+const diskScenarios = [
+  { hosts: ['alpha', 'beta', 'gamma'], metric: 'power-off, shared disk, three nodes' },
+  { hosts: ['alpha', 'beta'], metric: 'power-off, shared disk, two nodes' },
+] as const;
+
 /** The gaps that a client sees, for each kind of fault. */
 export async function failover(options: BenchOptions): Promise<void> {
   for (const profile of options.profiles) {
@@ -114,6 +121,7 @@ export async function failover(options: BenchOptions): Promise<void> {
     if (fencedScenarios.some((scenario) => isWanted(scenario.metric, options))) {
       await fencedFailover(profile, options);
     }
+    if (profile === 'default') await diskFailover(options);
   }
 }
 
@@ -145,6 +153,26 @@ async function fencedFailover(profile: Profile, options: BenchOptions): Promise<
   } finally {
     await power.stop();
     await cluster.down();
+  }
+}
+
+async function diskFailover(options: BenchOptions): Promise<void> {
+  for (const { hosts, metric } of diskScenarios) {
+    if (!isWanted(metric, options)) continue;
+    const disk = await DiskCluster.up(`bench${process.pid % 1_000_000}`, hosts);
+    let runs = 0;
+    const prepare = async (cluster: TestCluster): Promise<void> => {
+      await disk.untilReady();
+      await placeSite(cluster, runs % 2 === 0); // The leader is lost in every other run.
+      runs += 1;
+    };
+    const target = { maxMost: 7000 };
+    const scenario = { metric, target: both(target), prepare, act: powerOffActive };
+    try {
+      await repeat(disk.cluster, scenario, 'default', target, options);
+    } finally {
+      await disk.down();
+    }
   }
 }
 

@@ -20,7 +20,9 @@ fencing: { devices: { disk: { agent: /usr/sbin/fence_sbd, nodes: [alpha], with: 
   const client = noStatus as unknown as ControlClient;
   const [line, ...others] = await parameterWarnings(client, configOf('cluster: x\n'), sbd);
   expect(others).toEqual([]);
-  expect(line).toMatch(/^disk: fence_sbd reports a node as off once .*; run the sbd daemon/);
+  expect(line).toMatch(
+    /^disk: fence_sbd reports a node as off once .*; sbd does not run without corosync/,
+  );
   expect(await parameterWarnings(client, sbd, sbd)).toEqual([]);
 });
 

@@ -75,3 +75,22 @@ test('a heart that ends for good leaves nothing for the next one to let go', () 
   ofNextHeart().arm(undefined);
   expect(wordsOf(device)).toBe('');
 });
+
+describe('a watchdog on which a fence disk relies', () => {
+  test('is opened and fed only with permission, and stays armed', () => {
+    let mayFeed = false;
+    const bond = { mayFeed: () => mayFeed, mayDisarm: () => false };
+    const watchdog = new NodeWatchdog(join(directory, 'run'), bond);
+    writeFileSync(device, 'unopened');
+    watchdog.arm(`${device} 2s`);
+    watchdog.feed();
+    expect(wordsOf(device)).toBe('unopened');
+    mayFeed = true;
+    watchdog.feed();
+    watchdog.feed();
+    mayFeed = false;
+    watchdog.feed();
+    watchdog.disarm();
+    expect(wordsOf(device)).toBe('\0');
+  });
+});

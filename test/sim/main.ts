@@ -20,6 +20,10 @@ async function main(args: readonly string[]): Promise<number> {
     const { simulateTickets } = await import('./tickets/simulate-tickets.ts');
     return simulateTickets(args.slice(1));
   }
+  if (args[0] === 'disks') {
+    const { simulateDisks } = await import('./disks/simulate-disks.ts');
+    return simulateDisks(args.slice(1));
+  }
   if (args[0] === 'tasks') {
     const { simulateTasks } = await import('./tasks/simulate-tasks.ts');
     return simulateTasks(args.slice(1));

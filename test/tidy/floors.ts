@@ -126,6 +126,8 @@ export const floors: readonly Floor[] = [
       'driver',
       'runtime',
       'heart/channel-messages.ts',
+      'core/fencing/disk-order.ts',
+      'core/membership/margin.ts',
       'features/coordination/client',
     ],
     types: ['core'],

@@ -4,6 +4,7 @@ import { presentChecks } from '../../api/fencing-problems.ts';
 import type { FencingReport } from '../../api/fencing-report.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import { DISK_AGENT } from '../../model/fence-disk.ts';
 import type { FenceRequest } from '../../model/fencing.ts';
 import { listText } from '../../model/reason-text.ts';
 import { type Done, makeChange } from '../change.ts';
@@ -20,6 +21,7 @@ import { deviceLines, fenceHistoryLines, fenceLines, testedText } from '../rende
 import { NodeCommand } from '../resource-command.ts';
 import { UserError } from '../user-error.ts';
 import { poll } from '../wait-until-settled.ts';
+import { FenceInit } from './fence-init.ts';
 
 const WAIT_MS = 60_000;
 
@@ -112,10 +114,11 @@ class FenceHistory extends ClusterCommand {
 class FenceCreate extends PartCommand {
   static override summary = 'Create a fence device.';
   static override description =
-    'KEY=VALUE are parameters of its agent. Passwords belong in a file on each node: --secret.';
+    'KEY=VALUE are parameters of its agent. Passwords belong in a file on each node: --secret. With `disk` as the agent, the paths of one to three shared disks follow.';
   static override examples = [
     'fence create bmc-alpha fence_ipmilan ip=192.0.2.101 username=ha --nodes=alpha --secret=password=/etc/holdfast/bmc',
     'fence create pdu fence_apc ip=192.0.2.110 --nodes=alpha=1,bravo=2',
+    'fence create san disk /dev/disk/by-id/wwn-0x6001405a --nodes=alpha,bravo',
   ];
   static override usage = 'fence create DEVICE AGENT [KEY=VALUE…] --nodes=NODE[=PLUG],…';
   static override strict = false;
@@ -141,23 +144,29 @@ class FenceCreate extends PartCommand {
     const { device, agent } = args;
     const nodes = readNodes(flags.nodes);
     const words = argv.map(String).slice(2);
+    const isDisk = agent === DISK_AGENT;
     const parameters = await parseSettings(
       [
-        ...words.map((word) => `with.${word}`),
+        ...(isDisk ? [] : words.map((word) => `with.${word}`)),
         ...(flags.secret ?? []).map((it) => `secrets.${it}`),
       ],
       'ip=192.0.2.101',
     );
     const part = { kind: 'fence device', name: device, place: ['fencing', 'devices', device] };
     const settings = [
-      { key: 'agent', path: ['agent'], value: agent },
+      isDisk
+        ? { key: 'disk', path: ['disk'], value: words }
+        : { key: 'agent', path: ['agent'], value: agent },
       { key: 'nodes', path: ['nodes'], value: nodes },
       ...parameters,
     ];
     const line = `${device} ${agent}`;
     const result = await this.createPart(part, settings, flags, { line });
     const names = listText(Array.isArray(nodes) ? nodes : Object.keys(nodes));
-    return this.report(result, `${device} (${agent}) can switch off ${names}`);
+    const can = isDisk
+      ? `can reset ${names} after "holdfast fence init ${device}"`
+      : `can switch off ${names}`;
+    return this.report(result, `${device} (${agent}) ${can}`);
   }
 }
 
@@ -302,6 +311,7 @@ export const commands: Readonly<Record<string, CommandClass>> = {
   test: FenceTest,
   history: FenceHistory,
   create: FenceCreate,
+  init: FenceInit,
   set: FenceSet,
   levels: FenceLevels,
   delete: FenceDelete,

@@ -36,12 +36,18 @@ export default class Fence extends ChangeCommand {
       throw new UserError('bad-request', '--off and --reboot cannot be combined');
     }
     // Before the user is asked to type a name, and also in a dry run.
-    if (status.fencing?.devices.some(({ nodes }) => nodes.some((name) => name === node)) !== true) {
+    const able = status.fencing?.devices.filter(({ nodes }) => nodes.includes(nodeId(node))) ?? [];
+    if (able.length === 0) {
       const hint = `configure one with "holdfast fence create", or switch the node off by hand and run: holdfast fence confirm ${node}`;
       throw new UserError('unsafe', `no fence device can fence ${node}`, hint);
     }
+    const canOnlyReset = able.every(({ disks }) => disks !== undefined);
+    if (flags.off && canOnlyReset) {
+      const text = `a disk can only reset ${node}, and cannot keep it off`;
+      throw new UserError('bad-request', text, `holdfast fence ${node}`);
+    }
     const action = flags.off ? 'off' : flags.reboot ? 'reboot' : undefined;
-    const word = action ?? status.fencing?.action ?? 'reboot';
+    const word = canOnlyReset ? 'reboot' : (action ?? status.fencing?.action ?? 'reboot');
     const sentence = `requested fencing of ${node} (${word})`;
     if (options.dryRun) {
       const isThere = status.facts.members.some(

@@ -14,6 +14,7 @@ import {
   tryUnderWay,
 } from '../../model/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { RACE_REQUEST } from './pair-race.ts';
 
 /** Time between two queries of the power status. */
 const ASK_AGAIN_MS = 250;
@@ -23,6 +24,8 @@ const ASK_MS = 10_000;
 const SPREAD_MS = 2000;
 /** A device whose check failed is checked again after this time at the latest. */
 const FAILED_LOOK_MS = 60_000;
+/** A read costs little, so disks are checked this often. Only news go into the log before the device's own interval. */
+const DISK_LOOK_MS = 5000;
 /**
  * The exit code of a fence agent for `status` if the power is off. Python and the library of the agents end with the
  * same code if they cannot even begin, so the code alone proves nothing.
@@ -99,6 +102,8 @@ interface Schedule {
   readonly definition: FenceDevice;
   dueAt: Instant;
   asked: number;
+  /** The last result that was reported. */
+  reported?: { readonly reason: string; readonly asked: number; readonly at: Instant };
 }
 
 /**
@@ -110,6 +115,7 @@ interface Schedule {
  *                                  \----------------------------/
  *
  * If the device did not accept the command, the first status other than "off" ends the try: waiting would not help.
+ * A device without a status (a shared disk, `fence_kdump`) is not asked again: its own result counts.
  */
 export class FenceRunner implements Machine<FenceRunnerInput, FenceRunnerEffect> {
   readonly #self: NodeId;
@@ -196,7 +202,9 @@ export class FenceRunner implements Machine<FenceRunnerInput, FenceRunnerEffect>
         askAt: undefined,
       };
       this.#work.set(key, work);
-      work.run = this.#run(device, open.action, target.node, device.timeoutMs);
+      const { id, incarnation: meant } = request;
+      const disk = { incarnation: meant, isWithoutLog: id === RACE_REQUEST };
+      work.run = this.#run(device, open.action, target.node, device.timeoutMs, disk);
     }
     for (const [key, work] of this.#work) {
       if (wanted.has(key)) continue;
@@ -216,7 +224,9 @@ export class FenceRunner implements Machine<FenceRunnerInput, FenceRunnerEffect>
 
   #switched(work: Work, result: FenceRunResult, now: Instant): void {
     const succeeded = result.status === 'done' && result.exitCode === 0;
-    if (work.try.action === 'on') return this.#end(work, succeeded, result.reason);
+    if (work.try.action === 'on' || result.hasNoStatus === true) {
+      return this.#end(work, succeeded, result.reason);
+    }
     // Agents may fail if the power is off already, so only the status counts.
     work.isSwitched = succeeded;
     work.said = succeeded ? 'the device accepted the command' : result.reason;
@@ -288,7 +298,7 @@ export class FenceRunner implements Machine<FenceRunnerInput, FenceRunnerEffect>
     if (device.checkEveryMs === undefined) return undefined;
     const soon = addMs(now, this.#prng.integer(0, SPREAD_MS));
     const check = this.#checkOf(device.id);
-    if (check === undefined) return soon;
+    if (check === undefined || device.disks !== undefined) return soon;
     // After a restart of the agent the interval continues from the last check in the log.
     const everyMs = check.succeeded ? device.checkEveryMs : FAILED_LOOK_MS;
     const leftMs = check.atMs + everyMs - facts.wallMs;
@@ -319,6 +329,10 @@ export class FenceRunner implements Machine<FenceRunnerInput, FenceRunnerEffect>
   }
 
   #looked(look: Look, result: FenceRunResult, now: Instant): void {
+    if (result.hasNoStatus === true) {
+      const succeeded = result.status === 'done' && result.exitCode === 0;
+      return this.#endLook(look, succeeded, result.reason, now);
+    }
     const problem = this.#problemOf(look, result);
     if (problem !== undefined) return this.#endLook(look, false, problem, now);
     const next = look.left.shift();
@@ -356,11 +370,17 @@ export class FenceRunner implements Machine<FenceRunnerInput, FenceRunnerEffect>
 
   #endLook({ device, asked }: Look, succeeded: boolean, reason: string, now: Instant): void {
     this.#look = undefined;
-    this.#effects.push({ kind: 'checked', device: device.id, succeeded, reason, asked });
     const schedule = this.#schedules.get(device.id);
-    if (schedule === undefined) return;
     const everyMs = device.checkEveryMs ?? Number.POSITIVE_INFINITY;
-    const nextMs = succeeded ? everyMs : Math.min(everyMs, FAILED_LOOK_MS);
+    const isDisk = device.disks !== undefined;
+    const last = isDisk ? schedule?.reported : undefined;
+    if (last?.reason !== reason || last.asked !== asked || now >= addMs(last.at, everyMs)) {
+      this.#effects.push({ kind: 'checked', device: device.id, succeeded, reason, asked });
+      if (schedule !== undefined) schedule.reported = { reason, asked, at: now };
+    }
+    if (schedule === undefined) return;
+    const usualMs = succeeded ? everyMs : Math.min(everyMs, FAILED_LOOK_MS);
+    const nextMs = isDisk ? DISK_LOOK_MS : usualMs;
     if (nextMs === Number.POSITIVE_INFINITY) this.#schedules.delete(device.id);
     else schedule.dueAt = addMs(now, nextMs);
   }
@@ -383,13 +403,14 @@ export class FenceRunner implements Machine<FenceRunnerInput, FenceRunnerEffect>
     action: FenceRun['action'],
     target: NodeId | undefined,
     timeoutMs: number,
+    disk: NonNullable<FenceRun['disk']> = { incarnation: 0, isWithoutLog: false },
   ): number {
     const { id: device, agent, parameters, secrets } = of;
     const plug = target === undefined ? undefined : plugOf(of, target);
     const id = this.#nextRun;
     this.#nextRun += 1;
     const run = { id, device, agent, action, parameters, secrets, target, plug, timeoutMs };
-    this.#effects.push({ kind: 'run', run });
+    this.#effects.push({ kind: 'run', run: of.disks === undefined ? run : { ...run, disk } });
     return id;
   }
 }

@@ -90,6 +90,7 @@ function stepOn(
       // Such a device blocks access to storage. The node unfences itself when it has joined, because only then is it
       // certain that nothing of its former incarnation still runs.
       item.unfences !== true &&
+      item.disks === undefined && // The host was reset, and boots by itself.
       canRun(item),
   );
   if (device === undefined) return { kind: 'over' };

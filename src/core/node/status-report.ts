@@ -169,6 +169,7 @@ function fencingReport({ state, wallMs }: NodeContext): FencingReport | undefine
     devices: fencing.devices.map((device) => ({
       id: device.id,
       agent: device.agent,
+      ...(device.disks === undefined ? {} : { disks: device.disks }),
       nodes: device.targets.map(({ node }) => node),
       runners: nodes.filter((node) => mayLookAt(device, node)),
       checkEveryMs: device.checkEveryMs,

@@ -130,6 +130,12 @@ export class Raft<Data extends SnapshotData = string>
     return log.committedAfter(index, settings.maxEntriesPerMessage, settings.maxBytesPerMessage);
   }
 
+  /** The entries after an index that the log still has, committed or not. */
+  entriesAfter(index: number): readonly Entry[] {
+    const { log } = this.#core;
+    return log.between(Math.max(index, log.baseIndex) + 1, log.lastIndex);
+  }
+
   /** A report for people and for the rest of the node; nothing in it changes later. */
   status(now: Instant): RaftStatus {
     const replication =

@@ -9,7 +9,7 @@ import { applied, type Outcome, refused, unchanged } from '../../model/outcome.t
 import { resourceById } from '../../model/resources.ts';
 import { sharedWitnessesIn, withWitnessRole } from '../../model/shared-witness.ts';
 import { record } from './event-log.ts';
-import { forgetChecks } from './fencing.ts';
+import { forgetChecks, noteDisks } from './fencing.ts';
 import { forgetLeftovers, recallCopies } from './instances.ts';
 import { pruneInterrupted } from './interrupted.ts';
 import { noteKeepers } from './members.ts';
@@ -24,6 +24,7 @@ export function bootstrap(state: State, command: Of<'bootstrap'>): Outcome {
   if (state.config !== undefined) return refused('exists', 'this cluster exists already');
   state.clusterId = command.clusterId;
   state.config = command.config;
+  noteDisks(state, undefined);
   state.configSource = command.source;
   state.configVersion = state.index;
   state.secrets = command.secrets;
@@ -62,6 +63,7 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
   forgetLeftovers(state);
   pruneInterrupted(state);
   forgetChecks(state, before);
+  noteDisks(state, before);
   noteKeepers(state);
   state.wishes = state.wishes.filter(
     (wish) => resourceById(command.config, wish.resource) !== undefined,

@@ -2,6 +2,7 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import type { Command } from '../../model/command.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { awaitsFencing } from '../../model/failure-fencing.ts';
+import { keepsSlots } from '../../model/fence-disk.ts';
 import {
   FENCE_HISTORY_KEPT,
   type FencePhase,
@@ -250,6 +251,19 @@ export function forgetChecks(state: State, before: ClusterConfig | undefined): v
     ({ device }) => definition(before, device) === definition(state.config, device),
   );
   if (checks.length !== state.fencing.checks.length) state.fencing = { ...state.fencing, checks };
+}
+
+/** D5: records on the disks of a device are void once its disks or slots have changed. */
+export function noteDisks(state: State, before: ClusterConfig | undefined): void {
+  const known = state.fencing.disksSince;
+  const since = (state.config?.fencing?.devices ?? []).flatMap((device) => {
+    if (device.disks === undefined) return [];
+    const former = before?.fencing?.devices.find(({ id }) => id === device.id);
+    const kept = keepsSlots(former, device) ? known?.[device.id] : undefined;
+    return [[device.id, kept ?? state.index] as const];
+  });
+  if (known === undefined && since.length === 0) return;
+  state.fencing = { ...state.fencing, disksSince: Object.fromEntries(since) };
 }
 
 function requestOf(state: State, id: number): FenceRequest | undefined {

@@ -19,6 +19,7 @@ import { targetsFrom } from './fence-targets.ts';
 import { fenceAgentFrom } from './glue-plugins.ts';
 import type { Texts } from './pairs.ts';
 import { namesOf } from './resource-names.ts';
+import { withSbdDisks } from './sbd-disks.ts';
 import { secretsFrom } from './secrets-from.ts';
 import type { Source } from './source.ts';
 import { allowedMs, readDuration } from './times.ts';
@@ -40,7 +41,8 @@ export function withFencing(config: ClusterConfig, from: FencingFrom): ClusterCo
   );
   const topology = levelsFrom(from.topology, config.nodes, found, from);
   const nodes = Object.keys(config.nodes);
-  const devices = found.flatMap((device) => withTargets(device, nodes, topology, from) ?? []);
+  const targeted = found.flatMap((device) => withTargets(device, nodes, topology, from) ?? []);
+  const devices = withSbdDisks(targeted, from);
   const resources = config.resources.flatMap((resource) => withoutDevices(resource) ?? []);
   const left = new Set(namesOf(resources));
   const tags = Object.entries(config.tags ?? {}).flatMap(([tag, members]) => {
@@ -140,13 +142,8 @@ function deviceFrom(
   const { parameters } = found;
   const given = Object.entries(parameters).filter(([name]) => !own.test(name));
   noteOwn(parameters, place);
-  if (found.agent === messageAgent) {
-    const text =
-      'fence_sbd says off once its message is written. That is true only while the sbd daemon runs on each node, with a watchdog: corosync and Pacemaker started it, and now nothing does';
-    place.adapted(text);
-  }
   const nodes = Object.keys(config.nodes);
-  const asksNodes = isAsked(parameters);
+  const asksNodes = isAsked(parameters) && found.agent !== messageAgent;
   const named = { id, agent: found.agent };
   const targets = asksNodes ? [] : targetsFrom(named, parameters, { ...from, nodes }, place);
   const [monitor] = operations.monitors;

@@ -93,7 +93,7 @@ export function configJsonSchema(): unknown {
       rules: z.array(ruleSchema()).optional(),
       fencing: strict({
         ...fencingShape,
-        devices: z.record(z.string(), strict(fenceDeviceShape, ['agent', 'nodes'])),
+        devices: z.record(z.string(), strict(fenceDeviceShape, ['nodes'])),
       }).optional(),
       ...Object.fromEntries(featureKeys.map((key) => [key.key, featureSchema(key)])),
     })

@@ -1,4 +1,5 @@
 import type { ClusterConfig, ClusterOptions } from '../config.ts';
+import { DISK_AGENT } from '../fence-disk.ts';
 import {
   type FenceDevice,
   type FenceTarget,
@@ -9,6 +10,7 @@ import { nodeId } from '../ids.ts';
 import { fenceDeviceSettings, fencingSettings } from '../settings/fencing.ts';
 import { complete } from '../settings/setting.ts';
 import { twoNodeLack, twoNodeLackText } from '../two-node.ts';
+import { checkDiskDevice, checkDisksApart } from './check-fence-disks.ts';
 import { readSettings } from './declared-settings.ts';
 import { fenceDeviceShape, fencingShape } from './fencing-schema.ts';
 import { describe, type FieldsOf, isRecord, readFields } from './fields.ts';
@@ -30,6 +32,7 @@ export function readFencing(value: unknown, root: Place): FencingConfig | undefi
   const read = readNamed(fields.devices, place.in('devices'), 'fence device', readDevice).map(
     ([, device]) => device,
   );
+  checkDisksApart(read, place.in('devices'));
   const levels = readLevels(fields.levels ?? {}, read, root);
   const devices = read.map(({ timeoutMs, ...device }) => ({
     ...device,
@@ -86,8 +89,9 @@ function readDevice(value: unknown, place: Place): WrittenDevice {
     secrets: anything,
     nodes: anything,
   };
-  const fields = readFields(value, place, shape, ['agent', 'nodes']) ?? {};
-  const { agent = '' } = fields;
+  const isDisk = isRecord(value) && value.disk !== undefined;
+  const fields = readFields(value, place, shape, [isDisk ? 'disk' : 'agent', 'nodes']) ?? {};
+  const { agent = isDisk ? DISK_AGENT : '' } = fields;
   if (fields.agent !== undefined && !agentPattern.test(agent)) {
     const hint = 'fence_NAME of a fence-agents package, or an absolute path';
     place.in('agent').add(`'${shown(agent)}' cannot name a fence agent`, hint);
@@ -100,7 +104,7 @@ function readDevice(value: unknown, place: Place): WrittenDevice {
   for (const [i, node] of (device.runners ?? []).entries()) {
     checkName(node, place.in('run-on', i), 'node');
   }
-  return {
+  const read: WrittenDevice = {
     id: place.key,
     agent,
     ...device,
@@ -110,6 +114,8 @@ function readDevice(value: unknown, place: Place): WrittenDevice {
     timeoutMs: device.timeoutMs,
     checkEveryMs: isChecked ? device.checkEveryMs : undefined,
   };
+  if (isDisk) checkDiskDevice(read, fields, place);
+  return read;
 }
 
 function checkParameters(

@@ -18,7 +18,9 @@ function areKnown({ fencing }: FencedConfig): boolean {
   // Two agents for OpenStack only restart the virtual machines of a node elsewhere.
   const known = /(?:^|\/)fence_(?!compute$|evacuate$)/;
   return (fencing?.devices ?? []).every(
-    (device) => known.test(device.agent) && fencingDoubt(device) === undefined,
+    (device) =>
+      device.disks !== undefined ||
+      (known.test(device.agent) && fencingDoubt(device) === undefined),
   );
 }
 

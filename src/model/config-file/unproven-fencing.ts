@@ -14,7 +14,7 @@ const doubts: ReadonlyMap<string, Doubt> = new Map([
     {
       message:
         'fence_sbd reports a node as off once its message is on the shared disk: if no sbd daemon runs on that node, it keeps running, and two nodes may run the same resources',
-      hint: 'run the sbd daemon with a watchdog on each node, or use a device that cuts the power',
+      hint: 'sbd does not run without corosync: replace `agent` and `with` by `disk: [PATH]`, which needs no daemon',
     },
   ],
   [

@@ -203,7 +203,7 @@ function fencingBody(fencing: FencingConfig | undefined): Plain {
 }
 
 function deviceBody(device: FenceDevice, fencing: FencingConfig): Plain {
-  const { agent, asksNodes, targets, checkEveryMs, ...declared } = device;
+  const { agent, disks, asksNodes, targets, checkEveryMs, ...declared } = device;
   const isMap = targets.some(({ plug }) => plug !== undefined);
   const nodes = isMap
     ? Object.fromEntries(targets.map(({ node, plug }) => [node, plug]))
@@ -211,7 +211,7 @@ function deviceBody(device: FenceDevice, fencing: FencingConfig): Plain {
   const timeoutMs = usualTimeoutMs(device.id, fencing);
   const usual = { ...usualValues(fenceDeviceSettings), timeoutMs };
   return {
-    agent,
+    ...(disks === undefined ? { agent } : { disk: disks }),
     nodes: asksNodes ? 'ask' : nodes,
     ...settingsBody(fenceDeviceSettings, declared, usual),
     ...(checkEveryMs === undefined

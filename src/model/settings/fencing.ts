@@ -27,6 +27,13 @@ export const fencingSettings = {
 
 /** Settings of a fence device, beside its agent and its nodes. */
 export const fenceDeviceSettings = {
+  disks: {
+    key: 'disk',
+    type: 'list',
+    minLength: 1,
+    since: 12,
+    means: 'in place of `agent`: one to three shared disks, which fence a node with its watchdog',
+  },
   parameters: { key: 'with', type: 'texts', default: {}, means: 'parameters of the program' },
   secrets: {
     type: 'files',

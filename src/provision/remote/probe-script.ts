@@ -38,7 +38,11 @@ export function neededBy(
   );
   return {
     agents: [...new Map(primitives.map(({ agent }) => [JSON.stringify(agent), agent])).values()],
-    fenceAgents: [...new Set((fencing?.devices ?? []).map(({ agent }) => agent))],
+    fenceAgents: [
+      ...new Set(
+        (fencing?.devices ?? []).flatMap(({ agent, disks }) => (disks === undefined ? agent : [])),
+      ),
+    ],
     programs: [...new Set(programs.map(({ what }) => what))],
     hasIpv6: needs.some(({ kind, what }) => kind === 'address' && what.includes(':')),
   };

@@ -151,14 +151,34 @@ export class FenceAgents {
       target === undefined
         ? written
         : withTarget(written, { target, plug }, await this.metadata(run.agent));
+    const actions = await this.#actionsWithoutStatus(run.agent);
+    if (actions !== undefined && !actions.includes(run.action)) {
+      const reason = `the agent has no action '${run.action}'`;
+      return {
+        status: 'done',
+        exitCode: run.action === 'status' ? 1 : 0,
+        reason,
+        hasNoStatus: true,
+      };
+    }
     const input = inputOf([...named, ['action', run.action]]);
     const limits = { timeoutMs: run.timeoutMs, signal, endsWithParent: true };
     const end = await runProgram([path], { input, ...limits });
-    return resultOf(
-      run,
-      end,
-      secrets.map(([, value]) => value),
-    );
+    const values = secrets.map(([, value]) => value);
+    return {
+      ...resultOf(run, end, values),
+      ...(actions === undefined ? {} : { hasNoStatus: true }),
+    };
+  }
+
+  /**
+   * The actions of an agent that has `off` and no `status`, such as `fence_kdump`; undefined for all others. A heuristic
+   * has none either, but its success says nothing about the node.
+   */
+  async #actionsWithoutStatus(agent: string): Promise<readonly string[] | undefined> {
+    if (agent.includes('fence_heuristics_')) return undefined;
+    const actions = (await this.metadata(agent).catch(() => undefined))?.actions ?? [];
+    return actions.includes('off') && !actions.includes('status') ? actions : undefined;
   }
 
   #find(agent: string): string {

@@ -5,6 +5,8 @@ export interface FenceMetadata {
   readonly parameters: readonly FenceParameter[];
   /** The agent cuts off storage, and only the node itself can have itself let in again. */
   readonly unfences: boolean;
+  /** The names of its actions. */
+  readonly actions: readonly string[];
 }
 
 export interface FenceParameter {
@@ -21,9 +23,11 @@ export interface FenceParameter {
 export function parseFenceMetadata(xml: string): FenceMetadata | undefined {
   const agent = agentElement(xml);
   if (agent === undefined) return undefined;
+  const actions = children(agent, 'actions', 'action');
   return {
+    actions: actions.map(({ attributes }) => attributes.name ?? ''),
     parameters: children(agent, 'parameters', 'parameter').map(readParameter),
-    unfences: children(agent, 'actions', 'action').some(
+    unfences: actions.some(
       ({ attributes: { name, automatic, on_target: onTarget } }) =>
         name === 'on' && isSet(automatic) && isSet(onTarget),
     ),

@@ -109,6 +109,16 @@ describe('a try', () => {
     expect(world.result).toMatchObject({ request: 4, try: 1, succeeded: true });
   });
 
+  it.each([ok, failed, late])(
+    'of a device without a status has its own result: $reason',
+    (result) => {
+      const world = new RunnerWorld();
+      world.want(requestOf('off'));
+      world.answer({ ...result, hasNoStatus: true });
+      expect(world.result).toMatchObject({ succeeded: result === ok, reason: result.reason });
+    },
+  );
+
   it('a switch that fails, on what is off already, is judged by the status', () => {
     const world = new RunnerWorld();
     world.want(requestOf('off'));
@@ -313,5 +323,19 @@ describe('looking at devices', () => {
     world.devices = [{ ...device('ipmi', beta), runners: ['beta'] }, device('own', alpha)];
     world.facts();
     expect(world.runner.deadline()).toBeUndefined();
+  });
+});
+
+describe('a device of disks', () => {
+  it('is checked every five seconds, and only news are reported', () => {
+    const world = new RunnerWorld();
+    world.devices = [{ ...device('san', beta), disks: ['/a'], checkEveryMs: 3_600_000 }];
+    world.facts();
+    const reports = [ok, ok, failed, failed, ok].map((result) => {
+      world.pass(5000);
+      world.answer({ ...result, hasNoStatus: true });
+      return world.effects.filter(({ kind }) => kind === 'checked').length;
+    });
+    expect(reports).toEqual([1, 0, 1, 0, 1]);
   });
 });

@@ -165,8 +165,7 @@ describe('the levels', () => {
 describe('devices of cluster-glue', () => {
   test('become those of fence-agents, with their parameters', () => {
     expect(deviceOf('external/sbd', { sbd_device: '/dev/shared' })).toMatchObject({
-      agent: 'fence_sbd',
-      parameters: { devices: '/dev/shared' },
+      disks: ['/dev/shared'],
       targets: [{ node: 'alpha' }, { node: 'bravo' }],
     });
     const ipmi = {
@@ -273,11 +272,17 @@ describe('two nodes', () => {
     expect(said.join()).toContain('pcmk_delay_base=20s is needed in the two-node mode only');
   });
 
-  test('with nothing but a message on a shared disk do not go on alone', () => {
-    const resources = fence('sbd', 'external/sbd', { sbd_device: '/dev/shared' });
+  test('with sbd continue alone by its disks, which have to be initialized', () => {
+    const resources = fence('sbd', 'fence_sbd', { devices: '/dev/a,/dev/b;/dev/c' });
     const { config, said } = imported({ ...on, resources });
-    expect(config.options).toMatchObject({ takeover: 'fencing', twoNode: false });
-    expect(said.join()).toContain('only while the sbd daemon runs on each node');
+    expect(config.options).toMatchObject({ takeover: 'fencing', twoNode: true });
+    expect(config.fencing?.devices).toMatchObject([{ disks: ['/dev/a', '/dev/b', '/dev/c'] }]);
+    expect(said.join()).toContain('holdfast fence init sbd --overwrite');
+  });
+
+  test('with sbd as on SUSE are asked for the disks, which Pacemaker does not know', () => {
+    const { said } = imported({ ...on, resources: fence('sbd', 'external/sbd', {}) });
+    expect(said.join()).toContain('SBD_DEVICE in /etc/sysconfig/sbd');
   });
 
   test('without are warned of the loss that stops everything, and told the ways out', () => {

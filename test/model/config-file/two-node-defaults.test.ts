@@ -31,6 +31,12 @@ describe('two nodes that can switch each other off', () => {
     expect(modeOf(configOf(`${both}nodes: { alpha: {}, bravo: {} }\n`))).toEqual(on);
   });
 
+  test('also if fence_kdump is tried first, but not by it alone', () => {
+    const dump = '    dump: { agent: fence_kdump, nodes: [alpha, bravo] }\n';
+    expect(modeOf(configOf(both + dump))).toEqual(on);
+    expect(modeOf(configOf(both.replace(device('bravo'), dump)))).toEqual(off);
+  });
+
   test.each([
     ['two-node: false', off],
     ['takeover: lease', off],

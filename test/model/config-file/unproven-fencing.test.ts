@@ -19,7 +19,7 @@ fencing:
 
 test.each([
   ['fence_sbd', /^line 6:14: .*if no sbd daemon runs on that node, it keeps running/],
-  ['/usr/sbin/fence_sbd', /run the sbd daemon with a watchdog on each node, or use a device/],
+  ['/usr/sbin/fence_sbd', /replace `agent` and `with` by `disk: \[PATH\]`/],
   ['fence_watchdog', /only Pacemaker can fence with fence_watchdog/],
 ])('%s is valid, with a remark that it does not prove a node off', (agent, words) => {
   expect(remarksOn(agent)).toEqual([expect.stringMatching(words)]);

@@ -1,4 +1,4 @@
-import { parseArgs } from 'node:util';
+import { readFailureOptions } from '../failure-options.ts';
 import { exitCodes } from '../report.ts';
 import { FAILURES_PER_SEED, runTickets } from './run-tickets.ts';
 import { huntTicketBug, ticketBugs } from './ticket-bugs.ts';
@@ -42,21 +42,11 @@ function huntBugs(seeds: number): number {
 
 /** `npm run sim -- tickets`. Returns the exit code. */
 export function simulateTickets(args: readonly string[]): number {
-  const text = { type: 'string' } as const;
-  const flag = { type: 'boolean', default: false } as const;
-  const options = { failures: text, seed: text, trace: flag, bugs: flag };
-  let values: ReturnType<typeof parseArgs<{ options: typeof options }>>['values'] | undefined;
-  try {
-    ({ values } = parseArgs({ args: [...args], options }));
-  } catch {
-    // The usage follows.
-  }
-  const first = Number(values?.seed ?? 1);
-  const failures = Number(values?.failures ?? (values?.seed === undefined ? 10_000 : 1));
-  if (values === undefined || !Number.isInteger(first) || !(failures >= 1)) {
+  const options = readFailureOptions(args);
+  if (options === undefined) {
     console.error(usage);
     return exitCodes.usage;
   }
-  const seeds = Math.ceil(failures / FAILURES_PER_SEED);
-  return values.bugs ? huntBugs(seeds) : runSeeds(first, seeds, values.trace);
+  const seeds = Math.ceil(options.failures / FAILURES_PER_SEED);
+  return options.huntsBugs ? huntBugs(seeds) : runSeeds(options.firstSeed, seeds, options.isTraced);
 }

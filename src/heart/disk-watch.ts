@@ -1,0 +1,145 @@
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { addMs, type Instant, latest } from '../base/instant.ts';
+import {
+  DiskGuard,
+  type DiskGuardEffect,
+  type DiskGuardInput,
+  type DiskMemory,
+} from '../core/membership/disk-guard.ts';
+import type { HeartEffect } from '../core/membership/heart-machine.ts';
+import { Driver } from '../driver/driver.ts';
+import type { NodeId } from '../model/ids.ts';
+import { parseWatchdog, watchdogVariable } from '../model/watchdog.ts';
+import { FenceDisks } from '../runtime/fence/fence-disks.ts';
+import { loadNodeFile } from '../runtime/identity/node-file.ts';
+import { journal } from '../runtime/journal.ts';
+import { AlarmClock } from '../runtime/time/alarm-clock.ts';
+import { bootId } from '../runtime/time/boot-id.ts';
+import type { DiskMessage } from './channel-messages.ts';
+import type { DiskHeart, DiskLinkOptions } from './disk-link.ts';
+import { inRealTime } from './real-time.ts';
+
+export interface DiskWatchOptions extends DiskLinkOptions, DiskHeart {
+  /** The file for the next heart on this boot. */
+  readonly note: string;
+}
+
+interface Note {
+  readonly boot: string;
+  readonly cluster: string;
+  /** The setting of the watchdog, whose time is in the records on the disks. */
+  readonly watchdog: string | undefined;
+  readonly memory: DiskMemory;
+}
+
+/** `DiskGuard` with its real ports. It also knows which leases this heart has granted, for the two-node mode (D7). */
+export class DiskWatch {
+  readonly #options: DiskWatchOptions;
+  readonly #clock = new AlarmClock();
+  readonly #cluster: string;
+  readonly #disks: FenceDisks;
+  /** Undefined without a watchdog: such a node records nothing, so no disk can fence it. */
+  readonly #guard: DiskGuard | undefined;
+  readonly #driver: Driver<DiskGuardInput, DiskGuardEffect> | undefined;
+  readonly #grantedUntil = new Map<NodeId, Instant>();
+  /** Leases from before this instant are unknown: of an earlier heart, or of another set of voters. */
+  #knownSince: Instant;
+  #isResetting = false;
+
+  constructor(options: DiskWatchOptions) {
+    this.#options = options;
+    const now = this.#clock.now();
+    this.#knownSince = now;
+    const note = loadNote(options.note);
+    this.#cluster = note?.cluster ?? loadNodeFile(options.directories).clusterId;
+    this.#disks = new FenceDisks(this.#cluster, inRealTime);
+    if (note?.memory.isBound === true && note.watchdog !== process.env[watchdogVariable]) {
+      journal(
+        'warning',
+        `heart: the watchdog stays '${note.watchdog}' until holdfast is stopped and started, because a fence disk relies on it`,
+      );
+      process.env[watchdogVariable] = note.watchdog; // The agent inherits it.
+    }
+    const setting = parseWatchdog(process.env[watchdogVariable]);
+    if (typeof setting !== 'object') return;
+    const { leaseUntil } = options;
+    const watchdogMs = setting.timeoutMs;
+    this.#guard = new DiskGuard({ memory: note?.memory, watchdogMs, leaseUntil, now });
+    const perform = (effect: DiskGuardEffect): void => this.#perform(effect);
+    this.#driver = new Driver(this.#guard, { kind: 'wake' }, perform, this.#clock);
+    this.#driver.feed({ kind: 'wake' });
+  }
+
+  mayFeed(): boolean {
+    return this.#guard?.mayFeed(this.#clock.now()) ?? true;
+  }
+
+  mayDisarm(): boolean {
+    return this.#guard?.mayDisarm ?? true;
+  }
+
+  observe(effect: HeartEffect): void {
+    if (effect.kind === 'open-gate' && effect.gate > 0) {
+      this.#driver?.feed({ kind: 'gate', incarnation: effect.gate });
+    } else if (effect.kind === 'note' && effect.note.kind === 'voters-adopted') {
+      this.#knownSince = this.#clock.now();
+    } else if (effect.kind === 'send' && effect.packet.kind === 'ack') {
+      const { grantMs } = effect.packet;
+      if (grantMs === 0) return;
+      const until = addMs(this.#clock.now(), grantMs);
+      this.#grantedUntil.set(effect.to, latest(until, this.#grantedUntil.get(effect.to) ?? until));
+    }
+  }
+
+  take(message: DiskMessage): void {
+    if (message.kind === 'disk-duty') {
+      this.#driver?.feed({ kind: 'duty', duty: message.duty });
+      return;
+    }
+    const { node, detectMaxMs } = message;
+    const unknownUntil = addMs(this.#knownSince, detectMaxMs);
+    const since = latest(unknownUntil, this.#grantedUntil.get(node) ?? unknownUntil);
+    this.#options.send({ kind: 'no-grant', node, since, until: this.#clock.now() });
+  }
+
+  close(isForGood: boolean): void {
+    this.#driver?.stop();
+    this.#disks.keepOnly([]);
+    if (isForGood && this.mayDisarm()) rmSync(this.#options.note, { force: true });
+  }
+
+  #perform(effect: DiskGuardEffect): void {
+    if (effect.kind === 'remember') {
+      this.#store(effect.memory);
+      this.#disks.keepOnly(effect.memory.watched?.place.disks ?? []);
+    } else if (effect.kind === 'reset-host') {
+      if (!this.#isResetting) journal('error', `heart: resetting this host: ${effect.reason}`);
+      this.#isResetting = true;
+      this.#options.resetHost(effect.reason);
+    } else {
+      void this.#disks.access(effect).then((answer) => this.#driver?.feed(answer));
+    }
+  }
+
+  /** Throws, which ends this heart: without the note the next one would break what the record promises (D1). */
+  #store(memory: DiskMemory): void {
+    const { note: path } = this.#options;
+    const note: Note = {
+      boot: bootId(),
+      cluster: this.#cluster,
+      watchdog: process.env[watchdogVariable],
+      memory,
+    };
+    writeFileSync(`${path}.new`, JSON.stringify(note), { mode: 0o600 });
+    renameSync(`${path}.new`, path);
+  }
+}
+
+function loadNote(path: string): Note | undefined {
+  try {
+    const note = JSON.parse(readFileSync(path, 'utf8')) as Note;
+    return note.boot === bootId() ? note : undefined;
+  } catch {
+    return undefined; // There is none.
+  }
+}

@@ -1,0 +1,94 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { StatusReport } from '../../src/api/requests.ts';
+import { AREA_BYTES } from '../../src/runtime/fence/disk-blocks.ts';
+import type { Host } from '../lab/host.ts';
+import { projectRoot } from '../lab/project.ts';
+import { LabWatchdog } from '../lab/watchdog.ts';
+import { removeScratch } from '../remove-scratch.ts';
+import { agentUnit, holdfast, TestCluster, webConfig } from './cluster.ts';
+
+export const WATCHDOG_MS = 5000;
+/** The name of the disk on every host. */
+export const diskPath = '/etc/fence-disk';
+
+/** Hosts with a watchdog each, and a file of this machine as their shared disk. */
+export class DiskCluster {
+  readonly cluster: TestCluster;
+  readonly watchdogs: ReadonlyMap<string, LabWatchdog>;
+  readonly #directory: string;
+
+  private constructor(
+    cluster: TestCluster,
+    watchdogs: DiskCluster['watchdogs'],
+    directory: string,
+  ) {
+    this.cluster = cluster;
+    this.watchdogs = watchdogs;
+    this.#directory = directory;
+  }
+
+  /** The device `san` is configured, and its disk is still empty. Two hosts are in the two-node mode. */
+  static async up(name: string, hosts: readonly string[]): Promise<DiskCluster> {
+    // Hosts have a /tmp of their own.
+    mkdirSync(join(projectRoot, '.cache'), { recursive: true });
+    const directory = mkdtempSync(join(projectRoot, '.cache', 'disk-'));
+    writeFileSync(join(directory, 'works'), Buffer.alloc(AREA_BYTES));
+    execFileSync('mkfifo', [join(directory, 'hangs')]);
+    const watchdogs = new Map<string, LabWatchdog>();
+    const device = `fencing:\n  devices:\n    san: { disk: [${diskPath}], nodes: [${hosts}] }\n`;
+    const cluster = await TestCluster.up({
+      name,
+      hosts,
+      config: webConfig('default', { takeover: 'fencing', hosts: [] }) + device,
+      prepare: async (host) => {
+        const pipe = join(directory, `watchdog-${host.name}`);
+        watchdogs.set(host.name, new LabWatchdog(host, pipe, WATCHDOG_MS));
+        const path = join(directory, host.name);
+        symlinkSync('works', path);
+        await host.execOrThrow(['ln', '-s', path, diskPath]);
+        await host.execOrThrow(['ln', '-s', pipe, '/etc/watchdog']);
+      },
+      unit: async () => {
+        const unit = await agentUnit();
+        const setting = `/etc/watchdog ${WATCHDOG_MS / 1000}s`;
+        return { ...unit, env: { ...unit.env, HOLDFAST_WATCHDOG: setting } };
+      },
+    });
+    return new DiskCluster(cluster, watchdogs, directory);
+  }
+
+  async down(): Promise<void> {
+    await Promise.all([...this.watchdogs.values()].map((watchdog) => watchdog.stop()));
+    await this.cluster.down();
+    removeScratch(this.#directory);
+  }
+
+  /** What a host finds under the name of the disk. */
+  setDisk(host: Host, mode: 'works' | 'hangs' | 'missing'): void {
+    const path = join(this.#directory, host.name);
+    symlinkSync(mode, `${path}.new`);
+    renameSync(`${path}.new`, path);
+  }
+
+  /** Repairs everything, and waits until each node can fence each other one. */
+  async untilReady(): Promise<void> {
+    const { cluster } = this;
+    await cluster.lab.heal();
+    for (const host of cluster.hosts) {
+      this.setDisk(host, 'works');
+      await this.watchdogs.get(host.name)?.idle();
+      if (host.state === 'off') await host.powerOn();
+    }
+    await cluster.untilCalm();
+    await holdfast(await cluster.leader(), ['fence', 'init', 'san']);
+    const answer = await cluster.post('/v1/fence-check', {});
+    const asked = answer?.kind === 'done' ? answer.index : Number.POSITIVE_INFINITY;
+    const isReady = ({ fencing, twoNode }: StatusReport): boolean =>
+      (twoNode === undefined || twoNode.why.kind === 'pledged') &&
+      fencing?.status.checks.filter((check) => check.succeeded && check.asked >= asked).length ===
+        cluster.hosts.length;
+    for (const host of cluster.hosts) await cluster.until('the disk works', isReady, { host });
+  }
+}

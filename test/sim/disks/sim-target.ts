@@ -1,0 +1,131 @@
+import { instant } from '../../../src/base/instant.ts';
+import {
+  DiskGuard,
+  type DiskGuardEffect,
+  type DiskGuardInput,
+  type DiskMemory,
+} from '../../../src/core/membership/disk-guard.ts';
+import type { DiskDuty } from '../../../src/model/fence-disk.ts';
+import { type DiskWorld, SimProcess } from './disk-world.ts';
+
+export const INCARNATION = 20;
+export const DETECT_MS = 500;
+const BEAT_MS = 125;
+/** A real device takes up to this long after its timeout: a part of `RESET_GRAIN_MS`. */
+const RESET_MS = 200;
+
+/**
+ * The node that is fenced: the real `DiskGuard`, a watchdog, and a lease as the lease protocol guarantees it. It runs a
+ * resource that only a reset of the host can stop.
+ */
+export class SimTarget {
+  isUp = true;
+  /** Whether the voters hear it and still answer. */
+  isRenewed = true;
+  /** The end of the last grant, in true time. */
+  grantedUntil = 0;
+  /** The next feed is delayed by this time after its permission. */
+  lateFeedMs = 0;
+  readonly #world: DiskWorld;
+  readonly #watchdogMs: number;
+  readonly #rate: number;
+  #duty: DiskDuty;
+  #note: DiskMemory | undefined;
+  #leaseUntil = instant(Number.NEGATIVE_INFINITY);
+  #heart: SimProcess<DiskGuardInput, DiskGuardEffect> | undefined;
+  #guard: DiskGuard | undefined;
+  /** Undefined: the watchdog is not armed. */
+  #resetAt: number | undefined;
+
+  constructor(world: DiskWorld, watchdogMs: number, duty: DiskDuty) {
+    this.#world = world;
+    this.#watchdogMs = watchdogMs;
+    this.#duty = duty;
+    this.#rate = 1 + world.prng.integer(-10, 10) / 10_000;
+    this.startHeart();
+  }
+
+  startHeart(): void {
+    if (!this.isUp || this.#heart !== undefined) return;
+    const { queue, bug } = this.#world;
+    const guard = new DiskGuard({
+      memory: bug === 'forgets-its-note' ? undefined : this.#note,
+      watchdogMs: this.#watchdogMs,
+      leaseUntil: () => this.#leaseUntil,
+      now: instant(queue.now * this.#rate),
+    });
+    const heart = new SimProcess<DiskGuardInput, DiskGuardEffect>(
+      queue,
+      this.#rate,
+      guard,
+      (effect) => {
+        if (effect.kind === 'remember') this.#note = effect.memory;
+        else if (effect.kind === 'reset-host') this.end(effect.reason);
+        else this.#world.access('target', effect, (answer) => heart.feed(answer));
+      },
+    );
+    this.#heart = heart;
+    this.#guard = guard;
+    if (bug === 'opens-watchdog-at-start') this.#feed();
+    heart.feed({ kind: 'gate', incarnation: INCARNATION });
+    heart.feed({ kind: 'duty', duty: this.#duty });
+    this.#beat(heart, guard);
+  }
+
+  /** A crash leaves the watchdog counting. */
+  endHeart(how: 'crash' | 'stop'): void {
+    this.#world.say(`the heart ends: ${how}`);
+    this.#heart?.soon(() => {
+      if (how === 'stop' && this.#guard?.mayDisarm === true) this.#resetAt = undefined;
+    });
+    this.#heart?.end();
+    this.#heart = undefined;
+  }
+
+  stall(ms: number): void {
+    this.#world.say(`the heart stalls for ${ms} ms`);
+    this.#heart?.stall(ms);
+  }
+
+  learn(change: Partial<DiskDuty>): void {
+    this.#duty = { ...this.#duty, ...change, index: this.#duty.index + 1 };
+    this.#heart?.feed({ kind: 'duty', duty: this.#duty });
+  }
+
+  end(reason: string): void {
+    if (!this.isUp) return;
+    this.#world.say(`the host is off: ${reason}`);
+    this.isUp = false;
+    this.#heart?.end();
+  }
+
+  #beat(heart: SimProcess<DiskGuardInput, DiskGuardEffect>, guard: DiskGuard): void {
+    const { queue } = this.#world;
+    heart.soon(() => {
+      if (this.isRenewed) {
+        this.#leaseUntil = instant(heart.now + DETECT_MS);
+        this.grantedUntil = queue.now + DETECT_MS + 1;
+      }
+      if (guard.mayFeed(heart.now)) {
+        if (this.lateFeedMs > 0) this.stall(this.lateFeedMs);
+        this.lateFeedMs = 0;
+        heart.soon(() => this.#feed());
+      }
+      queue.after(BEAT_MS, () => this.#beat(heart, guard));
+    });
+  }
+
+  #feed(): void {
+    const { queue } = this.#world;
+    const wasArmed = this.#resetAt !== undefined;
+    this.#resetAt = queue.now + this.#watchdogMs + RESET_MS;
+    if (!wasArmed) this.#count();
+  }
+
+  #count(): void {
+    const { queue } = this.#world;
+    if (this.#resetAt === undefined || !this.isUp) return;
+    if (queue.now >= this.#resetAt) this.end('the watchdog');
+    else queue.call(this.#resetAt, () => this.#count());
+  }
+}
