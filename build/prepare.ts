@@ -4,6 +4,7 @@ import { endText } from '../src/base/program-end.ts';
 import { runProgram } from '../src/programs/run-program.ts';
 
 export type DebianPackage =
+  | 'aardvark-dns'
   | 'ansible-core'
   | 'apt-utils'
   | 'bind9-dnsutils'
@@ -11,6 +12,7 @@ export type DebianPackage =
   | 'binutils-aarch64-linux-gnu'
   | 'binutils-x86-64-linux-gnu'
   | 'bridge-utils'
+  | 'busybox-static'
   | 'chromium'
   | 'cmake'
   | 'createrepo-c'
@@ -39,6 +41,7 @@ export type DebianPackage =
   | 'haproxy'
   | 'hostname'
   | 'iproute2'
+  | 'iptables'
   | 'iputils-arping'
   | 'ipmitool'
   | 'iputils-ping'
@@ -58,6 +61,7 @@ export type DebianPackage =
   | 'mariadb-server'
   | 'ndisc6'
   | 'nfs-ganesha-vfs'
+  | 'netavark'
   | 'nftables'
   | 'nginx'
   | 'openipmi'
@@ -66,6 +70,7 @@ export type DebianPackage =
   | 'pacemaker-resource-agents'
   | 'patroni'
   | 'perl'
+  | 'podman'
   | 'postgresql-15'
   | 'procps'
   | 'prometheus'
@@ -81,6 +86,7 @@ export type DebianPackage =
   | 'redis-server'
   | 'resource-agents'
   | 'rpm'
+  | 'runc'
   | 'spin'
   | 'sudo'
   | 'systemd'
@@ -96,6 +102,7 @@ export type DebianPackage =
  * programs or files by which one sees that it is there, whoever brought them.
  */
 const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
+  'aardvark-dns': ['/usr/lib/podman/aardvark-dns'],
   'ansible-core': ['ansible-playbook'],
   'apt-utils': ['apt-ftparchive'],
   'bind9-dnsutils': ['dig'],
@@ -103,6 +110,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'binutils-aarch64-linux-gnu': ['aarch64-linux-gnu-strip'],
   'binutils-x86-64-linux-gnu': ['x86_64-linux-gnu-strip'],
   'bridge-utils': ['brctl'],
+  'busybox-static': ['/usr/share/doc/busybox-static'],
   chromium: ['chromium'],
   cmake: ['cmake'],
   'createrepo-c': ['createrepo_c'],
@@ -132,6 +140,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   hostname: ['hostname'],
   iproute2: ['ip'],
   ipmitool: ['ipmitool'],
+  iptables: ['iptables'],
   'iputils-arping': ['arping'],
   'iputils-ping': ['ping'],
   keepalived: ['keepalived'],
@@ -150,6 +159,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'mariadb-server': ['mariadbd', 'mariadb'],
   ndisc6: ['ndisc6'],
   'nfs-ganesha-vfs': ['ganesha.nfsd', '/etc/ganesha/vfs.conf', 'rpcinfo'],
+  netavark: ['/usr/lib/podman/netavark'],
   nftables: ['nft'],
   nginx: ['nginx'],
   openipmi: ['ipmi_sim'],
@@ -158,6 +168,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'pacemaker-resource-agents': ['/usr/lib/ocf/resource.d/pacemaker/Stateful'],
   patroni: ['patroni'],
   perl: ['perl'],
+  podman: ['podman'],
   'postgresql-15': ['/usr/lib/postgresql/15/bin/pg_ctl', 'psql'],
   procps: ['ps', 'pgrep', 'sysctl'],
   prometheus: ['prometheus'],
@@ -173,6 +184,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'redis-server': ['redis-server', 'redis-cli'],
   'resource-agents': ['/usr/lib/ocf/resource.d/heartbeat/Dummy'],
   rpm: ['rpmbuild', 'rpmsign'],
+  runc: ['runc'],
   spin: ['spin'],
   sudo: ['sudo'],
   systemd: ['systemctl', 'busctl', '/lib/systemd/systemd'],
@@ -323,6 +335,16 @@ export const fileAndQueuePackages: readonly DebianPackage[] = [
   'nfs-ganesha-vfs',
   'python3-pika',
   'rabbitmq-server',
+];
+
+/** For tests of the agent `container`. */
+export const containerPackages: readonly DebianPackage[] = [
+  'aardvark-dns',
+  'busybox-static',
+  'iptables',
+  'netavark',
+  'podman',
+  'runc',
 ];
 
 /** For tests of the status page. */

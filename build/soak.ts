@@ -8,6 +8,7 @@ import { type Part, type PartResult, PartRunner, summary } from './parts.ts';
 import {
   browserPackages,
   clientPackages,
+  containerPackages,
   type DebianPackage,
   databasePackages,
   etcdPackages,
@@ -143,6 +144,7 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
         clientPackages,
         browserPackages,
         libvirtAndDrbdPackages,
+        containerPackages,
         databasePackages,
         hookPackages,
         importPackages,

@@ -64,7 +64,7 @@ async function candidates(kind: Candidates): Promise<readonly Candidate[]> {
 
 /** The resource agents that are installed here. */
 function agents(): readonly string[] {
-  const own = ['address', 'check', 'process', 'systemd:'];
+  const own = ['address', 'check', 'container', 'process', 'systemd:'];
   try {
     const scripts = readdirSync(agentsDirectory).flatMap((provider) =>
       readdirSync(join(agentsDirectory, provider))

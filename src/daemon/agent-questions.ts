@@ -88,7 +88,11 @@ export class AgentQuestions {
     const isNative = agent.kind === 'process' || agent.kind === 'address';
     const required = isNative ? { required: false } : {};
     const described = metadata.parameters.map((parameter) => ({ ...parameter, ...required }));
-    const doubts = [...doubtfulParameters({ ...metadata, parameters: described }, parameters)];
+    // The configuration also checks all parameters of a container, whose variables may have any name.
+    const doubts =
+      agent.kind === 'container'
+        ? []
+        : [...doubtfulParameters({ ...metadata, parameters: described }, parameters)];
     const canValidate = metadata.actions.some((action) => action.name === 'validate-all');
     if (doubts.length === 0 && canValidate) {
       const operation = this.#operation(instanceId('.check'), agent, parameters, 'validate-all');

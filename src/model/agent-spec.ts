@@ -9,6 +9,8 @@ export type AgentSpec =
   | { readonly kind: 'check'; readonly program: string }
   /** A plain command line that holdfast runs and supervises. */
   | { readonly kind: 'process' }
+  /** An image that holdfast runs with podman. */
+  | { readonly kind: 'container' }
   /** A floating IP address, native. */
   | { readonly kind: 'address' }
   /** A fence device whose checks have a place, as imported configurations have them. */
@@ -28,6 +30,7 @@ export function agentName(agent: AgentSpec): string {
     case 'check':
       return agent.program === '' ? 'check' : `check:${agent.program}`;
     case 'process':
+    case 'container':
     case 'address':
       return agent.kind;
     default:
@@ -56,6 +59,7 @@ export function parseAgent(text: string): AgentSpec | undefined {
   if (kind === 'lsb' && rest.length === 1 && first) return { kind, script: first };
   if (kind === 'check' && rest.length === 0) return { kind, program: '' };
   if (kind === 'check' && rest.length === 1 && first) return { kind, program: first };
-  if ((kind === 'process' || kind === 'address') && rest.length === 0) return { kind };
+  const isNative = kind === 'process' || kind === 'container' || kind === 'address';
+  if (isNative && rest.length === 0) return { kind };
   return undefined;
 }

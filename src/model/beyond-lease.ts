@@ -13,7 +13,7 @@ export interface BeyondLease {
 const splitOptions = 'run_opts: --cgroups=split --pids-limit=-1';
 const docker: BeyondLease = {
   why: 'the Docker daemon runs the container',
-  instead: `ocf:heartbeat:podman with ${splitOptions}`,
+  instead: 'the agent container',
 };
 const podman: BeyondLease = {
   why: 'podman runs the container in a control group of its own',

@@ -22,6 +22,10 @@ export function storedSecret(name: string): string | undefined {
   }
 }
 
+export function missingSecretText(name: string): string {
+  return `this node does not have the secret ${name}: holdfast secret set ${name}`;
+}
+
 /** The values of all secrets on this node. */
 export function storedSecrets(): readonly string[] {
   try {

@@ -1,6 +1,7 @@
 /** `npm run bench -- NAME [--json] [--runs N]`: figures of a real cluster in the lab, and of the scheduler. */
 import { parseArgs } from 'node:util';
 import {
+  containerPackages,
   type DebianPackage,
   demoPackages,
   machinePackages,
@@ -27,6 +28,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   footprint: async () => (await import('./footprint.ts')).footprint,
   addresses: async () => (await import('./addresses.ts')).addresses,
   database: async () => (await import('./database.ts')).database,
+  containers: async () => (await import('./containers.ts')).containers,
   commands: async () => (await import('./commands.ts')).commands,
   repository: async () => (await import('./repository.ts')).repository,
   create: async () => (await import('./create.ts')).create,
@@ -55,6 +57,7 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   repository: machinePackages,
   peers: machinePackages,
   pair: [...demoPackages, 'keepalived'],
+  containers: [...demoPackages, ...containerPackages],
   shutdown: machinePackages,
   boot: machinePackages,
   agents: machinePackages,

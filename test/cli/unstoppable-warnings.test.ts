@@ -13,7 +13,7 @@ test('a resource that the end of the lease cannot stop is a warning with its way
   const box = 'resources: { box: { agent: "ocf:heartbeat:docker", with: { image: a } } }';
   expect(warnings(box)).toEqual([
     'box: the Docker daemon runs the container, and the end of the lease does not stop it: after a network partition ' +
-      'two nodes may run it (split brain); use ocf:heartbeat:podman with run_opts: --cgroups=split --pids-limit=-1, add a fence device, or accept it with accept-split-brain: true',
+      'two nodes may run it (split brain); use the agent container, add a fence device, or accept it with accept-split-brain: true',
   ]);
   expect(warnings(box.replace('box:', 'other:'))).toEqual([]);
   const device = 'fencing: { devices: { pdu: { agent: fence_apc, nodes: { alpha: 1 } } } }';

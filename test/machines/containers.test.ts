@@ -79,6 +79,13 @@ describe('a container whose node is cut off from all others', () => {
     await expectStopsFirst(cluster, configWith('agent: "systemd:container-box"'), signs);
   });
 
+  test('stops before another node starts it, as the agent container, and writes to the journal', async () => {
+    const command = "busybox sh -c 'echo box is up; exec sleep 71719'";
+    const parameters = `image: box, pull: never, network: host, stop-signal: KILL, command: "${command}"`;
+    await expectStopsFirst(cluster, configWith(`agent: container, with: { ${parameters} }`), signs);
+    expect(await holdfast(cluster.running, 'logs', '--resource', 'box')).toContain('box is up');
+  });
+
   test('runs on two nodes without --cgroups=split, as apply and status warn', async () => {
     const { lab, running } = cluster;
     await running.writeFile('/srv/service.yaml', configWith(podman('')));

@@ -115,6 +115,9 @@ function monitorFindings(config: ClusterConfig): readonly Finding[] {
   const rates = primitives
     // Native monitors start no program.
     .filter(({ agent }) => agent.kind !== 'address' && agent.kind !== 'process')
+    .filter(
+      ({ agent, parameters }) => agent.kind !== 'container' || parameters.health !== undefined,
+    )
     .flatMap(({ operations }) => operations.monitors.map(({ intervalMs }) => 1000 / intervalMs));
   const rate = rates.reduce((sum, each) => sum + each, 0);
   const found: Finding[] = [];

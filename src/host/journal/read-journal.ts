@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { JournalLine, JournalPage, JournalQuery } from '../../api/host-questions.ts';
 import { namesOneOf } from '../../model/names-in-text.ts';
+import { containerLogPath, readContainerLog } from '../../runtime/containers/log-file.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
 import { journalKeepers, keptJournalPath, oldJournalPath } from '../../runtime/kept-journal.ts';
 import type { JournalScope } from './journal-scope.ts';
@@ -20,15 +21,23 @@ export function readJournal(
   return readKeptLines(runDirectory, query, scope);
 }
 
-/** The journal of a host without one: what heart and agent have kept in memory. */
+/** The journal of a host without one: what heart, agent and containers have kept in memory. */
 export async function readKeptLines(
   runDirectory: string,
   query: JournalQuery,
-  { names }: JournalScope,
+  { names, identifiers }: JournalScope,
 ): Promise<JournalPage> {
   const endsAt = performance.now() + query.waitMs;
   for (;;) {
-    const page = pageOf(keptLines(runDirectory), query, names, Date.now() - SETTLED_MS);
+    const own = keptLines(runDirectory).filter(
+      ({ text }) => names === undefined || namesOneOf(text, names),
+    );
+    const all = [...own, ...containerLines(runDirectory, identifiers)];
+    const page = pageOf(
+      all.toSorted((a, b) => a.atMs - b.atMs),
+      query,
+      Date.now() - SETTLED_MS,
+    );
     if (page.lines.length > 0 || performance.now() >= endsAt) return page;
     await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
   }
@@ -37,16 +46,11 @@ export async function readKeptLines(
 function pageOf(
   all: readonly JournalLine[],
   { sinceMs, after, priority, limit }: JournalQuery,
-  names: readonly string[] | undefined,
   untilMs: number,
 ): JournalPage {
   const fromMs = Math.max(sinceMs ?? 0, after === undefined ? 0 : Number(after));
   const fitting = all.filter(
-    (line) =>
-      line.atMs >= fromMs &&
-      line.atMs < untilMs &&
-      line.priority <= priority &&
-      (names === undefined || namesOneOf(line.text, names)),
+    (line) => line.atMs >= fromMs && line.atMs < untilMs && line.priority <= priority,
   );
   const isNewest = sinceMs === undefined && after === undefined;
   if (isNewest || fitting.length <= limit) {
@@ -62,8 +66,19 @@ function pageOf(
 function keptLines(runDirectory: string): readonly JournalLine[] {
   return journalKeepers
     .map((keeper) => keptJournalPath(runDirectory, keeper))
-    .flatMap((path) => [...linesOf(oldJournalPath(path)), ...linesOf(path)])
-    .toSorted((a, b) => a.atMs - b.atMs);
+    .flatMap((path) => [...linesOf(oldJournalPath(path)), ...linesOf(path)]);
+}
+
+/** With the priorities that conmon gives them in a journal. */
+function containerLines(
+  runDirectory: string,
+  identifiers: readonly string[],
+): readonly JournalLine[] {
+  return identifiers.flatMap((source) =>
+    readContainerLog(containerLogPath(runDirectory, source.replace(/^holdfast\//, ''))).map(
+      ({ atMs, isError, text }) => ({ atMs, priority: isError ? 3 : 6, source, text }),
+    ),
+  );
 }
 
 function linesOf(path: string): readonly JournalLine[] {

@@ -2,6 +2,13 @@ import { didYouMean } from '../../base/nearest-word.ts';
 import { readAddressList } from '../address-list.ts';
 import type { AgentSpec } from '../agent-spec.ts';
 import type { ClusterConfig, ResourceConfig } from '../config.ts';
+import {
+  CONTAINER_LEVEL,
+  containerKeys,
+  readContainer,
+  secretPrefix,
+  variablePrefix,
+} from '../container.ts';
 import { allPrimitives, primitivesOf } from '../resources.ts';
 import type { Place } from './findings.ts';
 import type { LateProblem } from './problem-at.ts';
@@ -11,11 +18,13 @@ import { switchWord } from './switch-words.ts';
 /** Parameters of the agents that are part of holdfast, so that mistakes are found before a start fails. */
 export const nativeParameters: Readonly<
   Record<
-    'address' | 'check' | 'process',
+    'address' | 'check' | 'container' | 'process',
     {
       /** The required parameters, with an example of each. */
       readonly required: Readonly<Record<string, string>>;
       readonly known: readonly string[];
+      /** Each name that begins with one of these is known, too. */
+      readonly prefixes?: readonly string[];
     }
   >
 > = {
@@ -23,6 +32,11 @@ export const nativeParameters: Readonly<
   check: {
     required: { command: 'killall -0 haproxy' },
     known: ['command', 'shell', 'user', 'rise', 'fall', 'attribute'],
+  },
+  container: {
+    required: { image: 'docker.io/library/nginx:1.27' },
+    known: containerKeys,
+    prefixes: [variablePrefix, secretPrefix],
   },
   process: {
     required: { command: "nginx -g 'daemon off;'" },
@@ -41,8 +55,9 @@ export const nativeParameters: Readonly<
 
 /** Parameters that the first release did not have: the feature level from which every node knows each. */
 export const parameterLevels: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  // The agent itself is new, and cannot do without this one.
+  // These agents are new, and cannot do without this parameter.
   check: { command: 6 },
+  container: { image: CONTAINER_LEVEL },
 };
 
 type Native = Extract<AgentSpec, { readonly kind: keyof typeof nativeParameters }>;
@@ -59,16 +74,23 @@ export function checkNativeParameters(
   place: Place,
 ): void {
   if (!isNative(agent)) return;
-  const { required, known } = nativeParameters[agent.kind];
+  const { required, known, prefixes = [] } = nativeParameters[agent.kind];
   for (const key of Object.keys(parameters)) {
-    if (known.includes(key)) continue;
-    const hint = didYouMean(key, known) ?? `it has: ${known.join(', ')}`;
+    if (known.includes(key) || prefixes.some((prefix) => key.startsWith(prefix))) continue;
+    const all = [...known, ...prefixes.map((prefix) => `${prefix}NAME`)];
+    const hint = didYouMean(key, known) ?? `it has: ${all.join(', ')}`;
     place.in('with', key).addKey(`${agent.kind} has no parameter '${shown(key)}'`, hint);
   }
   for (const key of Object.keys(required)) {
     if (!Object.hasOwn(parameters, key)) {
       place.addKey(`${agent.kind} needs the parameter '${key}' in 'with'`);
     }
+  }
+  if (agent.kind === 'container') {
+    for (const { key, message, hint } of readContainer(parameters).problems) {
+      place.in('with', key).add(shown(message, 200), hint);
+    }
+    return;
   }
   const ip = parameters.ip;
   const list = agent.kind === 'address' && ip !== undefined ? readAddressList(ip) : undefined;

@@ -11,8 +11,8 @@ export function notRunYet(config: ClusterConfig): readonly LateProblem[] {
   return [
     ...bundles.map(({ id }) => ({
       path: ['bundles', id],
-      message: 'containers are not supported yet, except in simulations',
-      hint: 'as a resource: ocf:heartbeat:podman with run_opts: --cgroups=split --pids-limit=-1, or a systemd unit (quadlet)',
+      message: 'bundles are not supported, except in simulations',
+      hint: 'use resources with agent: container',
     })),
     ...allPrimitives(config).flatMap(({ id, guest, agent }) => [
       ...(guest === undefined

@@ -162,7 +162,7 @@ function readAgent(text: string | undefined, place: Place): AgentSpec | undefine
   if (agent !== undefined) return agent;
   const hint =
     didYouMean(text, Object.keys(nativeParameters)) ??
-    'ocf:PROVIDER:TYPE, systemd:UNIT, lsb:SCRIPT, address, process or check';
+    'ocf:PROVIDER:TYPE, systemd:UNIT, lsb:SCRIPT, address, process, container or check';
   place.add(`'${shown(text)}' is not an agent`, hint);
   return undefined;
 }

@@ -25,7 +25,7 @@ type Named<Key extends string> = { readonly [Name in Key]: z.ZodString };
 export const templateShape: Shape & { readonly agent: z.ZodString; readonly uses: typeof amounts } =
   {
     agent: z.string().meta({
-      description: 'ocf:PROVIDER:TYPE, systemd:UNIT, lsb:SCRIPT, process or address',
+      description: 'ocf:PROVIDER:TYPE, systemd:UNIT, lsb:SCRIPT, process, container or address',
     }),
     with: z.record(z.string(), text).meta({ description: 'parameters of the agent' }),
     uses: amounts.meta({ description: 'what it takes of the `capacity` of its node: { cpu: 2 }' }),

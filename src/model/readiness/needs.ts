@@ -1,6 +1,7 @@
 import { unreachable } from '../../base/assert.ts';
 import { agentName } from '../agent-spec.ts';
 import type { PrimitiveConfig } from '../config.ts';
+import { readContainer } from '../container.ts';
 import type { ResourceId } from '../ids.ts';
 import { unitName } from '../unit-name.ts';
 import { splitWords } from '../words.ts';
@@ -23,6 +24,10 @@ export const needKinds = [
   'port',
   /** The name of a resource of DRBD. It can start without them, so only `apply` asks for this. */
   'drbd-handlers',
+  /** The name of the image of a container. */
+  'image',
+  /** The package with the DNS server by which containers find each other. */
+  'container-dns',
 ] as const;
 
 /** Something that a host must have, or must have free, so that a resource can start there. */
@@ -37,6 +42,8 @@ export interface Need {
   readonly prefix?: string | undefined;
   /** For DRBD: its configuration, if that is not in the usual place. */
   readonly file?: string | undefined;
+  /** For an image: a start downloads it if it is missing. */
+  readonly mayPull?: boolean;
 }
 
 type Parameters = PrimitiveConfig['parameters'];
@@ -86,13 +93,30 @@ export function needsOf({
     const { ip = '', device, prefix } = parameters;
     return [{ resource, kind: 'address', what: ip, device, prefix }];
   }
+  if (agent.kind === 'container') return containerNeeds(resource, parameters);
   return wantedBy(agent, parameters).flatMap(([kind, what]) =>
     what === undefined || what === '' ? [] : [{ resource, kind, what }],
   );
 }
 
+function containerNeeds(resource: ResourceId, parameters: Parameters): readonly Need[] {
+  const { image, pull, aliases, volumes, ports } = readContainer(parameters).spec;
+  const need = (kind: Need['kind'], what: string): Need => ({ resource, kind, what });
+  return [
+    need('program', 'podman'),
+    { ...need('image', image), mayPull: pull !== 'never' },
+    ...(aliases.length === 0 ? [] : [need('container-dns', 'aardvark-dns')]),
+    ...volumes
+      .flatMap((volume) => /^\/[^:]*(?=:)/.exec(volume) ?? [])
+      .map((path) => need('file', path)),
+    ...ports
+      .filter(({ protocol, hostPort }) => protocol === 'tcp' && !hostPort.includes('-'))
+      .map(({ address = '0.0.0.0', hostPort }) => need('port', `${address}:${hostPort}`)),
+  ];
+}
+
 function wantedBy(
-  agent: Exclude<PrimitiveConfig['agent'], { readonly kind: 'address' }>,
+  agent: Exclude<PrimitiveConfig['agent'], { readonly kind: 'address' | 'container' }>,
   parameters: Parameters,
 ): readonly Wanted[] {
   switch (agent.kind) {

@@ -99,6 +99,8 @@ function agentCheck(agent: AgentSpec): readonly string[] {
       );
     case 'fence':
       return needs(`command -v ${quoted(agent.type)} >/dev/null`, agent.type);
+    case 'container':
+      return needs('command -v podman >/dev/null', 'podman');
     case 'process':
     case 'address':
       return [];

@@ -26,7 +26,7 @@ export interface HostFacts {
 
 type Trouble = Omit<Lack, 'resources'>;
 
-/** What this host lacks: the first unmet need of each resource. Changes nothing, and starts a program only for DRBD. */
+/** What this host lacks: the first unmet need of each resource. Changes nothing, and starts a program only for DRBD and containers. */
 export async function findLacks(needs: readonly Need[], host: HostFacts): Promise<readonly Lack[]> {
   // A cable that is out is reported as a missing connection.
   const devices = host.devices?.map((device) => ({ ...device, hasCarrier: true }));
@@ -95,6 +95,11 @@ async function troubleOf(
       return portTrouble(need, listeners);
     case 'drbd-handlers':
       return await (await import('./drbd-trouble.ts')).drbdTrouble(what, need.file);
+    case 'image':
+    case 'container-dns': {
+      const { containerTrouble } = await import('../containers/host-trouble.ts');
+      return await containerTrouble(need, installHint);
+    }
     default:
       return unreachable(kind);
   }

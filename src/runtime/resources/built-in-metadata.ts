@@ -4,6 +4,7 @@ import type {
   AgentParameter,
 } from '../../model/agent-metadata.ts';
 import type { AgentSpec } from '../../model/agent-spec.ts';
+import { pullPolicies } from '../../model/container.ts';
 
 function parameter(
   name: string,
@@ -80,6 +81,41 @@ const process_: AgentMetadata = {
   actions,
 };
 
+const container: AgentMetadata = {
+  name: 'container',
+  version: '1',
+  summary: 'Runs the image of a container with podman',
+  parameters: [
+    parameter('image', 'Image, such as docker.io/library/nginx:1.27', { required: true }),
+    parameter('pull', 'When a start downloads the image', {
+      type: 'select',
+      values: pullPolicies,
+      default: 'missing',
+    }),
+    parameter('command', 'Command line, instead of that of the image'),
+    parameter('entrypoint', 'Program and first arguments, instead of those of the image'),
+    parameter('user', 'User in the container, also as USER:GROUP'),
+    parameter('workdir', 'Working directory in the container'),
+    parameter('ports', 'Published ports such as 80 8080:80 192.0.2.10:53:53/udp'),
+    parameter('volumes', 'Volumes such as /srv/www:/var/www:ro NAME:/data'),
+    parameter('env.NAME', 'Value of the variable NAME, or secret://SECRET'),
+    parameter('secret.NAME', 'Content of the file /run/secrets/NAME, usually secret://SECRET'),
+    parameter('network', 'host, none, or the name of a network of podman on this node'),
+    parameter('aliases', 'More names of the container in that network'),
+    parameter(
+      'health',
+      'Port or URL on the host, command in the container, or `image` for the check of the image',
+    ),
+    parameter('fall', 'Number of consecutive failed health checks that count as a failure', {
+      type: 'integer',
+      default: '3',
+    }),
+    parameter('stop-signal', 'Signal that stops it, instead of that of the image'),
+    parameter('options', 'More options of podman run'),
+  ],
+  actions,
+};
+
 /** What the agent `check` and monitoring plugins have in common. */
 const verdictParameters: readonly AgentParameter[] = [
   parameter('fall', 'Number of consecutive bad results that count as a failure', {
@@ -128,6 +164,8 @@ export function builtInMetadata(agent: AgentSpec): AgentMetadata | undefined {
       return address;
     case 'process':
       return process_;
+    case 'container':
+      return container;
     case 'systemd':
       return { name: agent.unit, version: '', summary: 'systemd unit', parameters: [], actions };
     case 'lsb':

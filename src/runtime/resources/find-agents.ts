@@ -27,6 +27,7 @@ export function findAgents(places: AgentPlaces = agentPlaces): readonly string[]
   return [
     'address',
     'check',
+    'container',
     'process',
     ...findOcfAgents(places),
     ...findLsb(places),

@@ -23,7 +23,7 @@ import {
   summaryOf,
 } from '../agent-xml.ts';
 import type { Gate } from '../gate/gate.ts';
-import { storedSecret, withoutValues } from '../stored-secrets.ts';
+import { missingSecretText, storedSecret, withoutValues } from '../stored-secrets.ts';
 import { runCommand } from './command.ts';
 import {
   type AgentPlaces,
@@ -239,8 +239,7 @@ function secretsOf({
     if (name === undefined) continue;
     const value = storedSecret(name);
     if (value === undefined && !['monitor', 'stop', 'demote', 'notify'].includes(action)) {
-      const reason = `this node does not have the secret ${name}: holdfast secret set ${name}`;
-      return result('not-installed', ocf.notInstalled, reason);
+      return result('not-installed', ocf.notInstalled, missingSecretText(name));
     }
     // Many agents refuse even a stop if a required parameter is empty.
     variables[`OCF_RESKEY_${key}`] = value ?? text;

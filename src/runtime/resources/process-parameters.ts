@@ -74,19 +74,19 @@ function readEnvironment(text: string): Record<string, string> | string {
 }
 
 /** `8080`, `10.0.0.5:8080`, `[::1]:8080`, `http://…`, `https://…`, `unix:/run/web.sock`, or a command. */
-function readReady(text: string): ReadyCheck | string {
+export function readReady(text: string, key = 'ready'): ReadyCheck | string {
   if (/^https?:\/\//.test(text)) {
-    return URL.canParse(text) ? { kind: 'url', url: text } : `ready is not a valid URL: ${text}`;
+    return URL.canParse(text) ? { kind: 'url', url: text } : `${key} is not a valid URL: ${text}`;
   }
   if (text.startsWith('unix:/')) return { kind: 'socket', path: text.slice(5) };
   const [, host, digits] = /^(?:(\[[0-9a-fA-F:.]+\]|[\w.-]+):)?(\d{1,5})$/.exec(text) ?? [];
   if (digits !== undefined) {
     const port = Number(digits);
-    if (port < 1 || port > 65_535) return `ready is not a port: ${text}`;
+    if (port < 1 || port > 65_535) return `${key} is not a port: ${text}`;
     return { kind: 'port', host: (host ?? '127.0.0.1').replace(/^\[|\]$/g, ''), port };
   }
   const argv = splitWords(text);
-  if (argv === undefined || argv.length === 0) return `ready has a quote without end: ${text}`;
+  if (argv === undefined || argv.length === 0) return `${key} has a quote without end: ${text}`;
   return { kind: 'command', argv };
 }
 

@@ -37,7 +37,7 @@ import {
   readProcessParameters,
 } from './process-parameters.ts';
 import { programTrouble } from './program-trouble.ts';
-import { portProblem, urlProblem } from './ready-checks.ts';
+import { answerProblem } from './ready-checks.ts';
 import { leaseEnded, ocf, result } from './result.ts';
 import {
   journalName,
@@ -279,11 +279,7 @@ export class Processes {
     tryMs: number,
     signal: AbortSignal | undefined,
   ): Promise<string | undefined> {
-    if (ready.kind === 'port') return await portProblem(ready.host, ready.port, tryMs, signal);
-    if (ready.kind === 'url') return await urlProblem(ready.url, tryMs, { signal });
-    if (ready.kind === 'socket') {
-      return await urlProblem('http://localhost/', tryMs, { socketPath: ready.path, signal });
-    }
+    if (ready.kind !== 'command') return await answerProblem(ready, tryMs, signal);
     const { gate, outputDirectory } = this.#options;
     const name = `ready-${operation.id}-${Math.round(performance.now() * 1000)}`;
     const cell = gate.makeCell(gateOf(operation), operation.instance, name);

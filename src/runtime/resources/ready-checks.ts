@@ -1,4 +1,16 @@
 import { connect } from 'node:net';
+import type { ReadyCheck } from './process-parameters.ts';
+
+/** Why a port, a URL or a socket does not answer, or undefined if it does. */
+export function answerProblem(
+  check: Exclude<ReadyCheck, { readonly kind: 'command' }>,
+  timeoutMs: number,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  if (check.kind === 'port') return portProblem(check.host, check.port, timeoutMs, signal);
+  if (check.kind === 'url') return urlProblem(check.url, timeoutMs, { signal });
+  return urlProblem('http://localhost/', timeoutMs, { socketPath: check.path, signal });
+}
 
 /** Why nothing accepts connections on a port, or undefined if something does. */
 export async function portProblem(

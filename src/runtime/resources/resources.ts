@@ -6,6 +6,7 @@ import type { AgentMetadata } from '../../model/agent-metadata.ts';
 import type { AgentSpec } from '../../model/agent-spec.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
+import { LazyContainers } from '../containers/lazy-containers.ts';
 import type { Device } from '../gate/devices.ts';
 import type { Cell, Gate } from '../gate/gate.ts';
 import { readText } from '../gate/proc.ts';
@@ -67,6 +68,7 @@ export class Resources {
   readonly #ocf: OcfAgents;
   readonly #lsb: LsbAgents;
   readonly #processes: Processes;
+  readonly #containers: LazyContainers;
   readonly #checks: Checks;
   readonly #addresses: AddressAgent;
   readonly #systemd: SystemdUnits;
@@ -106,6 +108,11 @@ export class Resources {
     });
     const recordDirectory = join(runDirectory, 'resources');
     this.#processes = new Processes({ gate, launcher, recordDirectory, outputDirectory });
+    this.#containers = new LazyContainers({
+      ...{ gate, launcher, node, runDirectory, outputDirectory },
+      recordDirectory: join(runDirectory, 'containers'),
+      onExited: (instance, detail) => onEvent({ kind: 'exited', instance, detail }),
+    });
     this.#addresses = new AddressAgent({
       node,
       launcher,
@@ -195,7 +202,8 @@ export class Resources {
    */
   watch(operation: Operation): void {
     const { instance, agent } = operation;
-    if (agent.kind === 'address' || agent.kind === 'systemd') return;
+    // These report the end of their instances by themselves.
+    if (agent.kind === 'address' || agent.kind === 'systemd' || agent.kind === 'container') return;
     const cells = this.#gate.cellsOf(instance).filter((cell) => cell.name.startsWith('start-'));
     const isInside = cells.some((cell) => cell.processes().length > 0);
     const escaped = isInside ? undefined : this.#gate.escaped(instance);
@@ -218,6 +226,7 @@ export class Resources {
 
   unwatch(instance: InstanceId): void {
     this.#life.unwatch(instance);
+    this.#containers.unwatch(instance);
   }
 
   /** Reports from now on whether this host has the connections that floating addresses need. */
@@ -271,6 +280,7 @@ export class Resources {
   close(): void {
     for (const abort of this.#underWay.values()) abort.abort();
     this.#life.close();
+    this.#containers.close();
     this.#addresses.close();
     this.#systemd.close();
     this.#launcher.close();
@@ -278,7 +288,7 @@ export class Resources {
 
   async #perform(operation: Operation, signal: AbortSignal): Promise<OperationResult> {
     const { action, instance } = operation;
-    if (action === 'stop' || action === 'kill') this.#life.unwatch(instance);
+    if (action === 'stop' || action === 'kill') this.unwatch(instance);
     if (action === 'kill') return await this.#kill(operation);
     const answer = await this.#dispatch(operation, signal);
     const { exitCode, status } = answer;
@@ -335,6 +345,8 @@ export class Resources {
         return this.#checks.perform(operation, agent.program, signal);
       case 'process':
         return this.#processes.perform(operation, signal);
+      case 'container':
+        return this.#containers.perform(operation, signal);
       case 'address':
         return this.#addresses.perform(operation, signal);
       case 'systemd':

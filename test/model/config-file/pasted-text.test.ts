@@ -126,7 +126,7 @@ fencing:
     pdu: { agent: fence_apc, nodes: { alpha: "1", bravo: "2", "3": "3" } }
 `;
   expect(remarksOf(text).map((line) => line.replace(/ \(.*/, ''))).toEqual([
-    'line 3:19: bundles.queue: containers are not supported yet, except in simulations',
+    'line 3:19: bundles.queue: bundles are not supported, except in simulations',
     'line 6:37: fencing.devices.pdu.nodes: 3 is not under `nodes:`',
   ]);
 });

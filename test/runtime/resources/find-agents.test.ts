@@ -41,7 +41,8 @@ describe('agents of this host', () => {
       pluginDirectories: [join(directory, 'plugins')],
     };
     expect(findAgents(places)).toEqual([
-      ...['address', 'check', 'process', 'ocf:heartbeat:IPaddr2', 'ocf:heartbeat:nginx'],
+      ...['address', 'check', 'container', 'process'],
+      ...['ocf:heartbeat:IPaddr2', 'ocf:heartbeat:nginx'],
       ...['lsb:old', 'check:check_http', 'systemd:web'],
     ]);
   });

@@ -1,0 +1,440 @@
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { type ContainerSpec, isNamedNetwork, readContainer } from '../../model/container.ts';
+import { gateOf } from '../../model/gate-number.ts';
+import { type InstanceId, instanceId } from '../../model/ids.ts';
+import type { Operation, OperationResult } from '../../model/operation.ts';
+import { secretOfParameter } from '../../model/secret-names.ts';
+import { killGroup } from '../gate/control-group.ts';
+import type { Cell } from '../gate/gate.ts';
+import { isAlive, readText } from '../gate/proc.ts';
+import { journal } from '../journal.ts';
+import { pause, runCommand } from '../resources/command.ts';
+import {
+  causeInJournal,
+  causeLine,
+  causeOfDeath,
+  lastWordsMs,
+  sinceArgument,
+} from '../resources/last-words.ts';
+import type { ReadyCheck } from '../resources/process-parameters.ts';
+import { programTrouble } from '../resources/program-trouble.ts';
+import { commandResult, gateShut, ocf, result } from '../resources/result.ts';
+import { journalName, servicePath } from '../resources/service-command.ts';
+import {
+  missingSecretText,
+  storedSecret,
+  storedSecrets,
+  withoutValues,
+} from '../stored-secrets.ts';
+import { ContainerFiles, type ContainerRecord } from './container-files.ts';
+import { isRunning, watchEnd } from './end-watch.ts';
+import { type HealthAround, healthCheck, healthProblem } from './health.ts';
+import { containerLogPath, readContainerLog } from './log-file.ts';
+import { Networks, releaseNameServer } from './networks.ts';
+import {
+  containerName,
+  hasUnifiedGroups,
+  podman,
+  podmanError,
+  unifiedGroupsText,
+} from './podman.ts';
+import { prepareRun } from './run-arguments.ts';
+
+export interface ContainersOptions extends HealthAround {
+  readonly runDirectory: string;
+  /** Contains a directory for each container that podman may still know. */
+  readonly recordDirectory: string;
+  readonly node: string;
+  readonly onExited: (instance: InstanceId, detail: string) => void;
+}
+
+interface Definition {
+  readonly spec: ContainerSpec;
+  readonly check: ReadyCheck | undefined;
+}
+
+const pollMs = 5;
+/** A container without a health check counts as started after this time. */
+const settleMs = 50;
+/** Share of the stop timeout that the container has to end by itself, and share after which the stop answers. */
+const [politeShare, answerShare] = [0.8, 0.95] as const;
+/** The time that conmon has to remove a container after its end. */
+const conmonMs = 20_000;
+/** The time that conmon has to write the exit code. */
+const exitCodeMs = 100;
+const SIGNAL_CODES = 128;
+
+/**
+ * The agent `container` (ADR 94). `podman run` starts conmon and the container inside a cell, so both end with the gate.
+ * Monitors and stops need no podman. It is called again only to remove what a killed conmon has left: the mounts, the
+ * network namespace and the forwarding of ports.
+ */
+export class Containers {
+  readonly #options: ContainersOptions;
+  readonly #networks = new Networks();
+  readonly #watches = new Map<InstanceId, () => void>();
+  /** The instances whose end is a failure. */
+  readonly #reported = new Set<InstanceId>();
+  readonly #removals = new Map<InstanceId, Promise<void>>();
+  /** Consecutive failures of the health check. */
+  readonly #failures = new Map<InstanceId, number>();
+
+  /** Takes over the containers of an earlier run of the agent, and removes those that have ended meanwhile. */
+  constructor(options: ContainersOptions) {
+    this.#options = options;
+    mkdirSync(options.recordDirectory, { recursive: true, mode: 0o700 });
+    for (const instance of readdirSync(options.recordDirectory).map(instanceId)) {
+      const record = this.#files(instance).record();
+      if (record === undefined) void this.#remove(instance);
+      else this.#watch(instance, record);
+    }
+  }
+
+  async perform(operation: Operation, signal: AbortSignal): Promise<OperationResult> {
+    const begun = performance.now();
+    const answer = await this.#answer(operation, signal);
+    const durationMs = Math.round(performance.now() - begun);
+    if (answer.exitCode === ocf.ok) return { ...answer, durationMs };
+    const values = storedSecrets();
+    const [reason = '', stderr = ''] = [answer.reason, answer.stderr].map((text) =>
+      withoutValues(text, values),
+    );
+    return { ...answer, reason, stderr, durationMs };
+  }
+
+  /** The end of this container is no longer reported. */
+  unwatch(instance: InstanceId): void {
+    this.#reported.delete(instance);
+  }
+
+  close(): void {
+    for (const close of this.#watches.values()) close();
+    this.#reported.clear();
+  }
+
+  async #answer(operation: Operation, signal: AbortSignal): Promise<OperationResult> {
+    const { action } = operation;
+    if (action === 'stop') return await this.#stop(operation, signal);
+    if (action === 'monitor') return await this.#monitor(operation, signal);
+    if (action !== 'start' && action !== 'validate-all') {
+      return result('done', ocf.unimplemented, `the agent container has no operation ${action}`);
+    }
+    const definition = definitionOf(operation);
+    if (typeof definition === 'string') return result('done', ocf.notConfigured, definition);
+    if (action === 'validate-all') return result('done', ocf.ok, 'valid');
+    return await this.#start(operation, definition, signal);
+  }
+
+  async #start(
+    operation: Operation,
+    { spec: written, check }: Definition,
+    signal: AbortSignal,
+  ): Promise<OperationResult> {
+    const { instance } = operation;
+    const until = performance.now() + operation.timeoutMs;
+    const sinceMs = Date.now();
+    let record = this.#files(instance).record();
+    if (record === undefined || !isRunning(record)) {
+      const spec = (await this.#hostTrouble()) ?? withSecrets(written);
+      if (typeof spec === 'string') return result('not-installed', ocf.notInstalled, spec);
+      const run = await this.#run(operation, spec, until, signal);
+      if ('status' in run) {
+        this.#networks.forget(spec.network ?? '');
+        void this.#remove(instance);
+        return run;
+      }
+      record = run;
+    }
+    this.#watch(instance, record);
+    this.#failures.delete(instance);
+    for (let tryMs = firstTryMs(check); ; tryMs = Math.max(tryMs, 2 * (Date.now() - sinceMs))) {
+      const limits = {
+        timeoutMs: Math.max(1, Math.min(tryMs, until - performance.now())),
+        signal,
+      };
+      if (check === undefined) await pause(settleMs);
+      const problem = check && (await healthProblem(this.#options, operation, check, limits));
+      if (!isRunning(record)) return await this.#endedEarly(instance, record, sinceMs);
+      if (problem === undefined) break;
+      if (signal.aborted) return result('cancelled', ocf.error, 'cancelled');
+      await pause(check?.kind === 'command' ? 200 : 10);
+      if (performance.now() >= until) {
+        const why = `not healthy within ${operation.timeoutMs / 1000} s: ${problem}`;
+        return result('timed-out', ocf.error, why + (await this.#wrote(instance, sinceMs)));
+      }
+    }
+    this.#reported.add(instance);
+    return result('done', ocf.ok, `container ${containerName(instance)} runs`);
+  }
+
+  async #hostTrouble(): Promise<string | undefined> {
+    const missing = await programTrouble('podman', { path: servicePath });
+    const hasGroups = this.#options.gate.kind === 'control-groups' && hasUnifiedGroups();
+    return missing ?? (hasGroups ? undefined : unifiedGroupsText);
+  }
+
+  /** `podman run`, in a new cell. */
+  async #run(
+    operation: Operation,
+    spec: ContainerSpec,
+    until: number,
+    signal: AbortSignal,
+  ): Promise<ContainerRecord | OperationResult> {
+    const { instance, timeoutMs } = operation;
+    const { gate, launcher, node, outputDirectory, runDirectory } = this.#options;
+    this.#endWatch(instance);
+    await this.#remove(instance);
+    const trouble = isNamedNetwork(spec.network) && (await this.#networks.ensure(spec.network));
+    if (trouble) return result('done', ocf.error, trouble);
+    const cell = gate.makeCell(gateOf(operation), instance, `start-${operation.id}`);
+    if (cell === undefined) return gateShut();
+    const files = this.#files(instance);
+    files.create();
+    const logPath = containerLogPath(runDirectory, instance);
+    const sinceMs = Date.now();
+    const outcome = await runCommand({
+      ...prepareRun({ instance, node, spec, files, logPath }),
+      ...{ launcher, cell, outputDirectory, signal },
+      // A container that inherits a login id cannot run sshd or cron (ADR 40).
+      isMarked: false,
+      timeoutMs: Math.max(1, until - performance.now()),
+    });
+    releaseNameServer(gate, cell);
+    const { end, stdout, stderr } = outcome;
+    if (end.kind !== 'exited' || end.code !== 0) {
+      const failed = commandResult(outcome, () => ocf.error, timeoutMs);
+      return end.kind === 'exited'
+        ? { ...failed, reason: podmanError(stderr) ?? failed.reason }
+        : failed;
+    }
+    const id = stdout.trim().split('\n').at(-1) ?? '';
+    const record = files.writeRecord(id);
+    if (record === undefined) {
+      return await this.#endedEarly(instance, { id, exitDirectory: '/run/libpod/exits' }, sinceMs);
+    }
+    return isOutside(cell, record) ? result('done', ocf.error, outsideText) : record;
+  }
+
+  async #endedEarly(
+    instance: InstanceId,
+    place: ExitPlace,
+    sinceMs: number,
+  ): Promise<OperationResult> {
+    const code = await exitCodeOf(place);
+    const wrote = await this.#wrote(instance, sinceMs);
+    return result('done', ocf.error, `the container ended immediately${exitText(code)}${wrote}`);
+  }
+
+  async #stop({ instance, timeoutMs }: Operation, signal: AbortSignal): Promise<OperationResult> {
+    const begun = performance.now();
+    const hasTime = (share: number): boolean => performance.now() < begun + timeoutMs * share;
+    this.#reported.delete(instance);
+    const record = this.#files(instance).record();
+    let reason = 'was not running';
+    if (record !== undefined && isRunning(record)) {
+      reason = 'stopped';
+      try {
+        process.kill(record.main.pid, record.stopSignal);
+      } catch {
+        // It has just ended.
+      }
+      while (isRunning(record) && hasTime(politeShare) && !signal.aborted) await pause(pollMs);
+      if (signal.aborted) return result('cancelled', ocf.error, 'cancelled');
+      if (isRunning(record)) {
+        reason = `stopped by SIGKILL after ${Math.round(timeoutMs * politeShare)} ms`;
+        journal(
+          'warning',
+          `${instance}: the container has ignored signal ${record.stopSignal} and is killed; try stop-signal, or options: --init`,
+        );
+        killGroup(record.group);
+        while (isRunning(record) && hasTime(answerShare)) await pause(pollMs);
+      }
+    }
+    // The caller kills what is left in the cells, and the stop fails if that is impossible. A slow podman is no reason for that.
+    let isRemoved = false;
+    void this.#remove(instance).then(() => {
+      isRemoved = true;
+    });
+    while (!isRemoved && hasTime(answerShare) && !signal.aborted) await pause(pollMs);
+    return result('done', ocf.ok, reason);
+  }
+
+  async #monitor(operation: Operation, signal: AbortSignal): Promise<OperationResult> {
+    const { instance, meta, timeoutMs } = operation;
+    const record = this.#files(instance).record();
+    if (record === undefined || !isRunning(record)) {
+      // A start that an earlier agent has begun may have left processes, and only a stop ends them.
+      const isBegun = record === undefined && this.#startCells(instance).some(hasProcesses);
+      if (isBegun) return result('done', ocf.error, 'its start was interrupted');
+      return result('done', ocf.notRunning, 'not running');
+    }
+    if (!isAlive(record.conmon.pid, record.conmon.startTime)) {
+      return result('done', ocf.error, 'conmon has ended, so the output of the container is lost');
+    }
+    this.#reported.add(instance);
+    const runs = `container ${containerName(instance)} runs`;
+    const definition = definitionOf(operation);
+    const isProbe = meta.interval === '0';
+    if (isProbe || typeof definition === 'string' || definition.check === undefined) {
+      return result('done', ocf.ok, runs);
+    }
+    // A check that hangs counts for `fall` like any other, so it must end before the operation does.
+    const limits = { timeoutMs: timeoutMs * politeShare, signal };
+    const problem = await healthProblem(this.#options, operation, definition.check, limits);
+    if (signal.aborted) return result('cancelled', ocf.error, 'cancelled');
+    const failures = problem === undefined ? 0 : (this.#failures.get(instance) ?? 0) + 1;
+    this.#failures.set(instance, failures);
+    if (problem === undefined) return result('done', ocf.ok, `${runs} and is healthy`);
+    const { fall } = definition.spec;
+    if (failures >= fall)
+      return result('done', ocf.error, `the container is not healthy: ${problem}`);
+    return result(
+      'done',
+      ocf.ok,
+      `${runs}; its health check has failed ${failures} of ${fall} times: ${problem}`,
+    );
+  }
+
+  /** After its end the container is removed without an order, because a node without a lease gets none. */
+  #watch(instance: InstanceId, record: ContainerRecord): void {
+    this.#endWatch(instance);
+    const onEnd = async (): Promise<void> => {
+      void this.#remove(instance);
+      if (!this.#reported.has(instance)) return;
+      const code = await exitCodeOf(record);
+      // A process that was killed from outside has no last words, so its recovery does not wait for them.
+      const isKilled = code === undefined || code === SIGNAL_CODES + 9;
+      const wrote = isKilled ? '' : await this.#wrote(instance, undefined);
+      const detail = withoutValues(`the container ended${exitText(code)}${wrote}`, storedSecrets());
+      const isCurrent = this.#watches.get(instance) === close;
+      if (isCurrent && this.#reported.delete(instance)) this.#options.onExited(instance, detail);
+    };
+    const close = watchEnd(record, () => void onEnd());
+    this.#watches.set(instance, close);
+  }
+
+  #endWatch(instance: InstanceId): void {
+    this.#watches.get(instance)?.();
+    this.#watches.delete(instance);
+  }
+
+  /** Resolves when podman has removed the container, or has failed to. One removal at a time for each instance. */
+  #remove(instance: InstanceId): Promise<void> {
+    const removal =
+      this.#removals.get(instance) ??
+      this.#removeNow(instance).finally(() => this.#removals.delete(instance));
+    this.#removals.set(instance, removal);
+    return removal;
+  }
+
+  async #removeNow(instance: InstanceId): Promise<void> {
+    const files = this.#files(instance);
+    if (!files.exist()) return;
+    const record = files.record();
+    // Without a record `podman run` may still be at work, and would create the container after its removal.
+    if (record === undefined) for (const cell of this.#startCells(instance)) cell.kill();
+    if (record !== undefined && !isRunning(record)) {
+      const until = performance.now() + conmonMs;
+      const { pid, startTime } = record.conmon;
+      while (isAlive(pid, startTime) && performance.now() < until) await pause(pollMs);
+    }
+    if (record === undefined || existsSync(record.bundle)) {
+      const name = containerName(instance);
+      const words = ['rm', '--force', '--time=0', '--volumes', '--ignore', name];
+      const { exitCode, stderr } = await podman(words);
+      if (exitCode !== 0) {
+        const why = podmanError(stderr) ?? 'podman has failed';
+        journal(
+          'warning',
+          `${instance}: the container cannot be removed: ${why}; podman rm -f ${name}`,
+        );
+        return;
+      }
+    }
+    files.remove();
+  }
+
+  /**
+   * The cause of a failure in the output of the container, as the end of a sentence.
+   * @param sinceMs the begin of a start that has failed; undefined: it has died while it served
+   */
+  async #wrote(instance: InstanceId, sinceMs: number | undefined): Promise<string> {
+    const name = journalName(instance);
+    const match = `SYSLOG_IDENTIFIER=${name}`;
+    let words: string | undefined;
+    if (name === undefined) {
+      const fromMs = sinceMs ?? Date.now() - lastWordsMs;
+      const lines = readContainerLog(containerLogPath(this.#options.runDirectory, instance));
+      words = causeLine(
+        lines.flatMap(({ atMs, text }) => (atMs < fromMs ? [] : [text])).join('\n'),
+      );
+    } else if (sinceMs === undefined) words = await causeOfDeath(match);
+    else words = await causeInJournal(['--boot', sinceArgument(sinceMs), match]);
+    return words === undefined ? '' : `; it wrote: ${words}`;
+  }
+
+  #startCells(instance: InstanceId): readonly Cell[] {
+    return this.#options.gate.cellsOf(instance).filter(({ name }) => name.startsWith('start-'));
+  }
+
+  #files(instance: InstanceId): ContainerFiles {
+    return new ContainerFiles(this.#options.recordDirectory, instance);
+  }
+}
+
+function definitionOf(operation: Operation): Definition | string {
+  const { spec, problems } = readContainer(operation.parameters);
+  const [problem] = problems;
+  if (problem !== undefined) return `${problem.key}: ${problem.message}`;
+  if (spec.image === '') return 'image is missing';
+  const check = spec.health === undefined ? undefined : healthCheck(operation, spec.health);
+  return typeof check === 'string' ? check : { spec, check };
+}
+
+/** The container with the values of its secrets, or which of them this node lacks. */
+function withSecrets(spec: ContainerSpec): ContainerSpec | string {
+  const [variables, secrets] = [{ ...spec.variables }, { ...spec.secrets }];
+  for (const texts of [variables, secrets]) {
+    for (const [key, text] of Object.entries(texts)) {
+      const name = secretOfParameter(text);
+      const value = name === undefined ? text : storedSecret(name);
+      if (value === undefined) return missingSecretText(name ?? '');
+      texts[key] = value;
+    }
+  }
+  return { ...spec, variables, secrets };
+}
+
+/** The longest time of the first health check of a start. Later ones get more, so that a slow check can pass. */
+function firstTryMs(check: ReadyCheck | undefined): number {
+  return check?.kind === 'command' ? 30_000 : 2000;
+}
+
+function hasProcesses(cell: Cell): boolean {
+  return cell.processes().length > 0;
+}
+
+const outsideText =
+  'podman has put the container into a control group where the end of the lease cannot stop it';
+
+/** The proof that the gate holds, whatever the version and the settings of podman. */
+function isOutside(cell: Cell, record: ContainerRecord): boolean {
+  return !cell.processes().includes(record.main.pid) && isRunning(record);
+}
+
+type ExitPlace = Pick<ContainerRecord, 'id' | 'exitDirectory'>;
+
+/** Undefined: conmon was killed as well, or has already removed the container. */
+async function exitCodeOf({ id, exitDirectory }: ExitPlace): Promise<number | undefined> {
+  for (const until = performance.now() + exitCodeMs; ; await pause(pollMs)) {
+    const text = readText(join(exitDirectory, id))?.trim() ?? '';
+    if (/^\d+$/.test(text)) return Number(text);
+    if (performance.now() > until) return undefined;
+  }
+}
+
+function exitText(code: number | undefined): string {
+  if (code === undefined) return '';
+  return code === SIGNAL_CODES + 9 ? ', killed by SIGKILL' : `, exit code ${code}`;
+}

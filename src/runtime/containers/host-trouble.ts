@@ -1,0 +1,32 @@
+import { existsSync } from 'node:fs';
+import type { Lack } from '../../model/readiness/lacks.ts';
+import type { Need } from '../../model/readiness/needs.ts';
+import { hasUnifiedGroups, podman, unifiedGroupsText } from './podman.ts';
+
+/** Where Debian and Red Hat install the DNS servers of podman's two kinds of networks. */
+const nameServers: readonly string[] = [
+  ...['/usr/lib/podman/aardvark-dns', '/usr/libexec/podman/aardvark-dns'],
+  ...['/usr/lib/cni/dnsname', '/usr/libexec/cni/dnsname'],
+];
+const askMs = 5000;
+
+/** What this host lacks for a container. Without a clear answer of podman the image counts as present. */
+export async function containerTrouble(
+  { kind, what, mayPull }: Need,
+  installHint: (name: string) => string,
+): Promise<Omit<Lack, 'resources'> | undefined> {
+  if (kind === 'container-dns') {
+    if (nameServers.some((path) => existsSync(path))) return undefined;
+    return { text: 'podman has no DNS server for its aliases', fix: installHint(what) };
+  }
+  if (!hasUnifiedGroups()) {
+    return { text: unifiedGroupsText, fix: 'boot with systemd.unified_cgroup_hierarchy=1' };
+  }
+  if ((await podman(['image', 'exists', what], askMs)).exitCode !== 1) return undefined;
+  if (what.startsWith('localhost/')) {
+    const fix = `build or load ${what} with podman as on the other nodes`;
+    return { text: `there is no image ${what}`, fix };
+  }
+  const text = mayPull ? `the image ${what} must be downloaded first` : `there is no image ${what}`;
+  return { text, fix: `podman pull ${what}` };
+}

@@ -1,0 +1,44 @@
+import { existsSync } from 'node:fs';
+import type { ProgramEnd } from '../../base/program-end.ts';
+import type { InstanceId } from '../../model/ids.ts';
+import { linesOf } from '../resources/command.ts';
+import { servicePath } from '../resources/service-command.ts';
+import { runProgram } from '../run-program.ts';
+
+/** podman finds the logins of registries in the home directory. */
+export const podmanEnvironment: Readonly<Record<string, string>> = {
+  PATH: servicePath,
+  HOME: '/root',
+};
+
+/** podman waits for a lock while another one writes an image. */
+const commandMs = 60_000;
+
+/** Runs a command of podman that starts no process in a container, so it needs no gate. */
+export function podman(
+  words: readonly string[],
+  timeoutMs: number = commandMs,
+): Promise<ProgramEnd> {
+  return runProgram(['podman', ...words], { env: podmanEnvironment, timeoutMs });
+}
+
+/** The error in the output of podman, without the warnings before it. */
+export function podmanError(stderr: string): string | undefined {
+  const lines = linesOf(stderr);
+  return (lines.findLast((line) => line.startsWith('Error: ')) ?? lines.at(-1))?.replace(
+    /^Error: /,
+    '',
+  );
+}
+
+/** The prefix keeps the cluster from replacing a container that an administrator has made. */
+export function containerName(instance: InstanceId): string {
+  return `holdfast-${instance.replace(/[^\w.-]/g, '__')}`;
+}
+
+/** With version 1, also beside version 2, podman does not keep a container in the control group of its caller. */
+export function hasUnifiedGroups(): boolean {
+  return existsSync('/sys/fs/cgroup/cgroup.controllers');
+}
+
+export const unifiedGroupsText = 'containers need control groups of version 2 only';

@@ -1,0 +1,83 @@
+import { describe, expect, test } from 'vitest';
+import { problemText } from '../../src/model/config-file/config-problem.ts';
+import { newerSettings } from '../../src/model/config-file/newer-settings.ts';
+import { readConfig } from '../../src/model/config-file/read-config.ts';
+import { readPort } from '../../src/model/container.ts';
+import { resourceId } from '../../src/model/ids.ts';
+import { maskSecrets } from '../../src/model/mask-secrets.ts';
+import { needsOf } from '../../src/model/readiness/needs.ts';
+
+function file(parameters: string): string {
+  return `cluster: c\nresources:\n  web: { agent: container, with: { ${parameters} } }\n`;
+}
+
+describe('the parameters of a container', () => {
+  test.each([
+    ['ports: 80', "container needs the parameter 'image'"],
+    ['image: "--privileged"', 'is not the name of an image'],
+    ['image: a, volume: /a:/a', 'volumes'],
+    ['image: a, environment: A=1', 'env.NAME'],
+    ['image: a, pull: sometimes', 'must be missing, newer, always or never'],
+    ['image: a, ports: "80, 443"', "'80,' is not a port"],
+    ['image: a, ports: 80, network: host', 'have no effect with network: host'],
+    ['image: a, volumes: "./www:/www"', 'is not a volume'],
+    ['image: a, aliases: db', 'need a network with a name'],
+    ['image: a, network: "container:db"', 'is not a network'],
+    ['image: a, fall: 0', 'must be a whole number'],
+    ['image: a, command: "sh -c \'a"', 'has a quote without end'],
+    ['image: a, secret..: x', 'cannot name a file'],
+    ['image: a, options: --cgroup-parent=/x', 'would not end with the lease'],
+    ['image: a, options: --init --restart always', 'the cluster restarts'],
+    ['image: a, options: --memory=1g', 'systemd unit'],
+  ])('%s is refused', (parameters, words) => {
+    const read = readConfig(file(parameters));
+    expect(read.kind === 'invalid' ? read.problems.map(problemText) : []).toEqual([
+      expect.stringContaining(words),
+    ]);
+  });
+
+  test.each([
+    ['80', '80:80/tcp'],
+    ['8080:80', '8080:80/tcp'],
+    ['192.0.2.1:53:5353/udp', '192.0.2.1:53:5353/udp'],
+    ['[2001:db8::1]:80:80', '[2001:db8::1]:80:80/tcp'],
+    ['9000-9010', '9000-9010:9000-9010/tcp'],
+    ['192.0.2.1:80', undefined],
+    ['192.0.2:80:80', undefined],
+    ['1:2:3', undefined],
+    ['0', undefined],
+    ['65536', undefined],
+    ['80-90:80', undefined],
+  ])('the port %s is %s', (text, expected) => {
+    expect(readPort(text)?.text).toBe(expected);
+  });
+
+  test('need all nodes at the level that knows them', () => {
+    expect(newerSettings(file('image: a'), { level: 11 })).toHaveLength(1);
+    expect(newerSettings(file('image: a'), { level: 12 })).toEqual([]);
+  });
+
+  test('hide passwords from those who may not know them', () => {
+    const parameters = { 'env.DB_PASSWORD': 'a', 'secret.db': 'b', 'env.TZ': 'UTC' };
+    expect(Object.values(maskSecrets({ parameters }, () => '*').parameters)).toEqual([
+      '*',
+      '*',
+      'UTC',
+    ]);
+  });
+
+  test('say what a node needs', () => {
+    const parameters = {
+      image: 'a',
+      volumes: '/srv/a:/a data:/data /tmp',
+      ports: '8080:80 53/udp',
+    };
+    const needs = needsOf({ id: resourceId('web'), agent: { kind: 'container' }, parameters });
+    expect(needs.map(({ kind, what }) => `${kind} ${what}`)).toEqual([
+      'program podman',
+      'image a',
+      'file /srv/a',
+      'port 0.0.0.0:8080',
+    ]);
+  });
+});
