@@ -36,7 +36,7 @@ const verbs: Readonly<Record<string, string>> = {
   ticket: 'list standby',
   config: 'show history rollback edit check diff schema',
   fence: 'status test history create init set levels delete confirm',
-  import: 'keepalived pacemaker',
+  import: 'compose keepalived pacemaker',
   maintenance: 'on off',
   backup: 'create show restore',
   quorum: 'recover status override',
@@ -50,6 +50,7 @@ const long: ReadonlySet<string> = new Set([
   ...['resource list', 'resource create', 'resource set', 'resource delete', 'resource agents'],
   ...['resource describe', 'resource debug', 'import keepalived', 'import pacemaker'],
   ...['resource reinit', 'resource commands'],
+  ...['import compose'],
   ...['backup create', 'backup show', 'backup restore'],
   ...(verbs.cluster ?? '').split(' ').map((verb) => `cluster ${verb}`),
 ]);

@@ -146,6 +146,7 @@ const trials: Readonly<Record<string, Trial>> = {
   'fence levels': { sets: ['alpha', 'fence-alpha', 'spare'] },
   'fence delete': { sets: ['unused'] },
   'import keepalived': { elsewhere: 'needs no cluster: test/import' },
+  'import compose': { elsewhere: 'as above' },
   'import pacemaker': { elsewhere: 'as above' },
   'maintenance on': { sets: [] },
   'maintenance off': { sets: [] },

@@ -19,6 +19,8 @@ export interface ImportedCib {
   readonly rules: number;
   readonly fenceDevices: number;
   readonly alerts: number;
+  /** The number of bundles, which are containers in the text. The scheduler has tried them as bundles. */
+  readonly bundles: number;
   /** Parts that must be corrected by hand before the text can be applied. */
   readonly problems: readonly ConfigProblem[];
   /** Whether the scheduler decides the same from that text, read again, as from the imported configuration. */
@@ -40,6 +42,8 @@ export function importCib(text: string, nowS: number): ImportedCib {
     text: yaml,
     notes,
     ...countsOf(config),
+    bundles: childrenNamed(childNamed(childNamed(cib, 'configuration'), 'resources'), 'bundle')
+      .length,
     problems: read.kind === 'invalid' ? read.problems : [],
     ...tryOut(cib, nowS),
   };

@@ -13,6 +13,7 @@ import { isName, type ResourceId, resourceId } from '../../model/ids.ts';
 import type { Imported } from '../import-text.ts';
 import { Names } from '../names.ts';
 import { type Note, Notes, type Place } from '../notes.ts';
+import { atContainer, withContainers } from './bundles-to-containers.ts';
 import { childNamed, childrenNamed, type Element, indexById, STRAY_TEXT } from './element.ts';
 import { featureImports } from './feature-import.ts';
 import { withFenceDelays } from './fence-delays.ts';
@@ -115,9 +116,10 @@ export function importConfig(cib: Element, nowS: number, use: ImportUse): Import
   };
   if (use !== 'cluster') return { config: whole, notes: notes.list() };
   const fenced = withFencing(whole, { ...source, topology: section('fencing-topology'), texts });
-  const config = withFenceDelays(withTwoNodes(fenced, texts, source), whole, sets, source);
+  const delayed = withFenceDelays(withTwoNodes(fenced, texts, source), whole, sets, source);
+  const config = withContainers(delayed, source);
   noteSimulated(config, source);
-  return { config, notes: notes.list().map((note) => atDevice(note, config)) };
+  return { config, notes: notes.list().map((note) => atContainer(atDevice(note, config), config)) };
 }
 
 function atDevice(note: Note, { fencing }: ClusterConfig): Note {

@@ -56,12 +56,12 @@ function remarks(result: ImportedCib, file: string): readonly string[] {
   ];
 }
 
-function triedText({ decidesTheSame, nextActions }: ImportedCib, file: string): string {
+function triedText({ decidesTheSame, nextActions, bundles }: ImportedCib, file: string): string {
+  const checked = bundles === 0 ? 'checked' : 'checked before its bundles became containers';
   if (!decidesTheSame) {
-    return 'checked: the scheduler decides differently with the printed text than with the imported configuration; see the comments';
+    return `${checked}: the scheduler decides differently with the printed text than with the imported configuration; see the comments`;
   }
-  const same =
-    'checked: the scheduler decides the same with the printed text as with the imported configuration';
+  const same = `${checked}: the scheduler decides the same with the printed text as with the imported configuration`;
   if (nextActions === undefined) {
     return `${same}, with all nodes online (the file has no status section)`;
   }

@@ -1,0 +1,194 @@
+import { basename, join } from 'node:path';
+import { stringify } from 'yaml';
+import type { ConfigProblem } from '../../model/config-file/config-problem.ts';
+import { readConfig } from '../../model/config-file/read-config.ts';
+import { importedText } from '../import-text.ts';
+import { Names } from '../names.ts';
+import { type Note, Notes, type Place } from '../notes.ts';
+import { ComposeMistake } from './mistake.ts';
+import type { Project } from './project.ts';
+import { readService } from './read-service.ts';
+import { type Dependency, dependenciesOf, inStartOrder } from './start-order.ts';
+import { flatHint, parseCompose, type Value } from './value.ts';
+import { interpolate, readVariables } from './variables.ts';
+
+export interface ComposeInput {
+  readonly text: string;
+  /** The absolute path of the file's directory. */
+  readonly directory: string;
+  /** The variables of the caller, which are stronger than those of the file. */
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** The file of variables; undefined: there is none. */
+  readonly variables: { readonly name: string; readonly text: string } | undefined;
+  readonly readFile: Project['readFile'];
+  /** A floating IP address for the services. */
+  readonly address: string | undefined;
+}
+
+export interface ImportedCompose {
+  /** The configuration in YAML, with its comments. */
+  readonly text: string;
+  readonly notes: readonly Note[];
+  readonly containers: number;
+  /** Problems that must be corrected by hand before the text can be applied. */
+  readonly problems: readonly ConfigProblem[];
+}
+
+const overrides: readonly string[] = ['compose', 'docker-compose'].flatMap((name) => [
+  `${name}.override.yaml`,
+  `${name}.override.yml`,
+]);
+
+/** Makes one group of the services of a Compose file. Throws a `ComposeMistake` where a file has a mistake. */
+export function importCompose(input: ComposeInput): ImportedCompose {
+  const notes = new Notes();
+  const whole = notes.at(undefined);
+  const project = readProject(input, whole);
+  const all = project.root.take('services')?.entries() ?? [];
+  const names = new Names([project.name], true);
+  const ids = new Map(
+    all.map((service) => [service, names.another(`${project.name}-${service.key}`)]),
+  );
+  const placeOf = (service: Value): Place => notes.at(service, 'resources', ids.get(service) ?? '');
+  const dependencies = new Map(
+    all.map((service) => [service, dependenciesOf(service, placeOf(service))]),
+  );
+  const awaited = [...dependencies.values()].flat();
+  const services = inStartOrder(all, dependencies).filter((service) => {
+    const extended = service.take('extends');
+    if (extended !== undefined) throw extended.mistake('is not supported', flatHint);
+    const why = whyNotRun(service, project, awaited);
+    if (why !== undefined) whole.from(service).leftOut(`the service ${service.key}: ${why}`);
+    return why === undefined;
+  });
+  if (services.length === 0)
+    throw new ComposeMistake(project.root, 'it has no service that keeps running');
+  const containers = services.map((service) => {
+    const isAwaited = awaited.some(
+      (it) => it.service === service.key && it.condition === 'service_healthy',
+    );
+    const place = placeOf(service);
+    return [ids.get(service), readService(service, { project, services, names, place, isAwaited })];
+  });
+  const { address: ip } = input;
+  const address =
+    ip === undefined
+      ? []
+      : [[names.another(`${project.name}-ip`), { agent: 'address', with: { ip } }]];
+  const resources = [...address, ...containers];
+  const groups = { [project.name]: { members: resources.map(([id]) => id) } };
+  noteProject(project, services, notes);
+  const plain = stringify(
+    { cluster: project.name, resources: Object.fromEntries(resources), groups },
+    { lineWidth: 0 },
+  );
+  const read = readConfig(plain);
+  const list = notes.list();
+  const result = { notes: list, containers: containers.length };
+  if (read.kind === 'valid') {
+    return {
+      ...result,
+      text: importedText({ config: read.config, notes: list }, 'a Compose file'),
+      problems: [],
+    };
+  }
+  const comments = list.map(
+    ({ path, kind, text }) =>
+      `# ${[...path.slice(1), kind, text].join(': ').replaceAll('\n', ' ')}\n`,
+  );
+  return { ...result, text: `${comments.join('')}${plain}`, problems: read.problems };
+}
+
+function readProject(input: ComposeInput, whole: Place): Project {
+  const { text, directory, environment, variables, readFile } = input;
+  const unset = (place: Place) => (name: string) =>
+    place.adapted(`the variable ${name} has no value, and counts as empty`);
+  const given = (name: string): string | undefined =>
+    Object.hasOwn(environment, name) ? environment[name] : undefined;
+  const inFile = new Map(
+    variables &&
+      readVariables(variables.name, variables.text, { valueOf: given, onUnset: unset(whole) }),
+  );
+  const valueFor = (name: string): string | undefined => given(name) ?? inFile.get(name);
+  const root = parseCompose(text, (part, line) =>
+    interpolate(part, { at: { line }, valueOf: valueFor, onUnset: unset(whole.line(line)) }),
+  );
+  const included = root.kind === 'map' ? root.take('include') : undefined;
+  if (included !== undefined) throw included.mistake('is not supported', flatHint);
+  if (root.kind !== 'map' || root.take('services') === undefined) {
+    throw new ComposeMistake(root, 'it is not a Compose file: it has no `services:`');
+  }
+  const own = root.take('name')?.text();
+  const written = valueFor('COMPOSE_PROJECT_NAME') || own || basename(directory);
+  const name = written
+    .toLowerCase()
+    .replace(/[^a-z\d_-]/g, '')
+    .replace(/^[_-]+/, '')
+    .slice(0, 40);
+  // These are networks of podman with another meaning.
+  const usable = ['', 'host', 'none', 'bridge', 'podman'].includes(name) ? `${name}app` : name;
+  inFile.set('COMPOSE_PROJECT_NAME', usable);
+  for (const file of overrides.filter((it) => readFile(join(directory, it)) !== undefined)) {
+    whole.leftOut(`${file}: only one file is read; ${flatHint}`);
+  }
+  return { name: usable, root, directory, valueOf: valueFor, readFile, secrets: new Map() };
+}
+
+/** Undefined: the cluster runs it. */
+function whyNotRun(
+  service: Value,
+  project: Project,
+  awaited: readonly Dependency[],
+): string | undefined {
+  const profiles = service.take('profiles')?.texts() ?? [];
+  const active = (project.valueOf('COMPOSE_PROFILES') ?? '').split(',');
+  if (profiles.length > 0 && ![...profiles, '*'].some((profile) => active.includes(profile))) {
+    return `it needs a profile; import it with COMPOSE_PROFILES=${profiles[0]}`;
+  }
+  const runsOnce = awaited.some(
+    (it) => it.service === service.key && it.condition === 'service_completed_successfully',
+  );
+  return runsOnce
+    ? 'it runs once, and a resource must keep running; run it by hand before the others'
+    : undefined;
+}
+
+function noteProject({ root, name }: Project, services: readonly Value[], notes: Notes): void {
+  const group = notes.at(undefined, 'groups', name);
+  if (services.length > 1) {
+    group.describe({
+      attributes: {
+        description:
+          'All run on one node and start in this order. A restart of one also restarts those after it.',
+      },
+    });
+  }
+  const networks = root.take('networks')?.entries() ?? [];
+  const used = new Set(
+    services.flatMap((service) => service.take('networks')?.names() ?? ['default']),
+  );
+  if (used.size > 1) {
+    group
+      .from(networks[0])
+      .adapted(
+        `the networks ${[...used].join(', ')} are one network, ${name}: each container reaches all others`,
+      );
+  }
+  for (const network of networks) {
+    if (
+      network
+        .take('driver')
+        ?.text()
+        .match(/^(?!bridge$)/)
+    )
+      group.from(network).leftOut(`the driver of the network ${network.key}`);
+    network.noteRest(
+      group,
+      () =>
+        `of the network ${network.key}; to have it, create the network ${name} on each node with podman network create`,
+    );
+  }
+  // These count where a service uses them, and Compose itself ignores the version.
+  for (const key of ['volumes', 'secrets', 'configs', 'version']) root.take(key);
+  root.noteRest(notes.at(undefined));
+}

@@ -1,0 +1,157 @@
+import { resolve } from 'node:path';
+import { isVolume, secretPrefix } from '../../model/container.ts';
+import type { Names } from '../names.ts';
+import type { Place } from '../notes.ts';
+import { quotedWord } from '../quoted-word.ts';
+import { definitionOf, type Project } from './project.ts';
+import type { Value } from './value.ts';
+
+export interface Mounts {
+  readonly volumes: string[];
+  /** Options of `podman run`. */
+  readonly options: string[];
+  /** Parameters `secret.NAME`. */
+  readonly secrets: Record<string, string>;
+}
+
+/** Only Docker Desktop knows these. */
+const idleOptions: readonly string[] = ['cached', 'delegated', 'consistent'];
+
+/** Reads `volumes`, `configs` and `secrets` of a service. */
+export function readMounts(service: Value, project: Project, names: Names, place: Place): Mounts {
+  const mounts: Mounts = { volumes: [], options: [], secrets: {} };
+  const add = (item: Value, parts: readonly (string | undefined)[]): void => {
+    const volume = parts.filter((part) => part).join(':');
+    if (isVolume(volume)) mounts.volumes.push(volume);
+    else place.from(item).leftOut(`the volume ${volume}: it needs absolute paths of Linux`);
+  };
+  for (const item of service.take('volumes')?.items() ?? []) {
+    const at = place.from(item);
+    const { type, source, target, options } =
+      item.kind === 'map' ? longVolume(item, at) : shortVolume(item);
+    if (type === 'tmpfs')
+      mounts.options.push(`--tmpfs=${[target, options.join(',')].filter((it) => it).join(':')}`);
+    else if (type !== 'bind' && type !== 'volume')
+      at.leftOut(`the volume ${target} of type ${type}`);
+    else if (!source) add(item, [target]);
+    else {
+      const own =
+        type === 'bind' ? hostPath(source, project, at) : volumeName(source, item, project, at);
+      add(item, [own, target, options.filter((option) => !idleOptions.includes(option)).join(',')]);
+    }
+  }
+  for (const item of service.take('configs')?.items() ?? []) {
+    const at = place.from(item);
+    const { source, target = `/${source}` } = reference(item, at);
+    const file = definitionOf(project, 'configs', source, item).take('file')?.text();
+    if (file === undefined)
+      at.leftOut(`the config ${source}: write it to a file on each node, and add that to volumes`);
+    else add(item, [hostPath(file, project, at), target, 'ro']);
+  }
+  for (const item of service.take('secrets')?.items() ?? []) {
+    const at = place.from(item);
+    const { source, target = source } = reference(item, at);
+    const file = definitionOf(project, 'secrets', source, item).take('file')?.text();
+    const inside = target.replace(/^\/run\/secrets\//, '');
+    const own = /^\w[\w.-]*$/.test(inside) ? inside : source;
+    if (own !== inside) at.adapted(`the secret is /run/secrets/${own}, not ${target}`);
+    const secret = names.of(`${project.name}-${source}`);
+    const input = file === undefined ? '' : ` < ${quotedWord(resolve(project.directory, file))}`;
+    mounts.secrets[`${secretPrefix}${own}`] = `secret://${secret}`;
+    at.adapted(`store the secret first: holdfast secret set ${secret}${input}`);
+  }
+  return mounts;
+}
+
+interface Volume {
+  readonly type: string;
+  readonly source: string | undefined;
+  readonly target: string;
+  readonly options: readonly string[];
+}
+
+function shortVolume(item: Value): Volume {
+  const [first = '', target, ...more] = item.text().split(':');
+  if (target === undefined)
+    return { type: 'volume', source: undefined, target: first, options: [] };
+  // One letter is a drive of Windows.
+  const type = /^[./~]|^[A-Za-z]$|^$/.test(first) ? 'bind' : 'volume';
+  if (first === '')
+    throw item.mistake(
+      `has '${item.text()}', whose source is empty`,
+      'check its variables in .env',
+    );
+  if (more.length > 1 || !target.startsWith('/'))
+    return {
+      type,
+      source: undefined,
+      target: `${first}:${[target, ...more].join(':')}`,
+      options: [],
+    };
+  return { type, source: first, target, options: more.flatMap((text) => text.split(',')) };
+}
+
+function longVolume(item: Value, place: Place): Volume {
+  const [type = 'volume', source, target] = ['type', 'source', 'target'].map((key) =>
+    item.take(key)?.text(),
+  );
+  if (target === undefined) throw item.mistake('needs a target');
+  item.take('consistency');
+  const [bind, volume, tmpfs] = ['bind', 'volume', 'tmpfs'].map((key) => item.take(key));
+  // The note on the path says that it must exist.
+  bind?.take('create_host_path');
+  const size = tmpfs?.take('size')?.text();
+  const options = [
+    item.take('read_only')?.flag() ? 'ro' : undefined,
+    bind?.take('propagation')?.text(),
+    bind?.take('selinux')?.text(),
+    volume?.take('nocopy')?.flag() ? 'nocopy' : undefined,
+    size && `size=${size.replace(/b$/i, '')}`,
+  ].filter((option) => option !== undefined);
+  for (const part of [item, bind, volume, tmpfs]) part?.noteRest(place);
+  return { type, source, target, options };
+}
+
+function reference(
+  item: Value,
+  place: Place,
+): { readonly source: string; readonly target?: string | undefined } {
+  if (item.kind !== 'map') return { source: item.text() };
+  const [source, target] = ['source', 'target'].map((key) => item.take(key)?.text());
+  if (source === undefined) throw item.mistake('needs a source');
+  item.noteRest(place);
+  return { source, target };
+}
+
+function hostPath(source: string, project: Project, place: Place): string {
+  const path = resolve(
+    project.directory,
+    source.replace(/^~(?=\/|$)/, project.valueOf('HOME') ?? '/root'),
+  );
+  if (path.endsWith('/docker.sock'))
+    place.adapted(`${path} shows no container of the cluster: podman runs them`);
+  else if (!/^\/(?:etc\/(?:localtime|timezone)$|dev|proc|sys)/.test(path))
+    place.adapted(`${path} must be on each node`);
+  return path;
+}
+
+/** The name that Compose gives the volume. */
+function volumeName(source: string, item: Value, project: Project, place: Place): string {
+  const definition = definitionOf(project, 'volumes', source, item);
+  const external = definition.take('external');
+  const isExternal = external?.kind === 'map' || external?.flag() === true;
+  const given = (external?.kind === 'map' ? external : definition).take('name')?.text();
+  const name = given ?? (isExternal ? source : `${project.name}_${source}`);
+  const driver = definition.take('driver')?.text() ?? 'local';
+  const words = [
+    ...(driver === 'local' ? [] : [`--driver=${driver}`]),
+    ...(definition.take('driver_opts')?.pairs() ?? []).map(([key, text]) => `--opt=${key}=${text}`),
+  ];
+  place.adapted(
+    words.length === 0
+      ? `the volume ${name} begins empty on each node, and its data does not move: for data, use a directory on a shared or replicated disk`
+      : `create the volume on each node first: podman volume create ${[...words, name].map(quotedWord).join(' ')}`,
+  );
+  definition.noteRest(place);
+  return name;
+}

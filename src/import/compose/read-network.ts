@@ -1,0 +1,94 @@
+import { readPort } from '../../model/container.ts';
+import type { Place } from '../notes.ts';
+import type { Project } from './project.ts';
+import type { Value } from './value.ts';
+
+export interface Network {
+  readonly network: string;
+  readonly aliases: readonly string[];
+  readonly ports: readonly string[];
+}
+
+/** All services are in one network of podman, and have their names of Compose in its DNS. */
+export function readNetwork(
+  service: Value,
+  services: readonly Value[],
+  project: Project,
+  place: Place,
+): Network {
+  const given = service.take('network_mode');
+  const mode = given?.text();
+  const isOwn = mode === 'host' || mode === 'none' || mode === 'bridge';
+  if (mode !== undefined && !isOwn) {
+    place
+      .from(given)
+      .leftOut(`network_mode: ${mode}: it has its own address in the network ${project.name}`);
+  }
+  const ports = (service.take('ports')?.items() ?? []).flatMap((item) => {
+    const port = portOf(item, place.from(item));
+    if (mode !== 'host' && mode !== 'none') return port;
+    place.from(item).leftOut(`the port ${port}: it has no effect with network_mode: ${mode}`);
+    return [];
+  });
+  const networks = service.take('networks');
+  const written = (networks?.kind === 'map' ? networks.entries() : []).flatMap((network) => {
+    const aliases = network.take('aliases')?.texts() ?? [];
+    network.noteRest(place);
+    return aliases;
+  });
+  const linked = services
+    .flatMap((other) => other.take('links')?.texts() ?? [])
+    .flatMap((link) =>
+      link.startsWith(`${service.key}:`) ? link.slice(service.key.length + 1) : [],
+    );
+  const name = service.take('container_name');
+  if (name !== undefined && isOwn)
+    place.from(name).leftOut('container_name: the cluster names its containers');
+  const aliases = [service.key, ...(name?.texts() ?? []), ...written, ...linked];
+  return isOwn
+    ? { network: mode, aliases: [], ports }
+    : { network: project.name, aliases: [...new Set(aliases)], ports };
+}
+
+function portOf(item: Value, place: Place): string {
+  const { address, outer, inner, protocol } =
+    item.kind === 'map' ? longPort(item, place) : shortPort(item);
+  const isRandom = !outer || outer === '0';
+  const hostPort = isRandom
+    ? inner
+    : outer.includes('-') && !inner.includes('-')
+      ? outer.split('-')[0]
+      : outer;
+  if (hostPort !== outer)
+    place.adapted(`port ${inner} is published as ${hostPort}, not as a random one`);
+  const host = address?.includes(':') && !address.startsWith('[') ? `[${address}]` : address;
+  const text = `${host ? `${host}:` : ''}${hostPort}:${inner}${protocol && protocol !== 'tcp' ? `/${protocol}` : ''}`;
+  if (readPort(text) === undefined)
+    throw item.mistake(`has '${text}', which is not a port`, 'such as "8080:80"');
+  return text;
+}
+
+interface Port {
+  readonly address: string | undefined;
+  readonly outer: string | undefined;
+  readonly inner: string;
+  readonly protocol: string | undefined;
+}
+
+function shortPort(item: Value): Port {
+  const [ports = '', protocol] = item.text().trim().split('/');
+  const parts = ports.split(':');
+  const [inner = '', outer] = [parts.pop(), parts.pop()];
+  return { address: parts.join(':'), outer, inner, protocol: protocol?.toLowerCase() };
+}
+
+function longPort(item: Value, place: Place): Port {
+  const [address, outer, inner, protocol] = ['host_ip', 'published', 'target', 'protocol'].map(
+    (key) => item.take(key)?.text(),
+  );
+  if (inner === undefined) throw item.mistake('needs a target');
+  // Labels for people, and a setting of Docker Swarm.
+  for (const key of ['name', 'app_protocol', 'mode']) item.take(key);
+  item.noteRest(place);
+  return { address, outer, inner, protocol };
+}

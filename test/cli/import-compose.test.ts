@@ -1,0 +1,39 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { configRemarks } from '../../src/model/config-file/config-remarks.ts';
+import { readConfig } from '../../src/model/config-file/read-config.ts';
+import { type CommandEnd, runCommand } from './support/run-command.ts';
+
+const shop = join(import.meta.dirname, '../import/compose/testdata/shop');
+const file = join(shop, 'compose.yaml');
+
+function run(...args: readonly string[]): Promise<CommandEnd> {
+  return runCommand(join(shop, 'no.sock'), 'import', 'compose', ...args);
+}
+
+test('import compose needs no cluster, and prints a valid configuration without passwords', async () => {
+  const { exitCode, out } = await run(
+    file,
+    `--env-file=${shop}/shop.env`,
+    '--address=192.0.2.100/24',
+  );
+  expect(exitCode).toBe(0);
+  const golden = join(shop, 'imported.yaml');
+  if (process.env.HOLDFAST_REWRITE === '1') writeFileSync(golden, `${out.trimEnd()}\n`);
+  expect(out.trimEnd()).toBe(readFileSync(golden, 'utf8').trimEnd());
+  expect(out).not.toContain('horse');
+  const read = readConfig(out);
+  expect(read.kind === 'valid' ? configRemarks(out, read.config) : read.problems).toEqual([]);
+});
+
+test.each([
+  [[file], 65, 'compose.yaml, line 49: the variable DB_PASSWORD has no value: choose one'],
+  [[file, '--address=shop'], 64, "'shop' is not an IP address"],
+  [[file, '--env-file=/no/such/file'], 66, 'there is no such file'],
+  [[join(shop, 'app.env')], 65, 'it is not a Compose file'],
+])('import compose refuses case %#', async (args, exitCode, words) => {
+  const end = await run(...args);
+  expect(end).toMatchObject({ exitCode, out: '' });
+  expect(end.error).toContain(words);
+});

@@ -1,0 +1,130 @@
+import { describe, expect, test } from 'vitest';
+import { importCompose } from '../../../src/import/compose/import-compose.ts';
+import { interpolate, readVariables } from '../../../src/import/compose/variables.ts';
+import { readConfig } from '../../../src/model/config-file/read-config.ts';
+import { allPrimitives } from '../../../src/model/resources.ts';
+
+const dollar = '$';
+
+function imported(text: string, environment = {}) {
+  const input = {
+    text,
+    directory: '/srv/Shop',
+    environment,
+    variables: undefined,
+    address: undefined,
+  };
+  const result = importCompose({ ...input, readFile: () => undefined });
+  const read = readConfig(result.text);
+  if (read.kind === 'invalid') throw new Error(result.text);
+  const said = result.notes.map((note) => note.text).join('\n');
+  return { said, parameters: allPrimitives(read.config)[0]?.parameters };
+}
+
+const service = (keys: string): string => `services:\n  web: { image: "a:1", ${keys} }\n`;
+
+describe('a key of a service', () => {
+  test.each([
+    [
+      'ports: [22:22, "[::1]:53:53/udp", "::1:80:80"]',
+      { ports: "22:22 '[::1]:53:53/udp' '[::1]:80:80'" },
+    ],
+    ['volumes: ["./a b:/a:ro,cached", /tmp]', { volumes: "'/srv/Shop/a b:/a:ro' /tmp" }],
+    [
+      'volumes: [{ type: tmpfs, target: /t, tmpfs: { size: 10mb } }]',
+      { options: '--tmpfs=/t:size=10m' },
+    ],
+    ['entrypoint: []', { entrypoint: '' }],
+    ['healthcheck: { test: [CMD, curl, -f, "a b"] }', { health: "curl -f 'a b'" }],
+    ['healthcheck: { interval: 1s }', { health: 'image' }],
+    ['container_name: w, links: []', { network: 'shop', aliases: 'web w' }],
+    ['network_mode: host', { network: 'host' }],
+    ['extra_hosts: ["a=192.0.2.1"], tty: yes', { options: '--tty --add-host=a:192.0.2.1' }],
+    [
+      'environment: { MODE: 0755, ALLOW_EMPTY_PASSWORD: yes }',
+      { 'env.MODE': '0755', 'env.ALLOW_EMPTY_PASSWORD': 'yes' },
+    ],
+  ])('%s is converted', (keys, parameters) => {
+    expect(imported(service(keys)).parameters).toMatchObject(parameters);
+  });
+
+  test.each([
+    ['ports: [80]', 'port 80 is published as 80'],
+    ['ports: [80:80], network_mode: host', 'it has no effect with network_mode'],
+    ['network_mode: "service:vpn"', 'network_mode: service:vpn'],
+    ['build: .', 'build localhost/a:1 with podman'],
+    ['volumes: ["C:\\\\data:/data"]', 'it needs absolute paths of Linux'],
+    ['volumes: [{ type: bind, source: /a, target: /a, bind: { new: 1 } }]', 'new of bind'],
+    ['environment: [UNSET]', 'the variable UNSET: it has no value'],
+    ['user: $NOBODY', 'the variable NOBODY has no value'],
+    ['deploy: { replicas: 3 }', 'one container runs'],
+    ['restart: "no"', 'the cluster restarts it'],
+    ['pull_policy: always', 'pull: newer'],
+    ['healthcheck: { test: a, new: 1 }', 'new of healthcheck'],
+    ['constructor: 1', 'constructor of web: it has no counterpart'],
+  ])('%s is named', (keys, words) => {
+    expect(imported(service(keys)).said).toContain(words);
+  });
+});
+
+test.each([
+  ['', 'it has no `services:`'],
+  ['services: {}', 'no service that keeps running'],
+  ['services: [a]', 'services must be a map'],
+  ['services:\n  a: {}\n  a: {}', 'Map keys must be unique'],
+  ['services: &a { web: *a }', 'aliases never end'],
+  ['services: { web: { command: a } }', 'neither image nor build'],
+  ['include: [a.yaml]', 'include is not supported'],
+  [service('extends: a'), 'extends is not supported'],
+  [service('ports: !reset []'), 'changes another file'],
+  [service('depends_on: [db]'), 'depends on db, which is not a service'],
+  [service('depends_on: [web]'), 'depends on itself'],
+  [service('volumes: ["data:/a"]'), 'not defined under volumes:'],
+  [service('volumes: ["$PLACE:/a"]'), 'whose source is empty'],
+  [service('ports: [http]'), 'is not a port'],
+  [service('stop_grace_period: 5'), 'is not a duration'],
+])('%j is refused', (text, words) => {
+  expect(() => imported(text)).toThrow(words);
+});
+
+describe('variables', () => {
+  const values: Readonly<Record<string, string>> = { A: 'a', EMPTY: '' };
+  const scope = { at: { line: 1 }, valueOf: (name: string) => values[name], onUnset: () => {} };
+
+  test.each([
+    ['%A %{A}b %%A % %1', 'a ab %A % %1'],
+    ['%{EMPTY:-x}|%{EMPTY-x}|%{B-x}', 'x||x'],
+    ['%{EMPTY:+x}|%{EMPTY+x}|%{B+x}', '|x|'],
+    ['%{B:-%{C:-%{A}}} %{EMPTY?needed}', 'a '],
+  ])('%s is %s, with a dollar sign for each percent sign', (text, expected) => {
+    expect(interpolate(text.replaceAll('%', dollar), scope)).toBe(expected.replaceAll('%', dollar));
+  });
+
+  test.each(['{A', '{}', '{A B}', '{EMPTY:?needed}'])(
+    '%s after a dollar sign is refused',
+    (text) => {
+      expect(() => interpolate(dollar + text, scope)).toThrow(/brace|variable/);
+    },
+  );
+
+  test('are read from a file as Compose reads it', () => {
+    const lines = [
+      '\ufeff# a',
+      '',
+      'B = b c # d',
+      'C=a#b',
+      "D='$A'",
+      'E="$B\\t\\$A\\""',
+      'F="1',
+      '2"',
+      'A',
+      'G',
+      'H=',
+    ];
+    expect(Object.fromEntries(readVariables('.env', lines.join('\r\n'), scope))).toEqual({
+      ...{ A: 'a', B: 'b c', C: 'a#b', D: '$A' },
+      ...{ E: 'b c\t$A"', F: '1\n2', H: '' },
+    });
+    expect(() => readVariables('.env', 'A="b\nC=d', scope)).toThrow('closed quotes');
+  });
+});
