@@ -17,6 +17,11 @@ export interface Snapshot {
   readonly changed?: readonly InstanceId[];
   /** Instances that run with other parameters, all of which their agents take over without a restart. */
   readonly reloads?: readonly InstanceId[];
+  /**
+   * Set only if settings turn probes off: instances without a status that the cluster may have started on a node. They are
+   * probed in spite of these settings.
+   */
+  readonly unconfirmed?: readonly { readonly instance: InstanceId; readonly node: NodeId }[];
 }
 
 /** Gone as soon as it is fulfilled or cannot be. */

@@ -42,7 +42,7 @@ const unknown: Local = {
   migratedTo: undefined,
   arrivingFrom: undefined,
 };
-const stopped: Local = { ...unknown, state: 'stopped' };
+export const stopped: Local = { ...unknown, state: 'stopped' };
 
 export function readFacts(status: ClusterStatus, nodes: readonly NodeView[]): Facts {
   const nodeOf = new Map<NodeId, NodeView>(nodes.map((node) => [node.id, node]));

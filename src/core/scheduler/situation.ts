@@ -5,7 +5,7 @@
  * What is known of an instance on one node is its `Local` (`facts.ts`). Its state comes from the log:
  *
  *   unknown   not probed since the node joined
- *   stopped   a probe or a stop has shown that it does not run
+ *   stopped   a probe or a stop has shown that it does not run, or it is not probed there (`skipped-probes.ts`)
  *   started   it runs
  *   failed    it failed; it must be stopped before it counts as stopped
  *   blocked   it could not be stopped; the cluster does nothing with it before a cleanup or the end of its node
@@ -30,6 +30,7 @@ import type { FailureFacts, FailureLimit } from './failure-limits.ts';
 import { limitsOf } from './failures.ts';
 import { type LastingFailures, lastingFailures } from './lasting-failures.ts';
 import { type NodeView, readNodes } from './nodes.ts';
+import { skippedProbes } from './skipped-probes.ts';
 import { type Instance, type Part, readUnits, type Units } from './units.ts';
 
 /** The snapshot with all names resolved. */
@@ -68,7 +69,8 @@ export function readSituation(snapshot: Snapshot): Situation {
   const lasting = lastingFailures(snapshot.config, snapshot.status.failures);
   const nodes = readNodes(snapshot, lasting.standby);
   const facts = readFacts(snapshot.status, nodes);
-  const units = readUnits(snapshot.config, nodes, facts, lasting, snapshot.wallMs);
+  const assumeStopped = skippedProbes(snapshot, nodes);
+  const units = readUnits(snapshot.config, nodes, facts, lasting, snapshot.wallMs, assumeStopped);
   const situation: Situation = {
     ...units,
     wallMs: snapshot.wallMs,

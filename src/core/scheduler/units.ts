@@ -78,12 +78,20 @@ export interface Units {
   readonly spans: ReadonlyMap<ResourceId, Span>;
 }
 
+/** Completes the facts of an instance for the nodes on which it is not probed. */
+export type AssumeStopped = (
+  part: Pick<Part, 'primitive' | 'settings'>,
+  instance: InstanceId,
+  locals: readonly Local[],
+) => readonly Local[];
+
 export function readUnits(
   config: ClusterConfig,
   nodes: readonly NodeView[],
   facts: Facts,
   { stopped }: Pick<LastingFailures, 'stopped'>,
   nowMs: number,
+  assumeStopped: AssumeStopped,
 ): Units {
   const reader: Reader = {
     config,
@@ -93,6 +101,7 @@ export function readUnits(
     known: knownCopies(facts),
     nowhere: unknownEverywhere(nodes),
     nowMs,
+    assumeStopped,
     configured: changesWithTime(config) ? (_, make) => make() : configuredOnce(config),
   };
   const units: Unit[] = [];
@@ -118,6 +127,7 @@ interface Reader {
   readonly known: KnownCopies;
   readonly nowhere: readonly Local[];
   readonly nowMs: number;
+  readonly assumeStopped: AssumeStopped;
   /** The configured properties of a part, by its index; computed if they are not cached yet. */
   readonly configured: (part: number, make: () => Configured) => Configured;
 }
@@ -181,7 +191,9 @@ function readUnit(
       primitive,
       instances: copies.map((copy, number): Instance => {
         const id = instanceId(copy === undefined ? primitive.id : `${primitive.id}:${copy.number}`);
-        const locals = reader.facts.get(id) ?? reader.nowhere;
+        const { settings } = configured(primitive, position);
+        const known = reader.facts.get(id) ?? reader.nowhere;
+        const locals = reader.assumeStopped({ primitive, settings }, id, known);
         return {
           index: firstInstance + position * copies.length + number,
           id,

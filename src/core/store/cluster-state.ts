@@ -53,6 +53,7 @@ import { sharedWitness } from './shared-witness.ts';
 import { SnapshotText } from './snapshot-text.ts';
 import { emptyState, instanceKey, type State } from './state.ts';
 import { dataOf, fromImage, fromSnapshot, stateOf, toImage, toSnapshot } from './state-data.ts';
+import { unconfirmedOf } from './unconfirmed.ts';
 
 /** From this feature level on, all nodes take the time of a voter set from its entry. */
 const TIMED_VOTERS_LEVEL = 11;
@@ -273,7 +274,8 @@ export class ClusterState {
     const { config, wishes } = this.#state;
     if (config === undefined) return undefined;
     const { leaving } = this;
-    return { config, status: this.facts(), wallMs, wishes, leaving, ...this.changes() };
+    const instances = { ...this.changes(), ...unconfirmedOf(this.#state) };
+    return { config, status: this.facts(), wallMs, wishes, leaving, ...instances };
   }
 
   /** Plain data from which `fromImage` restores this state for the scheduler, without secrets and history. */

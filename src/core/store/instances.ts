@@ -27,6 +27,7 @@ import {
 import { endLocks } from './shutdown-locks.ts';
 import { mayRunOnce } from './single-owner.ts';
 import { fromInstanceKey, instanceKey, type State } from './state.ts';
+import { keepUnconfirmed, skipsProbes } from './unconfirmed.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
@@ -351,8 +352,10 @@ function dropFormerOwners(state: State, started: Order): void {
   for (const { node, presence } of state.members.values()) {
     if (node === started.node || presence === 'joined' || presence === 'lost') continue;
     const key = instanceKey(started.instance, node);
+    const status = state.instances.get(key);
     state.instances.delete(key);
-    state.definitions.delete(key);
+    if (status !== undefined) keepUnconfirmed(state, status);
+    if (!skipsProbes(state)) state.definitions.delete(key);
   }
 }
 

@@ -23,6 +23,7 @@ import { dropListener } from './notified.ts';
 import { sharedWitness } from './shared-witness.ts';
 import { endLocks, lockWhatRuns } from './shutdown-locks.ts';
 import { fromInstanceKey, instanceKey, type State } from './state.ts';
+import { keepUnconfirmed } from './unconfirmed.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
@@ -393,6 +394,7 @@ function forgetNode(
   for (const [key, status] of state.instances) {
     if (status.node !== node || isKept(status)) continue;
     state.instances.delete(key);
+    if (keepUnconfirmed(state, status)) continue;
     // The definition is the record of a copy that may still run there, until it is probed (`recallCopies`).
     if (isExclusive(status.instance) || status.role === 'stopped') state.definitions.delete(key);
   }

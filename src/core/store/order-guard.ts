@@ -7,6 +7,7 @@ import type { InstanceStatus, Order } from '../../model/status.ts';
 import { mayOverlap, mayStillRun, resourceNeedsProof } from '../../model/takeover-needs.ts';
 import { mayRunOnce } from './single-owner.ts';
 import { instanceKey, type State } from './state.ts';
+import { needsProbe } from './unconfirmed.ts';
 
 /** The orders without an answer, by what they are about: a large cluster has thousands of them at its start. */
 export class PendingOrders {
@@ -95,8 +96,10 @@ function whyNotStarted(
   status: InstanceStatus | undefined,
   giver: NodeId | undefined,
 ): string | undefined {
-  if (status === undefined) return 'it was not probed there';
-  if (status.role !== 'stopped') return 'it is active there';
+  if (status === undefined && needsProbe(guarded.state, instance, node)) {
+    return 'it was not probed there';
+  }
+  if (status !== undefined && status.role !== 'stopped') return 'it is active there';
   if (!mayRunOnce(guarded.state, instance)) return undefined;
   const owner = otherOwner(guarded, instance, node, giver);
   return owner === undefined ? undefined : `${owner} may still run it`;
@@ -122,7 +125,9 @@ function whyNotGiven(guarded: Guarded, { instance, node, peer }: NewOrder): stri
   if (peer === undefined || state.members.get(peer)?.presence !== 'joined') {
     return `${peer ?? 'no node'} is no member now`;
   }
-  if (target?.role !== 'stopped') return `it is not known to be stopped on ${peer}`;
+  const isStopped =
+    target === undefined ? !needsProbe(state, instance, peer) : target.role === 'stopped';
+  if (!isStopped) return `it is not known to be stopped on ${peer}`;
   const owner = otherOwner(guarded, instance, node, undefined);
   return owner === undefined ? undefined : `${owner} may still run it`;
 }

@@ -105,7 +105,9 @@ export class World {
   }
 
   snapshot(): Snapshot {
+    const unconfirmed = this.state.schedulerInput(this.wallMs)?.unconfirmed;
     return {
+      ...(unconfirmed === undefined ? {} : { unconfirmed }),
       config: this.config,
       status: this.#facts(),
       wallMs: this.wallMs,
