@@ -165,8 +165,9 @@ class Work {
       return;
     }
     if (action === 'stop' && local.order?.action === 'probe') return;
-    const reason =
-      action === 'stop' ? stopReason(situation, verdict, instance, node, local) : own.reason();
+    // The demotion of a copy that must end has the same cause as its stop.
+    const isEnding = action === 'stop' || (action === 'demote' && verdict.node === undefined);
+    const reason = isEnding ? stopReason(situation, verdict, instance, node, local) : own.reason();
     const part = partOf(situation, instance);
     const draft = this.#pad.write(action, instance.id, node, reason, {
       ...(step.peer === undefined ? {} : { peer: step.peer as never }),

@@ -29,7 +29,8 @@ function addScoresOf(board: Board, instance: Resource): void {
       score,
     } as const;
     state.changes.push({ colocation: undefined, reason, before: state.row, after: row });
-    state.row = row;
+    // Later bans change the row in place, and must not appear as a part of this change.
+    state.row = row.slice();
     if (score > state.priority) state.priority = score;
   }
 }
