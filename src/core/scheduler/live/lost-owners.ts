@@ -1,3 +1,4 @@
+import { beyondLease } from '../../../model/beyond-lease.ts';
 import { canBeFenced } from '../../../model/fencing.ts';
 import type { Reason } from '../../../model/reason.ts';
 import { mayOverlap, mayStillRun, waitsForProof } from '../../../model/takeover-needs.ts';
@@ -17,9 +18,12 @@ export function formerOwners(
   return situation.nodes.filter((node) => {
     if (node.presence !== 'lost' && node.presence !== 'down') return false;
     const local = localAt(instance.locals, node.index);
-    // A migration may have brought it there before the node joined again, and was lost before its probe.
+    // The node joined again and was lost before its probe. It may have kept the instance, or got it by a migration.
+    const mayBeThere =
+      part.settings.migrate ||
+      (beyondLease(part.primitive) !== undefined && needsProofOf(situation, part, node));
     const isWorker = situation.config.nodes[node.id]?.role !== 'witness';
-    const isUnprobed = part.settings.migrate && isWorker && local.state === 'unknown';
+    const isUnprobed = mayBeThere && isWorker && local.state === 'unknown';
     return (
       mayRun(local) ||
       (isUnprobed && mustWaitFor(situation, part, node)) ||
