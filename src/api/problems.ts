@@ -105,7 +105,7 @@ function quorumProblems(status: StatusReport): readonly StatusProblem[] {
   if (reached.length >= needed) {
     const mute = listText(muteVoters(status));
     const cause = isStalled(status)
-      ? `no majority has confirmed a write for ${spanText(raft.stalledMs ?? 0)}; nothing can be started or changed. Is a disk full?`
+      ? `no majority has confirmed a write for ${spanText(raft.stalledMs ?? 0)}; nothing can be started or changed. Is a disk full, or are packets of this node lost?`
       : `${mute} cannot write; nothing can be started or changed`;
     const text = `no quorum: ${reached.length} of ${raft.voters.length} voters are reachable, but ${cause}`;
     return [problem('critical', 'no-quorum', undefined, text, 'holdfast doctor')];
