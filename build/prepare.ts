@@ -353,6 +353,12 @@ export const browserPackages: readonly DebianPackage[] = ['chromium'];
 /** For the checks of the SPIN models. */
 export const modelPackages: readonly DebianPackage[] = ['spin', 'gcc', 'libc6-dev'];
 
+/** Units that come with a package under other names. */
+const broughtUnits: Readonly<Partial<Record<DebianPackage, readonly string[]>>> = {
+  'libvirt-daemon-system': ['libvirtd.service', 'libvirt-guests.service'],
+  'rabbitmq-server': ['epmd.socket'],
+};
+
 export interface PrepareOptions {
   readonly packages: readonly DebianPackage[];
   /** Gets each line that a person should read. Default: the standard output. */
@@ -397,8 +403,8 @@ export async function prepare(options: PrepareOptions): Promise<readonly DebianP
       await runProgram(['systemctl', 'disable', `${name}.service`]);
     }
   }
-  if (wanted.includes('libvirt-daemon-system')) {
-    await runProgram(['systemctl', 'disable', 'libvirtd.service', 'libvirt-guests.service']);
+  for (const unit of wanted.flatMap((name) => broughtUnits[name] ?? [])) {
+    await runProgram(['systemctl', 'disable', unit]);
   }
   const left = missingOf(wanted);
   if (left.length === 0) say('All Debian packages that this needs are installed now.');

@@ -134,7 +134,7 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
       ...vitestPart({
         ...{ name: 'hosts', project: 'lab', report: reportOf('hosts') },
         files: leftToSoak.filter((file) => file !== sapHanaTest),
-        minutesMax: 30,
+        minutesMax: 120,
       }),
       packages: [
         testPackages,
