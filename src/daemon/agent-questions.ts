@@ -213,6 +213,7 @@ function shown(trace: OperationTrace): OperationTrace {
 const questions: readonly string[] = ['agents', 'agent', 'check-agent', 'debug'];
 
 function unknownAgent(name: string): ApiResponse {
-  const hint = 'ocf:PROVIDER:TYPE, systemd:UNIT, lsb:SCRIPT, check:PROGRAM, process or address';
+  const hint =
+    'ocf:PROVIDER:TYPE, systemd:UNIT, lsb:SCRIPT, check:PROGRAM, process, container or address';
   return apiError('bad-request', `'${name}' is not an agent name`, hint);
 }

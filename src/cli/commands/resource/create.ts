@@ -39,7 +39,7 @@ export default class ResourceCreate extends ChangeCommand {
     name: string({ description: 'name of the new resource', required: true }),
     agent: string({
       description:
-        'ocf:PROVIDER:TYPE (the last part is enough if it is the only one), systemd:UNIT, lsb:SCRIPT, process or address; or @TEMPLATE',
+        'ocf:PROVIDER:TYPE (the last part is enough if it is the only one), systemd:UNIT, lsb:SCRIPT, process, container or address; or @TEMPLATE',
       required: true,
     }),
   };
