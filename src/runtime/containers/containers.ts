@@ -1,5 +1,4 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { type ContainerSpec, isNamedNetwork, readContainer } from '../../model/container.ts';
 import { gateOf } from '../../model/gate-number.ts';
 import { type InstanceId, instanceId } from '../../model/ids.ts';
@@ -7,20 +6,13 @@ import type { Operation, OperationResult } from '../../model/operation.ts';
 import { secretOfParameter } from '../../model/secret-names.ts';
 import { killGroup } from '../gate/control-group.ts';
 import type { Cell } from '../gate/gate.ts';
-import { isAlive, readText } from '../gate/proc.ts';
+import { isAlive } from '../gate/proc.ts';
 import { journal } from '../journal.ts';
 import { pause, runCommand } from '../resources/command.ts';
-import {
-  causeInJournal,
-  causeLine,
-  causeOfDeath,
-  lastWordsMs,
-  sinceArgument,
-} from '../resources/last-words.ts';
 import type { ReadyCheck } from '../resources/process-parameters.ts';
 import { programTrouble } from '../resources/program-trouble.ts';
 import { commandResult, gateShut, ocf, result } from '../resources/result.ts';
-import { journalName, servicePath } from '../resources/service-command.ts';
+import { servicePath } from '../resources/service-command.ts';
 import {
   missingSecretText,
   storedSecret,
@@ -28,9 +20,10 @@ import {
   withoutValues,
 } from '../stored-secrets.ts';
 import { ContainerFiles, type ContainerRecord } from './container-files.ts';
+import { causeInOutput, type ExitPlace, exitCodeOf, exitText, KILLED_CODE } from './end-cause.ts';
 import { isRunning, watchEnd } from './end-watch.ts';
 import { type HealthAround, healthCheck, healthProblem } from './health.ts';
-import { containerLogPath, readContainerLog } from './log-file.ts';
+import { containerLogPath } from './log-file.ts';
 import { Networks, releaseNameServer } from './networks.ts';
 import {
   containerName,
@@ -61,9 +54,6 @@ const settleMs = 50;
 const [politeShare, answerShare] = [0.8, 0.95] as const;
 /** The time that conmon has to remove a container after its end. */
 const conmonMs = 20_000;
-/** The time that conmon has to write the exit code. */
-const exitCodeMs = 100;
-const SIGNAL_CODES = 128;
 
 /**
  * The agent `container` (ADR 94). `podman run` starts conmon and the container inside a cell, so both end with the gate.
@@ -304,7 +294,7 @@ export class Containers {
       if (!this.#reported.has(instance)) return;
       const code = await exitCodeOf(record);
       // A process that was killed from outside has no last words, so its recovery does not wait for them.
-      const isKilled = code === undefined || code === SIGNAL_CODES + 9;
+      const isKilled = code === undefined || code === KILLED_CODE;
       const wrote = isKilled ? '' : await this.#wrote(instance, undefined);
       const detail = withoutValues(`the container ended${exitText(code)}${wrote}`, storedSecrets());
       const isCurrent = this.#watches.get(instance) === close;
@@ -355,23 +345,8 @@ export class Containers {
     files.remove();
   }
 
-  /**
-   * The cause of a failure in the output of the container, as the end of a sentence.
-   * @param sinceMs the begin of a start that has failed; undefined: it has died while it served
-   */
-  async #wrote(instance: InstanceId, sinceMs: number | undefined): Promise<string> {
-    const name = journalName(instance);
-    const match = `SYSLOG_IDENTIFIER=${name}`;
-    let words: string | undefined;
-    if (name === undefined) {
-      const fromMs = sinceMs ?? Date.now() - lastWordsMs;
-      const lines = readContainerLog(containerLogPath(this.#options.runDirectory, instance));
-      words = causeLine(
-        lines.flatMap(({ atMs, text }) => (atMs < fromMs ? [] : [text])).join('\n'),
-      );
-    } else if (sinceMs === undefined) words = await causeOfDeath(match);
-    else words = await causeInJournal(['--boot', sinceArgument(sinceMs), match]);
-    return words === undefined ? '' : `; it wrote: ${words}`;
+  #wrote(instance: InstanceId, sinceMs: number | undefined): Promise<string> {
+    return causeInOutput(this.#options.runDirectory, instance, sinceMs);
   }
 
   #startCells(instance: InstanceId): readonly Cell[] {
@@ -421,20 +396,4 @@ const outsideText =
 /** The proof that the gate holds, whatever the version and the settings of podman. */
 function isOutside(cell: Cell, record: ContainerRecord): boolean {
   return !cell.processes().includes(record.main.pid) && isRunning(record);
-}
-
-type ExitPlace = Pick<ContainerRecord, 'id' | 'exitDirectory'>;
-
-/** Undefined: conmon was killed as well, or has already removed the container. */
-async function exitCodeOf({ id, exitDirectory }: ExitPlace): Promise<number | undefined> {
-  for (const until = performance.now() + exitCodeMs; ; await pause(pollMs)) {
-    const text = readText(join(exitDirectory, id))?.trim() ?? '';
-    if (/^\d+$/.test(text)) return Number(text);
-    if (performance.now() > until) return undefined;
-  }
-}
-
-function exitText(code: number | undefined): string {
-  if (code === undefined) return '';
-  return code === SIGNAL_CODES + 9 ? ', killed by SIGKILL' : `, exit code ${code}`;
 }

@@ -1,0 +1,58 @@
+import { join } from 'node:path';
+import type { InstanceId } from '../../model/ids.ts';
+import { readText } from '../gate/proc.ts';
+import { pause } from '../resources/command.ts';
+import {
+  causeInJournal,
+  causeLine,
+  causeOfDeath,
+  lastWordsMs,
+  sinceArgument,
+} from '../resources/last-words.ts';
+import { journalName } from '../resources/service-command.ts';
+import type { ContainerRecord } from './container-files.ts';
+import { containerLogPath, readContainerLog } from './log-file.ts';
+
+export type ExitPlace = Pick<ContainerRecord, 'id' | 'exitDirectory'>;
+
+/** The exit code after SIGKILL. */
+export const KILLED_CODE = 137;
+
+const pollMs = 5;
+/** The time that conmon has to write the exit code. */
+const exitCodeMs = 100;
+
+/** Undefined: conmon was killed as well, or has already removed the container. */
+export async function exitCodeOf({ id, exitDirectory }: ExitPlace): Promise<number | undefined> {
+  for (const until = performance.now() + exitCodeMs; ; await pause(pollMs)) {
+    const text = readText(join(exitDirectory, id))?.trim() ?? '';
+    if (/^\d+$/.test(text)) return Number(text);
+    if (performance.now() > until) return undefined;
+  }
+}
+
+export function exitText(code: number | undefined): string {
+  if (code === undefined) return '';
+  return code === KILLED_CODE ? ', killed by SIGKILL' : `, exit code ${code}`;
+}
+
+/**
+ * The cause of a failure in the output of the container, as the end of a sentence.
+ * @param sinceMs the begin of a start that has failed; undefined: it has died while it served
+ */
+export async function causeInOutput(
+  runDirectory: string,
+  instance: InstanceId,
+  sinceMs: number | undefined,
+): Promise<string> {
+  const name = journalName(instance);
+  const match = `SYSLOG_IDENTIFIER=${name}`;
+  let words: string | undefined;
+  if (name === undefined) {
+    const fromMs = sinceMs ?? Date.now() - lastWordsMs;
+    const lines = readContainerLog(containerLogPath(runDirectory, instance));
+    words = causeLine(lines.flatMap(({ atMs, text }) => (atMs < fromMs ? [] : [text])).join('\n'));
+  } else if (sinceMs === undefined) words = await causeOfDeath(match);
+  else words = await causeInJournal(['--boot', sinceArgument(sinceMs), match]);
+  return words === undefined ? '' : `; it wrote: ${words}`;
+}
