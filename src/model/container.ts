@@ -1,5 +1,6 @@
 import { isName } from './ids.ts';
 import { isAddress } from './ip-address.ts';
+import { SECRET_SCHEME, secretOfParameter } from './secret-names.ts';
 import { splitWords } from './words.ts';
 
 /** The feature level from which nodes know the agent `container`. */
@@ -88,7 +89,7 @@ export function readContainer(parameters: Texts): {
     variables: withPrefix(parameters, variablePrefix),
     secrets: withPrefix(parameters, secretPrefix),
   };
-  return { spec, problems: [...problems, ...problemsOf(spec)] };
+  return { spec, problems: [...problems, ...problemsOf(spec), ...misplacedSecrets(parameters)] };
 }
 
 /** Whether it is the name of a network of podman in which containers find each other by name. */
@@ -174,9 +175,33 @@ function* problemsOf(spec: ContainerSpec): Generator<ContainerProblem> {
   for (const name of Object.keys(spec.secrets).filter((text) => !/^\w[\w.-]*$/.test(text))) {
     yield { key: `${secretPrefix}${name}`, message: `'${name}' cannot name a file` };
   }
-  for (const option of spec.options) {
+  yield* optionProblems(spec.options);
+}
+
+function* optionProblems(options: readonly string[]): Generator<ContainerProblem> {
+  for (const [i, option] of options.entries()) {
     const hint = optionRefusal(option);
     if (hint !== undefined) yield { key: 'options', message: `${option} cannot be used`, hint };
+    // podman would take such a word as the image, and the real image as its command.
+    const isValue = /^-[^=]+$/.test(options[i - 1] ?? '');
+    if (option === '--' || !(option.startsWith('-') || isValue)) {
+      const hint = 'each value needs its own option: --cap-add=NET_ADMIN --cap-add=NET_RAW';
+      yield { key: 'options', message: `'${option}' is not an option`, hint };
+    }
+  }
+}
+
+/** Anywhere else the container would get the text `secret://NAME` itself, perhaps as its password. */
+function* misplacedSecrets(parameters: Texts): Generator<ContainerProblem> {
+  for (const [key, text] of Object.entries(parameters)) {
+    if (!text.includes(SECRET_SCHEME)) continue;
+    if (!key.startsWith(variablePrefix) && !key.startsWith(secretPrefix)) {
+      const hint = 'use env.NAME or secret.NAME, and read that in the container';
+      yield { key, message: 'cannot contain a secret', hint };
+    } else if (secretOfParameter(text) === undefined) {
+      const hint = 'store the whole text as a secret';
+      yield { key, message: 'secret://NAME must be the whole value', hint };
+    }
   }
 }
 

@@ -5,11 +5,11 @@ export function secretsDirectory(etc: string): string {
   return `${etc}/secrets`;
 }
 
-const SCHEME = 'secret://';
+export const SECRET_SCHEME = 'secret://';
 
 /** The secret for which a parameter of a resource stands, as `secret://db`; undefined: the text is the value itself. */
 export function secretOfParameter(text: string): string | undefined {
-  const name = text.startsWith(SCHEME) ? text.slice(SCHEME.length) : '';
+  const name = text.startsWith(SECRET_SCHEME) ? text.slice(SECRET_SCHEME.length) : '';
   return isName(name) ? name : undefined;
 }
 

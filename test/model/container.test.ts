@@ -29,6 +29,14 @@ describe('the parameters of a container', () => {
     ['image: a, options: --cgroup-parent=/x', 'would not end with the lease'],
     ['image: a, options: --init --restart always', 'the cluster restarts'],
     ['image: a, options: --memory=1g', 'systemd unit'],
+    ['image: a, options: init', "'init' is not an option"],
+    ['image: a, options: -e A=1 B=2', "'B=2' is not an option"],
+    ['image: a, options: --cap-add=NET_ADMIN NET_RAW', "'NET_RAW' is not an option"],
+    ['image: a, options: --init --', "'--' is not an option"],
+    ['image: a, command: "redis-server --requirepass secret://db"', 'cannot contain a secret'],
+    ['image: a, options: "-e A=secret://db"', 'cannot contain a secret'],
+    ['image: a, health: "redis-cli -a secret://db ping"', 'cannot contain a secret'],
+    ['image: a, env.URL: "redis://:secret://db@cache"', 'must be the whole value'],
   ])('%s is refused', (parameters, words) => {
     const read = readConfig(file(parameters));
     expect(read.kind === 'invalid' ? read.problems.map(problemText) : []).toEqual([
