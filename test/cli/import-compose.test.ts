@@ -1,6 +1,7 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { configRemarks } from '../../src/model/config-file/config-remarks.ts';
 import { readConfig } from '../../src/model/config-file/read-config.ts';
 import { type CommandEnd, runCommand } from './support/run-command.ts';
@@ -25,6 +26,14 @@ test('import compose needs no cluster, and prints a valid configuration without 
   expect(out).not.toContain('horse');
   const read = readConfig(out);
   expect(read.kind === 'valid' ? configRemarks(out, read.config) : read.problems).toEqual([]);
+});
+
+test('import compose ignores a directory .env, such as an environment of Python', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'compose-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  mkdirSync(join(directory, '.env'));
+  writeFileSync(join(directory, 'compose.yaml'), 'services: { web: { image: "a:1" } }');
+  expect(await run(join(directory, 'compose.yaml'))).toMatchObject({ exitCode: 0 });
 });
 
 test.each([

@@ -9,8 +9,8 @@ export interface Project {
   readonly valueOf: (name: string) => string | undefined;
   /** The content of a file beside the Compose file; undefined: there is none. */
   readonly readFile: (path: string) => string | undefined;
-  /** The names of the cluster's secrets that replace passwords, by their values. */
-  readonly secrets: Map<string, string>;
+  /** The cluster's secrets that replace passwords, by their values, each with the first variable that has it. */
+  readonly secrets: Map<string, { readonly secret: string; readonly variable: string }>;
 }
 
 /** The definition of a volume, secret or config, which a service names. */

@@ -35,8 +35,11 @@ export function readMounts(service: Value, project: Project, names: Names, place
       at.leftOut(`the volume ${target} of type ${type}`);
     else if (!source) add(item, [target]);
     else {
+      const isWritable = !options.includes('ro');
       const own =
-        type === 'bind' ? hostPath(source, project, at) : volumeName(source, item, project, at);
+        type === 'bind'
+          ? hostPath(source, isWritable, project, at)
+          : volumeName(source, item, project, at);
       add(item, [own, target, options.filter((option) => !idleOptions.includes(option)).join(',')]);
     }
   }
@@ -46,7 +49,7 @@ export function readMounts(service: Value, project: Project, names: Names, place
     const file = definitionOf(project, 'configs', source, item).take('file')?.text();
     if (file === undefined)
       at.leftOut(`the config ${source}: write it to a file on each node, and add that to volumes`);
-    else add(item, [hostPath(file, project, at), target, 'ro']);
+    else add(item, [hostPath(file, false, project, at), target, 'ro']);
   }
   for (const item of service.take('secrets')?.items() ?? []) {
     const at = place.from(item);
@@ -123,15 +126,17 @@ function reference(
   return { source, target };
 }
 
-function hostPath(source: string, project: Project, place: Place): string {
+const staysText = ', and its data does not move unless it is on a shared or replicated disk';
+
+function hostPath(source: string, isWritable: boolean, project: Project, place: Place): string {
   const path = resolve(
     project.directory,
     source.replace(/^~(?=\/|$)/, project.valueOf('HOME') ?? '/root'),
   );
   if (path.endsWith('/docker.sock'))
     place.adapted(`${path} shows no container of the cluster: podman runs them`);
-  else if (!/^\/(?:etc\/(?:localtime|timezone)$|dev|proc|sys)/.test(path))
-    place.adapted(`${path} must be on each node`);
+  else if (!/^\/(?:etc\/(?:localtime|timezone)|dev|proc|sys|lib\/modules)(?:\/|$)/.test(path))
+    place.adapted(`${path} must be on each node${isWritable ? staysText : ''}`);
   return path;
 }
 

@@ -25,8 +25,8 @@ export function readNetwork(
       .leftOut(`network_mode: ${mode}: it has its own address in the network ${project.name}`);
   }
   const ports = (service.take('ports')?.items() ?? []).flatMap((item) => {
-    const port = portOf(item, place.from(item));
-    if (mode !== 'host' && mode !== 'none') return port;
+    const port = portOf(item, services, place.from(item));
+    if (port === undefined || (mode !== 'host' && mode !== 'none')) return port ?? [];
     place.from(item).leftOut(`the port ${port}: it has no effect with network_mode: ${mode}`);
     return [];
   });
@@ -44,21 +44,23 @@ export function readNetwork(
   const name = service.take('container_name');
   if (name !== undefined && isOwn)
     place.from(name).leftOut('container_name: the cluster names its containers');
-  const aliases = [service.key, ...(name?.texts() ?? []), ...written, ...linked];
+  const hostname = service.take('hostname')?.texts() ?? [];
+  const aliases = [service.key, ...(name?.texts() ?? []), ...hostname, ...written, ...linked];
   return isOwn
     ? { network: mode, aliases: [], ports }
     : { network: project.name, aliases: [...new Set(aliases)], ports };
 }
 
-function portOf(item: Value, place: Place): string {
-  const { address, outer, inner, protocol } =
-    item.kind === 'map' ? longPort(item, place) : shortPort(item);
-  const isRandom = !outer || outer === '0';
-  const hostPort = isRandom
-    ? inner
-    : outer.includes('-') && !inner.includes('-')
-      ? outer.split('-')[0]
-      : outer;
+/** Undefined: it is left out. */
+function portOf(item: Value, services: readonly Value[], place: Place): string | undefined {
+  const port = writtenPort(item);
+  const { address, outer, inner, protocol } = port;
+  if (item.kind === 'map') item.noteRest(place);
+  const hostPort = hostPortOf(port);
+  if (isRandom(port) && isInUse(item, services)) {
+    place.leftOut(`the port ${inner}: it is random, and ${inner} is in use; choose another one`);
+    return undefined;
+  }
   if (hostPort !== outer)
     place.adapted(`port ${inner} is published as ${hostPort}, not as a random one`);
   const host = address?.includes(':') && !address.startsWith('[') ? `[${address}]` : address;
@@ -75,6 +77,30 @@ interface Port {
   readonly protocol: string | undefined;
 }
 
+function writtenPort(item: Value): Port {
+  return item.kind === 'map' ? longPort(item) : shortPort(item);
+}
+
+function isRandom({ outer }: Port): boolean {
+  return !outer || outer === '0';
+}
+
+function hostPortOf(port: Port): string {
+  const { outer = '', inner } = port;
+  if (isRandom(port)) return inner;
+  return inner.includes('-') ? outer : outer.replace(/-.*/, '');
+}
+
+/** All services run on one node. There a fixed port keeps its number, and so does the first of the random ones. */
+function isInUse(item: Value, services: readonly Value[]): boolean {
+  const keyOf = (port: Port): string => `${hostPortOf(port)}/${port.protocol ?? 'tcp'}`;
+  const key = keyOf(writtenPort(item));
+  const rivals = services
+    .flatMap((service) => service.take('ports')?.items() ?? [])
+    .filter((other) => keyOf(writtenPort(other)) === key);
+  return item !== (rivals.find((other) => !isRandom(writtenPort(other))) ?? rivals[0]);
+}
+
 function shortPort(item: Value): Port {
   const [ports = '', protocol] = item.text().trim().split('/');
   const parts = ports.split(':');
@@ -82,13 +108,12 @@ function shortPort(item: Value): Port {
   return { address: parts.join(':'), outer, inner, protocol: protocol?.toLowerCase() };
 }
 
-function longPort(item: Value, place: Place): Port {
+function longPort(item: Value): Port {
   const [address, outer, inner, protocol] = ['host_ip', 'published', 'target', 'protocol'].map(
     (key) => item.take(key)?.text(),
   );
   if (inner === undefined) throw item.mistake('needs a target');
   // Labels for people, and a setting of Docker Swarm.
   for (const key of ['name', 'app_protocol', 'mode']) item.take(key);
-  item.noteRest(place);
   return { address, outer, inner, protocol };
 }

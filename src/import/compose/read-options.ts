@@ -1,4 +1,6 @@
+import { resolve } from 'node:path';
 import type { Place } from '../notes.ts';
+import type { Project } from './project.ts';
 import type { Value } from './value.ts';
 
 /** Keys of a service that are an option of `podman run`, once for each value. */
@@ -14,7 +16,6 @@ const listed: Readonly<Record<string, string>> = {
   mac_address: 'mac-address',
   oom_score_adj: 'oom-score-adj',
   platform: 'platform',
-  security_opt: 'security-opt',
   shm_size: 'shm-size',
   tmpfs: 'tmpfs',
   userns_mode: 'userns',
@@ -34,7 +35,7 @@ const paired: Readonly<Record<string, string>> = {
 };
 
 /** The settings of a service that become `options`. */
-export function readOptions(service: Value, place: Place): readonly string[] {
+export function readOptions(service: Value, project: Project, place: Place): readonly string[] {
   const each = (
     table: typeof listed,
     read: (value: Value) => readonly string[],
@@ -51,6 +52,9 @@ export function readOptions(service: Value, place: Place): readonly string[] {
   };
   return [
     ...each(listed, (value) => value.texts().map((text) => `=${text}`)),
+    ...each({ security_opt: 'security-opt' }, (value) =>
+      value.texts().map((text) => `=${securityOption(text, project, place.from(value))}`),
+    ),
     ...each(switches, (value) => (value.flag() ? [''] : [])),
     ...each(paired, (value) => value.pairs().map(([name, text = '']) => `=${name}=${text}`)),
     ...each({ ipc: 'ipc', pid: 'pid' }, namespace),
@@ -62,6 +66,15 @@ export function readOptions(service: Value, place: Place): readonly string[] {
       hostsOf(value, place).map((text) => `=${text}`),
     ),
   ];
+}
+
+/** The path of a profile counts from the directory of the Compose file. */
+function securityOption(text: string, project: Project, place: Place): string {
+  const [, file] = /^seccomp[:=](?!unconfined$)(.+)/.exec(text) ?? [];
+  if (file === undefined) return text;
+  const path = resolve(project.directory, file);
+  place.adapted(`${path} must be on each node`);
+  return `seccomp=${path}`;
 }
 
 function deviceOf(item: Value): string {

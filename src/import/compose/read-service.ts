@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { isTextKey } from '../../model/config-file/texts.ts';
 import { isImageName, variablePrefix } from '../../model/container.ts';
-import { isSecretName } from '../../model/mask-secrets.ts';
 import type { Names } from '../names.ts';
 import type { Place } from '../notes.ts';
 import { quotedWord } from '../quoted-word.ts';
+import { containsPassword, isPassword } from './passwords.ts';
 import type { Project } from './project.ts';
 import { readHealth, readStop } from './read-health.ts';
 import { readMounts } from './read-mounts.ts';
@@ -49,8 +49,17 @@ export function readService(
     ...secrets,
     ...health.parameters,
     'stop-signal': service.take('stop_signal')?.text(),
-    options: list([...readOptions(service, place), ...options]),
+    options: list([...readOptions(service, project, place), ...options]),
   };
+  const lines = Object.entries<string | undefined>(parameters).filter(([key]) =>
+    ['entrypoint', 'command', 'health', 'options'].includes(key),
+  );
+  for (const [key, text = ''] of lines) {
+    if (!containsPassword(text, [...project.secrets.keys()])) continue;
+    place.adapted(
+      `${key} seems to contain a password, which all users of the node can see: put it into env.NAME as a secret`,
+    );
+  }
   const restart = service.take('restart');
   if (restart !== undefined && !['always', 'unless-stopped'].includes(restart.text())) {
     place
@@ -124,12 +133,17 @@ function readEnvironment(service: Value, { project, names, place }: ServiceConte
       );
       return [];
     }
-    if (!isSecretName(name) || /^(?:|yes|no|true|false|\d{1,5}|\/[\w./-]*)$/i.test(value))
-      return [[key, value]];
-    const secret =
-      project.secrets.get(value) ?? names.another(`${project.name}-${name.toLowerCase()}`);
-    project.secrets.set(value, secret);
-    at.adapted(`store the value of ${name} first: holdfast secret set ${secret}`);
+    if (!isPassword(name, value)) return [[key, value]];
+    const { secret, variable } = project.secrets.get(value) ?? {
+      secret: names.another(`${project.name}-${name.toLowerCase()}`),
+      variable: name,
+    };
+    project.secrets.set(value, { secret, variable });
+    at.adapted(
+      variable === name
+        ? `store the value of ${name} first: holdfast secret set ${secret}`
+        : `${name} has the same value as ${variable}, and uses its secret`,
+    );
     return [[key, `secret://${secret}`]];
   });
   return Object.fromEntries(parameters);

@@ -120,7 +120,7 @@ export function parseCompose(text: string, expand: (text: string, line: number) 
   if (error !== undefined) {
     const message =
       error.code === 'MULTIPLE_DOCS' ? 'it has more than one document' : error.message;
-    throw new ComposeMistake({ line: lineAt(error.pos[0]) }, message);
+    throw new ComposeMistake({ line: lineAt(error.pos[0]) }, message, pastedHint(text));
   }
   let parts = 0;
   const read = (written: unknown, key: string, line: number, depth: number): Value => {
@@ -155,6 +155,12 @@ export function parseCompose(text: string, expand: (text: string, line: number) 
     return new Value(key, line, map, expand);
   };
   return read(document.contents, 'the file', 1, 0);
+}
+
+/** What a copy from a web page leaves in a text. */
+function pastedHint(text: string): string | undefined {
+  if (/^```/m.test(text)) return 'remove the lines that begin with ```';
+  return text.includes('\u00a0') ? 'replace the no-break spaces (U+00A0) by blanks' : undefined;
 }
 
 /** Older files have several merges in one map. */

@@ -140,7 +140,7 @@ export function noteDifferences(bundle: BundleConfig, place: Place): void {
       `${primitiveText(of)}, with its operations: it ran inside the container by Pacemaker Remote, which holdfast does not have`,
     );
     place.adapted(
-      `the container is stopped: give it a \`command\` that runs the service of ${of.id} in the foreground and a \`health\`, then remove \`stopped\``,
+      `the container is stopped, and so is whatever needs it: give it a \`command\` that runs the service of ${of.id} in the foreground and a \`health\`, then remove \`stopped\``,
     );
     if (command !== undefined) place.leftOut(`run-command=${command}: it started Pacemaker Remote`);
   }

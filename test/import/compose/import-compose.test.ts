@@ -39,6 +39,11 @@ describe('a key of a service', () => {
     ['healthcheck: { interval: 1s }', { health: 'image' }],
     ['container_name: w, links: []', { network: 'shop', aliases: 'web w' }],
     ['network_mode: host', { network: 'host' }],
+    ['hostname: rabbit', { aliases: 'web rabbit', options: '--hostname=rabbit' }],
+    [
+      'security_opt: ["seccomp:./a.json", seccomp=unconfined]',
+      { options: '--security-opt=seccomp=/srv/Shop/a.json --security-opt=seccomp=unconfined' },
+    ],
     ['extra_hosts: ["a=192.0.2.1"], tty: yes', { options: '--tty --add-host=a:192.0.2.1' }],
     [
       'environment: { MODE: 0755, ALLOW_EMPTY_PASSWORD: yes }',
@@ -55,6 +60,8 @@ describe('a key of a service', () => {
     ['build: .', 'build localhost/a:1 with podman'],
     ['volumes: ["C:\\\\data:/data"]', 'it needs absolute paths of Linux'],
     ['volumes: [{ type: bind, source: /a, target: /a, bind: { new: 1 } }]', 'new of bind'],
+    ['volumes: [./db:/data]', '/srv/Shop/db must be on each node, and its data does not move'],
+    ['volumes: [/development:/a:ro]', '/development must be on each node'],
     ['environment: [UNSET]', 'the variable UNSET: it has no value'],
     ['user: $NOBODY', 'the variable NOBODY has no value'],
     ['deploy: { replicas: 3 }', 'one container runs'],
@@ -65,6 +72,56 @@ describe('a key of a service', () => {
   ])('%s is named', (keys, words) => {
     expect(imported(service(keys)).said).toContain(words);
   });
+});
+
+describe('a password', () => {
+  test.each([
+    'DATABASE_URL=postgres://shop:horse@db/shop',
+    'CACHE=redis://:horse@cache',
+    'DSN=host=db password=horse',
+    'MYSQL_PWD=horse',
+    'MYSQL_ROOT_PASSWORD=12345',
+  ])('in %s becomes a secret', (variable) => {
+    const name = variable.replace(/=.*/, '');
+    expect(imported(service(`environment: ["${variable}"]`)).parameters).toMatchObject({
+      [`env.${name}`]: `secret://shop-${name.toLowerCase()}`,
+    });
+  });
+
+  test.each(['URL=http://a:80/b@c', 'URL=ssh://git@a', 'PASSWORD_MIN_LENGTH=8', 'PWD=a'])(
+    'is not in %s',
+    (variable) => {
+      expect(imported(service(`environment: ["${variable}"]`)).said).toBe('');
+    },
+  );
+
+  test('that two variables have is stored once', () => {
+    const { said } = imported(service('environment: [A_PASSWORD=horse, B_PASSWORD=horse]'));
+    expect(said.match(/secret set/g)).toHaveLength(1);
+    expect(said).toContain('B_PASSWORD has the same value as A_PASSWORD');
+  });
+
+  test.each([
+    ['command: redis-server --requirepass horse', 'command'],
+    ['command: [serve, "--db=mysql://a:horse@db"]', 'command'],
+    ['healthcheck: { test: mysqladmin ping --password=horse }', 'health'],
+    ['healthcheck: { test: mysqladmin ping -phorse }, environment: [A_PASSWORD=horse]', 'health'],
+    ['healthcheck: { test: mysqladmin ping --password=$$PASSWORD }', undefined],
+    ['command: --default-authentication-plugin=mysql_native_password --a', undefined],
+    ['command: postgres -c a=1, environment: [A_PASSWORD=postgres]', undefined],
+  ])('that remains in %s is named: %s', (keys, key) => {
+    const { said } = imported(service(keys));
+    expect(/(\w+) seems to contain a password/.exec(said)?.[1]).toBe(key);
+  });
+});
+
+test('a random port does not take one that another service has', () => {
+  const { said, parameters } = imported(
+    `${service('ports: [80, 81, 80/udp]')}  b: { image: "b:1", ports: [81, "80:8080"] }\n`,
+  );
+  expect(parameters?.ports).toBe('81:81 80:80/udp');
+  expect(said).toContain('the port 80: it is random, and 80 is in use');
+  expect(said).toContain('the port 81: it is random, and 81 is in use');
 });
 
 test.each([
@@ -85,6 +142,15 @@ test.each([
   [service('stop_grace_period: 5'), 'is not a duration'],
 ])('%j is refused', (text, words) => {
   expect(() => imported(text)).toThrow(words);
+});
+
+test.each([
+  [`\`\`\`yaml\n${service('')}\`\`\`\n`, 'remove the lines'],
+  ['name:\u00a0shop\nservices: {}', 'no-break spaces'],
+])('%j, copied from a web page, is refused with its cause', (text, words) => {
+  expect(() => imported(text)).toThrow(
+    expect.objectContaining({ hint: expect.stringContaining(words) }),
+  );
 });
 
 describe('variables', () => {

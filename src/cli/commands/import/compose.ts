@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { string } from '@oclif/core/args';
 import { string as stringFlag } from '@oclif/core/flags';
@@ -49,7 +49,8 @@ export default class ImportCompose extends ClusterCommand {
     const { name, text } = readInput(args.file);
     const directory = dirname(resolve(args.file));
     const usual = join(directory, '.env');
-    const variablesFile = flags['env-file'] ?? (existsSync(usual) ? usual : undefined);
+    const hasUsual = existsSync(usual) && !statSync(usual).isDirectory();
+    const variablesFile = flags['env-file'] ?? (hasUsual ? usual : undefined);
     const variables = variablesFile === undefined ? undefined : readInput(variablesFile);
     const readFile = (path: string): string | undefined =>
       existsSync(path) ? readInput(path).text : undefined;

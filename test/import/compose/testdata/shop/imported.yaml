@@ -29,7 +29,7 @@ resources:
     stop: { timeout: 75s }
     monitor: { every: 5s, timeout: 5s }
   # store the secret first: holdfast secret set shop-tls-key < /srv/shop/tls.key (line 28)
-  # store the value of DATABASE_PASSWORD first: holdfast secret set shop-postgres_password (line 24)
+  # DATABASE_PASSWORD has the same value as POSTGRES_PASSWORD, and uses its secret (line 24)
   # left out: mem_limit: containers have no limits of control groups (line 38)
   shop-app:
     agent: container
