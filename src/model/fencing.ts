@@ -216,6 +216,9 @@ export const noFencingStatus: FencingStatus = { requests: [], checks: [], checkA
 export const FENCE_HISTORY_KEPT = 50;
 export const FENCE_TRIES_KEPT = 20;
 
+/** The agent that waits for the message of a crashed kernel. */
+export const KDUMP_AGENT = 'fence_kdump';
+
 export function canFence(device: FenceDevice, node: NodeId): boolean {
   return device.targets.some((target) => target.node === node);
 }

@@ -1,8 +1,13 @@
 import { readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { nearestWord } from '../../base/nearest-word.ts';
 import { endText, type ProgramEnd } from '../../base/program-end.ts';
-import type { FenceDevice, FenceRun, FenceRunResult } from '../../model/fencing.ts';
+import {
+  type FenceDevice,
+  type FenceRun,
+  type FenceRunResult,
+  KDUMP_AGENT,
+} from '../../model/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { isProgram, writableByOthers } from '../resources/find-agents.ts';
 import { runProgram } from '../run-program.ts';
@@ -172,12 +177,12 @@ export class FenceAgents {
   }
 
   /**
-   * The actions of an agent that has `off` and no `status`, such as `fence_kdump`; undefined for all others. A heuristic
-   * has none either, but its success says nothing about the node.
+   * The actions of `fence_kdump`, which has no `status`; undefined for all other agents. Their metadata may merely omit
+   * it, and their `off` may succeed before the power is off.
    */
   async #actionsWithoutStatus(agent: string): Promise<readonly string[] | undefined> {
-    if (agent.includes('fence_heuristics_')) return undefined;
-    const actions = (await this.metadata(agent).catch(() => undefined))?.actions ?? [];
+    const { name, actions = [] } = (await this.metadata(agent).catch(() => undefined)) ?? {};
+    if (name !== KDUMP_AGENT && basename(agent) !== KDUMP_AGENT) return undefined;
     return actions.includes('off') && !actions.includes('status') ? actions : undefined;
   }
 

@@ -2,6 +2,8 @@ import { type AgentElement, agentElement, children, isSet, summaryOf } from '../
 
 /** The metadata of a fence agent (`action=metadata`). */
 export interface FenceMetadata {
+  /** What the agent calls itself. */
+  readonly name: string | undefined;
   readonly parameters: readonly FenceParameter[];
   /** The agent cuts off storage, and only the node itself can have itself let in again. */
   readonly unfences: boolean;
@@ -25,6 +27,7 @@ export function parseFenceMetadata(xml: string): FenceMetadata | undefined {
   if (agent === undefined) return undefined;
   const actions = children(agent, 'actions', 'action');
   return {
+    name: agent.attributes.name,
     actions: actions.map(({ attributes }) => attributes.name ?? ''),
     parameters: children(agent, 'parameters', 'parameter').map(readParameter),
     unfences: actions.some(

@@ -299,3 +299,18 @@ describe('checking a device before it is used', () => {
     expect(problem?.message).toBe('fence_mute has no metadata');
   });
 });
+
+test.each([
+  ['fence_own', 'fence_own', undefined],
+  ['fence_kdump', 'fence_own', true],
+  ['wait-for-dump', 'fence_kdump', true],
+])(
+  'without the action status, the program %s that calls itself %s counts by its exit code: %s',
+  async (agent, name, hasNoStatus) => {
+    const text = agentText.replace('<action name="status" />', '').replace('fence_own', name);
+    writeFileSync(join(directory, agent), text, { mode: 0o755 });
+    expect((await perform({ agent })).hasNoStatus).toBe(hasNoStatus);
+    const { power } = await perform({ agent, action: 'status', plug: '5' });
+    expect(power).toBe(hasNoStatus ? undefined : 'on');
+  },
+);
