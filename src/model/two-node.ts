@@ -1,5 +1,5 @@
 import type { ClusterConfig } from './config.ts';
-import { type FenceDevice, levelsFor } from './fencing.ts';
+import { type FenceDevice, KDUMP_AGENT, levelsFor } from './fencing.ts';
 import type { NodeId } from './ids.ts';
 
 /**
@@ -25,7 +25,7 @@ export function cutsPower({ agent }: Pick<FenceDevice, 'agent'>): boolean {
 
 /** `fence_kdump` succeeds only when the kernel of the node has crashed: its state is gone, as without power. */
 function seesCrash({ agent }: Pick<FenceDevice, 'agent'>): boolean {
-  return /(?:^|\/)fence_kdump$/.test(agent);
+  return agent.slice(agent.lastIndexOf('/') + 1) === KDUMP_AGENT;
 }
 
 /** Why two nodes cannot fence each other; undefined where they can. */

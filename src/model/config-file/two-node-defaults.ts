@@ -1,7 +1,8 @@
 import type { ClusterConfig, ClusterOptions, MetaConfig, ResourceConfig } from '../config.ts';
+import { levelsFor } from '../fencing.ts';
 import { type NodeId, nodeId } from '../ids.ts';
 import { partsOf } from '../resource-settings.ts';
-import { twoNodeLack } from '../two-node.ts';
+import { cutsPower, twoNodeLack } from '../two-node.ts';
 import { fencingDoubt } from './unproven-fencing.ts';
 
 /** Options whose defaults depend on the fence devices. */
@@ -24,6 +25,13 @@ function areKnown({ fencing }: FencedConfig): boolean {
   );
 }
 
+/** A level of `fence_kdump` is allowed in the mode, but a released file with one must keep its defaults. */
+function allLevelsCutPower(config: FencedConfig): boolean {
+  return namesIn(config)
+    .flatMap((node) => levelsFor(config.fencing, node))
+    .every((level) => level.length === 0 || level.some(cutsPower));
+}
+
 /**
  * Two nodes that can switch each other off use the two-node mode if the file does not say otherwise: without it, the
  * failure of the only voter stops everything. `written`: those options that are in the file.
@@ -35,6 +43,7 @@ export function twoNodeDefaults(
   const isPossible =
     written.takeover !== 'lease' &&
     areKnown(config) &&
+    allLevelsCutPower(config) &&
     twoNodeLack(config, namesIn(config)) === undefined;
   const twoNode = written.twoNode ?? isPossible;
   return {

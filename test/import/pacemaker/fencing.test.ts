@@ -298,3 +298,11 @@ describe('two nodes', () => {
     );
   });
 });
+
+test('two nodes with fence_kdump and a power device are asked to use the two-node mode', () => {
+  const both = { pcmk_host_list: 'alpha,bravo' };
+  const resources = fence('dump', 'fence_kdump', both) + fence('power', 'fence_virsh', both);
+  const { config, text } = imported({ ...on, resources });
+  expect(text).toContain('two-node: true');
+  expect(config.options).toMatchObject({ twoNode: true, takeover: 'fencing' });
+});

@@ -31,9 +31,12 @@ describe('two nodes that can switch each other off', () => {
     expect(modeOf(configOf(`${both}nodes: { alpha: {}, bravo: {} }\n`))).toEqual(on);
   });
 
-  test('also if fence_kdump is tried first, but not by it alone', () => {
+  test('with fence_kdump as a level only if the file says so, and never by it alone', () => {
     const dump = '    dump: { agent: fence_kdump, nodes: [alpha, bravo] }\n';
-    expect(modeOf(configOf(both + dump))).toEqual(on);
+    expect(modeOf(configOf(both + dump))).toEqual(off);
+    const asked = configOf(`${both}${dump}options: { two-node: true }\n`);
+    expect(modeOf(asked)).toEqual(on);
+    expect(modeOf(configOf(writeConfig(asked)))).toEqual(on);
     expect(modeOf(configOf(both.replace(device('bravo'), dump)))).toEqual(off);
   });
 
