@@ -18,7 +18,7 @@ export interface DiskLinkOptions {
   readonly resetHost: (reason: string) => void;
 }
 
-/** Connects the heart with `DiskWatch`, which is loaded only on a node that a disk can fence. */
+/** Connects the heart with `DiskWatch`, which is loaded only on a node that a disk can fence, or that fences with one (D7). */
 export class DiskLink implements WatchdogBond {
   readonly #options: DiskLinkOptions;
   readonly #note: string;
@@ -57,7 +57,7 @@ export class DiskLink implements WatchdogBond {
   }
 
   take(message: DiskMessage): void {
-    const isNeeded = message.kind === 'disk-duty' && message.duty.place !== undefined;
+    const isNeeded = message.kind === 'grant-query' || message.duty.place !== undefined;
     if (this.#watch !== undefined) this.#watch.take(message);
     else if (isNeeded || this.#loading !== undefined) {
       void this.#load().then((watch) => watch.take(message));

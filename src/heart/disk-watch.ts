@@ -1,4 +1,4 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { addMs, type Instant, latest } from '../base/instant.ts';
 import {
   DiskGuard,
@@ -8,6 +8,7 @@ import {
 } from '../core/membership/disk-guard.ts';
 import type { HeartEffect } from '../core/membership/heart-machine.ts';
 import { Driver } from '../driver/driver.ts';
+import type { SlotAccess, SlotAnswer } from '../model/fence-disk.ts';
 import type { NodeId } from '../model/ids.ts';
 import { parseWatchdog, watchdogVariable } from '../model/watchdog.ts';
 import { FenceDisks } from '../runtime/fence/fence-disks.ts';
@@ -18,6 +19,9 @@ import { bootId } from '../runtime/time/boot-id.ts';
 import type { DiskMessage } from './channel-messages.ts';
 import type { DiskHeart, DiskLinkOptions } from './disk-link.ts';
 import { inRealTime } from './real-time.ts';
+
+/** The note is padded to this size and overwritten in place, which needs no room. It holds three of the longest paths. */
+const NOTE_BYTES = 16_384;
 
 export interface DiskWatchOptions extends DiskLinkOptions, DiskHeart {
   /** The file for the next heart on this boot. */
@@ -45,12 +49,16 @@ export class DiskWatch {
   /** Leases from before this instant are unknown: of an earlier heart, or of another set of voters. */
   #knownSince: Instant;
   #isResetting = false;
+  #hasNote: boolean;
+  /** What waits for room for the first note. */
+  #unsaved: DiskMemory | undefined;
 
   constructor(options: DiskWatchOptions) {
     this.#options = options;
     const now = this.#clock.now();
     this.#knownSince = now;
     const note = loadNote(options.note);
+    this.#hasNote = note !== undefined;
     this.#cluster = note?.cluster ?? loadNodeFile(options.directories).clusterId;
     this.#disks = new FenceDisks(this.#cluster, inRealTime);
     if (note?.memory.isBound === true && note.watchdog !== process.env[watchdogVariable]) {
@@ -117,11 +125,18 @@ export class DiskWatch {
       this.#isResetting = true;
       this.#options.resetHost(effect.reason);
     } else {
-      void this.#disks.access(effect).then((answer) => this.#driver?.feed(answer));
+      void this.#access(effect).then((answer) => this.#driver?.feed(answer));
     }
   }
 
-  /** Throws, which ends this heart: without the note the next one would break what the record promises (D1). */
+  /** D1: no record without a note, or the next heart would break what the record promises. */
+  async #access(access: SlotAccess): Promise<SlotAnswer> {
+    if (this.#unsaved !== undefined) this.#store(this.#unsaved);
+    if (access.kind === 'read' || this.#hasNote) return this.#disks.access(access);
+    return { kind: 'write-done', disk: access.disk, error: 'the note is not saved' };
+  }
+
+  /** Throws, which ends this heart, only if an existing note cannot be overwritten. */
   #store(memory: DiskMemory): void {
     const { note: path } = this.#options;
     const note: Note = {
@@ -130,8 +145,25 @@ export class DiskWatch {
       watchdog: process.env[watchdogVariable],
       memory,
     };
-    writeFileSync(`${path}.new`, JSON.stringify(note), { mode: 0o600 });
-    renameSync(`${path}.new`, path);
+    const json = JSON.stringify(note);
+    const text = json + ' '.repeat(Math.max(0, NOTE_BYTES - Buffer.byteLength(json)));
+    this.#hasNote &&= existsSync(path);
+    if (this.#hasNote) return writeFileSync(path, text, { flag: 'r+' });
+    try {
+      writeFileSync(`${path}.new`, text, { mode: 0o600 });
+      renameSync(`${path}.new`, path);
+      this.#hasNote = true;
+      this.#unsaved = undefined;
+    } catch (error) {
+      if (this.#unsaved === undefined) {
+        const words = error instanceof Error ? error.message : String(error);
+        journal(
+          'warning',
+          `heart: no disk can fence this node until ${path} can be written: ${words}`,
+        );
+      }
+      this.#unsaved = memory;
+    }
   }
 }
 

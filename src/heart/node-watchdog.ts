@@ -54,7 +54,17 @@ export class NodeWatchdog {
   leave(leaseMs: number): void {
     const watchdog = this.#open;
     this.#open = undefined;
-    watchdog?.leave(leaseMs);
+    try {
+      watchdog?.leave(leaseMs);
+    } catch (error) {
+      if (this.#bond.mayDisarm()) throw error;
+      watchdog?.countAgain();
+      const words = error instanceof Error ? error.message : String(error);
+      journal(
+        'warning',
+        `heart: the watchdog allows no extra time for this restart, and stays armed because a fence disk relies on it: ${words}`,
+      );
+    }
   }
 
   /** Nothing exclusive is left here, and no heart follows by itself: the host may run without being watched. */

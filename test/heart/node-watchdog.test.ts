@@ -1,8 +1,9 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { NodeWatchdog } from '../../src/heart/node-watchdog.ts';
+import { Watchdog, WatchdogError } from '../../src/runtime/watchdog/watchdog.ts';
 import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;
@@ -92,5 +93,20 @@ describe('a watchdog on which a fence disk relies', () => {
     watchdog.feed();
     watchdog.disarm();
     expect(wordsOf(device)).toBe('\0');
+  });
+
+  test('counts on after a restart for which its time cannot be set', () => {
+    const bond = { mayFeed: () => true, mayDisarm: () => false };
+    const watchdog = new NodeWatchdog(join(directory, 'run'), bond);
+    watchdog.arm(`${device} 2s`);
+    const leave = vi.spyOn(Watchdog.prototype, 'leave').mockImplementation(function (
+      this: Watchdog,
+    ) {
+      this.disarm();
+      throw new WatchdogError('wdctl has failed');
+    });
+    onTestFinished(() => leave.mockRestore());
+    watchdog.leave(5000);
+    expect(wordsOf(device)).toBe('');
   });
 });

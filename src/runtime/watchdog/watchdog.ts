@@ -110,6 +110,17 @@ export class Watchdog {
     closeSync(file); // Without the letter V it counts on.
     if (isLate) throw new WatchdogError(`${device} counts ${counted} s, not ${seconds} s`);
   }
+
+  /** After `leave` has failed: the device counts its plain timeout, or the one that it has if that cannot be set. */
+  countAgain(): void {
+    const { device, timeoutMs } = this.#setting;
+    try {
+      setTimeoutOf(device, timeoutMs / 1000);
+    } catch {
+      // A late reset is better than none.
+    }
+    closeSync(openSync(device, 'w'));
+  }
 }
 
 /** The timeout can be set by an ioctl only: wdctl(8) of util-linux does that. */
