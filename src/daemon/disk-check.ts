@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import { durationText } from '../model/duration.ts';
-import { disksToWrite, isOwnedBy, READ_COUNTS_MS, type Slot } from '../model/fence-disk.ts';
+import { disksToWrite, isOwnedBy, READ_EVERY_MS, type Slot } from '../model/fence-disk.ts';
 import { listText } from '../model/reason-text.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { notInitialized } from '../runtime/fence/disk-blocks.ts';
@@ -61,7 +61,7 @@ async function look(path: string, count: number, disks: FenceDisks): Promise<Dis
 }
 
 /** `members`: by slot. The text stays the same while the state does, because only a new one goes into the log. */
-function diskVerdict(
+export function diskVerdict(
   id: string,
   sights: readonly DiskSight[],
   members: readonly (MemberStatus | undefined)[],
@@ -77,10 +77,22 @@ function diskVerdict(
       (member) => !isOwnedBy(slots[members.indexOf(member)]?.watch, { ...member, since }),
     );
     if (missing.length > 0) return `${path}: not written by ${names(missing)}`;
-    return tookMs > READ_COUNTS_MS
-      ? `${path}: a read takes more than ${durationText(READ_COUNTS_MS)}`
+    return tookMs > READ_EVERY_MS
+      ? `${path}: a read takes more than ${durationText(READ_EVERY_MS)}`
       : [];
   });
+  // An attempt that was given up leaves its order behind, and only a new incarnation is free of it.
+  const ordered = watched.filter((member) =>
+    sights.some(
+      ({ slots }) =>
+        typeof slots !== 'string' &&
+        isOwnedBy(slots[members.indexOf(member)]?.order, { ...member, since }),
+    ),
+  );
+  if (ordered.length > 0) {
+    const warning = `${names(ordered)} will reset itself when it reads the order in its slot (to prevent that, stop and start holdfast there)`;
+    return { isGood: false, reason: [warning, ...ofDisks].join('; ') };
+  }
   const unwatched = working.filter((member) => !watched.includes(member));
   if (unwatched.length > 0) {
     return { isGood: false, reason: [`no watchdog on ${names(unwatched)}`, ...ofDisks].join('; ') };

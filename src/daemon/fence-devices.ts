@@ -56,7 +56,7 @@ export class FenceDevices {
   }
 }
 
-function dutyOf(state: NodeMachine['state'], self: NodeId): DiskDuty {
+export function dutyOf(state: NodeMachine['state'], self: NodeId): DiskDuty {
   const place = slotPlace(state.config?.fencing, state.fencing, self);
   const request = state.fencing.requests.find((item) => {
     const open = item.node === self && item.phase === 'open' ? tryUnderWay(item) : undefined;
@@ -64,7 +64,8 @@ function dutyOf(state: NodeMachine['state'], self: NodeId): DiskDuty {
   });
   const hasResources =
     state.instancesOn(self).some(({ role }) => role !== 'stopped') ||
-    [...state.orders()].some(({ node }) => node === self);
+    [...state.orders()].some(({ node }) => node === self) ||
+    state.hasUnprobed(self);
   const member = state.member(self);
   const left = member?.presence === 'left' ? member.incarnation : undefined;
   return { index: state.index, place, hasResources, left, ordered: request?.incarnation };

@@ -14,6 +14,8 @@ export const DISKS_MAX = 3;
 export const SLOTS_MAX = 255;
 /** D2: a read lets a node without a lease feed its watchdog for this time, counted from the start of the read. */
 export const READ_COUNTS_MS = 500;
+/** Time between two reads of a node without a lease. With slower reads, its permission to feed has gaps. */
+export const READ_EVERY_MS = 250;
 
 /** Where the slot of one node is. */
 export interface SlotPlace {

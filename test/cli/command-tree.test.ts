@@ -141,7 +141,7 @@ const trials: Readonly<Record<string, Trial>> = {
   'fence test': { reads: [] },
   'fence history': { reads: [] },
   'fence create': { sets: ['spare', 'fence_sim', 'ip=1', '--nodes=alpha=1,bravo=2'] },
-  'fence init': { elsewhere: 'disks: test/e2e/disk-fencing.test.ts, test/host' },
+  'fence init': { elsewhere: 'disks: test/e2e/disk-fencing.test.ts, test/cli/fence.test.ts' },
   'fence set': { sets: ['spare', 'with.ip=2', 'check=off'] },
   'fence levels': { sets: ['alpha', 'fence-alpha', 'spare'] },
   'fence delete': { sets: ['unused'] },

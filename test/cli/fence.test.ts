@@ -1,6 +1,9 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
+import { AREA_BYTES } from '../../src/runtime/fence/disk-blocks.ts';
 import { FakeAgent } from './support/fake-agent.ts';
 import { fenced, fenceRequest, fencingOf } from './support/fencing-fixture.ts';
 import { type CommandEnd, runCommand } from './support/run-command.ts';
@@ -153,4 +156,20 @@ describe('problems of fencing', () => {
     expect(texts(fenced(), 'unfenceable')[0]).toContain('no fence device can fence charlie');
     expect(texts(calm({ fencing: fencingOf() }), 'unfenceable')).toEqual([]);
   });
+});
+
+test('fence init destroys data only with --overwrite', async () => {
+  const path = join(agent.directory, 'disk');
+  const data = Buffer.alloc(AREA_BYTES);
+  data.write('SBD_SBD_');
+  writeFileSync(path, data);
+  const fencing = fencingOf();
+  const devices = fencing.devices.map((device) => ({ ...device, disks: [path] }));
+  agent.status = calm({ fencing: { ...fencing, devices } });
+  const refused = await run('fence', 'init', 'pdu');
+  expect(refused.error).toContain('holdfast fence init pdu --overwrite');
+  expect(refused.exitCode).not.toBe(0);
+  expect(readFileSync(path).equals(data)).toBe(true);
+  expect((await run('fence', 'init', 'pdu', '--overwrite')).out).toContain(`initialized ${path}`);
+  expect((await run('fence', 'init', 'pdu')).out).toContain('is initialized already');
 });

@@ -6,6 +6,7 @@ import {
   disksToRead,
   isOwnedBy,
   READ_COUNTS_MS,
+  READ_EVERY_MS,
   type SlotAccess,
   type SlotAnswer,
   type SlotOwner,
@@ -14,9 +15,7 @@ import {
 } from '../../model/fence-disk.ts';
 import type { Incarnation } from './packet.ts';
 
-/** Time between two reads of a disk without a lease, when the host depends on them. */
-const TICK_MS = 250;
-/** The same with a lease: then they only look for an order. */
+/** Time between two reads of a disk with a lease: then they only look for an order. */
 const CALM_READ_MS = 1000;
 const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
 
@@ -187,7 +186,7 @@ export class DiskGuard implements Machine<DiskGuardInput, DiskGuardEffect> {
   }
 
   #tick(now: Instant): void {
-    this.#tickAt = addMs(now, TICK_MS);
+    this.#tickAt = addMs(now, READ_EVERY_MS);
     const reason = this.#resetReason;
     if (reason !== undefined) this.#effects.push({ kind: 'reset-host', reason });
     const { watched } = this.#memory;

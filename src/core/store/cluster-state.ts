@@ -53,7 +53,7 @@ import { sharedWitness } from './shared-witness.ts';
 import { SnapshotText } from './snapshot-text.ts';
 import { emptyState, instanceKey, type State } from './state.ts';
 import { dataOf, fromImage, fromSnapshot, stateOf, toImage, toSnapshot } from './state-data.ts';
-import { unconfirmedOf } from './unconfirmed.ts';
+import { hasUnprobed, unconfirmedOf } from './unconfirmed.ts';
 
 /** From this feature level on, all nodes take the time of a voter set from its entry. */
 const TIMED_VOTERS_LEVEL = 11;
@@ -212,6 +212,10 @@ export class ClusterState {
   /** Copies of clones that ran on a node before it joined again, and have not been probed since. */
   unprobedCopies(): ReturnType<typeof unprobedCopies> {
     return unprobedCopies(this.#state);
+  }
+
+  hasUnprobed(node: NodeId): boolean {
+    return hasUnprobed(this.#state, node);
   }
 
   /** The present definition of the resource, with the parameters that apply on that node. */

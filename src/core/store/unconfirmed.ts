@@ -4,8 +4,9 @@
  * Any other instance without a status may count as stopped (`scheduler/skipped-probes.ts`).
  */
 
-import type { InstanceId, NodeId } from '../../model/ids.ts';
+import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
 import type { Snapshot } from '../../model/plan.ts';
+import { allPrimitives } from '../../model/resources.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { definitionOn } from './definition-on.ts';
 import { fromInstanceKey, instanceKey, type State } from './state.ts';
@@ -42,4 +43,14 @@ export function unconfirmedOf(state: State): Pick<Snapshot, 'unconfirmed'> {
   if (!skipsProbes(state)) return {};
   const keys = [...state.definitions.keys()].filter((key) => !state.instances.has(key));
   return { unconfirmed: keys.sort().map(fromInstanceKey) };
+}
+
+/** Whether something may run on a node although the state has no status for it, as after each join. */
+export function hasUnprobed(state: State, node: NodeId): boolean {
+  const isUnconfirmed = (key: string): boolean =>
+    !state.instances.has(key) && fromInstanceKey(key).node === node;
+  if ([...state.definitions.keys()].some(isUnconfirmed)) return true;
+  if (state.config === undefined || skipsProbes(state)) return false;
+  const known = new Set(state.instances.on(node).map(({ instance }) => primitiveOf(instance)));
+  return allPrimitives(state.config).some(({ id }) => !known.has(id));
 }
