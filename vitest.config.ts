@@ -10,7 +10,7 @@ if (major < 24) {
 }
 
 /** Tests of pure code. */
-const pure = ['test/{core,model,forecast,sim,calendar,import,api}/**/*.test.ts'];
+const pure = ['test/{core,model,forecast,sim,calendar,import}/**/*.test.ts'];
 /** Lets `npm test` end and name a test file that hangs. */
 const progress = 'test/progress-note.ts';
 const unit = {

@@ -21,7 +21,8 @@ let copy: string;
 
 beforeAll(() => {
   copy = mkdtempSync(join(tmpdir(), 'holdfast-feature-'));
-  for (const path of ['src', 'test/sim', 'test/cli/support', 'package.json', 'tsconfig.json']) {
+  const support = ['test/sim', 'test/cli/support', 'test/remove-scratch.ts'];
+  for (const path of ['src', ...support, 'package.json', 'tsconfig.json']) {
     cpSync(join(root, path), join(copy, path), { recursive: true });
   }
   symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
