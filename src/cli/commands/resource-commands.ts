@@ -205,10 +205,7 @@ class ResourceRefresh extends CleanupCommand {
   protected override readonly action = 'refresh';
 
   protected override sentences(resource: string): readonly [string, string] {
-    return [
-      `probing ${resource} again on its nodes`,
-      `${resource}: a probe is already in progress`,
-    ];
+    return [`probing ${resource} again`, `${resource}: a probe is already in progress`];
   }
 }
 
