@@ -148,6 +148,7 @@ export class Progress {
 
   /** Forgets what is in flight, and probes again from the last match. */
   restart(): void {
+    this.patienceMs = 0; // Another process may be at the other end.
     if (this.#state.kind !== 'snapshot') this.probeFrom(this.#match + 1);
   }
 

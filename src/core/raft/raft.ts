@@ -194,6 +194,7 @@ export class Raft<Data extends SnapshotData = string>
         return;
       case 'patience':
         this.#watch.patienceMs = input.ms;
+        if (input.ms === 0) this.#reportFeeding();
         return;
       case 'distance':
         this.#watch.setDistance(input.rank, input.roundTripMs);

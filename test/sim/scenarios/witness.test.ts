@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { defaultNode } from '../../../src/model/config.ts';
 import type { Host } from '../host.ts';
 import { Cluster, services } from '../support/cluster.ts';
 
@@ -52,5 +53,17 @@ describe('two nodes and a witness', () => {
     expect(cluster.simulation.waitFor(1000, hasLed, 1)).toBe(true);
     cluster.run(3000);
     expect(cluster.leader()).not.toBe(witness);
+  });
+
+  it.each(['runs on', 'reboots'])('a former witness that %s does not miss its leader', (what) => {
+    const { cluster, witness } = withWitness(8);
+    const hasLeader = (): boolean => cluster.status(witness.index)?.raft.quorate === true;
+    cluster.configure(({ nodes }) => ({ nodes: { ...nodes, [witness.id]: defaultNode } }));
+    if (what === 'reboots') {
+      witness.powerOff();
+      witness.powerOn();
+    }
+    expect(cluster.simulation.waitFor(2000, hasLeader)).toBe(true);
+    expect(cluster.simulation.waitFor(5000, () => !hasLeader())).toBe(false);
   });
 });
