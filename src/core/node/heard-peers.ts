@@ -9,6 +9,8 @@ export class HeardPeers {
   readonly #self: NodeId;
   #view: HeartView | undefined;
   #viewAt: Instant | undefined;
+  /** The last incarnation of each peer that its heartbeats no longer name. */
+  readonly #former = new Map<NodeId, { readonly incarnation: number; readonly at: Instant }>();
 
   constructor(self: NodeId) {
     this.#self = self;
@@ -22,6 +24,7 @@ export class HeardPeers {
   /** Takes the heart's report. Returns the peers that have fallen silent, or are heard again, since the last one. */
   changed(view: HeartView, now: Instant): readonly RaftInput[] {
     const before = this.#view;
+    for (const peer of view.peers) this.#keepFormer(peer, now);
     this.#view = view;
     this.#viewAt = now;
     return view.peers.flatMap((peer): readonly RaftInput[] => {
@@ -32,12 +35,24 @@ export class HeardPeers {
     });
   }
 
-  /** When a silent incarnation was last heard. `unknown`: not since the heart started; undefined: it is heard. */
+  /** A node that restarts quickly is never silent. Then it was last heard at most a lease time ago. */
+  #keepFormer({ node, incarnation: present }: PeerView, now: Instant): void {
+    const { incarnation = 0, grantMs = 0 } = peerView(this, node) ?? {};
+    if (incarnation === 0 || incarnation === present) return;
+    const heardAt = this.lastHeard(node, incarnation);
+    const at = typeof heardAt === 'number' ? heardAt : addMs(now, -grantMs);
+    this.#former.set(node, { incarnation, at });
+  }
+
+  /** When an incarnation was last heard. `unknown`: not since this process started; undefined: it is heard. */
   lastHeard(node: NodeId, incarnation: number): Instant | 'unknown' | undefined {
     const peer = peerView(this, node);
-    if (peer === undefined || this.#viewAt === undefined || peer.heard) return undefined;
-    if (peer.incarnation !== incarnation) return 'unknown';
-    return peer.lastAt ?? addMs(this.#viewAt, -peer.forMs);
+    if (peer === undefined || this.#viewAt === undefined) return undefined;
+    if (peer.incarnation !== incarnation) {
+      const former = this.#former.get(node);
+      return former?.incarnation === incarnation ? former.at : 'unknown';
+    }
+    return peer.heard ? undefined : (peer.lastAt ?? addMs(this.#viewAt, -peer.forMs));
   }
 
   /** Whether the heart reports that the peer is silent, or that it does not hear this node. */

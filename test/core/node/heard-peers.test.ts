@@ -20,6 +20,24 @@ it('Raft is told of a peer when it turns silent or is heard again, not with each
   ]);
 });
 
+it('knows when an incarnation was last heard, also if its node is heard again without it', () => {
+  const peers = new HeardPeers(alpha);
+  const report = (atMs: number, peer: Partial<PeerView>): void => {
+    const whole = { node: beta, heard: true, hears: [alpha], forMs: 0, grantMs: 500, ...peer };
+    peers.changed({ leaseMs: undefined, peers: [whole as PeerView] }, instant(atMs));
+  };
+  report(1000, { incarnation: 0 });
+  expect(peers.lastHeard(beta, 5)).toBe('unknown');
+  report(2000, { incarnation: 7 });
+  expect(peers.lastHeard(beta, 7)).toBeUndefined();
+  report(3000, { incarnation: 7, heard: false, lastAt: instant(2400) });
+  report(9000, { incarnation: 0 });
+  expect(peers.lastHeard(beta, 7)).toBe(2400);
+  report(10_000, { incarnation: 9 });
+  report(11_000, { incarnation: 0 });
+  expect(peers.lastHeard(beta, 9)).toBe(10_500);
+});
+
 it('a peer that is deaf to this node counts as silent, and one that is not reported does not', () => {
   const peers = new HeardPeers(alpha);
   peers.changed(view(true, [gamma]), instant(0));
