@@ -310,7 +310,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   #send(to: NodeId, message: PeerMessage): void {
     const isTimed = message.kind === 'propose' || message.kind === 'clock';
     if (isTimed && this.#parts.log.state.level >= TRANSIT_LEVEL) {
-      const sent = { clock: Math.round(this.#start.wallOffsetMs / 1000), at: this.#now };
+      const clock = Math.round(this.#start.wallOffsetMs / 1000);
+      const sent = { clock, at: this.#now, wallMs: this.#context.wallMs };
       this.#out.push({ kind: 'send', to, message: { ...message, sent } });
     } else {
       this.#out.push({ kind: 'send', to, message });

@@ -24,7 +24,7 @@ export function takePeerMessage(
       return parts.pair.receive(from, message.message, context);
     case 'propose':
       return parts.batch.take(
-        parts.transit.arrived(from, message.command, message.sent, context.now),
+        parts.transit.arrived(from, message.command, message.sent, context),
         context,
       );
     case 'feed-request':
@@ -46,7 +46,7 @@ export function takePeerMessage(
     case 'distances':
       return parts.distances.receive(from, message, context);
     case 'clock':
-      parts.transit.delayOf(from, message.sent, context.now);
+      parts.transit.delayOf(from, message.sent, context);
       return parts.clock.receive(from, message, context);
     default:
       message satisfies never; // From a newer program: unknown messages are ignored.

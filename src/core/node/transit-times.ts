@@ -1,6 +1,8 @@
 import { type Instant, msBetween } from '../../base/instant.ts';
 import type { Command } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { CLOCK_STEP_MS } from './cluster-clock.ts';
+import type { NodeContext } from './context.ts';
 import { aged } from './pending-proposals.ts';
 
 /** The feature level from which on messages say when they were sent. */
@@ -15,38 +17,52 @@ const NOTABLE_MS = 20;
 export interface Sent {
   readonly clock: number;
   readonly at: Instant;
+  /** The same by the wall clock. Older programs do not send it. */
+  readonly wallMs?: number;
 }
+
+/** When a message has arrived. */
+type Arrival = Pick<NodeContext, 'now' | 'wallMs'>;
 
 interface Quickest {
   readonly clock: number;
   /** Arrival minus sending, each by its own clock. */
   readonly offsetMs: number;
   readonly at: Instant;
+  /** Another message was as quick. Delays vary, so these two had none. */
+  readonly isConfirmed: boolean;
 }
 
 /**
  * How much longer a message has taken than the quickest recent one of its sender: in a stream that loses packets, or
  * waiting for a stalled agent. Without this, the history would date a report by its arrival.
+ *
+ * After a start all messages so far may have been slow. Until two agree, the wall clocks tell the delay.
  */
 export class TransitTimes {
   readonly #quickest = new Map<NodeId, Quickest>();
 
   /** Takes note of a message, and returns its delay in ms. */
-  delayOf(from: NodeId, sent: Sent | undefined, now: Instant): number {
+  delayOf(from: NodeId, sent: Sent | undefined, { now, wallMs }: Arrival): number {
     if (sent === undefined) return 0;
     const seenMs = msBetween(sent.at, now);
     const known = this.#quickest.get(from);
-    const offsetMs =
-      known?.clock === sent.clock
-        ? Math.min(seenMs, known.offsetMs + DRIFT * msBetween(known.at, now))
-        : seenMs;
-    this.#quickest.set(from, { clock: sent.clock, offsetMs, at: now });
-    return Math.round(seenMs - offsetMs);
+    const isKnown = known?.clock === sent.clock;
+    const formerMs = isKnown
+      ? known.offsetMs + DRIFT * msBetween(known.at, now)
+      : Number.POSITIVE_INFINITY;
+    const offsetMs = Math.min(seenMs, formerMs);
+    const isConfirmed =
+      Math.abs(seenMs - formerMs) < NOTABLE_MS ||
+      (isKnown && known.isConfirmed && seenMs > formerMs);
+    this.#quickest.set(from, { clock: sent.clock, offsetMs, at: now, isConfirmed });
+    const byWallMs = isConfirmed ? 0 : wallMs - (sent.wallMs ?? wallMs);
+    return Math.round(Math.max(seenMs - offsetMs, byWallMs < CLOCK_STEP_MS ? byWallMs : 0));
   }
 
   /** A proposal with the age that it has at its arrival. */
-  arrived(from: NodeId, command: Command, sent: Sent | undefined, now: Instant): Command {
-    const delayMs = this.delayOf(from, sent, now);
+  arrived(from: NodeId, command: Command, sent: Sent | undefined, arrival: Arrival): Command {
+    const delayMs = this.delayOf(from, sent, arrival);
     return delayMs >= NOTABLE_MS ? aged(command, delayMs) : command;
   }
 }

@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { instant } from '../../../src/base/instant.ts';
+import { TransitTimes } from '../../../src/core/node/transit-times.ts';
+import { beta } from '../store/store-world.ts';
+
+const WALL_MS = 1_700_000_000_000;
+
+/** The delays that are found for messages, one every second, of a sender whose wall clock is behind by this time. */
+function found(delaysMs: readonly number[], behindMs: number): readonly number[] {
+  const times = new TransitTimes();
+  return delaysMs.map((delayMs, count) => {
+    const atMs = 1000 * count;
+    const sent = { clock: 1, at: instant(atMs + 77_000), wallMs: WALL_MS + atMs - behindMs };
+    const arrival = { now: instant(atMs + delayMs), wallMs: WALL_MS + atMs + delayMs };
+    return times.delayOf(beta, sent, arrival);
+  });
+}
+
+it('believes the wall clocks while all messages of a sender were slow', () => {
+  expect(found([900, 620, 750], 0)).toEqual([900, 620, 750]);
+});
+
+it('needs no wall clocks after two messages that were equally quick', () => {
+  expect(found([0, 0, 0, 300], 4000).slice(1)).toEqual([0, 0, 297]);
+});
+
+it('does not take a wall clock that is far off for a delay', () => {
+  expect(found([0, 300], 3_600_000)).toEqual([0, 297]);
+  expect(found([0, 300], -4000)).toEqual([0, 297]);
+});
