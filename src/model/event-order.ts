@@ -1,4 +1,5 @@
 import type { ClusterEvent } from './event.ts';
+import type { NodeId } from './ids.ts';
 
 /**
  * Events, given by their numbers, in the order in which they happened. Only those that reached the log late move: the
@@ -18,6 +19,15 @@ export function inOrderOfTime(events: readonly ClusterEvent[]): readonly Cluster
     ordered.splice(before + 1, 0, event);
   }
   return ordered;
+}
+
+/** Whether the history has the beginning of a node's time alone, and not the end. */
+export function isAloneBy(events: readonly ClusterEvent[], node: NodeId): boolean {
+  const kinds = ['alone-begun', 'alone-ended', 'node-joined'];
+  const own = events.filter(
+    ({ what }) => kinds.includes(what.kind) && 'node' in what && what.node === node,
+  );
+  return inOrderOfTime(own).at(-1)?.what.kind === 'alone-begun';
 }
 
 /** A node reports its events in their order. */

@@ -3,7 +3,9 @@ import { type Instant, msBetween } from '../../base/instant.ts';
 import { isBound } from '../../model/clone-shape.ts';
 import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
 import { type ClusterEvent, type LocalHappening, UNREPORTED } from '../../model/event.ts';
+import { isAloneBy } from '../../model/event-order.ts';
 import type { InstanceId, NodeId } from '../../model/ids.ts';
+import { knownEvents } from '../../model/timeline.ts';
 import type { ExecutorEffect } from '../executor/executor-io.ts';
 import type { HeartToAgent, ShutGate } from '../membership/heart-protocol.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
@@ -12,9 +14,9 @@ import { later, type NodeContext, type Unstamped } from './context.ts';
 import { workOf } from './duties.ts';
 import type { HeardPeers } from './heard-peers.ts';
 import type { NodeStart } from './node-io.ts';
-import type { NodePart } from './node-part.ts';
+import type { Applied, NodePart } from './node-part.ts';
 import type { PendingProposals } from './pending-proposals.ts';
-import { UnloggedRuns } from './unlogged-runs.ts';
+import { needsLease, UnloggedRuns } from './unlogged-runs.ts';
 import { UnreportedEvents } from './unreported-events.ts';
 import { WaitingFailures } from './waiting-failures.ts';
 import { isWitness } from './witness-role.ts';
@@ -50,6 +52,8 @@ export class LocalHistory implements NodePart {
   #written: UnreportedEvents['all'];
   /** Undefined: it has no lease, or has had it for long enough. */
   #proposeAt: Instant | undefined;
+  /** An earlier process may have begun a time alone, and not lived to see its end. */
+  #mayInheritAlone = true;
 
   constructor(
     { disk, wallOffsetMs, now, isSharedWitness = false }: NodeStart,
@@ -68,6 +72,7 @@ export class LocalHistory implements NodePart {
   }
 
   add(what: LocalHappening, context: NodeContext, at: Instant = context.now): void {
+    if (what.kind === 'alone-begun') this.#mayInheritAlone = false;
     this.#events.add(what, at, context.state.lastEvent);
     context.changed();
   }
@@ -82,6 +87,10 @@ export class LocalHistory implements NodePart {
       this.#hasLease = message.leaseUntil !== undefined;
       this.#isCutOff = !this.#hasLease && message.incarnation !== 0;
       this.#unlogged.heartHello(context);
+      // A heart that has restarted does not know of these.
+      for (const { what, at } of this.#events.all) {
+        if (what.kind === 'lease-ended') this.#unlogged.inherit({ ...what, at }, context);
+      }
       if (message.wasShut !== undefined) this.#unlogged.wasShut(message.wasShut, context);
       if (message.shut !== undefined) this.#missedShut(message.shut, context);
     } else if (message.kind === 'lease') {
@@ -94,6 +103,10 @@ export class LocalHistory implements NodePart {
       // Also of an incarnation that this node has just given up, because it is being fenced.
       this.#shut({ incarnation: message.incarnation, at: message.at ?? context.now }, context);
     }
+  }
+
+  applied({ entry }: Applied, context: NodeContext): void {
+    this.#unlogged.applied(entry.index, context);
   }
 
   /** This node has carried out an order. */
@@ -140,11 +153,21 @@ export class LocalHistory implements NodePart {
     }
     this.#events.remove((event) => this.#failures.isLogged(event, context));
     const isBack = this.#hasLease && this.#proposeAt === undefined;
+    if (isBack && this.#mayInheritAlone) this.#endInheritedAlone(context);
     if (isBack && this.#events.all.length > 0) this.#propose(context);
     if (this.#events.all === this.#written) return;
     const isSame = this.#events.all.length === 0 && this.#written.length === 0;
     this.#written = this.#events.all;
     if (!isSame) context.persist({ unreported: this.#events.stored() }, () => undefined);
+  }
+
+  #endInheritedAlone(context: NodeContext): void {
+    const { state, self: node } = context;
+    this.#mayInheritAlone = false;
+    const events = state.eventsAfter(0, Number.MAX_SAFE_INTEGER);
+    const answer = this.completed({ kind: 'events', events, last: state.lastEvent }, context);
+    if (!isAloneBy(knownEvents(answer), node)) return;
+    this.add({ kind: 'alone-ended', node, stopped: [] }, context);
   }
 
   /** A command of the leader that ends an incarnation, with the time since that was last heard. */
@@ -190,10 +213,14 @@ export class LocalHistory implements NodePart {
     if (state.member(node)?.incarnation !== incarnation) return;
     const bound = inGate(context);
     this.#unlogged.shut({ incarnation, at }, bound, context);
-    const ended = bound.flatMap((instance) => {
-      const work = workOf(state, instance, node);
-      return work === undefined || work.isKept ? [] : [{ instance, isDemoted: work.isOnlyDemoted }];
-    });
+    const ended = [...new Set([...bound, ...onTheirWay(incarnation, context)])].flatMap(
+      (instance) => {
+        const work = workOf(state, instance, node);
+        return work === undefined || work.isKept
+          ? []
+          : [{ instance, isDemoted: work.isOnlyDemoted }];
+      },
+    );
     if (ended.length === 0) return;
     const stopped = ended.filter(({ isDemoted }) => !isDemoted).map(({ instance }) => instance);
     const demoted = ended.filter(({ isDemoted }) => isDemoted).map(({ instance }) => instance);
@@ -215,6 +242,15 @@ export class LocalHistory implements NodePart {
     const command = { kind: 'local-events', reports, atMs } as const;
     this.#proposals.add(PROPOSAL, command, (known) => isIn(known, first.report), now);
   }
+}
+
+/** The instances that this node may have started or promoted without the applied log showing it yet. */
+function onTheirWay(incarnation: number, context: NodeContext): readonly InstanceId[] {
+  return [...context.state.orders()]
+    .filter((order) => order.node === context.self && order.incarnation === incarnation)
+    .filter(({ action }) => action === 'start' || action === 'promote')
+    .filter(({ instance, action }) => needsLease(instance, action === 'promote', context))
+    .map(({ instance }) => instance);
 }
 
 /** The instances that run inside the gate of this node, as far as the applied log knows. */

@@ -6,7 +6,7 @@ import {
   type StatusReport,
 } from '../../api/requests.ts';
 import { defaultOptions } from '../../model/config.ts';
-import { inOrderOfTime } from '../../model/event-order.ts';
+import { isAloneBy } from '../../model/event-order.ts';
 import { canFence, mayLookAt, noFencing } from '../../model/fencing.ts';
 import { firstStarts } from '../../model/first-start.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -148,14 +148,10 @@ function peerReports(context: NodeContext): readonly PeerReport[] {
   }));
 }
 
-/** The history has the beginning of its time alone and not the end. That report may be lost, so the time is limited. */
+/** The report of the end of its time alone may be lost, so the time is limited. */
 function isReturning({ state }: NodeContext, { node, heard, forMs }: PeerView): boolean {
   if (!heard || forMs > RETURN_MS || state.members().length !== 2) return false;
-  const kinds = ['alone-begun', 'alone-ended', 'node-joined'];
-  const own = state
-    .eventsAfter(0, Number.POSITIVE_INFINITY)
-    .filter(({ what }) => kinds.includes(what.kind) && 'node' in what && what.node === node);
-  return inOrderOfTime(own).at(-1)?.what.kind === 'alone-begun';
+  return isAloneBy(state.eventsAfter(0, Number.POSITIVE_INFINITY), node);
 }
 
 /** Undefined if there is no device and no node was ever to be fenced. */

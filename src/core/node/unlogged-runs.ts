@@ -21,6 +21,10 @@ const CLOCKS_MS = 2000;
 export class UnloggedRuns {
   /** The orders that an earlier agent may have carried out, by id: when the gate was first shut while they were open. */
   readonly #inherited = new Map<number, Instant | undefined>();
+  /** The end of the log at the start of this agent. */
+  #inheritedUpTo = 0;
+  /** Each time that the gate was shut before the log was applied that far. */
+  readonly #shuts: ShutGate[] = [];
   /** The last shutting of the gate, and the instances whose history is complete since. */
   #last: (ShutGate & { readonly known: Set<InstanceId> }) | undefined;
 
@@ -29,10 +33,22 @@ export class UnloggedRuns {
 
   wasShut(gate: ShutGate, context: NodeContext): void {
     this.#before = gate;
-    this.#inherit(gate, context);
+    this.inherit(gate, context);
   }
 
-  heartHello({ state, self }: NodeContext): void {
+  heartHello(context: NodeContext): void {
+    this.#inheritedUpTo = context.raft.configurationStatus().lastIndex;
+    this.#takeOrders(context);
+  }
+
+  /** The commit index on the disk lags: an earlier agent may have applied more than this one could at its start. */
+  applied(index: number, context: NodeContext): void {
+    if (index > this.#inheritedUpTo) return;
+    this.#takeOrders(context);
+    for (const gate of this.#shuts) this.#date(gate, context);
+  }
+
+  #takeOrders({ state, self }: NodeContext): void {
     for (const { id, node, answer } of state.orders()) {
       if (node === self && answer === undefined) this.#inherited.set(id, this.#inherited.get(id));
     }
@@ -41,10 +57,16 @@ export class UnloggedRuns {
   /** `named`: the instances that the applied log shows as running in the gate. */
   shut(gate: ShutGate, named: readonly InstanceId[], context: NodeContext): void {
     this.#last = { ...gate, known: new Set(named) };
-    this.#inherit(gate, context);
+    this.inherit(gate, context);
   }
 
-  #inherit(gate: ShutGate, { state, now, wallMs }: NodeContext): void {
+  /** The gate was shut then: that has undone what an earlier agent may have carried out. */
+  inherit(gate: ShutGate, context: NodeContext): void {
+    if (context.state.index < this.#inheritedUpTo) this.#shuts.push(gate);
+    this.#date(gate, context);
+  }
+
+  #date(gate: ShutGate, { state, now, wallMs }: NodeContext): void {
     const shutMs = wallMs - msBetween(gate.at, now);
     for (const [id, shutAt] of this.#inherited) {
       const order = state.order(id);

@@ -5,6 +5,7 @@ import { eventText } from '../../../src/model/event-text.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { downtimesOf, knownEvents, timelineOf } from '../../../src/model/timeline.ts';
 import type { Host } from '../host.ts';
+import { calmPath } from '../network.ts';
 import { Observer } from '../observer.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
 import { Cluster, type ClusterShape } from '../support/cluster.ts';
@@ -420,5 +421,42 @@ describe('the history with a second fault', () => {
     cluster.simulation.world.kill(owner.index, instanceId('db'), true);
     night.untilMorning();
     night.expectTrueEverywhere(['db']);
+  });
+
+  it('has the end of an instance whose start its node did not see in the log', () => {
+    const { night, voter, other } = Night.pair(1);
+    const { cluster } = night;
+    night.moveTo(voter);
+    const move = { kind: 'move', resource: resourceId('db'), to: other.id, by: 'test' } as const;
+    cluster.ask(voter.index, move);
+    const isLogged = (): boolean => night.places(voter, 'db', 1)[0] === other.id;
+    cluster.simulation.waitFor(2000, () => cluster.ownersOf('db').includes(other.index), 1);
+    const slow = { ...calmPath, delayMs: 150 };
+    const undo = cluster.faults.worsen(slow, (from) => from === voter.index);
+    expect(cluster.simulation.waitFor(2000, isLogged, 1)).toBe(true);
+    cluster.run(20);
+    const heal = cluster.faults.isolate(voter.index);
+    voter.powerOff();
+    cluster.run(3000);
+    other.killHeart(200);
+    heal();
+    undo();
+    cluster.run(3000);
+    voter.powerOn();
+    night.untilMorning();
+    night.expectTrueEverywhere(['db'], 1, SELF_STOP_MS);
+  });
+
+  it('has the end of a time alone, although the agent that began it is gone', () => {
+    const { night, voter, other } = Night.pair(1);
+    voter.powerOff();
+    night.cluster.run(3000);
+    voter.powerOn();
+    const isHeard = (): boolean => night.cluster.status(other.index)?.peers[0]?.heard === true;
+    expect(night.cluster.simulation.waitFor(3000, isHeard, 1)).toBe(true);
+    other.killAgent();
+    night.untilMorning();
+    const kinds = night.answer(voter).events.map(({ what }) => what.kind);
+    expect(kinds.filter((kind) => kind.startsWith('alone-')).at(-1)).toBe('alone-ended');
   });
 });
