@@ -175,7 +175,7 @@ export function isAlive({ role, failed }: Pick<InstanceStatus, 'role' | 'failed'
 }
 
 /** OCF exit code of a monitor. */
-const NOT_RUNNING = 7;
+export const NOT_RUNNING = 7;
 
 /** Name of the attribute that holds a promotion score: of a resource, or of one copy of a unique clone. */
 export function promotionAttribute(resource: ResourceId | InstanceId): string {

@@ -10,16 +10,18 @@ import type { GateWatch, Stopped } from './gate-watch.ts';
 import type { InterimWork } from './interim-work.ts';
 import type { OwnMembership } from './own-membership.ts';
 import type { PendingProposals } from './pending-proposals.ts';
+import type { Requests } from './requests.ts';
 
 /** The log normally shows a result within milliseconds; the state is not copied for those. */
 const LATE_MS = 1000;
 
 /** The parts of a node that know more about its resources than the log. */
 export interface OwnSources {
-  readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot' | 'isClosing'>;
+  readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot' | 'hasNotRun' | 'isClosing'>;
   readonly interim: Pick<InterimWork, 'state' | 'takes' | 'leftovers'>;
   readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
+  readonly requests: Pick<Requests, 'sectionWaitMs'>;
 }
 
 /**
@@ -27,7 +29,7 @@ export interface OwnSources {
  * stopped resources, it continues alone, or its copies have outlived a membership. Undefined: it has its lease, and the log is right.
  */
 export function ownReport(
-  { gates, interim, membership, proposals }: OwnSources,
+  { gates, interim, membership, proposals, requests }: OwnSources,
   context: NodeContext,
 ): OwnReport | undefined {
   const { self, incarnation, view } = context;
@@ -40,16 +42,20 @@ export function ownReport(
       ({ node, instance }) =>
         node === self && endBy('incarnation', instance, state, self) !== 'stopped',
     )
-    .map(({ instance }) => instance);
+    .map(({ instance }) => instance)
+    .filter((instance) => !gates.hasNotRun(instance));
   const left = interim.state === undefined ? interim.leftovers : [];
   const others = [...new Set([...unprobed, ...left])];
-  if (isUsual && state === context.state && !hasLateNews(proposals, context) && others.length === 0)
-    return undefined;
+  const isLate = state !== context.state || hasLateNews({ proposals, requests }, context);
+  if (isUsual && !isLate && others.length === 0) return undefined;
   const isInterim = ({ instance }: { readonly instance: InstanceId }): boolean =>
     interim.takes(instance, context);
   const usual = partOf(state, self, (item) => !isInterim(item) && !left.includes(item.instance));
   const alone = partOf(interim.state, self, isInterim);
-  const endOf = (instance: InstanceId): End => endBy(stopped, instance, state, self);
+  const endOf = (instance: InstanceId): End =>
+    incarnation === 0 && gates.hasNotRun(instance)
+      ? 'stopped'
+      : endBy(stopped, instance, state, self);
   return {
     instances: [
       ...usual.instances.map((item) => after(endOf(item.instance), item)),
@@ -60,8 +66,12 @@ export function ownReport(
   };
 }
 
-/** For example the end of a task. */
-function hasLateNews(proposals: OwnSources['proposals'], { now }: NodeContext): boolean {
+/** For example the end of a task, or the report of a balancer. */
+function hasLateNews(
+  { proposals, requests }: Pick<OwnSources, 'proposals' | 'requests'>,
+  { now }: NodeContext,
+): boolean {
+  if (requests.sectionWaitMs(now) >= LATE_MS) return true;
   return proposals
     .waiting(now)
     .some(({ command, forMs }) => command.kind === 'section' && forMs >= LATE_MS);

@@ -1,6 +1,7 @@
 import { unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/instant.ts';
 import type { InstanceId } from '../../model/ids.ts';
+import { NOT_RUNNING } from '../../model/status.ts';
 import { Executor } from '../executor/executor.ts';
 import type { Duties, ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
 import type { NodeContext } from './context.ts';
@@ -117,12 +118,14 @@ export class OwnWork implements NodePart {
     switch (effect.kind) {
       case 'operate':
         this.#fencing.began(effect.operation);
+        if (effect.operation.action === 'start') this.#gates.mayRun(effect.operation.instance);
         return context.emit(effect);
       case 'prepare':
       case 'cancel':
       case 'watch':
         return context.emit(effect);
       case 'answer':
+        if (leavesRunning(effect)) this.#gates.mayRun(effect.order.instance);
         this.#history.carriedOut(effect, context);
         return this.#found(effect, context);
       case 'demoted':
@@ -153,4 +156,8 @@ export class OwnWork implements NodePart {
       this.#reports.failure(marked, this.#membership.incarnation, context);
     }
   }
+}
+
+function leavesRunning({ order, result }: ExecutorEffect & { readonly kind: 'answer' }): boolean {
+  return order.action !== 'stop' && result.exitCode !== NOT_RUNNING;
 }

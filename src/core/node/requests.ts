@@ -1,5 +1,5 @@
 import { type ApiRequest, type ApiResponse, isSectionChange } from '../../api/requests.ts';
-import { addMs, earliest, type Instant } from '../../base/instant.ts';
+import { addMs, earliest, type Instant, msBetween } from '../../base/instant.ts';
 import type { PassedOn } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Outcome } from '../../model/outcome.ts';
@@ -57,6 +57,8 @@ export class Requests implements NodePart {
   /** The writes by the id that this node has given it. */
   readonly #passedOn = new Map<number, UnderWay>();
   #parked: Parked[] = [];
+  /** By section: `dueAt` of the newest change that was made for a client of this node. */
+  readonly #madeUpTo = new Map<string, Instant>();
   readonly #sections: SectionController;
   #nextId: number;
 
@@ -72,6 +74,35 @@ export class Requests implements NodePart {
     for (const { question } of this.#passedOn.values()) first = earliest(first, question.dueAt);
     for (const { tryAt } of this.#parked) first = earliest(first, tryAt);
     return first;
+  }
+
+  /**
+   * For how long the oldest change of a section by a client of this node has been waiting; 0: none is. One that a later
+   * change has overtaken does not count: it was lost with its stream.
+   */
+  sectionWaitMs(now: Instant): number {
+    const waits = [...this.#appended.values(), ...this.#passedOn.values(), ...this.#parked]
+      .map(({ question }) => question)
+      .filter((question) => this.#isNewest(question))
+      .map(({ dueAt }) => WRITE_TIMEOUT_MS - msBetween(now, dueAt));
+    return waits.reduce((longest, ms) => Math.max(longest, ms), 0);
+  }
+
+  #isNewest({ asker, request, dueAt }: Question): boolean {
+    if (asker.kind !== 'client' || request.kind !== 'change-section') return false;
+    return dueAt > (this.#madeUpTo.get(request.section) ?? Number.NEGATIVE_INFINITY);
+  }
+
+  #reply(question: Question, response: ApiResponse, context: NodeContext): void {
+    const { asker, request, dueAt } = question;
+    if (
+      response.kind !== 'error' &&
+      request.kind === 'change-section' &&
+      this.#isNewest(question)
+    ) {
+      this.#madeUpTo.set(request.section, dueAt);
+    }
+    answer(asker, response, context);
   }
 
   fromClient(id: number, request: ApiRequest, context: NodeContext): void {
@@ -95,7 +126,7 @@ export class Requests implements NodePart {
     const isRefusal = response.kind === 'error' && response.code === 'no-leader';
     const waitMs = RETRY_MS + (roundTripMs(context, context.raft.leader) ?? 0);
     if (isRefusal) this.#park(found.question, addMs(context.now, waitMs), context);
-    else answer(found.question.asker, response, context);
+    else this.#reply(found.question, response, context);
   }
 
   applied({ entry, done }: Applied, context: NodeContext): void {
@@ -113,13 +144,13 @@ export class Requests implements NodePart {
     const own = this.#appended.get(index);
     if (own?.term === term) {
       this.#appended.delete(index);
-      answer(own.question.asker, outcomeResponse(outcome, index), context);
+      this.#reply(own.question, outcomeResponse(outcome, index), context);
     }
     if (passedOn?.node !== context.self) return;
     const found = this.#passedOn.get(passedOn.id);
     if (found === undefined) return;
     this.#passedOn.delete(passedOn.id);
-    answer(found.question.asker, outcomeResponse(outcome, index), context);
+    this.#reply(found.question, outcomeResponse(outcome, index), context);
   }
 
   /** The log has reached this entry. Requests to leaders of earlier terms that it does not contain are repeated. */
@@ -204,7 +235,7 @@ export class Requests implements NodePart {
       ? this.#sections.plan(request, context)
       : plannedCommand(request, context);
     if (next.kind === 'answer') {
-      answer(asker, next.response, context);
+      this.#reply(question, next.response, context);
       return;
     }
     const passedOn = asker.kind === 'peer' ? { node: asker.node, id: asker.id } : undefined;

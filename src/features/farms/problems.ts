@@ -85,7 +85,8 @@ export function seenFarms(report: StatusReport): readonly SeenFarm[] {
       const { backEnds: _, ...idle } = balancer;
       if (isStopped && sight === 'known') return idle;
       // The reports of the asked node also need the log.
-      const isLate = isOld || (node === report.self && !report.lease.standing);
+      const isLate =
+        isOld || (node === report.self && (!report.lease.standing || report.own !== undefined));
       return sight === 'unknown' || isLate ? { ...balancer, isUnknown: true } : balancer;
     }),
   }));

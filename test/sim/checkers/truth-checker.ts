@@ -237,6 +237,7 @@ export class TruthChecker extends Observer {
     const text = this.#reality.firstFalse(statements, question);
     if (text === undefined) return;
     this.#traceEvents(host, eventsOf(host));
+    this.#simulation().trace(host.index, () => `status: ${JSON.stringify(statusOf(host))}`);
     throw new Violation('safety', 'truth', text);
   }
 

@@ -11,6 +11,7 @@ import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
 import { withAllFeatures } from '../all-features.ts';
 import { Balancers } from '../balancers.ts';
 import type { Host } from '../host.ts';
+import { calmPath } from '../network.ts';
 import { cachesClone, frontGroup, primitive } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
 import { textsOf } from '../truth/statements.ts';
@@ -206,6 +207,27 @@ describe('the status', () => {
     expect(row?.runsUnknown).toBe(true);
   });
 
+  it('shows no copy from before its boot on a node that was lost as soon as it had joined', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+    const leader = cluster.leader();
+    const host = cluster.otherThan(leader);
+    host.powerOff();
+    cluster.run(3000);
+    host.powerOn();
+    const hasJoined = (): boolean =>
+      statusOf(cluster, leader).facts.members.every(({ presence }) => presence === 'joined');
+    const slow = cluster.faults.worsen({ ...calmPath, delayMs: 30 }, (_, to) => to === host.index);
+    expect(cluster.simulation.waitFor(3000, hasJoined, 1)).toBe(true);
+    const heal = cluster.faults.isolate(host.index);
+    slow();
+    cluster.run(5000);
+    heal();
+    const isFalse = (): boolean =>
+      resourceViews(statusOf(cluster, host)).some(({ runningOn }) => runningOn.includes(host.id)) &&
+      cluster.simulation.world.running(host.index).length === 0;
+    expect(cluster.simulation.waitFor(2000, isFalse, 1)).toBe(false);
+  });
+
   it('does not trust the log about a node that is back and still runs something alone', () => {
     const cluster = new Cluster({
       nodes: 2,
@@ -248,6 +270,20 @@ describe('the screens of features', () => {
     for (const host of [0, 1]) cluster.host(host).powerOff();
     cluster.run(6000);
     expect(rows()).toEqual([['shop', 'unknown', '10.0.0.101 on an unknown node']]);
+  });
+
+  it('do not repeat the last report of the own balancer while the next one waits', () => {
+    const cluster = started();
+    const host = cluster.host(cluster.leader().index === 0 ? 1 : 0);
+    const own = () =>
+      farmViews(statusOf(cluster, host))[0]?.balancers.find(({ node }) => node === host.id);
+    for (const other of cluster.simulation.hosts) if (other !== host) other.stallAgent(5000);
+    const { world } = cluster.simulation;
+    const copy = world.running(host.index).find((instance) => instance.startsWith('pg:'));
+    world.kill(host.index, copy ?? expect.fail('no copy'), false);
+    expect(own()?.isUnknown).toBeUndefined();
+    cluster.run(2050);
+    expect(own()?.isUnknown).toBe(true);
   });
 
   it('do not repeat the last report of a balancer that is stopped', () => {
