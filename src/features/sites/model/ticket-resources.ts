@@ -1,7 +1,6 @@
 import type { ClusterConfig, PrimitiveConfig, TicketRule } from '../../../model/config.ts';
-import { type ResourceId, resourceId } from '../../../model/ids.ts';
-import { chainTo } from '../../../model/resource-settings.ts';
-import { allPrimitives, primitivesOf } from '../../../model/resources.ts';
+import type { ResourceId } from '../../../model/ids.ts';
+import { primitivesNamed } from '../../../model/primitives-named.ts';
 import type { TicketConfig } from '../model.ts';
 
 /** A primitive that needs a ticket. */
@@ -40,15 +39,6 @@ function findUsers(config: ClusterConfig, ticket: string): TicketUsers {
 
 export function rulesOf({ rules }: ClusterConfig, ticket: string): readonly TicketRule[] {
   return rules.flatMap((rule) => (rule.kind === 'ticket' && rule.ticket === ticket ? [rule] : []));
-}
-
-/** The primitives behind a name in a rule: that of a resource, a tag or a template. */
-export function primitivesNamed(config: ClusterConfig, name: string): readonly PrimitiveConfig[] {
-  const [resource] = chainTo(config.resources, resourceId(name));
-  if (resource !== undefined) return primitivesOf(resource);
-  const tag = Object.hasOwn(config.tags ?? {}, name) ? config.tags?.[name] : undefined;
-  if (tag !== undefined) return tag.flatMap((member) => primitivesNamed(config, member));
-  return allPrimitives(config).filter(({ template }) => template === name);
 }
 
 /** The primitives that keep this site's copy of the data, also while another site has the ticket. */

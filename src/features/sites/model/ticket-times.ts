@@ -1,11 +1,12 @@
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import type { ResourceId } from '../../../model/ids.ts';
+import { primitivesNamed } from '../../../model/primitives-named.ts';
 import { relationsOf } from '../../../model/relations.ts';
 import { promotedMaxOf } from '../../../model/resources.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import { certainEndMs } from '../../../model/watchdog.ts';
 import type { TicketConfig } from '../model.ts';
-import { primitivesNamed, usersOf } from './ticket-resources.ts';
+import { usersOf } from './ticket-resources.ts';
 
 /** The times of an automatic ticket at this site, in ms. They follow each other. */
 export interface TicketTimes {
