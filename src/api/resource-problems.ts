@@ -6,13 +6,14 @@ import { unfitCopies } from '../model/fitness.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { nextStep } from '../model/next-step.ts';
 import { neededBy } from '../model/obstacles.ts';
-import { reinitCommand, withSafeAdvice } from '../model/pgsql-agent.ts';
+import { reinitCommand } from '../model/pgsql-agent.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { Reason, ReasonOf } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
 import { chainTo, settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf } from '../model/resources.ts';
 import type { InstanceStatus, MemberStatus } from '../model/status.ts';
+import { shownFailure } from '../model/stored-texts.ts';
 import { mayOverlap } from '../model/takeover-needs.ts';
 import { unboundServers } from '../model/warm-standby.ts';
 import { banProblems } from './ban-problems.ts';
@@ -74,7 +75,7 @@ function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProb
   }
   const what =
     failed.action === 'exit' ? `${instance} died` : `the ${failed.action} of ${instance} failed`;
-  const text = `${what} on ${node}: ${withSafeAdvice(failed.reason)}`;
+  const text = `${what} on ${node}: ${shownFailure(failed.reason)}`;
   const next = reinitCommand(failed.reason, resource, node) ?? `holdfast why ${resource}`;
   return [problem('critical', 'resource-failed', instance, text, next)];
 }

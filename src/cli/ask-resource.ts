@@ -1,7 +1,7 @@
 import type { StatusReport } from '../api/requests.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import { primitiveOf, resourceId } from '../model/ids.ts';
-import { withSafeAdvice } from '../model/pgsql-agent.ts';
+import { shownFailure } from '../model/stored-texts.ts';
 import { warmGroupOf } from '../model/warm-standby.ts';
 import { partsOf, type ResourceView, resourceViews } from '../screen/resource-view.ts';
 import { type ChangeOptions, type ChangeResult, type Done, finish, makeChange } from './change.ts';
@@ -64,7 +64,7 @@ function checkPlace(
   const message =
     failure === undefined
       ? `${resource} was not moved: ${now}`
-      : `${primitiveOf(failure.instance)} failed to ${failure.action} on ${failure.node}: ${withSafeAdvice(failure.reason)}; ${now}`;
+      : `${primitiveOf(failure.instance)} failed to ${failure.action} on ${failure.node}: ${shownFailure(failure.reason)}; ${now}`;
   const hint =
     failure === undefined
       ? `holdfast why ${resource}`

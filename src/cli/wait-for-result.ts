@@ -2,9 +2,9 @@ import { awaitsPromotion, lacksPrimary } from '../api/primary-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import { primitiveOf, resourceId } from '../model/ids.ts';
-import { withSafeAdvice } from '../model/pgsql-agent.ts';
 import { listText } from '../model/reason-text.ts';
 import type { Failure } from '../model/status.ts';
+import { shownFailure } from '../model/stored-texts.ts';
 import { partsOf } from '../screen/resource-view.ts';
 import { ChangeEffects, type Shortfall } from './change-effects.ts';
 import { commandFeatures } from './feature-commands.ts';
@@ -167,7 +167,7 @@ function failureText(
   subject: string = primitiveOf(instance),
 ): string {
   const verb = action === 'exit' ? 'died' : action === 'monitor' ? 'failed' : `failed to ${action}`;
-  return `${subject} ${verb} on ${node}: ${withSafeAdvice(reason)}`;
+  return `${subject} ${verb} on ${node}: ${shownFailure(reason)}`;
 }
 
 function othersText(shortfalls: readonly Shortfall[]): string {

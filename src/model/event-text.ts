@@ -2,9 +2,8 @@ import { unreachable } from '../base/assert.ts';
 import { clockDifferenceText, spanText } from './duration.ts';
 import type { ClusterEvent, Happening, LocalHappening } from './event.ts';
 import type { FenceCause } from './fencing.ts';
-import { withSafeAdvice } from './pgsql-agent.ts';
 import { listText, reasonText } from './reason-text.ts';
-import { shownText } from './stored-texts.ts';
+import { shownFailure, shownText } from './stored-texts.ts';
 
 /** The sentence of an event: the same in `events`, in the log and in tests. */
 export function eventText(event: ClusterEvent): string {
@@ -267,7 +266,7 @@ function doneText({ action, instance, node, outcome, durationMs }: Of<'done'>): 
 function failedText(what: Omit<Of<'failed'>, 'kind'>): string {
   const { action, instance, node, exitCode, text } = what;
   if (action === 'exit') return `${instance} died on ${node}: ${text}`;
-  return `${action} of ${instance} failed on ${node} (exit code ${exitCode}): ${withSafeAdvice(text)}`;
+  return `${action} of ${instance} failed on ${node} (exit code ${exitCode}): ${shownFailure(text)}`;
 }
 
 function askedText({ by, what, resource, node }: Of<'asked'>): string {

@@ -2,8 +2,8 @@ import { sortedTexts } from '../base/order.ts';
 import { inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
 import { type NodeId, primitiveOf } from './ids.ts';
-import { withSafeAdvice } from './pgsql-agent.ts';
 import type { OrderedAction, Reason, ReasonOf } from './reason.ts';
+import { shownFailure } from './stored-texts.ts';
 
 type Texts = { readonly [R in Reason['rule']]: (reason: ReasonOf<R>) => string };
 type TextOf = (reason: Reason) => string;
@@ -243,7 +243,7 @@ function inPlural(text: string): string {
 }
 
 function withText(what: string, text: string): string {
-  return text === '' ? what : `${what}: ${withSafeAdvice(text)}`;
+  return text === '' ? what : `${what}: ${shownFailure(text)}`;
 }
 
 /** OCF exit codes 2 to 6. */

@@ -1,8 +1,8 @@
 import { type ClusterEvent, type Happening, UNREPORTED } from './event.ts';
 import { type InstanceId, isExclusive, type NodeId } from './ids.ts';
-import { withSafeAdvice } from './pgsql-agent.ts';
 import type { Reason } from './reason.ts';
 import { reasonText } from './reason-text.ts';
+import { shownFailure } from './stored-texts.ts';
 import { type Place, Places, type RunningPlace } from './timeline-places.ts';
 import { SignsOfLife } from './timeline-signs.ts';
 import type { End } from './timeline-track.ts';
@@ -246,7 +246,7 @@ export class TimelineReader {
     const { action, text, uncheckedMs = 0 } = what;
     const how = action === 'exit' ? 'it died' : `${action} failed`;
     const doubt = uncheckedMs > EXACT_MS ? { isAtMost: true as const } : {};
-    const end = { fromMs: atMs - uncheckedMs, why: `${how}: ${withSafeAdvice(text)}`, ...doubt };
+    const end = { fromMs: atMs - uncheckedMs, why: `${how}: ${shownFailure(text)}`, ...doubt };
     if (action === 'start') this.places.end(what, end);
     else this.#end(what, end);
   }

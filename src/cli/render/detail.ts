@@ -5,8 +5,8 @@ import { watchesOnlyVoters } from '../../api/unwatched-nodes.ts';
 import { spanText } from '../../model/duration.ts';
 import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import { loadText } from '../../model/load.ts';
-import { withSafeAdvice } from '../../model/pgsql-agent.ts';
 import type { InstanceStatus } from '../../model/status.ts';
+import { shownFailure } from '../../model/stored-texts.ts';
 import { nodeViews } from '../../screen/node-view.ts';
 import { placesText, resourceViews, stateText } from '../../screen/resource-view.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';
@@ -81,7 +81,7 @@ export function resourceDetail(status: StatusReport, name: string, screen: Scree
         }),
         ...failures.map((failure): Fact => {
           const ago = spanText(status.wallMs - failure.atMs);
-          const reason = withSafeAdvice(failure.reason);
+          const reason = shownFailure(failure.reason);
           return ['failure', `${failure.action} on ${failure.node} ${ago} ago: ${reason}`];
         }),
       ],

@@ -2,6 +2,7 @@ import { FAILED_CHECK_LEVEL } from '../../model/command.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { primitiveById } from '../../model/resources.ts';
 import type { Failure, InstanceStatus, Order, OrderAnswer } from '../../model/status.ts';
+import { storedTexts } from '../../model/stored-texts.ts';
 import type { State } from './state.ts';
 
 /** An answer with the wall clock of its log entry. */
@@ -104,7 +105,7 @@ function afterProbe(
   return {
     ...stopped(order, result),
     role: isPromoted ? 'promoted' : 'started',
-    failed: runs ? { ...failure, reason: 'found running outside the cluster' } : failure,
+    failed: runs ? { ...failure, reason: storedTexts.isFound } : failure,
   };
 }
 
