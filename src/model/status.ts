@@ -257,7 +257,7 @@ export interface OrderAnswer {
   readonly forced?: string;
   /** For a start: parameters that the agent can change without a restart. */
   readonly reloadable?: readonly string[];
-  /** For a probe: this node had started it itself while it was alone, so it stays where it runs. */
+  /** For a probe: this node had started it, alone or in its former membership, so it stays where it runs. */
   readonly isOwn?: true;
   readonly durationMs: number;
   /** For the history: how long the node had to wait for a leader, in ms. Since feature level 11. */

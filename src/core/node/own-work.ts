@@ -15,6 +15,7 @@ import type { NodeStart } from './node-io.ts';
 import type { NodePart } from './node-part.ts';
 import type { OwnMembership } from './own-membership.ts';
 import type { Reports } from './reports.ts';
+import { ReturningCopies } from './returning-copies.ts';
 
 /** The operations of this node: passes what the log requires to the executor, and the results to the log. */
 export class OwnWork implements NodePart {
@@ -27,6 +28,7 @@ export class OwnWork implements NodePart {
   readonly #interim: InterimWork;
   readonly #history: Pick<LocalHistory, 'carriedOut' | 'dated'>;
   readonly #fencing = new FencingFailures();
+  readonly #returning = new ReturningCopies();
   /** The inputs from which the executor's present duties were computed. */
   #reportedFrom: readonly unknown[] = [];
   #vetoers: readonly NodePart[] = [];
@@ -72,6 +74,7 @@ export class OwnWork implements NodePart {
   /** Passes the present duties to the executor, if they have changed. */
   advance(context: NodeContext): void {
     const { state, self, incarnation } = context;
+    this.#returning.follow(context);
     const gateOpen = this.#gates.isOpen(incarnation) && this.#heartLink.isGuarded;
     const gateShut = this.#gates.isShut(incarnation);
     const vetoes = this.#vetoers.flatMap((part) => part.vetoes?.(context) ?? []);
@@ -151,7 +154,11 @@ export class OwnWork implements NodePart {
   #report(finding: Finding, fences: boolean, context: NodeContext): void {
     const marked = fences ? { ...finding, fences } : finding;
     if (marked.kind === 'answer') {
-      this.#reports.answer(marked, context, this.#interim.takes(marked.order.instance, context));
+      const { order, result } = marked;
+      const isOwn =
+        this.#interim.takes(order.instance, context) ||
+        this.#returning.continues(order, result, context);
+      this.#reports.answer(marked, context, isOwn);
     } else {
       this.#reports.failure(marked, this.#membership.incarnation, context);
     }

@@ -1,0 +1,137 @@
+import { describe, expect, it } from 'vitest';
+import {
+  type CloneConfig,
+  defaultMeta,
+  type PrimitiveConfig,
+  type Rule,
+} from '../../../src/model/config.ts';
+import { eventText } from '../../../src/model/event-text.ts';
+import { primitiveOf, resourceId } from '../../../src/model/ids.ts';
+import type { Host } from '../host.ts';
+import { Observer } from '../observer.ts';
+import { frontGroup, primitive } from '../sample-cluster.ts';
+import { Cluster, type ClusterShape } from '../support/cluster.ts';
+import type { Activation } from '../world.ts';
+
+const byProcess = primitive('broker', { kind: 'process' });
+const byAgent = primitive('broker', { kind: 'ocf', provider: 'heartbeat', type: 'Dummy' });
+const db = primitive('db', { kind: 'process' });
+const afterDb: Rule = {
+  kind: 'order',
+  id: 'after-db',
+  first: db.id,
+  then: resourceId('brokers'),
+  strength: 'mandatory',
+  symmetrical: true,
+};
+
+function brokers(of: PrimitiveConfig, more: Partial<CloneConfig> = {}): CloneConfig {
+  const usual = { max: undefined, maxPerNode: 1, interleave: true, meta: defaultMeta };
+  return { kind: 'clone', id: resourceId('brokers'), of, ...usual, ...more };
+}
+
+/** The hosts on which copies of a resource have really ended. */
+class Ends extends Observer {
+  readonly hosts: number[] = [];
+  readonly #resource: string;
+
+  constructor(resource: string) {
+    super();
+    this.#resource = resource;
+  }
+
+  override onActivation({ host, instance, active }: Activation): void {
+    if (!active && primitiveOf(instance) === this.#resource) this.hosts.push(host);
+  }
+}
+
+interface Trial {
+  readonly cluster: Cluster;
+  readonly ends: Ends;
+  /** Neither the leader nor the node of `db`. */
+  readonly host: Host;
+}
+
+function trial(shape: ClusterShape, resource = 'broker'): Trial {
+  const ends = new Ends(resource);
+  const cluster = new Cluster({ seed: 71, nodes: 3, observers: [ends], ...shape }).start();
+  const owners = cluster.ownersOf('db').map((index) => cluster.host(index));
+  return { cluster, ends, host: cluster.otherThan(cluster.leader(), ...owners) };
+}
+
+/** Cuts the host off until it is lost, and waits until it has joined again. Returns whether its copy has ended. */
+function endsAfterCut({ cluster, ends, host }: Trial, meanwhile = (): void => {}): boolean {
+  const incarnation = (): number | undefined =>
+    cluster.status(cluster.leader().index)?.facts.members.find(({ node }) => node === host.id)
+      ?.incarnation;
+  const before = incarnation();
+  const heal = cluster.faults.isolate(host.index);
+  cluster.run(5000);
+  meanwhile();
+  cluster.run(5000);
+  heal();
+  cluster.untilWhole(30_000);
+  cluster.run(5000);
+  expect(incarnation()).not.toBe(before);
+  return ends.hosts.includes(host.index);
+}
+
+function failures(cluster: Cluster): readonly string[] {
+  const answer = cluster.ask(cluster.leader().index, { kind: 'events', after: 0, limit: 1000 });
+  if (answer?.kind !== 'events') throw new Error('no events');
+  return answer.events.filter(({ what }) => what.kind === 'failed').map(eventText);
+}
+
+function restart(cluster: Cluster, name: string): void {
+  const asked = { kind: 'restart', resource: resourceId(name), by: 'test' } as const;
+  expect(cluster.askAndWait(cluster.leader().index, asked, 5000)?.kind).toBe('done');
+}
+
+describe('a copy that kept running while its node was cut off', () => {
+  it.each([
+    ['a process', [brokers(byProcess)], 'broker'],
+    ['a resource agent', [brokers(byAgent)], 'broker'],
+    ['a warm standby', [frontGroup({ overlap: 'allowed' }, true)], 'web'],
+  ])('continues, also after a second cut: %s', (_name, resources, resource) => {
+    const run = trial({ resources }, resource);
+    expect(endsAfterCut(run)).toBe(false);
+    expect(endsAfterCut(run)).toBe(false);
+    expect(failures(run.cluster)).toEqual([]);
+  });
+
+  it('continues with `on-lease-lost: keep` if its node could not be fenced', () => {
+    const run = trial({ resources: [brokers(byProcess)], protection: 'keep' });
+    run.cluster.simulation.devices.setMode(`power-${run.host.id}`, 'half');
+    expect(endsAfterCut(run)).toBe(false);
+  });
+
+  it('is watched again, and restarts on request', () => {
+    const run = trial({ resources: [brokers(byProcess), db], rules: [afterDb] });
+    expect(endsAfterCut(run)).toBe(false);
+    restart(run.cluster, 'brokers');
+    run.cluster.run(5000);
+    expect(run.ends.hosts).toContain(run.host.index);
+  });
+
+  it.each(['brokers', 'db'])('restarts if it has missed a restart of %s', (name) => {
+    const run = trial({ resources: [brokers(byProcess), db], rules: [afterDb] });
+    expect(endsAfterCut(run, () => restart(run.cluster, name))).toBe(true);
+  });
+
+  it('restarts if its agent may have missed notifications, and the reason is true', () => {
+    const run = trial({ resources: [brokers(byAgent, { notify: true })] });
+    expect(endsAfterCut(run)).toBe(true);
+    expect(failures(run.cluster)).toEqual([
+      expect.stringContaining('left from before its node joined'),
+    ]);
+  });
+
+  it('restarts if its agent may have set an attribute that ended with the membership', () => {
+    const run = trial({ resources: [brokers(byAgent)] });
+    const { id: node, index } = run.host;
+    const attribute = { scope: 'incarnation', node, name: 'up', value: '1', by: 'agent' } as const;
+    run.cluster.ask(index, { kind: 'set-attribute', ...attribute });
+    run.cluster.run(1000);
+    expect(endsAfterCut(run)).toBe(true);
+  });
+});
