@@ -25,6 +25,13 @@ export function heartNoteText(
         text: 'has a lease: a majority of the voters receives the heartbeats of this node',
       };
     case 'lease-ended':
+      if (note.keeps === true) {
+        const until = 'until this node is fenced or learns that it is lost';
+        return {
+          urgency: 'error',
+          text: `lost the lease: resources continue ${until} (on-lease-lost: keep)`,
+        };
+      }
       return gateOpen
         ? {
             urgency: 'error',

@@ -13,3 +13,9 @@ test('nobody is told that everything is stopped where something cannot be', () =
     text: 'stopped all exclusive resources in 4 ms except vm: the end of the lease cannot stop these',
   });
 });
+
+test('the end of a lease announces a stop only if there is one', () => {
+  const note = { kind: 'lease-ended', incarnation: 5 } as const;
+  expect(heartNoteText(note, true)?.text).toContain('stopping all resources');
+  expect(heartNoteText({ ...note, keeps: true }, true)?.text).toContain('resources continue');
+});

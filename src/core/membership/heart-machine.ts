@@ -138,7 +138,9 @@ export interface HeartMemory {
 export type HeartNote =
   | { readonly kind: 'link-up' | 'link-down'; readonly peer: NodeId; readonly link: LinkId }
   | { readonly kind: 'peer-heard' | 'peer-silent'; readonly peer: NodeId }
-  | { readonly kind: 'lease-gained' | 'lease-ended'; readonly incarnation: Incarnation }
+  | { readonly kind: 'lease-gained'; readonly incarnation: Incarnation }
+  /** `keeps`: nothing is stopped, because of `on-lease-lost: keep`. */
+  | { readonly kind: 'lease-ended'; readonly incarnation: Incarnation; readonly keeps?: true }
   | {
       readonly kind: 'promised' | 'promise-released';
       readonly peer: NodeId;

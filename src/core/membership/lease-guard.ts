@@ -387,7 +387,8 @@ export class LeaseGuard {
   #leaseEnded(): void {
     this.#stood = false;
     const { incarnation } = this.lease;
-    this.#out.note({ kind: 'lease-ended', incarnation });
+    const keeps = this.#keeps && this.#gate.isOpen;
+    this.#out.note({ kind: 'lease-ended', incarnation, ...(keeps && { keeps }) });
     this.#out.toAgent({ kind: 'lease', incarnation, standing: false });
   }
 

@@ -421,7 +421,8 @@ describe('Heart: lease and gate', () => {
     world.say(host, { kind: 'set-address', request: 1, gate: 1, held: address });
     isolate(world, 'a');
     world.runFor(3000);
-    expect(noteTimes(host, 'lease-ended')).toHaveLength(1);
+    const ends = host.notes.filter(({ note }) => note.kind === 'lease-ended');
+    expect(ends).toMatchObject([{ note: { keeps: true } }]);
     expect(effects(host, 'put-down')).toEqual([]);
     expect(effects(host, 'renew-addresses').at(-1)?.at).toBeGreaterThan(3500);
     expect(effects(host, 'feed-watchdog').at(-1)?.at).toBeGreaterThan(3500);
