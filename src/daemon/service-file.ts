@@ -43,6 +43,8 @@ export class ServiceFile {
   constructor(options: ServiceFileOptions) {
     this.#options = options;
     const { path } = options;
+    // Without the directory systemd watches its parent, where each new `heart.json` blocks it for milliseconds (inotify).
+    mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
     this.#written = existsSync(path) ? readFileSync(path, 'utf8') : undefined;
     this.#isInherited = this.#written !== undefined;
   }

@@ -60,6 +60,26 @@ describe('a cluster of three machines, set up from the package by the documented
     return kinds.filter((kind) => /lost|down|failed|fence|refused/.test(kind));
   }
 
+  test('systemd does not watch the files that the heart replaces before each start and stop', async () => {
+    const host = await cluster.activeHost();
+    const [inode, major, minor] = (
+      await host.execOrThrow(['stat', '-c', '%i %Hd %Ld', '/run/holdfast'])
+    )
+      .split(' ')
+      .map(Number);
+    // proc(5) has the format, with the kernel's own number of the device.
+    const device = (Number(major) << 20) | Number(minor);
+    const watch = new RegExp(
+      `ino:${inode?.toString(16)} sdev:${device.toString(16)} mask:(\\w+)`,
+      'g',
+    );
+    const { stdout } = await host.exec(['sh', '-c', 'cat /proc/1/fdinfo/*']);
+    const inCreate = 0x100;
+    const masks = [...stdout.matchAll(watch)].map(([, mask]) => Number(`0x${mask}`) & inCreate);
+    // One watch for each path unit of the package.
+    expect(masks).toEqual([0, 0]);
+  });
+
   test('an upgrade of every node touches no service', async () => {
     const before = await cluster.lastEvent();
     for (const host of cluster.lab.hosts) {
