@@ -298,7 +298,8 @@ export class SystemdBus {
       if (waiting !== undefined) waiting(String(result));
       else this.#remember(String(job), String(result));
     } else if (member === 'PropertiesChanged' && this.#followed.has(path)) {
-      this.#events.onUnit(path);
+      // Each change is signalled twice: for the type of the unit, then for the unit.
+      if (body[0] === unitInterface) this.#events.onUnit(path);
     }
   }
 

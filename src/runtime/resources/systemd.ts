@@ -63,6 +63,8 @@ export class SystemdUnits {
   readonly #watched = new Map<string, string>();
   /** Object paths of units that this node is stopping: until then they run without having appeared. */
   readonly #stopping = new Set<string>();
+  /** Object paths of units with a start job of this node. */
+  readonly #starting = new Set<string>();
   /** Object paths of units whose change is being looked at, each with whether it has changed again since. */
   readonly #changing = new Map<string, boolean>();
 
@@ -212,7 +214,10 @@ export class SystemdUnits {
       if (problem !== undefined) return [ocf.error, problem];
     }
     const startedMs = Date.now();
-    const end = await this.#bus.runJob('StartUnit', unit, patience);
+    this.#starting.add(path);
+    const end = await this.#bus
+      .runJob('StartUnit', unit, patience)
+      .finally(() => this.#starting.delete(path));
     if (end === 'cancelled') return [ocf.error, 'cancelled', 'cancelled'];
     const state = await this.#bus.unitState(path, patienceOf(lastLookMs));
     if (end === 'timed-out') return givenUp(operation, state);
@@ -343,8 +348,12 @@ export class SystemdUnits {
     await this.#look(path); // It may have ended before it was followed.
   }
 
-  /** One start or stop sends a dozen signals. A question for each of them would delay those of the operations. */
+  /**
+   * One start or stop sends a dozen signals, and systemd answers questions in the thread that does the work. So there is one
+   * question at a time, and none during an operation of this node, which reads the state at its end.
+   */
   async #changed(path: string): Promise<void> {
+    if (this.#starting.has(path) || this.#stopping.has(path)) return;
     const isLooking = this.#changing.has(path);
     this.#changing.set(path, true);
     if (isLooking) return;
