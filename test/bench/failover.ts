@@ -14,6 +14,7 @@ import {
 import { killResource, moveAway, powerOffActive, type Watched } from './faults.ts';
 import { measurement, type Target } from './measurement.ts';
 import { type BenchOptions, isWanted, type Profile, type WebAgent } from './options.ts';
+import { restartBySystemd } from './restart-floor.ts';
 
 const mark = 'fault';
 const patienceMs = 30_000;
@@ -30,6 +31,8 @@ interface Scenario {
   readonly target: Readonly<Record<Profile, Target>>;
   /** With nginx as systemd runs it. */
   readonly unitTarget?: Readonly<Record<Profile, Target>>;
+  /** With that unit: the same fault without a cluster, measured after each run so that both have the same load. */
+  readonly floor?: ((cluster: TestCluster) => Promise<number>) | undefined;
   /** Before the observation begins. */
   readonly prepare?: (cluster: TestCluster) => Promise<void>;
   /** Does the harm and waits until the service answers for good. */
@@ -68,6 +71,7 @@ const scenarios: readonly Scenario[] = [
     metric: 'resource killed',
     target: both({ medianMost: 300 }),
     unitTarget: both({ medianMost: 100 }),
+    floor: restartBySystemd,
     act: killResource,
   },
   {
@@ -135,8 +139,10 @@ async function plainFailover(
     for (const scenario of scenarios) {
       if (!isWanted(scenario.metric, options)) continue;
       const built = agent === 'process' ? scenario.target[profile] : undefined;
-      const target = agent === 'systemd:nginx' ? scenario.unitTarget?.[profile] : built;
-      await repeat(cluster, scenario, conditions(profile, agent), target, options);
+      const isUnit = agent === 'systemd:nginx';
+      const target = isUnit ? scenario.unitTarget?.[profile] : built;
+      const floor = isUnit ? scenario.floor : undefined;
+      await repeat(cluster, { ...scenario, floor }, conditions(profile, agent), target, options);
     }
   } finally {
     await cluster.down();
@@ -183,15 +189,19 @@ async function repeat(
   target: Target | undefined,
   options: BenchOptions,
 ): Promise<void> {
-  const { metric } = scenario;
+  const { metric, floor } = scenario;
   const samples: number[] = [];
+  const floors: number[] = [];
   for (let number = 0; number < options.runs; number += 1) {
     const gapMs = await once(cluster, scenario, number);
     options.progress(`${where} · ${metric} · ${number + 1}/${options.runs}: ${gapMs} ms`);
     samples.push(gapMs);
+    if (floor !== undefined) floors.push(await floor(cluster));
   }
   const title = { name: 'failover', metric: `${metric} (${where})`, unit: 'ms' };
   options.report(measurement(title, samples, target));
+  if (floors.length === 0) return;
+  options.report(measurement({ ...title, metric: `${metric}, systemd alone (${where})` }, floors));
 }
 
 async function once(cluster: TestCluster, scenario: Scenario, number: number): Promise<number> {
