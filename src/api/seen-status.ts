@@ -90,7 +90,7 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
  * outlasts a lease, or the other one of two nodes may have started it alone.
  */
 export function unseenPlaces(status: StatusReport, id: ResourceId): readonly NodeId[] {
-  const { members, instances, level } = status.facts;
+  const { members, instances, level, halt } = status.facts;
   const sights = sightsOf(status);
   const settings = settingsOf(status, id);
   const mayBeAlone =
@@ -99,6 +99,8 @@ export function unseenPlaces(status: StatusReport, id: ResourceId): readonly Nod
     instances.some(
       (item) => item.node === node && primitiveOf(item.instance) === id && item.role !== 'stopped',
     );
+  const mayHaveBooted = (node: NodeId): boolean =>
+    halt === undefined && status.peers.some((peer) => peer.node === node && !peer.heard);
   return members
     .filter((member) => {
       const { node, outlasting, keeps } = member;
@@ -108,7 +110,7 @@ export function unseenPlaces(status: StatusReport, id: ResourceId): readonly Nod
       return (
         mayBeAlone &&
         keeps?.includes(id) === true &&
-        (sight === 'unknown' || mayStillRun(member, id, false))
+        (sight === 'unknown' || mayStillRun(member, id, false) || mayHaveBooted(node))
       );
     })
     .map(({ node }) => node);

@@ -41,7 +41,7 @@ export class GateWatch {
     this.#open = 0;
     // After a time alone without a membership, the heart also retires the incarnation from before the boot.
     if (this.#retired !== 0 || incarnation < FIRST_OUTSIDE) this.#retired = retired;
-    if (this.#retired === 0) this.#sinceBoot ??= new Set();
+    if (incarnation === 0 && retired === 0) this.#sinceBoot ??= new Set();
     this.#isClosing = false;
   }
 

@@ -1,7 +1,7 @@
 import type { OwnReport } from '../../api/seen-status.ts';
 import { beyondLease } from '../../model/beyond-lease.ts';
 import { isBound } from '../../model/clone-shape.ts';
-import type { InstanceId, NodeId } from '../../model/ids.ts';
+import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
 import type { InstanceRole, InstanceStatus } from '../../model/status.ts';
 import { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
@@ -44,14 +44,17 @@ export function ownReport(
     )
     .map(({ instance }) => instance)
     .filter((instance) => !gates.hasNotRun(instance));
-  const left = interim.state === undefined ? interim.leftovers : [];
+  // The assumed state knows nothing of a copy until that is probed.
+  const isUnprobed = (instance: InstanceId): boolean =>
+    !isExclusive(instance) && interim.state?.instance(instance, self) === undefined;
+  const left = interim.leftovers.filter((id) => interim.state === undefined || isUnprobed(id));
   const others = [...new Set([...unprobed, ...left])];
   const isLate = state !== context.state || hasLateNews({ proposals, requests }, context);
   if (isUsual && !isLate && others.length === 0) return undefined;
   const isInterim = ({ instance }: { readonly instance: InstanceId }): boolean =>
-    interim.takes(instance, context);
+    interim.takes(instance, context) && !isUnprobed(instance);
   const usual = partOf(state, self, (item) => !isInterim(item) && !left.includes(item.instance));
-  const alone = partOf(interim.state, self, isInterim);
+  const alone = partOf(interim.state, self, ({ instance }) => interim.takes(instance, context));
   const endOf = (instance: InstanceId): End =>
     incarnation === 0 && gates.hasNotRun(instance)
       ? 'stopped'

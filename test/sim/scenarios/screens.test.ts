@@ -59,6 +59,25 @@ describe('the status', () => {
     expect(why).toMatchObject({ explanation: { state: 'unknown' } });
   });
 
+  it('does not call stopped what a node may run alone that has left and booted since', () => {
+    const resources = [frontGroup({ overlap: 'allowed' })];
+    const cluster = new Cluster({ nodes: 2, resources }).start();
+    const voter = cluster.leader();
+    const host = cluster.otherThan(voter);
+    cluster.ask(host.index, { kind: 'leave', by: 'test' });
+    cluster.run(2000);
+    host.powerOff();
+    cluster.configure(({ nodes }) => ({
+      nodes: { ...nodes, [voter.id]: { ...defaultNode, standby: true } },
+    }));
+    cluster.faults.isolate(host.index);
+    host.powerOn();
+    cluster.run(8000);
+    expect(cluster.ownerOf('web')).toBe(host);
+    const web = resourceViews(statusOf(cluster, voter)).find(({ name }) => name === 'web');
+    expect(web?.state).toBe('unknown');
+  });
+
   it('does not call stopped what the voter may run, on a node that is alone and on standby', () => {
     const cluster = new Cluster({
       nodes: 2,
@@ -123,6 +142,8 @@ describe('the status', () => {
     const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
     const host = cluster.otherThan(cluster.leader());
     const before = statusOf(cluster, host).lease.incarnation;
+    host.killAgent();
+    cluster.run(1000);
     const heal = cluster.faults.isolate(host.index);
     cluster.run(2000);
     heal();
@@ -164,6 +185,25 @@ describe('the status', () => {
       ({ instance, action }) => action === 'start' && instance.startsWith('cache'),
     );
     expect(runs() || isStarting).toBe(true);
+  });
+
+  it('shows a warm standby all the time while its node goes on without a membership', () => {
+    const resources = [frontGroup({ overlap: 'allowed' }, true)];
+    const cluster = new Cluster({ nodes: 2, resources }).start();
+    const host = cluster.otherThan(cluster.leader());
+    const heal = cluster.faults.isolate(host.index);
+    cluster.run(5000);
+    heal();
+    const isOut = (): boolean => statusOf(cluster, host).lease.incarnation === 0;
+    expect(cluster.simulation.waitFor(2000, isOut, 0.05)).toBe(true);
+    cluster.faults.isolate(host.index);
+    const isHidden = (): boolean =>
+      resourceViews(statusOf(cluster, host)).some(
+        ({ name, state, nodes }) =>
+          name === 'web' && state !== 'stopping' && !nodes.includes(host.id),
+      );
+    expect(cluster.simulation.waitFor(2000, isHidden, 2)).toBe(false);
+    expect(statusOf(cluster, host).interim).toBeDefined();
   });
 
   it('shows what a node ran alone after its boot until that has ended', () => {
