@@ -48,17 +48,18 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
     const text = `${self} has just joined and has no lease yet: it starts no resources before that`;
     return [problem('note', 'lease-awaited', self, text)];
   }
-  const owned = facts.instances.filter(
-    ({ instance, node, assignment }) =>
-      node === self && assignment !== undefined && mustRunOnce(status, primitiveOf(instance)),
+  const own = facts.instances.filter(
+    ({ instance, node }) => node === self && mustRunOnce(status, primitiveOf(instance)),
   );
-  const stopped = owned.filter(({ role }) => role === 'stopped');
+  const stopped = own.filter(
+    ({ role, assignment }) => role === 'stopped' && assignment !== undefined,
+  );
   if (interim !== undefined) {
     if (stopped.length === 0) return [];
     const text = `${self} has stopped ${namesOf(stopped)}: without a lease it runs only resources that may overlap`;
     return [problem('critical', 'lease-lost', self, text)];
   }
-  const left = owned.filter(isAlive);
+  const left = own.filter(isAlive);
   const except = left.length === 0 ? '' : ` except ${namesOf(left)}`;
   const what = {
     keep: 'keeps its resources running',

@@ -29,10 +29,16 @@ export function seenExplanation(
   if (config === undefined) return planned;
   const parts = primitivesOf(config).map(({ id }) => id);
   const isPart = ({ instance }: InstanceStatus): boolean => parts.includes(primitiveOf(instance));
-  const own = seenStatus(status).facts.instances.filter(
-    (item) => item.node === self && isPart(item) && works(item),
+  const { instances, orders } = seenStatus(status).facts;
+  const own = instances.filter((item) => item.node === self && isPart(item) && works(item));
+  // A copy keeps its role in the log until the other copies are notified of its stop.
+  const isStopping = own.some(({ instance }) =>
+    orders.some(
+      (item) => item.node === self && item.instance === instance && item.action === 'stop',
+    ),
   );
-  const isHere = parts.every((id) => own.some(({ instance }) => primitiveOf(instance) === id));
+  const isHere =
+    !isStopping && parts.every((id) => own.some(({ instance }) => primitiveOf(instance) === id));
   const say = (state: Explanation['state'], text: string, command?: string): Explanation => ({
     ...explained(state, planned.reason, text, command),
     causes: state === 'running' ? [] : planned.causes,
@@ -45,7 +51,7 @@ export function seenExplanation(
     return planned.state === 'stopped' ? doubted(status, parts, assumed) : assumed;
   }
   const here = own.length > 0 ? `a part of it runs on ${self}` : `it does not run on ${self}`;
-  const fact = isHere ? `it runs on ${self}` : here;
+  const fact = isStopping ? `it is being stopped on ${self}` : isHere ? `it runs on ${self}` : here;
   // A warm standby is where its addresses are.
   const isPlace = ({ instance }: InstanceStatus): boolean =>
     !isWarm(config) || isExclusive(instance);

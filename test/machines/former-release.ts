@@ -22,6 +22,7 @@ const releases: readonly string[] = [
   '41ca2274',
   '0014426a',
   'ea724139',
+  '4adcda0e',
 ];
 
 /** What nodes run before an upgrade: the commits or tags in `HOLDFAST_UPGRADE_FROM`, with commas, or else all releases above. */

@@ -34,6 +34,7 @@ export class AgentWatch {
   #state: State;
   /** Since when no agent works; undefined while one does. */
   #idleSince: Instant | undefined;
+  #unwatchedSince: Instant;
   #crashes = 0;
   #leaving = false;
   /** The agent's last sign of life, or the first ping since then. */
@@ -48,6 +49,7 @@ export class AgentWatch {
     this.#isEmbedded = isEmbedded;
     this.#state = { kind: 'gone', startAt: now };
     this.#idleSince = now;
+    this.#unwatchedSince = now;
     this.#signAt = now;
   }
 
@@ -59,6 +61,11 @@ export class AgentWatch {
   /** How long no agent has worked, in ms; 0 while one does. */
   idleMs(now: Instant): number {
     return this.#idleSince === undefined ? 0 : msBetween(this.#idleSince, now);
+  }
+
+  /** The end of the last agent that has worked for a while, or the start of this heart. */
+  get unwatchedSince(): Instant {
+    return this.#unwatchedSince;
   }
 
   /** The channel is open. */
@@ -73,7 +80,8 @@ export class AgentWatch {
   /** The process has ended or its channel is closed. */
   gone(now: Instant): void {
     if (this.#state.kind === 'gone') return;
-    const steady = this.#state.kind === 'up' && msBetween(this.#state.since, now) >= steadyMs;
+    const steady = this.#isSteady(now);
+    if (steady) this.#unwatchedSince = this.#signAt;
     this.#crashes = this.#leaving ? 0 : steady ? 1 : this.#crashes + 1;
     const waitMs = backOffMs[Math.min(this.#crashes, backOffMs.length - 1)] ?? 0;
     this.#state = { kind: 'gone', startAt: addMs(now, waitMs) };
@@ -169,7 +177,12 @@ export class AgentWatch {
     return [{ kind: 'ping', ping: this.#ping }];
   }
 
+  #isSteady(now: Instant): boolean {
+    return this.#state.kind === 'up' && msBetween(this.#state.since, now) >= steadyMs;
+  }
+
   #kill(now: Instant): readonly AgentAction[] {
+    if (this.#isSteady(now)) this.#unwatchedSince = addMs(this.#signAt, -pingMs);
     this.#state = { kind: 'killed', againAt: addMs(now, killAgainMs) };
     this.#idleSince ??= now;
     return [{ kind: 'kill' }];

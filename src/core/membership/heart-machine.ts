@@ -124,6 +124,8 @@ export interface HeartMemory {
    * lost, or their node has asked to join again (R12).
    */
   readonly retired: Incarnation;
+  /** Since its boot the node has neither been a member nor continued alone. */
+  readonly isUnused?: true;
   /**
    * The agent's last configuration, so that heartbeats continue before the
    * next agent is there; undefined if there is none.

@@ -157,6 +157,8 @@ export type HeartToAgent =
       readonly shut?: ShutGate;
       /** The same if the gate has opened again. */
       readonly wasShut?: ShutGate;
+      /** From then on, no agent may have watched the resources. Older hearts do not say. */
+      readonly unwatchedSince?: Instant;
     }
   /** The lease was gained, or has ended. Renewals are not reported. */
   | { readonly kind: 'lease'; readonly incarnation: Incarnation; readonly standing: boolean }
@@ -188,6 +190,8 @@ export type HeartToAgent =
       readonly kind: 'all-down';
       readonly incarnation: Incarnation;
       readonly retired: Incarnation;
+      /** Since its boot the node has neither been a member nor continued alone. Older hearts do not say. */
+      readonly isUnused?: true;
     }
   | { readonly kind: 'ping'; readonly ping: number };
 

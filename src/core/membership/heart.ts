@@ -442,6 +442,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
       promises,
       addresses,
       ...shutGate,
+      unwatchedSince: this.#agent.unwatchedSince,
     });
     this.#guard.greet();
     this.#views.changed();

@@ -72,6 +72,7 @@ export class LeaseGuard {
   /** Counts the connections of the agent: an answer goes only to the connection that asked. */
   #connection = 0;
   #shutGate: ShutGate | undefined;
+  #isUnused: boolean;
   #feedAt: Instant;
   /** End of the lease as last saved. */
   #remembered: Instant = longAgo;
@@ -84,6 +85,7 @@ export class LeaseGuard {
     this.#keptGate = new Gate(memory?.retired ?? 0);
     this.#addresses = new AddressTable(memory?.addresses ?? [], now);
     this.#selfStopMs = memory?.selfStopMs ?? defaultSelfStopMs;
+    this.#isUnused = memory === undefined || memory.isUnused === true;
     this.#feedAt = start.isEmbedded === true ? never : now;
     if (memory !== undefined) this.#resume(memory, now);
   }
@@ -181,6 +183,7 @@ export class LeaseGuard {
     this.#selfStopMs = this.#configure?.timing.selfStopMs ?? defaultSelfStopMs;
     this.#lost = false;
     if (fact.lost) this.#isOver(fact.incarnation, now);
+    else this.#isUnused = false;
     this.remember();
     return true;
   }
@@ -237,6 +240,7 @@ export class LeaseGuard {
     const isMember = this.incarnation !== 0;
     if (isMember || !this.#guarded || !this.#keptGate.mayOpen(incarnation)) return;
     this.#alone = incarnation;
+    this.#isUnused = false;
     this.#perform(this.#keptGate.open(incarnation), true, now);
     this.#out.toAgent({ kind: 'gate', incarnation, open: true });
   }
@@ -323,6 +327,7 @@ export class LeaseGuard {
       addresses: this.#addresses.held,
       guards: this.#plan(),
       retired: this.#gate.retired,
+      ...(this.#isUnused ? { isUnused: true } : {}),
       configure: this.#configure,
       voters: this.#voters,
       peerRuns: this.#peerRuns,
@@ -381,7 +386,8 @@ export class LeaseGuard {
   }
 
   #reportAllDown(incarnation: Incarnation): void {
-    this.#out.toAgent({ kind: 'all-down', incarnation, retired: this.#gate.retired });
+    const unused = this.#isUnused ? { isUnused: true as const } : {};
+    this.#out.toAgent({ kind: 'all-down', incarnation, retired: this.#gate.retired, ...unused });
   }
 
   #leaseEnded(): void {

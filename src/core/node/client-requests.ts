@@ -12,6 +12,7 @@ import { isLookUp, type LookUps } from './look-ups.ts';
 import type { NodePart } from './node-part.ts';
 import type { OwnMembership } from './own-membership.ts';
 import { ownReport } from './own-report.ts';
+import type { OwnWork } from './own-work.ts';
 import type { PairController } from './pair-controller.ts';
 import type { PendingProposals } from './pending-proposals.ts';
 import { configAnswer, readAnswer } from './reads.ts';
@@ -35,6 +36,7 @@ export interface AnsweringParts {
   readonly pair: PairController;
   readonly proposals: PendingProposals;
   readonly requests: Requests;
+  readonly work: OwnWork;
   /** The problems of this node's disk. */
   readonly trouble: () => readonly string[];
 }

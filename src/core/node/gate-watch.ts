@@ -1,4 +1,3 @@
-import type { InstanceId } from '../../model/ids.ts';
 import type { HeartToAgent } from '../membership/heart-protocol.ts';
 import { FIRST_OUTSIDE } from './interim-state.ts';
 import type { OwnMembership } from './own-membership.ts';
@@ -19,15 +18,12 @@ export class GateWatch {
   #retired: number | undefined;
   /** The gate is shut, and its processes have not all ended yet. */
   #isClosing = false;
-  /** The instances that may have run since the boot. Undefined: this agent has not seen all of that time. */
-  #sinceBoot: Set<InstanceId> | undefined;
 
   /** Forgets everything. If a gate is open, the heart reports that next. */
   heartHello(): void {
     this.#open = 0;
     this.#shut = 0;
     this.#retired = undefined;
-    this.#sinceBoot = undefined;
     this.#isClosing = false;
   }
 
@@ -41,18 +37,7 @@ export class GateWatch {
     this.#open = 0;
     // After a time alone without a membership, the heart also retires the incarnation from before the boot.
     if (this.#retired !== 0 || incarnation < FIRST_OUTSIDE) this.#retired = retired;
-    if (incarnation === 0 && retired === 0) this.#sinceBoot ??= new Set();
     this.#isClosing = false;
-  }
-
-  /** An order for this instance is being carried out, or has found it running. */
-  mayRun(instance: InstanceId): void {
-    this.#sinceBoot?.add(instance);
-  }
-
-  /** Whether what the log says of an instance on this node is from before the boot. */
-  hasNotRun(instance: InstanceId): boolean {
-    return this.#sinceBoot?.has(instance) === false;
   }
 
   stopped({

@@ -1,5 +1,5 @@
 import type { ApiResponse } from '../../api/requests.ts';
-import { type Instant, msBetween } from '../../base/instant.ts';
+import { addMs, earliest, type Instant, latest, msBetween } from '../../base/instant.ts';
 import { isBound } from '../../model/clone-shape.ts';
 import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
 import { type ClusterEvent, type LocalHappening, UNREPORTED } from '../../model/event.ts';
@@ -54,6 +54,7 @@ export class LocalHistory implements NodePart {
   #proposeAt: Instant | undefined;
   /** An earlier process may have begun a time alone, and not lived to see its end. */
   #mayInheritAlone = true;
+  #unwatchedSince: Instant | undefined;
 
   constructor(
     { disk, wallOffsetMs, now, isSharedWitness = false }: NodeStart,
@@ -86,6 +87,7 @@ export class LocalHistory implements NodePart {
     if (message.kind === 'hello') {
       this.#hasLease = message.leaseUntil !== undefined;
       this.#isCutOff = !this.#hasLease && message.incarnation !== 0;
+      this.#unwatchedSince ??= message.unwatchedSince;
       this.#unlogged.heartHello(context);
       // A heart that has restarted does not know of these.
       for (const { what, at } of this.#events.all) {
@@ -120,8 +122,19 @@ export class LocalHistory implements NodePart {
 
   /** A failure that is found after the end of a lease counts from then, if no event says that the instance ended there. */
   dated(failure: Failure, context: NodeContext): Failure {
-    const workedAt = this.#unlogged.endOf(failure.instance, context);
+    const workedAt =
+      this.#unlogged.endOf(failure.instance, context) ??
+      failure.workedAt ??
+      this.#lastFormerCheck(failure, context);
     return workedAt === undefined ? failure : { ...failure, workedAt };
+  }
+
+  /** This agent has never seen the instance work. The former one has, at the latest one monitor before its end. */
+  #lastFormerCheck({ instance, monitor }: Failure, context: NodeContext): Instant | undefined {
+    const { state, self, now, wallMs } = context;
+    if (this.#unwatchedSince === undefined || monitor === undefined) return undefined;
+    const ranMs = Math.max(0, wallMs - (state.instance(instance, self)?.sinceMs ?? 0));
+    return latest(addMs(this.#unwatchedSince, -monitor.intervalMs), addMs(now, -ranMs));
   }
 
   viewChanged(context: NodeContext): void {
@@ -141,15 +154,15 @@ export class LocalHistory implements NodePart {
     if (peers.length > 0) this.add({ kind: 'contact-lost', node: self, peers }, context);
   }
 
-  deadline(): Instant | undefined {
-    return this.#proposeAt;
+  deadline({ now }: NodeContext): Instant | undefined {
+    return earliest(this.#proposeAt, this.#isCutOff ? undefined : this.#failures.deadline(now));
   }
 
   advance(context: NodeContext): void {
     if (this.#proposeAt !== undefined && context.now >= this.#proposeAt)
       this.#proposeAt = undefined;
-    if (this.#isCutOff) {
-      for (const { what, at } of this.#failures.newCopies(context)) this.add(what, context, at);
+    for (const { what, at } of this.#failures.newCopies(this.#isCutOff, context)) {
+      this.add(what, context, at);
     }
     this.#events.remove((event) => this.#failures.isLogged(event, context));
     const isBack = this.#hasLease && this.#proposeAt === undefined;
@@ -230,7 +243,7 @@ export class LocalHistory implements NodePart {
 
   #propose(context: NodeContext): void {
     const { state, self, now, wallMs: atMs, incarnation } = context;
-    if (incarnation === 0 || this.#proposals.has(PROPOSAL)) return;
+    if (incarnation === 0 || this.#proposals.has(PROPOSAL) || this.#failures.isWaiting(now)) return;
     const isIn = (known: ClusterState, report: number): boolean =>
       hasReport(known.eventsAfter(0, Number.MAX_SAFE_INTEGER), self, report);
     // The nodes accept no events from a shared witness.

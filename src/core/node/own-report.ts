@@ -9,6 +9,7 @@ import { workOf } from './duties.ts';
 import type { GateWatch, Stopped } from './gate-watch.ts';
 import type { InterimWork } from './interim-work.ts';
 import type { OwnMembership } from './own-membership.ts';
+import type { OwnWork } from './own-work.ts';
 import type { PendingProposals } from './pending-proposals.ts';
 import type { Requests } from './requests.ts';
 
@@ -17,11 +18,12 @@ const LATE_MS = 1000;
 
 /** The parts of a node that know more about its resources than the log. */
 export interface OwnSources {
-  readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot' | 'hasNotRun' | 'isClosing'>;
+  readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot' | 'isClosing'>;
   readonly interim: Pick<InterimWork, 'state' | 'takes' | 'leftovers'>;
   readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
   readonly requests: Pick<Requests, 'sectionWaitMs'>;
+  readonly work: Pick<OwnWork, 'runs'>;
 }
 
 /**
@@ -29,7 +31,7 @@ export interface OwnSources {
  * stopped resources, it continues alone, or its copies have outlived a membership. Undefined: it has its lease, and the log is right.
  */
 export function ownReport(
-  { gates, interim, membership, proposals, requests }: OwnSources,
+  { gates, interim, membership, proposals, requests, work }: OwnSources,
   context: NodeContext,
 ): OwnReport | undefined {
   const { self, incarnation, view } = context;
@@ -43,7 +45,7 @@ export function ownReport(
         node === self && endBy('incarnation', instance, state, self) !== 'stopped',
     )
     .map(({ instance }) => instance)
-    .filter((instance) => !gates.hasNotRun(instance));
+    .filter((instance) => !work.runs.isStopped(instance));
   // The assumed state knows nothing of a copy until that is probed.
   const isUnprobed = (instance: InstanceId): boolean =>
     !isExclusive(instance) && interim.state?.instance(instance, self) === undefined;
@@ -56,7 +58,7 @@ export function ownReport(
   const usual = partOf(state, self, (item) => !isInterim(item) && !left.includes(item.instance));
   const alone = partOf(interim.state, self, ({ instance }) => interim.takes(instance, context));
   const endOf = (instance: InstanceId): End =>
-    incarnation === 0 && gates.hasNotRun(instance)
+    incarnation === 0 && work.runs.isStopped(instance)
       ? 'stopped'
       : endBy(stopped, instance, state, self);
   return {

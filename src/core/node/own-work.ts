@@ -1,7 +1,6 @@
 import { unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/instant.ts';
 import type { InstanceId } from '../../model/ids.ts';
-import { NOT_RUNNING } from '../../model/status.ts';
 import { Executor } from '../executor/executor.ts';
 import type { Duties, ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
 import type { NodeContext } from './context.ts';
@@ -14,11 +13,13 @@ import type { LocalHistory } from './local-history.ts';
 import type { NodeStart } from './node-io.ts';
 import type { NodePart } from './node-part.ts';
 import type { OwnMembership } from './own-membership.ts';
+import { OwnRuns } from './own-runs.ts';
 import type { Reports } from './reports.ts';
 import { ReturningCopies } from './returning-copies.ts';
 
 /** The operations of this node: passes what the log requires to the executor, and the results to the log. */
 export class OwnWork implements NodePart {
+  readonly runs: OwnRuns = new OwnRuns();
   readonly #executor: Executor;
   readonly #processors: number | undefined;
   readonly #membership: OwnMembership;
@@ -121,14 +122,14 @@ export class OwnWork implements NodePart {
     switch (effect.kind) {
       case 'operate':
         this.#fencing.began(effect.operation);
-        if (effect.operation.action === 'start') this.#gates.mayRun(effect.operation.instance);
+        if (effect.operation.action === 'start') this.runs.starting(effect.operation.instance);
         return context.emit(effect);
       case 'prepare':
       case 'cancel':
       case 'watch':
         return context.emit(effect);
       case 'answer':
-        if (leavesRunning(effect)) this.#gates.mayRun(effect.order.instance);
+        this.runs.answered(effect.order, effect.result);
         this.#history.carriedOut(effect, context);
         return this.#found(effect, context);
       case 'demoted':
@@ -163,8 +164,4 @@ export class OwnWork implements NodePart {
       this.#reports.failure(marked, this.#membership.incarnation, context);
     }
   }
-}
-
-function leavesRunning({ order, result }: ExecutorEffect & { readonly kind: 'answer' }): boolean {
-  return order.action !== 'stop' && result.exitCode !== NOT_RUNNING;
 }

@@ -106,6 +106,7 @@ export function takeHeartMessage(
       break; // For the address agent; the runtime passes it on.
     case 'all-down':
       parts.gates.allDown(message);
+      if (message.isUnused) parts.work.runs.booted();
       parts.membership.allDown(message.retired, context);
       break;
     case 'ping':

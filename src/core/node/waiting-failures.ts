@@ -1,4 +1,4 @@
-import { addMs, type Instant } from '../../base/instant.ts';
+import { addMs, earliest, type Instant, msBetween } from '../../base/instant.ts';
 import type { Command } from '../../model/command.ts';
 import type { ClusterEvent, LocalHappening } from '../../model/event.ts';
 import type { NodeContext } from './context.ts';
@@ -8,14 +8,17 @@ import { needsLease } from './unlogged-runs.ts';
 type FailureCommand = Extract<Command, { readonly kind: 'failure' }>;
 type Failed = Extract<ClusterEvent['what'], { readonly kind: 'failed' }>;
 
+/** The log normally shows a failure within milliseconds. */
+const WAIT_MS = 150;
+
 export interface WaitingFailure<What> {
   readonly what: What;
   readonly at: Instant;
 }
 
 /**
- * Failures whose proposals wait for a quorum. A proposal ends with the agent's process or with the incarnation, so the
- * failure of an instance that continues without a lease also becomes a local event, until the log has the original.
+ * Failures whose proposals wait for a quorum. A proposal ends with the agent's process or with the incarnation, so such a
+ * failure also becomes a local event, until the log has the original. What the end of the lease causes has its own event.
  */
 export class WaitingFailures {
   readonly #proposals: Pick<PendingProposals, 'waiting'>;
@@ -26,13 +29,28 @@ export class WaitingFailures {
     this.#proposals = proposals;
   }
 
+  /** When the next failure has waited for so long that it needs a local event. */
+  deadline(now: Instant): Instant | undefined {
+    return earliest(...this.#withoutCopy(now).map(({ at }) => addMs(at, WAIT_MS)));
+  }
+
+  /** Whether the original of a local event may still reach the log. */
+  isWaiting(now: Instant): boolean {
+    return this.#proposals
+      .waiting(now)
+      .some(({ command }) => command.kind === 'failure' && this.#copied.has(command));
+  }
+
   /** The local events that are still to be made. */
-  newCopies(context: NodeContext): readonly WaitingFailure<LocalHappening>[] {
+  newCopies(isCutOff: boolean, context: NodeContext): readonly WaitingFailure<LocalHappening>[] {
     return this.#withoutCopy(context.now).flatMap(({ what: command, at }) => {
       const { instance, node, uncheckedMs } = command;
       const isPromoted = context.state.instance(instance, node)?.role === 'promoted';
       const keepsAll = context.state.config?.options.onLeaseLost === 'keep';
-      if (!keepsAll && needsLease(instance, isPromoted, context)) return [];
+      const isDue = isCutOff
+        ? keepsAll || !needsLease(instance, isPromoted, context)
+        : msBetween(at, context.now) > WAIT_MS - 1;
+      if (!isDue) return [];
       const gap = uncheckedMs === undefined ? {} : { uncheckedMs };
       const what = { ...failedOf(command), kind: 'alone-failed', ...gap } as const;
       this.#copied.add(command);
@@ -51,12 +69,21 @@ export class WaitingFailures {
     { what, follows }: { readonly what: LocalHappening; readonly follows: number },
     { state }: NodeContext,
   ): boolean {
-    if (what.kind !== 'alone-failed' || !this.#copies.has(what)) return false;
+    if (what.kind !== 'alone-failed') return false;
+    // A later agent may find the same failure again, but cannot say when it happened.
+    const isOriginal = ({ action, uncheckedMs }: Failed): boolean =>
+      this.#copies.has(what) ||
+      (action === what.action &&
+        uncheckedMs === what.uncheckedMs &&
+        (uncheckedMs !== undefined || action === 'exit'));
     return state
       .eventsAfter(follows, Number.MAX_SAFE_INTEGER)
       .some(
         ({ what: other }) =>
-          other.kind === 'failed' && other.instance === what.instance && other.node === what.node,
+          other.kind === 'failed' &&
+          other.instance === what.instance &&
+          other.node === what.node &&
+          isOriginal(other),
       );
   }
 

@@ -75,19 +75,20 @@ export function seenFarms(report: StatusReport): readonly SeenFarm[] {
       const { farm, node, sinceMs } = balancer;
       const sight = sights.get(node) ?? 'gone';
       if (sight === 'gone') return { farm, node, sinceMs };
-      const isStopped = instances.some(
-        (item) =>
-          item.node === node &&
-          item.role === 'stopped' &&
-          primitiveOf(item.instance) === balancerName(farm),
+      const copy = instances.find(
+        (item) => item.node === node && primitiveOf(item.instance) === balancerName(farm),
       );
       // Its report of that may be late.
       const { backEnds: _, ...idle } = balancer;
-      if (isStopped && sight === 'known') return idle;
+      if (copy?.role === 'stopped' && sight === 'known') return idle;
       // The reports of the asked node also need the log.
       const isLate =
         isOld || (node === report.self && (!report.lease.standing || report.own !== undefined));
-      return sight === 'unknown' || isLate ? { ...balancer, isUnknown: true } : balancer;
+      // Before the probe, the report is from an earlier membership.
+      const isFormer = copy === undefined && balancer.backEnds !== undefined;
+      return sight === 'unknown' || isLate || isFormer
+        ? { ...balancer, isUnknown: true }
+        : balancer;
     }),
   }));
 }

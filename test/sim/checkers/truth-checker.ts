@@ -32,6 +32,9 @@ import { exclusiveInstances } from './recovery-checker.ts';
 
 /** The interval and the timeout of a monitor in the sample cluster. */
 const MONITOR_MS = 8000;
+const MONITOR_EVERY_MS = 5000;
+/** The longest delay on a poor path. */
+const LATE_PACKET_MS = 1200;
 /** With a longer `detect.min`, slow or late heartbeats often delay a loss up to `detect.max`. */
 const WIDE_AREA_MS = 3500;
 /** Time between two looks at power and faults of the hosts. */
@@ -151,7 +154,10 @@ export class TruthChecker extends Observer {
         this.#reality.hide(node, atMs + MONITOR_MS, name);
       }
     }
-    const change = { node, atMs, isPowerOff: why === 'power-off' };
+    const isPowerOff = why === 'power-off';
+    const isDelayed = isPowerOff && simulation.network.isPoor(host);
+    const unseenMs = why === 'died unnoticed' ? MONITOR_EVERY_MS : isDelayed ? LATE_PACKET_MS : 0;
+    const change = { node, atMs, isPowerOff, unseenMs };
     if (isExclusive(instance)) this.#past.change({ ...change, name: instance, isRunning: active });
     if (resource === promotable) {
       this.#past.change({ ...change, name: promoted(resource), isRunning: isPromoted });
@@ -159,6 +165,11 @@ export class TruthChecker extends Observer {
   }
 
   override onNodeEffect(host: number, effect: NodeEffect): void {
+    if (effect.kind === 'operate' && effect.operation.action === 'monitor') {
+      const { instance } = effect.operation;
+      const { id } = this.#simulation().host(host);
+      for (const name of [instance, promoted(primitiveOf(instance))]) this.#past.noticed(name, id);
+    }
     if (effect.kind !== 'note' || effect.note.kind !== 'member') return;
     this.#members.set(host, effect.note.incarnation);
   }

@@ -459,4 +459,42 @@ describe('the history with a second fault', () => {
     const kinds = night.answer(voter).events.map(({ what }) => what.kind);
     expect(kinds.filter((kind) => kind.startsWith('alone-')).at(-1)).toBe('alone-ended');
   });
+
+  it.each([true, false])(
+    'has a waiting failure once, if its node loses the power (%s)',
+    (isRead) => {
+      const { night, voter, other } = Night.pair(1);
+      const { cluster } = night;
+      night.moveTo(other);
+      if (isRead) voter.stallAgent(2000);
+      const heal = isRead ? undefined : cluster.faults.cutOneWay(other.index, voter.index);
+      cluster.simulation.world.kill(other.index, instanceId('db'), true);
+      cluster.run(300);
+      other.powerOff();
+      heal?.();
+      cluster.run(3000);
+      other.powerOn();
+      night.untilMorning();
+      const { events } = night.answer(voter);
+      expect(events.filter(({ what }) => what.kind.endsWith('failed'))).toHaveLength(1);
+    },
+  );
+
+  it('counts from before the end of the former agent if the new one finds a failure', () => {
+    const night = new Night({ nodes: 3 });
+    const { cluster } = night;
+    const owner = cluster.otherThan(cluster.leader());
+    night.moveTo(owner);
+    owner.stallAgent(10_000);
+    cluster.simulation.world.kill(owner.index, instanceId('db'), true);
+    cluster.run(1000);
+    night.untilMorning();
+    const seenMs = night.client.gapsMs(['db']).at(-1) ?? 0;
+    const shown = downtimesOf(knownEvents(night.answer(owner)), (id) => id === 'db').at(-1);
+    const shownMs = (shown?.untilMs ?? 0) - (shown?.fromMs ?? 0);
+    expect(seenMs).toBeGreaterThan(2000);
+    expect(shown?.isAtMost).toBe(true);
+    expect(shownMs).toBeGreaterThan(seenMs);
+    expect(shownMs).toBeLessThan(seenMs + 7000);
+  });
 });

@@ -152,6 +152,38 @@ describe('the status', () => {
     expect(ownRow(cluster, host)).toEqual(['cache']);
   });
 
+  it('does not show a copy that it has stopped, and whose next probe never reached it', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+    const host = cluster.otherThan(cluster.leader());
+    cluster.configure(() => ({ resources: [] }));
+    cluster.run(2000);
+    const heal = cluster.faults.isolate(host.index);
+    cluster.configure(() => ({ resources: [cachesClone()] }));
+    cluster.run(4000);
+    heal();
+    const isFalse = (): boolean =>
+      resourceViews(statusOf(cluster, host)).some(({ runningOn }) => runningOn.includes(host.id)) &&
+      cluster.simulation.world.running(host.index).length === 0;
+    expect(cluster.simulation.waitFor(1000, isFalse, 1)).toBe(false);
+  });
+
+  it('does not say that a copy runs whose stop waits for the notices of lost nodes', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+    const { simulation } = cluster;
+    const host = cluster.leader();
+    cluster.configure(({ nodes }) => ({
+      nodes: { ...nodes, [host.id]: { ...defaultNode, standby: true } },
+    }));
+    const isAnswered = (): boolean =>
+      statusOf(cluster, host).facts.orders.some(({ answer }) => answer !== undefined);
+    expect(simulation.waitFor(2000, isAnswered, 1)).toBe(true);
+    for (const other of simulation.hosts) if (other !== host) other.powerOff();
+    cluster.run(4000);
+    const why = cluster.ask(host.index, { kind: 'why', resource: resourceId('cache') });
+    const statement = expect.stringMatching(`; it is being stopped on ${host.id}$`);
+    expect(why).toMatchObject({ explanation: { statement } });
+  });
+
   it('does not show the copy of a new clone while it is probed', () => {
     const cluster = new Cluster({ nodes: 3, resources: [] }).start();
     const host = cluster.leader();
@@ -222,6 +254,8 @@ describe('the status', () => {
     const isBack = (): boolean => statusOf(cluster, host).interim === undefined;
     expect(simulation.waitFor(3000, isBack, 5)).toBe(true);
     expect(ownRow(cluster, host)).toContain('web');
+    const lease = problemsOf(statusOf(cluster, host)).find(({ code }) => code === 'lease-lost');
+    expect(lease?.text).toContain('except web');
   });
 
   it('does not say that another node runs nothing while its copies wait for their probe', () => {
@@ -266,6 +300,23 @@ describe('the status', () => {
       resourceViews(statusOf(cluster, host)).some(({ runningOn }) => runningOn.includes(host.id)) &&
       cluster.simulation.world.running(host.index).length === 0;
     expect(cluster.simulation.waitFor(2000, isFalse, 1)).toBe(false);
+  });
+
+  it('shows no copy from before its boot on a node whose agent restarts before the join', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+    const host = cluster.otherThan(cluster.leader());
+    host.powerOff();
+    cluster.run(3000);
+    host.powerOn();
+    const knowsLoss = (): boolean =>
+      cluster.status(host.index)?.facts.members.some(({ presence }) => presence === 'down') ===
+      true;
+    expect(cluster.simulation.waitFor(3000, knowsLoss, 0.2)).toBe(true);
+    cluster.faults.isolate(host.index);
+    cluster.run(1000);
+    host.killAgent();
+    cluster.run(2000);
+    expect(ownRow(cluster, host)).toEqual([]);
   });
 
   it('does not trust the log about a node that is back and still runs something alone', () => {
@@ -334,6 +385,14 @@ describe('the screens of features', () => {
     );
     const [farm] = farmViews({ ...status, facts: { ...status.facts, instances } });
     expect(farm?.backEnds[0]?.balancers.map(({ node }) => node)).toEqual(['bravo']);
+  });
+
+  it('do not repeat the last report of a balancer whose node has joined again', () => {
+    const cluster = started();
+    const status = statusOf(cluster, cluster.host(2));
+    const instances = status.facts.instances.filter(({ node }) => node !== 'alpha');
+    const [farm] = farmViews({ ...status, facts: { ...status.facts, instances } });
+    expect(farm?.balancers.filter(({ isUnknown }) => isUnknown)).toMatchObject([{ node: 'alpha' }]);
   });
 
   it('do not say "no primary" while its lost node may still run it', () => {

@@ -23,6 +23,8 @@ interface Outage {
   fromMs: number;
   /** The node that must report it; undefined: it has lost its power. */
   readonly witness: string | undefined;
+  /** So much of it does not count, unless a monitor looks for the resource. */
+  unseenMs: number;
 }
 
 /** A resource that runs only once, or the promoted role of a primitive, has begun or ended on a node. */
@@ -31,6 +33,8 @@ export interface Change {
   readonly node: string;
   readonly isRunning: boolean;
   readonly isPowerOff: boolean;
+  /** For how long its end may stay hidden from all nodes. */
+  readonly unseenMs?: number;
   readonly atMs: number;
 }
 
@@ -44,14 +48,14 @@ export class Past {
   /** By the wall clock: earlier downtimes have been compared. */
   #sinceMs = Number.NEGATIVE_INFINITY;
 
-  change({ name, node, isRunning, isPowerOff, atMs }: Change): void {
+  change({ name, node, isRunning, isPowerOff, atMs, unseenMs = 0 }: Change): void {
     const life = this.#lives.get(name) ?? {
       ...{ since: new Map<string, number>(), down: undefined },
       ...{ outagesMs: [], stays: new Set<string>() },
     };
     this.#lives.set(name, life);
     if (isRunning) {
-      const downMs = atMs - (life.down?.fromMs ?? atMs);
+      const downMs = atMs - (life.down?.fromMs ?? atMs) - (life.down?.unseenMs ?? 0);
       if (downMs >= OUTAGE_MS) life.outagesMs.push(downMs);
       life.down = undefined;
       if (!life.since.has(node)) life.since.set(node, atMs);
@@ -59,7 +63,7 @@ export class Past {
     }
     if (atMs - (life.since.get(node) ?? atMs) > ANSWER_AGE_MS) life.stays.add(node);
     if (life.since.delete(node) && life.since.size === 0) {
-      life.down = { fromMs: atMs, witness: isPowerOff ? undefined : node };
+      life.down = { fromMs: atMs, witness: isPowerOff ? undefined : node, unseenMs };
     }
   }
 
@@ -68,6 +72,12 @@ export class Past {
     for (const { down } of this.#lives.values()) {
       if (down?.witness !== undefined && nodes.includes(down.witness)) down.fromMs += ms;
     }
+  }
+
+  /** A monitor on this node looks for the resource. */
+  noticed(name: string, node: string): void {
+    const down = this.#lives.get(name)?.down;
+    if (down?.witness === node) down.unseenMs = 0;
   }
 
   /** Forgets what has been compared. */
