@@ -13,11 +13,13 @@ const firstWordMs = 15_000;
 /** A killed agent that is still there after this time is killed again. */
 const killAgainMs = 5000;
 
+interface Ping {
+  readonly kind: 'ping';
+  readonly ping: number;
+}
+
 /** What to do about the agent. */
-export type AgentAction =
-  | { readonly kind: 'start' }
-  | { readonly kind: 'kill' }
-  | { readonly kind: 'ping'; readonly ping: number };
+export type AgentAction = { readonly kind: 'start' } | { readonly kind: 'kill' } | Ping;
 
 type State =
   | { readonly kind: 'gone'; readonly startAt: Instant }
@@ -153,9 +155,9 @@ export class AgentWatch {
     }
   }
 
-  /** The agent is about to be woken up anyway: a ping that is due soon goes with that. */
-  hastenPing(now: Instant): void {
-    if (now >= addMs(this.#pingAt, -pingMs / 2)) this.#pingAt = now;
+  /** The agent is about to be woken up anyway: returns the next ping, which goes with that. */
+  earlyPing(now: Instant): Ping | undefined {
+    return this.pingAt === never ? undefined : this.#nextPing(now);
   }
 
   /** When the next ping is due. It may wait for the next round of heartbeats. */
@@ -169,12 +171,15 @@ export class AgentWatch {
 
   #checkUp(working: boolean, now: Instant): readonly AgentAction[] {
     if (now >= this.#hungAt(working)) return this.#kill(now);
-    if (now < this.#pingAt) return [];
+    return now < this.#pingAt ? [] : [this.#nextPing(now)];
+  }
+
+  #nextPing(now: Instant): Ping {
     if (this.#signAt > this.#pingedAt) this.#signAt = now; // Nothing was asked meanwhile.
     this.#pingedAt = now;
     this.#pingAt = addMs(now, pingMs);
     this.#ping += 1;
-    return [{ kind: 'ping', ping: this.#ping }];
+    return { kind: 'ping', ping: this.#ping };
   }
 
   #isSteady(now: Instant): boolean {

@@ -103,7 +103,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
     this.#noticeStall(now);
     this.#guard.checkLease(now); // Before the input: after a stall nothing may act on a lease that has ended.
     this.#take(input, now);
-    if (now >= this.#views.routineAt) this.#agent.hastenPing(now);
+    if (now >= this.#views.routineAt) this.#pingEarly(now);
     if (input.kind === 'wake') this.#judge(now);
     this.#guard.checkLease(now);
     this.#work(now);
@@ -539,6 +539,11 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
     }
   }
 
+  #pingEarly(now: Instant): void {
+    const ping = this.#agent.earlyPing(now);
+    if (ping !== undefined) this.#out.toAgent(ping);
+  }
+
   /** Asks the voters for the longest lease from the next round on. */
   #announce(handOver: HandOver, now: Instant): void {
     handOver.begin(now);
@@ -664,7 +669,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
 
   /** What is due shortly before a round waits for it: a processor that sleeps is woken up once for both. */
   #routineDue(): Instant {
-    const due = sooner(sooner(this.#views.routineAt, this.#guard.routineDue()), this.#agent.pingAt);
+    const due = sooner(sooner(this.#views.wakeAt, this.#guard.routineDue()), this.#agent.pingAt);
     return addMs(due, routineWaitMs) < this.#rounds.dueAt ? due : never;
   }
 

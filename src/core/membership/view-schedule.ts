@@ -11,18 +11,23 @@ const gapPerPeerMs = 0.1;
 
 /** When the heart reports its view to the agent: after each change, and regularly with new figures. */
 export class ViewSchedule {
-  readonly #periodMs: number;
+  readonly #isEmbedded: boolean;
   #routineAt: Instant = never;
   #earliestAt: Instant = instant(Number.NEGATIVE_INFINITY);
   #isStale = false;
 
   constructor(isEmbedded: boolean) {
-    this.#periodMs = isEmbedded ? periodMs.embedded : periodMs.usual;
+    this.#isEmbedded = isEmbedded;
   }
 
   /** When the next view without a change is due. It may wait for the next round of heartbeats. */
   get routineAt(): Instant {
     return this.#routineAt;
+  }
+
+  /** When the heart has to wake up for that view. A witness has many hearts, and each waits for its next round. */
+  get wakeAt(): Instant {
+    return this.#isEmbedded ? never : this.#routineAt;
   }
 
   /** When a change that is held back has to be reported. */
@@ -45,7 +50,8 @@ export class ViewSchedule {
 
   sent(peers: number, now: Instant): void {
     this.#isStale = false;
-    this.#routineAt = addMs(now, Math.max(this.#periodMs, peers * periodPerPeerMs));
+    const usualMs = this.#isEmbedded ? periodMs.embedded : periodMs.usual;
+    this.#routineAt = addMs(now, Math.max(usualMs, peers * periodPerPeerMs));
     this.#earliestAt = peers > promptPeersMax ? addMs(now, peers * gapPerPeerMs) : now;
   }
 }

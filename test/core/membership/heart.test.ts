@@ -750,6 +750,17 @@ describe('Heart: the agent', () => {
     expect(world.leaseStands(host)).toBe(true);
   });
 
+  it('wakes an idle agent once a second, also where packets and not its timer begin the rounds', () => {
+    const world = warmWorld(three, 13_000);
+    for (const { told } of world.hosts.values()) {
+      const recent = told.filter(({ at }) => at > 3000);
+      const timesOf = (kind: string): readonly number[] =>
+        recent.filter(({ message }) => message.kind === kind).map(({ at }) => at);
+      expect(timesOf('ping').length).toBeGreaterThanOrEqual(9);
+      expect(timesOf('ping')).toEqual(timesOf('view'));
+    }
+  });
+
   it('kills an agent that says nothing for three seconds', () => {
     const world = warmWorld();
     const host = world.host('a');
