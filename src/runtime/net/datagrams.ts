@@ -92,6 +92,7 @@ export class Datagrams {
   readonly #settings: DatagramsSettings;
   readonly #clusterTag: number;
   readonly #counters = noDatagrams();
+  #arrivals = 0;
   #links: readonly DatagramLink[];
   /** Sockets of former addresses. */
   readonly #former = new Map<DatagramLink, NodeJS.Timeout>();
@@ -203,6 +204,11 @@ export class Datagrams {
     return { ...this.#counters };
   }
 
+  /** Number of datagrams that have arrived, whether they were genuine or not. */
+  get arrivals(): number {
+    return this.#arrivals;
+  }
+
   /** Links whose socket is bound at present. */
   boundLinks(): readonly LinkId[] {
     return this.#links.filter((link) => link.bound).map((link) => link.local.link);
@@ -239,6 +245,7 @@ export class Datagrams {
   #receive(datagram: Buffer, link: LocalLink): void {
     const counters = this.#counters;
     const header = this.#incoming;
+    this.#arrivals += 1;
     if (!readHeader(datagram, header)) {
       counters.dropMalformed += 1;
     } else if (header.clusterTag !== this.#clusterTag) {

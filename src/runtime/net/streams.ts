@@ -45,6 +45,7 @@ export class Streams {
   readonly #limits: StreamLimits;
   readonly #protocol: string;
   readonly #counters = noStreams();
+  #refusals = 0;
   readonly #places: StreamPlaces;
   readonly #turns = new HandshakeTurns();
   #listeners: readonly StreamListener[];
@@ -158,6 +159,12 @@ export class Streams {
     return structuredClone(this.#counters);
   }
 
+  /** Number of messages and connections that have arrived, whether they were genuine or not. */
+  get arrivals(): number {
+    const { messagesReceived, accepted, joinRequests, handshakeFailed } = this.#counters;
+    return messagesReceived + accepted + joinRequests + handshakeFailed + this.#refusals;
+  }
+
   /** Sends what waits, for a moment at most, and ends all. */
   async close(): Promise<void> {
     this.#closed = true;
@@ -226,6 +233,7 @@ export class Streams {
   #refused(about: Refusing, verdict: CertificateVerdict & { readonly kind: 'refused' }): void {
     const { refusal, claimed } = verdict;
     count(this.#counters.refused, refusal);
+    this.#refusals += 1;
     this.#settings.onRefused({ ...about, refusal, claimed });
   }
 

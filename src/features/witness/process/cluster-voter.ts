@@ -268,14 +268,7 @@ export class ClusterVoter {
 
   /** Number of packets, messages and connections that have arrived, whether they were genuine or not. */
   get arrivals(): number {
-    const { sent, sendFailed, notSent, bindFailed, ...datagrams } = this.#datagrams.counters();
-    const streams = this.#streams.counters();
-    const connections = streams.accepted + streams.joinRequests + streams.handshakeFailed;
-    const refused = Object.values(streams.refused);
-    return [...Object.values(datagrams), ...refused, streams.messagesReceived].reduce(
-      (sum, count) => sum + count,
-      connections,
-    );
+    return this.#datagrams.arrivals + this.#streams.arrivals;
   }
 
   /** Asks the nodes for a lease that outlasts a restart, and then closes everything. */
