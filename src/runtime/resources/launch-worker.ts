@@ -10,3 +10,4 @@ becomeOrdinary();
 port.on('message', ({ id, launch }: ToLaunchWorker) => {
   startCommand(launch, (news) => port.postMessage({ id, news } satisfies FromLaunchWorker));
 });
+port.postMessage('ready' satisfies FromLaunchWorker);

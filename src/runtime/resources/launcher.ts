@@ -1,7 +1,9 @@
+import type { ChildProcess } from 'node:child_process';
 import { Worker } from 'node:worker_threads';
 import { threadProgram } from '../thread-program.ts';
+import { SpawnLoad } from './spawn-load.ts';
 import {
-  becomeOrdinary,
+  asOrdinary,
   type Launch,
   type LaunchEnd,
   type LaunchNews,
@@ -19,43 +21,48 @@ export interface ToLaunchWorker {
   readonly launch: Launch;
 }
 
-export interface FromLaunchWorker {
-  readonly id: number;
-  readonly news: LaunchNews;
-}
+export type FromLaunchWorker = 'ready' | { readonly id: number; readonly news: LaunchNews };
+
+/** How busy the launcher is. A test gives its own. */
+export type LaunchLoad = Pick<SpawnLoad, 'add' | 'isBusy' | 'calmInMs'>;
 
 interface Waiting {
   readonly launch: Launch;
   readonly started: (launched: Launched) => void;
   readonly ended: PromiseWithResolvers<LaunchEnd>;
   hasStarted: boolean;
+  /** Set if this thread has started it. */
+  child?: ChildProcess | undefined;
 }
 
 const workerProgram = threadProgram('./launch-worker.ts', import.meta.url);
 
 /**
- * Starts commands in a thread of its own. `spawn` returns only when the new process has its program, which takes some ms on
- * a calm machine and fifty where many want a processor: dozens of simultaneous starts would keep this process from all
- * else for seconds. What it starts outlives thread and process.
+ * Starts commands. `spawn` returns only when the new process has its program, which takes some ms on a calm machine and
+ * fifty where many want a processor: dozens of simultaneous starts would keep this process from all else for seconds. So
+ * it starts one in each turn of the event loop, and while that takes much time, a thread of its own does it. The thread
+ * needs 10 MB, so it ends when it is no longer needed. No command waits for it. What is started outlives thread and process.
  */
 export class Launcher {
   readonly #program: URL;
+  readonly #load: LaunchLoad;
   readonly #waiting = new Map<number, Waiting>();
+  /** Commands that neither thread has taken yet, in order. */
+  readonly #queue: number[] = [];
+  /** Commands of the thread that have not ended: only it learns their exit codes. */
+  readonly #ofWorker = new Set<number>();
+  #turn: NodeJS.Immediate | undefined;
   #worker: Worker | undefined;
-  /** The thread ended by itself: better late than not at all, so commands are started here from then on. */
+  #isWorkerReady = false;
+  #endTimer: NodeJS.Timeout | undefined;
+  /** A thread has ended by itself, so there is no other one. */
   #isBroken = false;
   #isClosed = false;
   #nextId = 1;
 
-  constructor(program: URL = workerProgram) {
+  constructor(program: URL = workerProgram, load: LaunchLoad = new SpawnLoad()) {
     this.#program = program;
-  }
-
-  /** Makes the thread before it is needed: the first command may be that of a take-over. */
-  prepare(): void {
-    if (this.#isBroken || this.#worker !== undefined) return;
-    this.#worker = this.#makeWorker();
-    this.#worker.unref();
+    this.#load = load;
   }
 
   /** Resolves when the command runs, or could not be started. */
@@ -65,50 +72,109 @@ export class Launcher {
     const { promise, resolve: started } = Promise.withResolvers<Launched>();
     const ended = Promise.withResolvers<LaunchEnd>();
     this.#waiting.set(id, { launch, started, ended, hasStarted: false });
-    if (this.#isBroken) startCommand(launch, (news) => this.#take({ id, news }));
-    else {
-      this.#worker ??= this.#makeWorker();
-      this.#worker.ref(); // A caller waits for the result.
-      this.#worker.postMessage({ id, launch } satisfies ToLaunchWorker);
-    }
+    this.#queue.push(id);
+    this.#work();
     return promise;
   }
 
+  /** Commands that have not been started yet never are, and the end of the others is not reported. */
   close(): void {
     this.#isClosed = true;
-    void this.#worker?.terminate();
+    for (const { child } of this.#waiting.values()) child?.unref();
+    this.#waiting.clear();
+    this.#endWorker();
   }
 
-  #makeWorker(): Worker {
-    const worker = new Worker(this.#program, { name: 'launcher' });
-    worker.on('message', (message: FromLaunchWorker) => this.#take(message));
-    worker.on('error', () => {}); // Its end follows.
-    worker.on('exit', () => this.#workerEnded());
-    return worker;
+  #work(): void {
+    if (this.#queue.length === 0) return;
+    const isNeeded = this.#isWorkerReady && this.#load.calmInMs(performance.now()) > 0;
+    if (isNeeded) for (const id of this.#queue.splice(0)) this.#post(id);
+    else this.#turn ??= setImmediate(() => this.#startNext());
   }
 
-  #workerEnded(): void {
-    this.#worker = undefined;
-    if (this.#isClosed) return;
-    this.#isBroken = true;
-    becomeOrdinary();
-    const error = 'the thread that started it has ended, so its exit code is unknown';
-    for (const [id, { launch, hasStarted }] of [...this.#waiting]) {
-      if (hasStarted) this.#take({ id, news: { kind: 'ended', end: { kind: 'not-run', error } } });
-      else startCommand(launch, (news) => this.#take({ id, news }));
+  #startNext(): void {
+    this.#turn = undefined;
+    const id = this.#queue.shift() ?? 0;
+    const waiting = this.#waiting.get(id);
+    if (waiting !== undefined) {
+      const report = (news: LaunchNews): void => this.#take(id, news);
+      waiting.child = asOrdinary(() => startCommand(waiting.launch, report));
     }
+    const mayBegin = this.#worker === undefined && !this.#isBroken && !this.#isClosed;
+    if (mayBegin && this.#load.isBusy(performance.now())) this.#beginWorker();
+    this.#work();
   }
 
-  #take({ id, news }: FromLaunchWorker): void {
+  #post(id: number): void {
+    const launch = this.#waiting.get(id)?.launch;
+    if (launch === undefined) return;
+    this.#ofWorker.add(id);
+    this.#worker?.ref(); // A caller waits for the result.
+    this.#worker?.postMessage({ id, launch } satisfies ToLaunchWorker);
+  }
+
+  #take(id: number, news: LaunchNews): void {
     const waiting = this.#waiting.get(id);
     if (waiting === undefined) return;
     if (news.kind === 'started') {
+      this.#load.add(news.tookMs, performance.now());
       waiting.hasStarted = true;
       waiting.started({ pid: news.pid, ended: waiting.ended.promise });
       return;
     }
     this.#waiting.delete(id);
     waiting.ended.resolve(news.end);
-    if (this.#waiting.size === 0) this.#worker?.unref();
+    if (this.#ofWorker.delete(id)) this.#endIfIdle();
+  }
+
+  #beginWorker(): void {
+    let worker: Worker;
+    try {
+      worker = new Worker(this.#program, { name: 'launcher' });
+    } catch {
+      return; // No memory for it now: the next start tries again.
+    }
+    this.#worker = worker;
+    worker.on('message', (message: FromLaunchWorker) => {
+      if (this.#worker !== worker) return;
+      if (message !== 'ready') return this.#take(message.id, message.news);
+      this.#isWorkerReady = true;
+      this.#work();
+      this.#endIfIdle();
+    });
+    worker.on('error', () => {}); // Its end follows.
+    worker.on('exit', () => {
+      if (this.#worker === worker) this.#workerFailed();
+    });
+    worker.unref();
+  }
+
+  #endIfIdle(): void {
+    clearTimeout(this.#endTimer);
+    if (this.#ofWorker.size > 0) return;
+    this.#worker?.unref();
+    const waitMs = this.#load.calmInMs(performance.now());
+    if (waitMs === 0) this.#endWorker();
+    else this.#endTimer = setTimeout(() => this.#endIfIdle(), waitMs).unref();
+  }
+
+  #endWorker(): void {
+    clearTimeout(this.#endTimer);
+    void this.#worker?.terminate();
+    this.#worker = undefined;
+    this.#isWorkerReady = false;
+  }
+
+  #workerFailed(): void {
+    this.#endWorker();
+    this.#isBroken = true;
+    const error = 'the thread that started it has ended, so its exit code is unknown';
+    const ids = [...this.#ofWorker];
+    this.#ofWorker.clear();
+    for (const id of ids) {
+      if (this.#waiting.get(id)?.hasStarted !== true) this.#queue.push(id);
+      else this.#take(id, { kind: 'ended', end: { kind: 'not-run', error } });
+    }
+    this.#work();
   }
 }

@@ -89,7 +89,6 @@ export class Resources {
     const commands =
       options.commandDirectory === undefined ? {} : { commandDirectory: options.commandDirectory };
     const launcher = new Launcher();
-    launcher.prepare();
     this.#launcher = launcher;
     this.#gate = gate;
     this.#outputDirectory = outputDirectory;

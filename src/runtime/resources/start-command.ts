@@ -18,14 +18,20 @@ export type LaunchEnd =
 
 /** The life of a command: it has started, then it has ended. */
 export type LaunchNews =
-  | { readonly kind: 'started'; readonly pid: number | undefined }
+  | { readonly kind: 'started'; readonly pid: number | undefined; readonly tookMs: number }
   | { readonly kind: 'ended'; readonly end: LaunchEnd };
 
 /**
  * Returns when the new process has its program, which takes a while on a busy machine. Not `runProgram`: a service outlives
  * this process, so its output goes to files, and its control group ends it.
  */
-export function startCommand(launch: Launch, report: (news: LaunchNews) => void): void {
+export function startCommand(
+  launch: Launch,
+  report: (news: LaunchNews) => void,
+): ChildProcess | undefined {
+  const beganMs = performance.now();
+  const started = (pid: number | undefined): void =>
+    report({ kind: 'started', pid, tookMs: performance.now() - beganMs });
   const notRun = ({ message: error }: Error): void =>
     report({ kind: 'ended', end: { kind: 'not-run', error } });
   let child: ChildProcess;
@@ -33,17 +39,18 @@ export function startCommand(launch: Launch, report: (news: LaunchNews) => void)
     child = spawned(launch);
   } catch (error) {
     // Node throws rare errors (E2BIG, ENOMEM), and reports the others with an event.
-    report({ kind: 'started', pid: undefined });
+    started(undefined);
     notRun(error instanceof Error ? error : new Error(String(error)));
-    return;
+    return undefined;
   }
-  report({ kind: 'started', pid: child.pid });
+  started(child.pid);
   child.once('error', notRun);
   child.once('exit', (code, signal) => {
     const end: LaunchEnd =
       code === null ? { kind: 'signalled', signal: String(signal) } : { kind: 'exited', code };
     report({ kind: 'ended', end });
   });
+  return child;
 }
 
 function spawned({ argv, directory, environment, stdout, stderr }: Launch): ChildProcess {
@@ -62,4 +69,20 @@ function spawned({ argv, directory, environment, stdout, stderr }: Launch): Chil
  */
 export function becomeOrdinary(): void {
   if (getPriority() < 0) setPriority(0);
+}
+
+/** The same for the time of one call. */
+export function asOrdinary<T>(work: () => T): T {
+  const priority = getPriority();
+  if (priority >= 0) return work();
+  setPriority(0);
+  try {
+    return work();
+  } finally {
+    try {
+      setPriority(priority);
+    } catch {
+      // It was inherited, and this process may not raise it: it works all the same.
+    }
+  }
 }
