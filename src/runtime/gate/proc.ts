@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
 import { uptime } from 'node:os';
 
 /** The fields of `/proc/PID/stat` (proc(5)). */
@@ -13,12 +13,23 @@ export interface ProcessStat {
   readonly startTime: number;
 }
 
+/** Kernel files have no size, so `readFileSync` would allocate this for each of them. */
+const piece = Buffer.allocUnsafeSlow(64 * 1024);
+
 /** The text of a small kernel file, or undefined where it cannot be read. */
 export function readText(path: string): string | undefined {
+  let file: number | undefined;
   try {
-    return readFileSync(path, 'latin1');
+    file = openSync(path, 'r');
+    let text = '';
+    for (let length = readSync(file, piece); length > 0; length = readSync(file, piece)) {
+      text += piece.toString('latin1', 0, length);
+    }
+    return text;
   } catch {
     return undefined; // The process or the control group has just gone.
+  } finally {
+    if (file !== undefined) closeSync(file);
   }
 }
 
