@@ -10,6 +10,7 @@ import { becomeRealTime } from '../../src/heart/real-time.ts';
 import { defaultOptions } from '../../src/model/config.ts';
 import { processorWaitMs } from '../../src/runtime/gate/proc.ts';
 import { storeNodeFile } from '../../src/runtime/identity/node-file.ts';
+import { nodeEnvironment, nodeFlags } from '../e2e/node-flags.ts';
 import { freePorts } from '../free-ports.ts';
 import { directoriesIn } from '../witness/loopback-cluster.ts';
 import { clusterId, NODES, type PlannedNode, plannedNode, plannedNodes } from './heart/plan.ts';
@@ -122,7 +123,7 @@ class MeasuredHeart {
     storeNodeFile(directories, { format: 1, clusterId, node, number, links, ...known });
     const env = {
       PATH: process.env.PATH,
-      MALLOC_ARENA_MAX: '1',
+      ...nodeEnvironment,
       HOLDFAST_ETC: directories.etc,
       HOLDFAST_STATE: directories.state,
       HOLDFAST_RUN: directories.run,
@@ -130,7 +131,7 @@ class MeasuredHeart {
       HOLDFAST_CGROUP_ROOT: join(this.#directory, 'groups'),
       HOLDFAST_BENCH_PORT: String(port),
     };
-    const argv = ['--max-semi-space-size=2', join(dist, 'heart.js')];
+    const argv = [...nodeFlags, join(dist, 'heart.js')];
     const program = spawn(process.execPath, argv, { env, stdio: ['ignore', 'pipe', 'ignore'] });
     this.#program = program;
     process.once('exit', () => program.kill('SIGKILL')); // Also if the bench is interrupted.

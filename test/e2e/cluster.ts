@@ -12,6 +12,7 @@ import { nodePath } from '../lab/project.ts';
 import type { Unit } from '../lab/unit.ts';
 import { installWeb, webCommand } from '../lab/web.ts';
 import { accountOf } from './account.ts';
+import { nodeEnvironment, nodeFlags } from './node-flags.ts';
 import { builtPrograms } from './programs.ts';
 
 export interface ClusterOptions {
@@ -389,11 +390,11 @@ export async function agentUnit(): Promise<Unit> {
   return {
     name: 'holdfast',
     // In real time from the first instruction on, and with little memory, as bin/holdfast does it.
-    argv: inRealTime([nodePath, '--max-semi-space-size=2', heart]),
+    argv: inRealTime([nodePath, ...nodeFlags, heart]),
     restart: 'always',
     restartDelayMs: 10,
     // What the cluster runs outlives its agent.
     killMode: 'process',
-    env: { HOLDFAST_RESET: '/run/lab/sysrq', MALLOC_ARENA_MAX: '1' },
+    env: { HOLDFAST_RESET: '/run/lab/sysrq', ...nodeEnvironment },
   };
 }
