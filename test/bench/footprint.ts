@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { TestCluster } from '../e2e/cluster.ts';
+import type { Host } from '../lab/host.ts';
 import { benchCluster, conditions, untilSteady } from './bench-cluster.ts';
+import { floorUnit, startFloor } from './floor.ts';
 import { measurement } from './measurement.ts';
 import {
   memoryAloneKb,
@@ -9,10 +10,22 @@ import {
   tickMs,
   unitProcessesOf,
 } from './node-processes.ts';
-import type { BenchOptions, Profile, WebAgent } from './options.ts';
+import { type BenchOptions, eachAge } from './options.ts';
 
 /** What was busy at the start settles in this time. */
-const settleMs = 10_000;
+const settleSeconds = 10;
+
+/** The processes that are measured on each host. */
+interface Subject {
+  readonly name: string;
+  /** The conditions, for the titles of figures. */
+  readonly where: string;
+  readonly hosts: readonly Host[];
+  readonly active: Host;
+  readonly leader: Host;
+  /** On booted machines: the unit that has the processes. */
+  readonly unit: string | undefined;
+}
 
 /** Memory and idle processor time of what runs on each node. */
 export async function footprint(options: BenchOptions): Promise<void> {
@@ -21,8 +34,28 @@ export async function footprint(options: BenchOptions): Promise<void> {
       const cluster = await benchCluster(profile, agent);
       try {
         await untilSteady(cluster);
-        await pause(settleMs);
-        await measure(cluster, profile, agent, options);
+        const { hosts } = cluster.lab;
+        const [active, leader] = [await cluster.activeHost(), await cluster.leader()];
+        const unit = agent === 'process' ? undefined : 'holdfast';
+        const node = {
+          name: 'node',
+          where: conditions(profile, agent),
+          hosts,
+          active,
+          leader,
+          unit,
+        };
+        const subjects: Subject[] = [node];
+        if (options.floor && unit !== undefined && profile === 'default') {
+          await startFloor([active, ...hosts.filter((host) => host !== active)]);
+          subjects.push({ ...node, name: 'floor', leader: active, unit: floorUnit });
+        }
+        await eachAge(options, settleSeconds, async (age) => {
+          options.progress(`${node.where}, ${age} · idle for ${options.seconds} s`);
+          await Promise.all(
+            subjects.map((it) => measure({ ...it, where: `${it.where}, ${age}` }, options)),
+          );
+        });
       } finally {
         await cluster.down();
       }
@@ -31,40 +64,37 @@ export async function footprint(options: BenchOptions): Promise<void> {
 }
 
 /** Hosts made of namespaces share the pages of one Node.js. On booted machines the memory is that of a node alone. */
-async function measure(
-  cluster: TestCluster,
-  profile: Profile,
-  agent: WebAgent,
-  options: BenchOptions,
-): Promise<void> {
-  const where = conditions(profile, agent);
-  const isBooted = agent !== 'process';
-  const { hosts } = cluster.lab;
-  const active = await cluster.activeHost();
-  const leader = await cluster.leader();
-  options.progress(`${where} · idle for ${options.seconds} s`);
+async function measure(subject: Subject, options: BenchOptions): Promise<void> {
+  const { name, where, hosts, active, leader, unit: service } = subject;
+  const isBooted = service !== undefined;
   const look = (): Promise<(readonly NodeProcess[])[]> =>
-    Promise.all(hosts.map(isBooted ? unitProcessesOf : processesOf));
+    Promise.all(
+      hosts.map((host) => (isBooted ? unitProcessesOf(host, service) : processesOf(host))),
+    );
   const before = await look();
   const began = performance.now();
   await pause(options.seconds * 1000);
   const after = await look();
   const percents = (performance.now() - began) / 100;
+  if (after.some(({ length }) => length < 2))
+    throw new Error(`a heart or agent of the ${name} has ended`);
   const report = (metric: string, unit: string, samples: readonly number[], most: number): void => {
     const title = (of: string) => ({ name: 'footprint', metric: `${of} (${where})`, unit });
     const ofActive = samples.filter((_, at) => hosts[at] === active);
-    const target = { medianMost: most };
-    options.report(measurement(title(`${metric} of a node`), samples, target));
+    const target = name === 'node' ? { medianMost: most } : {};
+    options.report(measurement(title(`${metric} of a ${name}`), samples, target));
     if (!isBooted) return;
-    options.report(measurement(title(`${metric} of the node with the service`), ofActive, target));
+    options.report(
+      measurement(title(`${metric} of the ${name} with the service`), ofActive, target),
+    );
   };
   const kilobytes = await Promise.all(
     hosts.map((host, at) =>
       isBooted ? memoryAloneKb(host, after[at] ?? []) : sum(after[at] ?? [], ({ pssKb }) => pssKb),
     ),
   );
-  const megabytes = kilobytes.map((kb) => kb / 1024);
-  report('memory', 'MB', megabytes, isBooted ? 110 : 80);
+  const mebibytes = kilobytes.map((kb) => kb / 1024);
+  report('memory', 'MiB', mebibytes, isBooted ? 110 : 80);
   const used = after.map((processes, at) => {
     const ticks = sum(processes, (found) => found.ticks) - sum(before[at] ?? [], (p) => p.ticks);
     return (ticks * tickMs) / percents;
@@ -73,11 +103,11 @@ async function measure(
   for (const [at, host] of hosts.entries()) {
     const roles = `${host === leader ? ', leader' : ''}${host === active ? ', service' : ''}`;
     const details = describe(before[at] ?? [], after[at] ?? [], percents);
-    options.progress(`${host.name}${roles}: ${details}`);
+    options.progress(`${name} ${host.name}${roles}: ${details}`);
   }
 }
 
-/** Which process uses what, for whoever looks for the cause. */
+/** The share of each process. */
 function describe(
   before: readonly NodeProcess[],
   after: readonly NodeProcess[],
@@ -86,7 +116,7 @@ function describe(
   const parts = after.map(({ pid, name, pssKb, ticks }) => {
     const earlier = before.find((other) => other.pid === pid)?.ticks ?? 0;
     const percent = ((ticks - earlier) * tickMs) / percents;
-    return `${name} ${(pssKb / 1024).toFixed(1)} MB ${percent.toFixed(2)} %`;
+    return `${name} ${(pssKb / 1024).toFixed(1)} MiB ${percent.toFixed(2)} %`;
   });
   return parts.join(', ');
 }

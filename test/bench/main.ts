@@ -75,7 +75,7 @@ const withAgents: readonly string[] = ['failover', 'phases', 'pair', 'footprint'
 const withBothKinds: readonly string[] = ['failover', 'phases'];
 
 const usage = `usage: npm run bench -- NAME [--json] [--runs N] [--profile default|fast] [--minutes N] [--only TEXT,TEXT]
-                               [--seconds N] [--machines] [--agent AGENT,AGENT]
+                               [--seconds N] [--after SECONDS,SECONDS] [--floor] [--machines] [--agent AGENT,AGENT]
 names: ${Object.keys(benches).join(', ')}
 agents (${withAgents.join(', ')}): ${webAgents.join(', ')}
 --machines: on hosts booted by systemd, the same as --agent systemd:nginx`;
@@ -92,6 +92,8 @@ function parsed() {
       runs: { type: 'string', default: '5' },
       minutes: { type: 'string', default: '10' },
       seconds: { type: 'string', default: '60' },
+      after: { type: 'string' },
+      floor: { type: 'boolean', default: false },
       machines: { type: 'boolean', default: false },
       profile: { type: 'string' },
       only: { type: 'string' },
@@ -122,7 +124,8 @@ async function main(): Promise<number> {
   const minutes = Number(values.minutes);
   const seconds = Number(values.seconds);
   const agents = agentsOf(name, values.agent ?? (values.machines ? 'systemd:nginx' : undefined));
-  const areNumbers = runs >= 1 && minutes > 0 && seconds > 0;
+  const after = values.after?.split(',').map(Number) ?? [];
+  const areNumbers = runs >= 1 && minutes > 0 && seconds > 0 && after.every((it) => it >= 0);
   if (bench === undefined || !areNumbers || agents === undefined) {
     progress(usage);
     return exitUsage;
@@ -133,11 +136,12 @@ async function main(): Promise<number> {
     ...(needsMachines ? machinePackages : []),
   ];
   if ((await prepareAsRoot({ packages, say: progress })).length > 0) return exitUnavailable;
-  const { json, profile } = values;
+  const { json, profile, floor } = values;
   const only = values.only?.split(',') ?? [];
   const profiles: readonly Profile[] =
     profile === 'default' || profile === 'fast' ? [profile] : ['default', 'fast'];
-  return await measure(await bench(), { runs, minutes, seconds, profiles, agents, only }, json);
+  const options = { runs, minutes, seconds, after, floor, profiles, agents, only };
+  return await measure(await bench(), options, json);
 }
 
 /** By default the built-in agent, and the one that the examples recommend, which needs hosts that only root can boot. */

@@ -18,9 +18,9 @@ export function processesOf(host: Host): Promise<readonly NodeProcess[]> {
   return listed(host, `pgrep -f '${programs}'`);
 }
 
-/** On a booted machine: all processes of `holdfast.service`, whatever their names. */
-export function unitProcessesOf(host: Host): Promise<readonly NodeProcess[]> {
-  const group = '/sys/fs/cgroup$(systemctl show -P ControlGroup holdfast)';
+/** On a booted machine: all processes of a unit, whatever their names. */
+export function unitProcessesOf(host: Host, unit: string): Promise<readonly NodeProcess[]> {
+  const group = `/sys/fs/cgroup$(systemctl show -P ControlGroup ${unit} | grep . || echo /none)`;
   return listed(host, `find ${group} -name cgroup.procs -exec cat {} +`);
 }
 

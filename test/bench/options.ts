@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Measurement } from './measurement.ts';
 
 export type Profile = 'default' | 'fast';
@@ -19,6 +20,10 @@ export interface BenchOptions {
   readonly minutes: number;
   /** How long an idle cluster is watched. */
   readonly seconds: number;
+  /** When it is watched: seconds after it has become steady, ascending. Empty: once, as soon as it has settled. */
+  readonly after: readonly number[];
+  /** The smallest program with the same packets runs beside it, and is measured too. */
+  readonly floor: boolean;
   /** Only scenarios whose metric contains one of these texts; all, where there is none. */
   readonly only: readonly string[];
   /** For people: what is under way. */
@@ -29,6 +34,19 @@ export interface BenchOptions {
 
 export function isWanted(metric: string, { only }: BenchOptions): boolean {
   return only.length === 0 || only.some((text) => metric.includes(text));
+}
+
+/** Measures at each time of `after`, counted from now. Processes need less time once their code is compiled. */
+export async function eachAge(
+  { after }: BenchOptions,
+  defaultSeconds: number,
+  measure: (age: string) => Promise<void>,
+): Promise<void> {
+  const beganMs = performance.now();
+  for (const seconds of after.length > 0 ? after : [defaultSeconds]) {
+    await pause(Math.max(0, beganMs + seconds * 1000 - performance.now()));
+    await measure(`after ${seconds} s`);
+  }
 }
 
 /** Measures; throws where the promise of one owner is broken or nothing could be measured. */

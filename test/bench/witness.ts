@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
 import { bundle } from '../../build/bundle.ts';
 import { ClusterVoter } from '../../src/features/witness/process/cluster-voter.ts';
@@ -14,7 +15,7 @@ import { gapAfter } from '../lab/observation.ts';
 import { projectRoot } from '../lab/project.ts';
 import { createLoopbackCluster, directoriesIn } from '../witness/loopback-cluster.ts';
 import { measurement } from './measurement.ts';
-import type { BenchOptions } from './options.ts';
+import { type BenchOptions, eachAge } from './options.ts';
 
 const CLUSTERS = 50;
 const FIRST_PORT = 20_000;
@@ -22,7 +23,10 @@ const FIRST_PORT = 20_000;
 const NICENESS = -10;
 const JOIN_MS = 180_000;
 const SETTLE_MS = 20_000;
-const IDLE_MS = 30_000;
+/** Each cluster sends its slow heartbeats once in this time. */
+const PERIOD_MS = 4000;
+/** From about here on a node misses a round of its peer. */
+const STALL_MS = 100;
 /** Ticks of /proc/PID/stat: 100 a second. */
 const TICK_MS = 10;
 const witness = nodeId('w');
@@ -46,24 +50,7 @@ async function footprint(options: BenchOptions): Promise<void> {
     setPriority(NICENESS);
     options.progress(`${CLUSTERS} clusters of two nodes in this process, their witness in another`);
     await many.start();
-    await pause(SETTLE_MS);
-    const began = performance.now();
-    const before = many.witnessTicks();
-    await pause(IDLE_MS);
-    const percent = ((many.witnessTicks() - before) * TICK_MS * 100) / (performance.now() - began);
-    const report = (metric: string, unit: string, value: number, medianMost?: number): void =>
-      options.report(
-        measurement(
-          { name, metric, unit },
-          [value],
-          medianMost === undefined ? {} : { medianMost },
-        ),
-      );
-    const memory = many.witnessMemory();
-    report('processor time', '% of a core', percent, 2);
-    report('memory: PSS', 'MB', memory.Pss ?? 0, 60);
-    report('memory: RSS, with the program text of Node.js', 'MB', memory.Rss ?? 0);
-    report('memory: anonymous', 'MB', memory.Pss_Anon ?? 0);
+    await eachAge(options, SETTLE_MS / 1000, (age) => measureIdle(many, age, options));
     const disturbed = await many.disturbedByFailure();
     options.report(
       measurement(
@@ -78,6 +65,46 @@ async function footprint(options: BenchOptions): Promise<void> {
     await many.stop();
     rmSync(directory, { recursive: true, force: true });
   }
+}
+
+/**
+ * All nodes share this process. If it stalls, each of them misses its peer and needs the witness, which is then not idle: the
+ * target is for the periods without that, and the time of all periods stands beside it.
+ */
+async function measureIdle(many: ManyClusters, age: string, options: BenchOptions): Promise<void> {
+  const all = { ticks: 0, ms: 0 };
+  const idle = { ticks: 0, ms: 0 };
+  const delays = monitorEventLoopDelay();
+  delays.enable();
+  const hasStalled = async (): Promise<boolean> => {
+    delays.reset();
+    await pause(PERIOD_MS);
+    return delays.max / 1e6 > STALL_MS;
+  };
+  let wasStalled = await hasStalled();
+  while (all.ms < options.seconds * 1000) {
+    const [began, before] = [performance.now(), many.witnessTicks()];
+    const isStalled = await hasStalled();
+    const [ms, ticks] = [performance.now() - began, many.witnessTicks() - before];
+    for (const sum of isStalled || wasStalled ? [all] : [all, idle]) {
+      sum.ms += ms;
+      sum.ticks += ticks;
+    }
+    wasStalled = isStalled;
+  }
+  delays.disable();
+  const report = (metric: string, unit: string, value: number, medianMost?: number): void => {
+    const target = medianMost === undefined ? {} : { medianMost };
+    options.report(measurement({ name, metric: `${metric} (${age})`, unit }, [value], target));
+  };
+  const percent = ({ ticks, ms }: typeof all): number => (ticks * TICK_MS * 100) / ms;
+  const memory = many.witnessMemory();
+  report('processor time', '% of a core', percent(idle.ms > 0 ? idle : all), 2);
+  report('processor time, with stalls of the nodes', '% of a core', percent(all));
+  report('time without stalls of the nodes', 's', idle.ms / 1000);
+  report('memory: PSS', 'MiB', memory.Pss ?? 0, 60);
+  report('memory: RSS, with the program text of Node.js', 'MiB', memory.Rss ?? 0);
+  report('memory: anonymous', 'MiB', memory.Pss_Anon ?? 0);
 }
 
 /** The nodes run here with the real state machines and sockets; the witness is the program as it is shipped. */
@@ -134,7 +161,7 @@ class ManyClusters {
     return Number(fields[11]) + Number(fields[12]);
   }
 
-  /** In MB. */
+  /** In MiB. */
   witnessMemory(): Readonly<Record<string, number>> {
     const lines = [...this.#read('smaps_rollup').matchAll(/^(\w+): +(\d+) kB/gm)];
     return Object.fromEntries(lines.map(([, key = '', kb]) => [key, Number(kb) / 1024]));
