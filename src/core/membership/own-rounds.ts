@@ -1,0 +1,104 @@
+import type { Instant } from '../../base/instant.ts';
+import type { Departure } from './departure.ts';
+import type { Configure, HeartParts } from './heart-parts.ts';
+import type { HeartTiming } from './heart-protocol.ts';
+import { HeartbeatSender, type Round } from './heartbeat-sender.ts';
+import { sooner } from './never.ts';
+import type { PeerWatch } from './peer-watch.ts';
+import { Workers } from './workers.ts';
+
+/** The rounds of heartbeats of this node: who gets one, and whether it asks for a lease. */
+export class OwnRounds {
+  readonly #parts: HeartParts;
+  readonly #departure: Departure;
+  readonly #sender: HeartbeatSender;
+  readonly #workers = new Workers();
+  /** There was no working agent for too long: this node asks for no lease. */
+  #givenUp = false;
+  #hasNewRuns = false;
+
+  constructor(parts: HeartParts, departure: Departure) {
+    this.#parts = parts;
+    this.#departure = departure;
+    this.#sender = new HeartbeatSender(parts.run, parts.peers, parts.guard.lease, parts.out);
+  }
+
+  /** When the next round is due, or the repetition of a heartbeat. */
+  get due(): Instant {
+    return sooner(this.#parts.rounds.dueAt, this.#sender.due);
+  }
+
+  /** Sends heartbeats whose acks are late on the other links. */
+  repeat(now: Instant): void {
+    this.#sender.repeat(now);
+  }
+
+  /** A peer has a new run, which is saved with the next round. */
+  noteNewRun(): void {
+    this.#hasNewRuns = true;
+  }
+
+  sendRound(configure: Configure, now: Instant): void {
+    const { peers, sends, rounds, guard, agent, pace } = this.#parts;
+    const { timing } = configure;
+    const { lease } = guard;
+    rounds.next(now, timing.intervalMs);
+    this.#checkGrace(timing, now);
+    this.#saveRuns();
+    const isAnnounced = this.#departure.isAnnounced;
+    const isOut = guard.lost || this.#givenUp;
+    const incarnation = isOut ? 0 : lease.incarnation;
+    pace.choose(peers, lease, timing, isAnnounced || isOut, now);
+    const isWorker = (peer: PeerWatch): boolean => pace.isWorker(peer, lease);
+    const receivers = peers.list.filter((peer) => now >= peer.sendAt && !isWorker(peer));
+    if (receivers.length === 0 && peers.list.length > 0 && configure.isLarge !== true) {
+      rounds.pause(peers.sendAt);
+      return;
+    }
+    rounds.sent(now);
+    const round = {
+      incarnation,
+      sequence: sends.sent(now),
+      agent: agent.working,
+      isWitness: pace.isWitness,
+      isAnnounced,
+      asksForLongest: isAnnounced || configure.wantsLongLease === true,
+      takesTurns: configure.takesTurns === true,
+      timing,
+    };
+    if (incarnation > 0) lease.sent(now, this.#ownGrantMs(timing));
+    const workers = configure.isLarge === true ? this.#dueWorkers(round, now) : [];
+    this.#sender.send(round, receivers, workers, now);
+  }
+
+  #dueWorkers({ incarnation, agent, timing }: Round, now: Instant): readonly PeerWatch[] {
+    const { peers, guard, pace } = this.#parts;
+    const { lease } = guard;
+    const workers = peers.list.filter((peer) => pace.isWorker(peer, lease));
+    const news = [incarnation, agent, ...peers.heardOf(lease.voters)].join();
+    return this.#workers.receivers(workers, news, timing, now);
+  }
+
+  #saveRuns(): void {
+    if (!this.#hasNewRuns) return;
+    this.#hasNewRuns = false;
+    this.#parts.guard.setPeerRuns(this.#parts.peers.list.map(({ node, run }) => [node, run]));
+  }
+
+  /** After too long without a working agent a node asks for no lease, so that its resources can move to other nodes. */
+  #checkGrace(timing: HeartTiming, now: Instant): void {
+    const givenUp = this.#parts.agent.idleMs(now) > timing.agentGraceMs;
+    if (givenUp && !this.#givenUp) this.#parts.out.note({ kind: 'agent-given-up' });
+    this.#givenUp = givenUp;
+  }
+
+  /**
+   * R2: with other voters their grants decide. For a lone voter a short one
+   * is enough: no other node can declare it lost.
+   */
+  #ownGrantMs(timing: HeartTiming): number {
+    return this.#parts.guard.lease.voters.length > 1 || this.#departure.isAnnounced
+      ? timing.detectMaxMs
+      : Math.min(timing.detectMaxMs, 4 * timing.detectMinMs);
+  }
+}
