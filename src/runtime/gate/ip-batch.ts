@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { LeakWatch } from './leak-watch.ts';
 
 export interface IpAnswer {
   /** The objects that the `show` commands have printed, in order. */
@@ -33,10 +34,14 @@ const controlCharacters = /\p{Cc}/gu;
  * fork. Answers do not depend on the order in which output and errors arrive: errors name the line of
  * the batch (`Command failed -:LINE`), and each `show` that succeeds prints one line of JSON. iproute2
  * flushes each of these lines. Should a version keep them until it ends, it is ended after each question.
+ *
+ * iproute2 6.1 loses 4 kB with each change, which is 1.4 GB a day for one floating address. A process that grows is replaced.
  */
 export class IpBatch {
   readonly #command: readonly string[];
   #session: IpSession | undefined;
+  /** The successor of a process that has grown. It gets no commands before that one has ended. */
+  #spare: IpSession | undefined;
   /** The commands for the next process: commands keep their order, so the one before has to end first. */
   #waiting: ((session: IpSession) => void)[] = [];
   #isClosed = false;
@@ -80,6 +85,7 @@ export class IpBatch {
   close(): void {
     this.#isClosed = true;
     this.#session?.end();
+    this.#spare?.end();
   }
 
   #use(work: (session: IpSession) => void): void {
@@ -87,12 +93,30 @@ export class IpBatch {
       this.#waiting.push(work);
       return;
     }
-    this.#session ??= new IpSession(this.#command, () => this.#ended());
+    this.#session ??= this.#begin();
     work(this.#session);
+    if (this.#session.hasGrown() && this.#spare === undefined && !this.#isClosed) this.#replace();
   }
 
-  #ended(): void {
-    this.#session = undefined;
+  #begin(): IpSession {
+    const session: IpSession = new IpSession(this.#command, () => this.#ended(session));
+    return session;
+  }
+
+  /** The former process works until the next one has answered, so that no renewal waits for a start. */
+  #replace(): void {
+    const spare = this.#begin();
+    this.#spare = spare;
+    spare.run([], ({ isCutOff }) => {
+      if (!isCutOff && this.#spare === spare) this.restart();
+    });
+  }
+
+  #ended(session: IpSession): void {
+    const spare = this.#spare;
+    this.#spare = undefined;
+    if (session === spare) return;
+    this.#session = spare;
     for (const work of this.#waiting.splice(0)) this.#use(work);
     if (this.#isClosed) this.close();
   }
@@ -104,6 +128,7 @@ class IpSession {
   readonly #requests: Request[] = [];
   /** Lists that were printed and not yet handed out. */
   #lists: (readonly unknown[])[] = [];
+  readonly #leaks = new LeakWatch();
   #line = 0;
   #words = '';
   isEnding = false;
@@ -149,6 +174,11 @@ class IpSession {
   write(commands: readonly string[]): void {
     this.#line += commands.length;
     this.#child?.stdin?.write(`${commands.join('\n')}\n`);
+  }
+
+  /** To be called after each use. */
+  hasGrown(): boolean {
+    return this.#leaks.hasGrown(this.#child?.pid);
   }
 
   end(): void {

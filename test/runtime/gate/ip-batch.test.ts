@@ -1,4 +1,4 @@
-import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -19,6 +19,7 @@ while read -r word rest; do
   case "$word" in
     item) echo "[{\\"is\\":\\"\${rest#show }\\"}]" ;;
     ok) ;;
+    leak) eval "kept$n=\\$rest"; echo "\${rest%% *} $$" >> "$0.done" ;;
     die) echo "$rest" >&2; exit 1 ;;
     fail) echo "$rest" >&2; echo "Command failed -:$n" >&2 ;;
     *) echo "Object \\"$word\\" is unknown, try \\"ip help\\"." >&2; echo "Command failed -:$n" >&2 ;;
@@ -116,6 +117,50 @@ describe.each([
     expect(await run('ok')).toMatchObject({ isCutOff: true });
     expect(readFileSync(join(directory, 'ip.runs'), 'utf8')).toBe('run\n');
   });
+});
+
+describe('an ip process that', () => {
+  /** Runs commands, the first of which leak this number of bytes each. Returns the processes that carried them out. */
+  async function processesFor(bytes: number): Promise<readonly string[]> {
+    const directory = mkdtempSync(join(tmpdir(), 'holdfast-ip-'));
+    const program = join(directory, 'ip');
+    writeFileSync(program, standIn, { mode: 0o755 });
+    const batch = new IpBatch([program]);
+    const done = (): readonly string[][] =>
+      readFileSync(`${program}.done`, 'utf8')
+        .trim()
+        .split('\n')
+        .map((line) => line.split(' '));
+    try {
+      // The commands go on while a new process starts, however long that takes.
+      const isOver = (count: number): boolean =>
+        count >= 200 && (bytes === 0 || done()[0]?.[1] !== done().at(-1)?.[1]);
+      let count = 0;
+      for (; !isOver(count); count += 1) {
+        expect(count).toBeLessThan(2000);
+        batch.post([`leak ${count} ${'x'.repeat(count < 80 ? bytes : 0)}`]);
+        const answer = await new Promise<IpAnswer>((resolve) =>
+          batch.run(['item show it'], resolve),
+        );
+        expect(answer).toEqual({ shown: [{ is: 'it' }], errors: new Map(), isCutOff: false });
+      }
+      expect(done().map(([number]) => Number(number))).toEqual([...Array(count).keys()]);
+      return [...new Set(done().map(([, pid = '']) => pid))];
+    } finally {
+      batch.close();
+      removeScratch(directory);
+    }
+  }
+
+  test('leaks memory is replaced, and no command is lost or out of order', async () => {
+    const [first, ...later] = await processesFor(24_000);
+    expect(later).toHaveLength(1);
+    expect(existsSync(`/proc/${first}`)).toBe(false);
+  }, 60_000);
+
+  test('does not grow stays', async () => {
+    expect(await processesFor(0)).toHaveLength(1);
+  }, 60_000);
 });
 
 test('a program that is not there fails what is asked', async () => {
