@@ -3,19 +3,21 @@ import { journal } from '../runtime/journal.ts';
 import { inRealTime } from './real-time.ts';
 
 const beat = 'WATCHDOG=1';
+/** Their numbers on Linux for amd64 and arm64. The module of Perl that names them would take 2 MB. */
+const [AF_UNIX, SOCK_DGRAM] = [1, 2];
 
 /**
  * Each line is the arguments of one message for systemd-notify(1). It waits until systemd has read the message, which takes
  * seconds on a busy host, so Perl sends the beats itself; at the end one more message shows that all were read.
  */
 const script = `
-[ -x /usr/bin/perl ] && exec /usr/bin/perl -MSocket -e '
-  socket(my $socket, PF_UNIX, SOCK_DGRAM, 0) or die "socket: $!";
+[ -x /usr/bin/perl ] && exec /usr/bin/perl -e '
+  socket(my $socket, ${AF_UNIX}, ${SOCK_DGRAM}, 0) or die "socket: $!";
   (my $path = $ENV{NOTIFY_SOCKET}) =~ s/^@/\\0/;
   my $beats = 0;
   while (my $words = <STDIN>) {
     chomp $words;
-    if ($words eq "${beat}") { $beats += 1 if send($socket, $words, 0, pack_sockaddr_un($path)) }
+    if ($words eq "${beat}") { $beats += 1 if send($socket, $words, 0, pack("S", ${AF_UNIX}) . $path) }
     else { system("systemd-notify", $words) }
   }
   exec("systemd-notify", "STATUS=") if $beats;
