@@ -2,7 +2,7 @@ import { addMs, type Instant, instant } from '../../base/instant.ts';
 import { never } from './never.ts';
 
 /** Time between two views without a change: for an agent in another process, and for one in this process (a witness). */
-const periodMs = { usual: 1000, embedded: 10_000 } as const;
+const periodMs = { usual: 1000, embedded: 30_000 } as const;
 /** A view of many peers takes milliseconds in both processes. So it is repeated less often, … */
 const periodPerPeerMs = 5;
 /** … and above this number of peers the changes within a short time are reported together. */
