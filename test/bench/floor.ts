@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { nodeEnvironment, nodeFlags } from '../e2e/node-flags.ts';
 import type { Host } from '../lab/host.ts';
@@ -15,7 +15,10 @@ const directory = '/opt/floor';
  */
 export async function startFloor(hosts: readonly Host[]): Promise<void> {
   const { outputFiles } = await build({
-    entryPoints: ['heart', 'agent'].map((name) => join(import.meta.dirname, `floor/${name}.ts`)),
+    entryPoints: [
+      import.meta.resolve('./floor/heart.ts'),
+      import.meta.resolve('./floor/agent.ts'),
+    ].map((url) => fileURLToPath(url)),
     outdir: directory,
     format: 'esm',
     write: false,

@@ -13,7 +13,7 @@ export interface ProcessStat {
   readonly startTime: number;
 }
 
-/** Kernel files have no size, so `readFileSync` would allocate this for each of them. */
+/** Kernel files have no size, so `readFileSync` would make such a buffer for each of them. */
 const piece = Buffer.allocUnsafeSlow(64 * 1024);
 
 /** The text of a small kernel file, or undefined where it cannot be read. */
