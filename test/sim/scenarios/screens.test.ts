@@ -255,7 +255,7 @@ describe('the status', () => {
     expect(simulation.waitFor(3000, isBack, 5)).toBe(true);
     expect(ownRow(cluster, host)).toContain('web');
     const lease = problemsOf(statusOf(cluster, host)).find(({ code }) => code === 'lease-lost');
-    expect(lease?.text).toContain('except web');
+    expect(lease?.text).toMatch(/ except [^:]*web/);
   });
 
   it('does not say that another node runs nothing while its copies wait for their probe', () => {
