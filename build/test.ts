@@ -1,6 +1,7 @@
 import { globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { VERSION } from '../src/model/version.ts';
 import { run } from '../test/lab/command.ts';
 import { Lab } from '../test/lab/lab.ts';
 import { checkRequirements } from '../test/lab/requirements.ts';
@@ -17,13 +18,16 @@ import { vitestPart } from './vitest-part.ts';
  */
 const root: string = join(import.meta.dirname, '..');
 const results: string = join(root, '.cache/test');
-/**
- * Always the same seeds: a change is judged, not the day. `npm run soak` takes new ones. A night is an hour, so these are
- * more than 20 cluster-hours.
- */
+/** A night is an hour. */
+const nights = 20;
+/** Each stamp of the version brings nights that have never run, and a tree gives the same result on every day. */
+const firstNight: number = 1000 * Number(VERSION.split('.').at(-1));
 const simulations = [
   { name: 'simulator', flags: ['--seeds=60'] },
-  { name: 'simulated nights', flags: ['--seed=10', '--seeds=19', '--profile=night'] },
+  {
+    name: 'simulated nights',
+    flags: [`--seed=${firstNight}`, `--seeds=${nights}`, '--profile=night'],
+  },
 ];
 /** Files of tests on hosts that run side by side; one of them uses about one processor. */
 const filesAtOnce = 2;
