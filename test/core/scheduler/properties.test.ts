@@ -1,11 +1,17 @@
 import { describe, expect, test } from 'vitest';
+import { placementsOf } from '../../../src/core/scheduler/explain-placement.ts';
 import { schedule } from '../../../src/core/scheduler/schedule.ts';
 import type { ClusterConfig, ResourceConfig } from '../../../src/model/config.ts';
 import { INFINITY_SCORE } from '../../../src/model/config.ts';
 import { isExclusive, nodeId, primitiveOf, type ResourceId } from '../../../src/model/ids.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { reasonText } from '../../../src/model/reason-text.ts';
-import { primitivesOf, resourceById, resourceContains } from '../../../src/model/resources.ts';
+import {
+  allPrimitives,
+  primitivesOf,
+  resourceById,
+  resourceContains,
+} from '../../../src/model/resources.ts';
 import { fc, runs } from '../../properties.ts';
 import { happen, heal, newWorld } from './happen.ts';
 import { configs, happenings, nodeNames } from './random-cluster.ts';
@@ -128,6 +134,27 @@ describe('the scheduler, for any cluster', () => {
         const plan = world.plan();
         checkPlan(world, plan);
         expect(plan.actions.filter((action) => action.blockedBy === undefined)).toEqual([]);
+      }),
+      cases,
+    );
+  }, 120_000);
+
+  test('blames a colocation only for scores that it can cause', () => {
+    fc.assert(
+      fc.property(configs, happenings, (config, items) => {
+        const world = newWorld(config);
+        for (const item of items) happen(world, item);
+        const placements = placementsOf(world.snapshot());
+        for (const { id } of allPrimitives(world.config)) {
+          const terms = placements(id).flatMap(({ candidates }) =>
+            candidates.flatMap((candidate) => candidate.terms ?? []),
+          );
+          const bans = terms.filter(({ score }) => score <= -INFINITY_SCORE);
+          const byOptionalRules = bans.filter(
+            ({ reason }) => reason.rule === 'colocation' && Math.abs(reason.score) < INFINITY_SCORE,
+          );
+          expect(byOptionalRules, id).toEqual([]);
+        }
       }),
       cases,
     );

@@ -97,16 +97,12 @@ function changeRow(
   scoreFor: (index: number, before: number) => number,
   isAccepted: (row: ScoreRow) => boolean = () => true,
 ): void {
-  const state = board.of(resource);
-  const before = state.row;
-  const after = before.slice();
+  const after = board.rowOf(resource).slice();
   for (let i = 0; i < after.length; i += 1) {
     const score = after[i] ?? ABSENT;
     if (score !== ABSENT) after[i] = scoreFor(i, score);
   }
-  if (!isAccepted(after)) return;
-  state.row = after;
-  state.changes.push({ colocation, reason: undefined, before, after });
+  if (isAccepted(after)) board.changeScores(resource, after, { colocation, reason: undefined });
 }
 
 function applyToScores(

@@ -167,7 +167,19 @@ export class Board implements View {
     const before = state.row;
     state.row = before.slice();
     this.addToScores(resource, node, score);
-    state.changes.push({ colocation: undefined, reason, before, after: state.row });
+    state.changes.push({ colocation: undefined, reason, before, after: state.row.slice() });
+  }
+
+  /** Gives a resource new scores, and notes their cause. */
+  changeScores(
+    resource: Resource,
+    after: ScoreRow,
+    cause: Pick<RowChange, 'colocation' | 'reason'>,
+  ): void {
+    const state = this.of(resource);
+    state.changes.push({ ...cause, before: state.row, after });
+    // Later bans change the row in place, and must not appear as a part of this change.
+    state.row = after.slice();
   }
 
   /** The value of a colocation attribute on each node, by index. */

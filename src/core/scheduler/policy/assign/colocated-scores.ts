@@ -176,8 +176,7 @@ function hasItsPlace({ cluster }: Board, primary: Resource): boolean {
 
 export function addDependentScores(board: Board, colocation: Colocation, primary: Resource): void {
   if (!hasInfluence(board, colocation)) return;
-  const state = board.of(primary);
-  const before = state.row;
+  const before = board.rowOf(primary);
   const after = withColocatedScores(board, before, {
     source: colocation.dependent,
     colocation,
@@ -185,6 +184,5 @@ export function addDependentScores(board: Board, colocation: Colocation, primary
     selection: { active: true, onlyPositive: primary.kind === 'clone' },
   });
   if (after === undefined || after === before) return;
-  state.row = after;
-  state.changes.push({ colocation, reason: undefined, before, after });
+  board.changeScores(primary, after, { colocation, reason: undefined });
 }

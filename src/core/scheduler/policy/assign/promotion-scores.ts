@@ -28,9 +28,7 @@ function addScoresOf(board: Board, instance: Resource): void {
       node: nodeId(node.name),
       score,
     } as const;
-    state.changes.push({ colocation: undefined, reason, before: state.row, after: row });
-    // Later bans change the row in place, and must not appear as a part of this change.
-    state.row = row.slice();
+    board.changeScores(instance, row, { colocation: undefined, reason });
     if (score > state.priority) state.priority = score;
   }
 }
