@@ -71,7 +71,7 @@ const steps: Steps = {
   unmanaged: ({ resource }) => fix(`resource manage ${resource}`),
   removed: none,
 
-  location: (reason, resource) => (reason.score < 0 ? deleteRule(reason, resource) : undefined),
+  location: (reason, resource) => (reason.score < 0 ? locationStep(reason, resource) : undefined),
   'not-allowed': showConfig,
   'not-searched': deleteRule,
   'clone-limit': showConfig,
@@ -133,6 +133,15 @@ function afterFailure(resource: ResourceId, node: NodeId, text = ''): Step {
 function reinit(resource: ResourceId, node: NodeId, text: string): Step {
   const command = reinitCommand(text, resource, node);
   return command === undefined ? undefined : { command, kind: 'fix' };
+}
+
+/** A rule with a condition does what it was written for: the cause is an attribute of the node, or the time. */
+function locationStep(reason: ReasonOf<'location'>, resource: ResourceId): Step {
+  const { condition, node } = reason;
+  if (condition === undefined) return deleteRule(reason, resource);
+  return /\bdate (?:from|until|in) |#/.test(condition)
+    ? look('rule list')
+    : look(`attribute list ${node}`);
 }
 
 /** Apart: without the rule it could run. With another one: that one has its own story. */

@@ -44,6 +44,15 @@ describe('--wait of a change', () => {
     for (const host of hosts) served.cluster.host(host).quality = { ...goodAgents, broken };
   }
 
+  test('names the condition of a rule that leaves no node, and does not propose to delete the rule', async () => {
+    const needs = `${site}rules:\n  - never: { resource: db, when: broker != ok }\n`;
+    const file = join(served.directory, 'needs.yaml');
+    writeFileSync(file, needs);
+    const { error } = await served.run('apply', '-f', file, '--wait=1s');
+    expect(error).toContain('forbids alpha, bravo and charlie (broker != ok)');
+    expect(error).toContain('hint: holdfast attribute list alpha');
+  });
+
   test('fails with the reason if a resource that depends on the changed one starts nowhere', async () => {
     breaks('web', 'start');
     const { exitCode, error } = await run('resource set ip with.ip=192.0.2.20/24');

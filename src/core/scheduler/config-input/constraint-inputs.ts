@@ -1,5 +1,6 @@
 import type { Condition } from '../../../model/condition.ts';
 import { dateHolds } from '../../../model/condition-holds.ts';
+import { conditionText } from '../../../model/condition-text.ts';
 import {
   type ClusterConfig,
   type ColocationRule,
@@ -53,12 +54,16 @@ function constraintInput(rule: Rule, groups: Groups, nowMs: number): readonly Co
       return [
         { ...locationBase(rule, groups), node: { name: rule.node, score: rule.score }, rules: [] },
       ];
-    case 'condition':
-      return [byRule(rule, groups, rule.score, testInput(rule.when, nowMs))];
+    case 'condition': {
+      const input = byRule(rule, groups, rule.score, testInput(rule.when, nowMs));
+      return [{ ...input, condition: conditionText(rule.when) }];
+    }
     case 'only': {
       const when = rule.when === undefined ? [] : [testInput(rule.when, nowMs)];
       const allowed: Test = { kind: 'any', tests: [...rule.nodes.map(isNode), ...when] };
-      return [byRule(rule, groups, -INFINITY_SCORE, { kind: 'not', test: allowed })];
+      const input = byRule(rule, groups, -INFINITY_SCORE, { kind: 'not', test: allowed });
+      if (rule.when === undefined) return [input];
+      return [{ ...input, condition: conditionText({ kind: 'not', of: rule.when }) }];
     }
     case 'colocation':
       return colocationInput(rule, groups);

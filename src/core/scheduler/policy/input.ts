@@ -155,6 +155,8 @@ export interface LocationInput {
   /** One node and its score, or rules. */
   readonly node: { readonly name: string; readonly score: number } | undefined;
   readonly rules: readonly RuleInput[];
+  /** For explanations: the condition of the nodes that get the score, as a person has written it. */
+  readonly condition?: string;
 }
 
 export interface RuleInput {

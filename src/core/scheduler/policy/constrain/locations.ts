@@ -14,6 +14,7 @@ export interface Location {
   readonly role: Role;
   readonly discovery: LocationInput['discovery'];
   readonly scores: ReadonlyMap<Node, number>;
+  readonly condition?: string | undefined;
 }
 
 export function readLocation(draft: DraftConstraints, input: LocationInput): readonly Location[] {
@@ -56,6 +57,7 @@ function locationsFor(
     role: rule.role === undefined ? role : locationRole(rule.role),
     discovery,
     scores: scoresOf(draft, rule, resource),
+    condition: input.condition,
   }));
 }
 
@@ -98,7 +100,7 @@ export function applyLocation(
 }
 
 function applyHere(draft: DraftConstraints, resource: Resource, location: Location): void {
-  const { id, role, discovery, scores } = location;
+  const { id, role, discovery, scores, condition } = location;
   if (role > roles.unknown && role !== resource.roleLimit) return;
   for (const [node, score] of scores) {
     if (node.isExclusive && isBundled(resource)) continue;
@@ -107,7 +109,13 @@ function applyHere(draft: DraftConstraints, resource: Resource, location: Locati
       node,
       score,
       isOwn: true,
-      reason: { rule: 'location', id, node: nodeId(node.name), score },
+      reason: {
+        rule: 'location',
+        id,
+        node: nodeId(node.name),
+        score,
+        ...(condition && { condition }),
+      },
     });
     if (discovery !== 'always') draft.discovery.mark(resource, node, discovery, id);
   }
