@@ -1,9 +1,11 @@
 import { Config } from '@oclif/core/config';
 import { nearestWord } from '../base/nearest-word.ts';
+import { parseDuration } from '../model/duration.ts';
 import { VERSION } from '../model/version.ts';
 import { aliases, type CommandClass, commandTable } from './command-table.ts';
 import { commandFeatures } from './feature-commands.ts';
 import { WAIT_DEFAULT } from './flags.ts';
+import { commandLine } from './invoker.ts';
 import { UserError } from './user-error.ts';
 
 export type CommandLine =
@@ -109,8 +111,22 @@ export async function dispatch(argv: readonly string[]): Promise<void> {
       return;
     }
     case 'command':
-      await runCommand(line.words, line.rest);
+      await runCommand(line.words, line.rest).catch((error: unknown) => {
+        throw separateWaitTime(argv, error) ?? error;
+      });
   }
+}
+
+/** In `--wait 2s` the time counts as an argument, because a node may have that name. This explains the refusal of it. */
+function separateWaitTime(argv: readonly string[], error: unknown): UserError | undefined {
+  const at = argv.indexOf('--wait');
+  const word = argv[at + 1] ?? '';
+  const time = /^\d+$/.test(word) ? `${word}s` : word;
+  const isRefusal = error instanceof UserError && ['bad-request', 'not-found'].includes(error.code);
+  if (at < 0 || parseDuration(time) === undefined || !isRefusal) return undefined;
+  if (!error.message.split(/[\s',]+/).includes(word)) return undefined;
+  const hint = `holdfast ${commandLine(argv.toSpliced(at, 2, `--wait=${time}`))}`;
+  return new UserError('bad-request', "--wait takes its time after '='", hint, error);
 }
 
 export async function loadCommand(words: string): Promise<CommandClass> {

@@ -470,6 +470,25 @@ describe('writing verbs', () => {
     expect((await runAtTerminal(agent.socket, '', ...argv, '--yes')).exitCode).toBe(0);
   });
 
+  test.each([
+    ['process', "needs the parameter 'command'"],
+    ['check command=true comand=true', "has no parameter 'comand'"],
+  ])('a wrong parameter of %s is reported once', async (words, message) => {
+    agent.refuse = ({ kind }) =>
+      kind === 'check-agent'
+        ? { kind: 'agent-check', doubts: ['the agent says so too'] }
+        : undefined;
+    const end = await runAtTerminal(
+      agent.socket,
+      '',
+      'resource',
+      'create',
+      'x',
+      ...words.split(' '),
+    );
+    expect([end.asked, end.error]).toEqual(['', expect.stringContaining(message)]);
+  });
+
   test('a resource that cannot be is refused with the place and 65', async () => {
     const end = await run('resource', 'create', 'ip2', 'address', 'ip=10.0.0.999');
     expect(end.exitCode).toBe(65);
@@ -648,6 +667,11 @@ describe('names', () => {
         'NODE is missing: name of the node\n  hint: holdfast node standby NODE [flags]',
       'node standby alpha bravo':
         "unexpected argument 'bravo'\n  hint: holdfast node standby NODE [flags]",
+      'node standby alpha --wait 2s':
+        "--wait takes its time after '='\n  hint: holdfast node standby alpha --wait=2s",
+      'resource move web --wait 2min': 'hint: holdfast resource move web --wait=2min',
+      'resource create x systemd:x --wait 30':
+        'hint: holdfast resource create x systemd:x --wait=30s',
       'status --frob': 'holdfast status has no flag --frob\n  hint: holdfast status --help',
       'status --wait': 'holdfast status has no flag --wait\n',
       '--json status': 'hint: holdfast status --json',

@@ -63,22 +63,15 @@ export default class ResourceCreate extends ChangeCommand {
   async run(): Promise<ChangeReport> {
     const { args, flags, argv } = await this.parse(ResourceCreate);
     const parameters = parseParameters(argv.map(String).slice(2));
-    let { agent } = args;
-    if (!agent.startsWith('@')) {
-      agent = await fullAgentName(this.client, agent);
-      const { doubts } = await this.client
-        .ask('check-agent', { agent, parameters })
-        .catch(() => ({ doubts: [] }));
-      const typing = doubts.find(isProbablyMistyped);
-      const isAsked = typing !== undefined && !flags.yes && !flags['dry-run'] && isAtTerminal();
-      this.doubt(doubts);
-      if (isAsked) await confirm(`create ${safeText(args.name)} anyway?`, args.name, false);
-    }
+    const isTemplate = args.agent.startsWith('@');
+    const agent = isTemplate ? args.agent : await fullAgentName(this.client, args.agent);
     let hasWarned = false;
-    // Called again if the configuration has changed in the meantime.
+    // Called only for a valid configuration, and again if that has changed in the meantime.
     const check = async (text: string): Promise<void> => {
       if (hasWarned) return;
       hasWarned = true;
+      const mayAsk = !flags.yes && !flags['dry-run'] && isAtTerminal();
+      if (!isTemplate) await this.#checkAgent(args.name, agent, parameters, mayAsk);
       const { readConfig } = await import('../../../model/config-file/read-config.ts');
       const read = readConfig(text);
       if (read.kind === 'invalid') return;
@@ -102,5 +95,21 @@ export default class ResourceCreate extends ChangeCommand {
       { ...changeOptions(flags), check },
     );
     return this.report(result, `resource ${args.name} is created`, `resource ${args.name} exists`);
+  }
+
+  /** Shows the doubts of the agent, and asks if its name was probably mistyped. */
+  async #checkAgent(
+    name: string,
+    agent: string,
+    parameters: Readonly<Record<string, string>>,
+    mayAsk: boolean,
+  ): Promise<void> {
+    const { doubts } = await this.client
+      .ask('check-agent', { agent, parameters })
+      .catch(() => ({ doubts: [] }));
+    this.doubt(doubts);
+    if (mayAsk && doubts.some(isProbablyMistyped)) {
+      await confirm(`create ${safeText(name)} anyway?`, name, false);
+    }
   }
 }
