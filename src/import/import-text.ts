@@ -9,6 +9,7 @@ import {
   parseDocument,
 } from 'yaml';
 import { canonicalJson } from '../base/canonical-json.ts';
+import { filledLines, wordsToWrap } from '../base/wrap-words.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { tightLists } from '../model/config-file/edit-text.ts';
 import { writeConfig } from '../model/config-file/write-config.ts';
@@ -33,13 +34,13 @@ export function importedText(
   const general: string[] = [];
   for (const note of notes.toSorted(byKind)) {
     const { node, rest } = nearest(document, config, note.path);
-    const line = [...rest, noteText(note)].join(': ');
-    if (node === undefined) general.push(line);
-    else comments.set(node, [...(comments.get(node) ?? []), line]);
+    const lines = linesOf(note.kind, [...rest, noteText(note)].join(': '));
+    if (node === undefined) general.push(...lines);
+    else comments.set(node, [...(comments.get(node) ?? []), ...lines]);
   }
   for (const [node, lines] of comments) node.commentBefore = commentText(lines);
-  const head = [`Imported from ${original}. Check it with \`holdfast config check\`.`, ...general];
-  document.commentBefore = commentText(head);
+  const head = `Imported from ${original}. Check it with \`holdfast config check\`.`;
+  document.commentBefore = commentText([...linesOf('adapted', head), ...general]);
   spaceSections(document);
   const text = document.toString({ lineWidth: 0 });
   const tight = tightLists(text);
@@ -102,21 +103,19 @@ function placeAt(
 const WIDTH = 110;
 
 function commentText(lines: readonly string[]): string {
-  return lines
-    .flatMap(wrapped)
-    .map((line) => ` ${line}`)
-    .join('\n');
+  return lines.map((line) => ` ${line}`).join('\n');
 }
 
-function wrapped(text: string): readonly string[] {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of text.split(/\s+/)) {
-    if (line !== '' && line.length + word.length >= WIDTH) {
-      lines.push(line);
-      // Continued lines are indented, so that notes stay apart.
-      line = ` ${word}`;
-    } else line = line === '' ? word : `${line} ${word}`;
-  }
-  return [...lines, line];
+/** What people wrote keeps its lines, because it may have commands of any program. */
+function linesOf(kind: Note['kind'], text: string): readonly string[] {
+  const plain = (line: string): string => line.trim().replace(/\s+/g, ' ');
+  const lines =
+    kind === 'comment'
+      ? text
+          .trim()
+          .split(/\s*\n\s*/)
+          .map(plain)
+      : filledLines(wordsToWrap(plain(text)), WIDTH);
+  // Continued lines are indented, so that notes stay apart.
+  return lines.map((line, i) => (i === 0 ? line : ` ${line}`));
 }

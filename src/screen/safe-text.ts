@@ -1,3 +1,5 @@
+import { filledLines, wordsToWrap } from '../base/wrap-words.ts';
+
 /** Width for pipes and files: text for programs is neither cut nor wrapped. */
 export const UNLIMITED_WIDTH = 1_000_000;
 
@@ -25,15 +27,13 @@ export function cut(text: string, width: number): string {
 
 /** Breaks a sentence into lines of at most `width` columns, at spaces where there are any. */
 export function wrap(text: string, width: number): readonly string[] {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of text.split(' ')) {
-    if (line !== '' && line.length + 1 + word.length > width) {
-      lines.push(line);
-      line = word;
-    } else line = line === '' ? word : `${line} ${word}`;
-  }
-  return [...lines, line].flatMap((long) => pieces(long, width));
+  const words = wordsToWrap(text).flatMap((word) => (word.length > width ? word.split(' ') : word));
+  return filledLines(words, width).flatMap((long) => pieces(long, width));
+}
+
+/** Breaks a remedy between its clauses only: a command stays in one line, however long, so that it can be pasted. */
+export function wrapRemedy(text: string, width: number): readonly string[] {
+  return filledLines(text.split(/(?<=[:;,]) /), width);
 }
 
 function pieces(text: string, width: number): readonly string[] {

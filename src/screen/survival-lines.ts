@@ -1,5 +1,5 @@
 import type { Remedy, Survival } from '../model/survival.ts';
-import { safeText, wrap } from './safe-text.ts';
+import { safeText, wrap, wrapRemedy } from './safe-text.ts';
 
 /** What a cluster survives, and the ways to survive more. */
 export function survivalLines({ text, remedies }: Survival, width: number): readonly string[] {
@@ -9,7 +9,7 @@ export function survivalLines({ text, remedies }: Survival, width: number): read
 /** Each way out on its own line: `a witness: holdfast node add …`. */
 export function remedyLines(remedies: readonly Remedy[], width: number): readonly string[] {
   return remedies.flatMap(({ text, command }) =>
-    wrap(safeText(`${text}: ${command}`), width - 4).map(
+    wrapRemedy(safeText(`${text}: ${command}`), width - 4).map(
       (line, i) => `${i === 0 ? '  - ' : '    '}${line}`,
     ),
   );

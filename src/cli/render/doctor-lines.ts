@@ -1,7 +1,7 @@
 import { isAtRisk, presentSurvival } from '../../api/present-survival.ts';
 import { clockDifferenceText } from '../../model/duration.ts';
 import type { Mood } from '../../screen/paint.ts';
-import { safeText, wrap } from '../../screen/safe-text.ts';
+import { safeText, wrap, wrapRemedy } from '../../screen/safe-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { remedyLines } from '../../screen/survival-lines.ts';
 import { type Row, tableLines } from '../../screen/table.ts';
@@ -50,7 +50,7 @@ function findingLines(
     `${paint(moods[severity], severity.padEnd(7))}  ${first}`,
     ...more.map((line) => `         ${line}`),
     ...(remedies === undefined
-      ? wrap(safeText(fix), width - 11).map((line) => paint('strong', `           ${line}`))
+      ? wrapRemedy(safeText(fix), width - 11).map((line) => paint('strong', `           ${line}`))
       : remedyLines(remedies, width - 9).map((line) => `         ${line}`)),
   ];
 }
