@@ -37,6 +37,15 @@ test.each([
   });
 });
 
+test('a cluster has up to 16 mirrors, each with a path of up to 1000 characters', () => {
+  const mirrors = (length: number): string =>
+    Array.from({ length }, (_, i) => `m${i}: { from: paris, tree: /m${i} }`).join(', ');
+  expect(problemsOf(mirrors(16))).toBe('');
+  expect(problemsOf(mirrors(17))).toContain('has 17 mirrors, and 16 are possible');
+  expect(problemsOf(`a: { from: paris, tree: /${'x'.repeat(999)} }`)).toBe('');
+  expect(problemsOf(`a: { from: paris, tree: /${'x'.repeat(1000)} }`)).toContain('is no path');
+});
+
 test('a mirror needs the coordination service', () => {
   expect(problemsOf('a: { from: paris, tree: /a }', '')).toContain('add `coordination: {}`');
 });

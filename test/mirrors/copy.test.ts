@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import { transact } from '../../src/features/coordination/client/transaction.ts';
 import { createFlags, TreeClient } from '../../src/features/coordination/client/tree-client.ts';
@@ -11,14 +11,25 @@ import {
 } from '../../src/features/coordination/client/tree-copy.ts';
 import { digestOf } from '../../src/features/coordination/tree/identities.ts';
 import { type PageQuestion, readPage } from '../../src/features/mirrors/model/pages.ts';
-import { readOnlyParts } from '../../src/features/mirrors/model.ts';
+import { MIRROR_NODES_MAX, readOnlyParts } from '../../src/features/mirrors/model.ts';
 import { openAgentTree } from '../../src/features/mirrors/port/agent-tree.ts';
 import { Copy, type CopyParts } from '../../src/features/mirrors/port/copy.ts';
 import { CopyOwner } from '../../src/features/mirrors/port/copy-owner.ts';
 import { Feeds } from '../../src/features/mirrors/port/feeds.ts';
+import { ANSWER_BYTES_MAX } from '../../src/features/sites/host/site-wire.ts';
 import { configOf } from '../cli/support/status-fixture.ts';
-import { RunningService, type ServerProcess } from '../coordination/support/running-service.ts';
+import {
+  RunningService,
+  type ServerProcess,
+  testLimits,
+} from '../coordination/support/running-service.ts';
 import { KvClient } from '../discovery/kv/kv-client.ts';
+
+// To copy the real number of nodes takes minutes.
+vi.mock(import('../../src/features/mirrors/model.ts'), async (original) => ({
+  ...(await original()),
+  MIRROR_NODES_MAX: 50 as 100_000,
+}));
 
 const text = `sites: { paris: { at: [192.0.2.1] }, oslo: { at: [192.0.2.2] }, rome: { at: [192.0.2.3] } }
 coordination: {}
@@ -26,10 +37,14 @@ mirrors:
   app: { from: paris, tree: /deep/äpp, to: [oslo] }
   random: { from: paris, tree: /random }
   own: { from: paris, tree: /own }
+  many: { from: paris, tree: /many }
+  large: { from: paris, tree: /large }
   keys: { from: paris, keys: shop/ }
 `;
 const app = '/deep/äpp';
 const user = 'holdfast-agent:secret';
+/** The largest node that a mirror copies. */
+const LARGEST_REQUEST = 10_000_000;
 const soon = { timeout: 60_000, interval: 20 };
 
 interface Site {
@@ -41,7 +56,12 @@ interface Site {
 
 async function startSite(name: string): Promise<Site> {
   const parts = readOnlyParts(configOf(`cluster: ${name}\n${text}`));
-  const service = await RunningService.prepare(1, { agentUser: user, readOnlyParts: parts });
+  const limits = { ...testLimits, requestBytes: LARGEST_REQUEST };
+  const service = await RunningService.prepare(1, {
+    agentUser: user,
+    readOnlyParts: parts,
+    limits,
+  });
   const [server] = service.servers as [ServerProcess];
   service.start(server);
   await service.untilServing(server);
@@ -70,7 +90,9 @@ afterAll(async () => {
 });
 
 async function overLine(question: PageQuestion): Promise<unknown> {
-  return JSON.parse(JSON.stringify(await feeds.answer('oslo', question)));
+  const answer = JSON.stringify(await feeds.answer('oslo', question));
+  if (Buffer.byteLength(answer) > ANSWER_BYTES_MAX) throw new RangeError('the line refuses it');
+  return JSON.parse(answer);
 }
 
 function startCopy(name: string, changes: Partial<CopyParts> = {}): Copy {
@@ -173,6 +195,33 @@ test('data of the own site is not overwritten until the cluster accepts that', a
   blocked.stop();
   startCopy('own');
   await untilEqual('/own');
+});
+
+test('a mirror that has outgrown its number of nodes says so, and continues when it is smaller', async () => {
+  const create = ({ agent }: Site, name: number | string): Promise<unknown> =>
+    agent.create(`/many/${name}`, undefined);
+  await paris.client.create('/many', undefined);
+  await Promise.all(Array.from({ length: MIRROR_NODES_MAX - 1 }, (_, i) => create(paris, i)));
+  const full = startCopy('many');
+  await expect.poll(() => full.progress?.state, soon).toBe('current');
+  await untilEqual('/many');
+  full.stop();
+  // A feed sends new nodes until it counts them again, so the copy can be too large as well.
+  await create(oslo, 'more');
+  await create(paris, 'more');
+  const copy = startCopy('many');
+  await expect.poll(() => copy.progress?.trouble, soon).toContain('more than the 50 nodes');
+  await paris.client.delete('/many/0');
+  await untilEqual('/many');
+});
+
+test('nodes of the largest size fit into the answers between sites', async () => {
+  const data = Buffer.alloc(LARGEST_REQUEST - 100, 'x');
+  await paris.client.create('/large', Buffer.alloc(190_000));
+  for (const name of 'ab') await paris.client.create(`/large/${name}`, data);
+  const copy = startCopy('large');
+  await expect.poll(() => copy.progress?.state, soon).toBe('current');
+  expect((await oslo.client.data('/large/b')).data?.equals(data)).toBe(true);
 });
 
 test('keys arrive with their flags and without their locks, and wake blocking queries', async () => {

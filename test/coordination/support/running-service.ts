@@ -22,6 +22,15 @@ import { freePorts } from '../../free-ports.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 import { ask } from './bare-connection.ts';
 
+export const testLimits: CoordinationFile['limits'] = {
+  connections: 100,
+  sessions: 100,
+  memoryBytes: 1 << 28,
+  requestBytes: 1 << 20,
+  sessionMinMs: 2000,
+  sessionMaxMs: 40_000,
+};
+
 const program = join(import.meta.dirname, '../../../src/features/coordination/process/main.ts');
 const compileCache = join(import.meta.dirname, '../../../.cache/compiled');
 const names: readonly NodeId[] = ['alpha', 'bravo', 'charlie'].map(nodeId);
@@ -83,14 +92,7 @@ export class RunningService {
         members,
         peerPort,
         clients: { listen: [], port, adminPort },
-        limits: {
-          connections: 100,
-          sessions: 100,
-          memoryBytes: 1 << 28,
-          requestBytes: 1 << 20,
-          sessionMinMs: 2000,
-          sessionMaxMs: 40_000,
-        },
+        limits: testLimits,
         dataDirectory: join(directory, node, 'data'),
         credentialsDirectory: join(directory, node, 'etc'),
         adminSocket: join(directory, node, 'admin.sock'),

@@ -99,7 +99,8 @@ export class Feed {
   }
 
   async *#all(): Round['items'] {
-    for await (const paths of batchesIn(this.#tree, this.#part)) yield* this.#some(paths);
+    for await (const paths of batchesIn(this.#tree, this.#part, MIRROR_NODES_MAX))
+      yield* this.#some(paths);
     // It ends with the connection, which the next page reports.
     this.#searchAcls().catch(() => this.close());
   }
@@ -127,7 +128,7 @@ export class Feed {
       await pause(Math.max(this.#times.aclEveryMs, tookMs * ACL_PAUSES));
       if (this.#hasEnded) return;
       const begunAt = performance.now();
-      for await (const paths of batchesIn(this.#tree, this.#part)) {
+      for await (const paths of batchesIn(this.#tree, this.#part, MIRROR_NODES_MAX)) {
         await Promise.all(paths.map((path) => this.#compareAcl(path)));
       }
       tookMs = performance.now() - begunAt;

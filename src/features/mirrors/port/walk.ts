@@ -2,12 +2,15 @@ import type { TreeClient } from '../../coordination/client/tree-client.ts';
 import { missing, unless } from '../../coordination/client/tree-copy.ts';
 import { isInPart, type TreePart } from '../../coordination/model/tree-part.ts';
 import { SiteRefusal } from '../../sites/host/site-wire.ts';
-import { MIRROR_NODES_MAX } from '../model.ts';
 
 const BATCH = 64;
 
-/** The paths of a part, parents first, a few at a time. Rejects if it has more nodes than a mirror may have. */
-export async function* batchesIn(tree: TreeClient, part: TreePart): AsyncGenerator<string[]> {
+/** The paths of a part, parents first, a few at a time. Rejects if it has more than `max` nodes. */
+export async function* batchesIn(
+  tree: TreeClient,
+  part: TreePart,
+  max: number = Number.POSITIVE_INFINITY,
+): AsyncGenerator<string[]> {
   const paths = [part.root];
   for (let at = 0; at < paths.length; ) {
     const batch = paths.slice(at, at + BATCH);
@@ -19,10 +22,8 @@ export async function* batchesIn(tree: TreeClient, part: TreePart): AsyncGenerat
         if (isInPart(path, part)) paths.push(path);
       }
     }
-    if (paths.length > MIRROR_NODES_MAX) {
-      throw new SiteRefusal(
-        `${part.root} has more than the ${MIRROR_NODES_MAX} nodes of one mirror`,
-      );
+    if (paths.length > max) {
+      throw new SiteRefusal(`${part.root} has more than the ${max} nodes of one mirror`);
     }
     yield batch.filter((path, i) => found[i] !== undefined && isInPart(path, part));
   }
