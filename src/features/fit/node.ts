@@ -21,6 +21,9 @@ class FitWork implements NodePart {
   readonly #reports: Reports;
   readonly #watch = new FitWatch();
   #seen: readonly unknown[] = [];
+  /** Without conditions in this run of the agent, one search for leftovers in each incarnation is enough. */
+  #hadConditions = false;
+  #searchedIncarnation = 0;
 
   constructor(reports: Reports) {
     this.#reports = reports;
@@ -36,6 +39,7 @@ class FitWork implements NodePart {
     if (!seen.every((item, at) => item === this.#seen[at])) {
       this.#seen = seen;
       this.#watch.follow(copiesOn(context), now);
+      this.#releaseCopies(context);
     }
     for (const { instance, assignment, fit } of this.#watch.takeDue(now)) {
       const primitive =
@@ -57,6 +61,21 @@ class FitWork implements NodePart {
     if (fit === undefined) return;
     const news = this.#watch.checked(copy, judgeSample(sample, fit), context.now);
     if (news !== undefined) this.#reports.fitness(news, context.incarnation, context);
+  }
+
+  /** Reports copies as fit whose conditions were removed while they were not: no check will do that any more. */
+  #releaseCopies(context: NodeContext): void {
+    const { state, self, incarnation } = context;
+    const resources = fitResources(state.config ?? nothing);
+    this.#hadConditions ||= resources.size > 0;
+    if (incarnation === 0 || state.config === undefined) return;
+    if (!this.#hadConditions && this.#searchedIncarnation === incarnation) return;
+    this.#searchedIncarnation = incarnation;
+    for (const { instance, node, assignment, unfit } of state.facts().instances) {
+      if (node !== self || unfit === undefined || assignment === undefined) continue;
+      if (resources.has(primitiveOf(instance))) continue;
+      this.#reports.fitness({ instance, assignment, unfit: undefined }, incarnation, context);
+    }
   }
 }
 
