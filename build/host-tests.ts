@@ -59,6 +59,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/pacemaker-commands.test.ts',
   'test/e2e/readiness.test.ts',
   'test/e2e/remedies.test.ts',
+  'test/e2e/rpm-remedies.test.ts',
   sapHanaTest,
   'test/e2e/secrets.test.ts',
   'test/e2e/services/container.test.ts',

@@ -95,7 +95,8 @@ export type DebianPackage =
   | 'udhcpd'
   | 'unbound'
   | 'util-linux'
-  | 'zookeeper';
+  | 'zookeeper'
+  | 'zypper';
 
 /**
  * The Debian packages that the project itself needs (not a node that holdfast is installed on), each with the
@@ -194,6 +195,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   unbound: ['unbound'],
   'util-linux': ['unshare', 'nsenter', 'setpriv', 'chrt', 'mount'],
   zookeeper: ['/usr/share/java/zookeeper.jar'],
+  zypper: ['zypper'],
 };
 
 /** For the Debian package and the tarball. */
@@ -345,6 +347,16 @@ export const containerPackages: readonly DebianPackage[] = [
   'netavark',
   'podman',
   'runc',
+];
+
+/** For tests of the remedies that distributions with rpm get. */
+export const rpmPackages: readonly DebianPackage[] = [
+  'createrepo-c',
+  'dnf',
+  'dpkg',
+  'gpg',
+  'rpm',
+  'zypper',
 ];
 
 /** For tests of the status page. */

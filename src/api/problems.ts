@@ -278,8 +278,10 @@ function modeProblems(status: StatusReport): readonly StatusProblem[] {
   }
   for (const { id, meta } of unmanaged(resources)) {
     const text = `${id} is unmanaged: it is monitored, but not started, stopped or recovered`;
-    const next = meta.maintenance ? `resource maintenance ${id} --off` : `resource manage ${id}`;
-    found.push(problem('warning', 'resource-unmanaged', id, text, `holdfast ${next}`));
+    const next = meta.maintenance
+      ? `holdfast resource maintenance ${id} --off`
+      : `holdfast resource manage ${id}`;
+    found.push(problem('warning', 'resource-unmanaged', id, text, next));
   }
   return found;
 }

@@ -55,8 +55,7 @@ export function pgsqlCopy(
   };
 }
 
-const command = 'holdfast resource reinit';
-const safeWay = `Do not remove PGSQL.lock, which can lose commits. Copy the data of the primary to that node: ${command}`;
+const safeWay = `Do not remove PGSQL.lock, which can lose commits. Copy the data of the primary to that node: holdfast resource reinit`;
 const harmfulAdvice = /You have to remove .*PGSQL\.lock file to force start\.?/g;
 
 /** Why a former primary is not started until its data is replaced. */
@@ -79,5 +78,7 @@ export function withSafeAdvice(text: string): string {
 
 /** The command that repairs a failure with this message; undefined: it is another failure. */
 export function reinitCommand(text: string, resource: string, node: string): string | undefined {
-  return withSafeAdvice(text).includes(safeWay) ? `on ${node}: ${command} ${resource}` : undefined;
+  return withSafeAdvice(text).includes(safeWay)
+    ? `on ${node}: holdfast resource reinit ${resource}`
+    : undefined;
 }

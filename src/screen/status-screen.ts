@@ -275,7 +275,7 @@ export function resourceLines(status: StatusReport, { width, paint }: Screen): r
 }
 
 export const noResources: string =
-  'no resources yet: holdfast resource create, or holdfast apply -f FILE';
+  'no resources yet: holdfast resource create NAME AGENT, or holdfast apply -f FILE';
 
 export function resourceTable(status: StatusReport, views: readonly ResourceView[]): Table {
   const rows = views.map((view) => resourceRow(status, view));

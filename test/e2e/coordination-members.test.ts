@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StatusReport } from '../../src/api/requests.ts';
 import { servingNodes } from '../../src/features/coordination/problems.ts';
 import type { Host } from '../lab/host.ts';
+import { follow } from '../remedies/follow.ts';
 import { agentUnit, holdfast, TestCluster } from './cluster.ts';
 import { startCoordination } from './coordination-unit.ts';
 import { serviceUnit } from './service-unit.ts';
@@ -52,10 +53,13 @@ describe('the servers of the coordination service', { timeout: 180_000 }, () => 
       ]);
       await host.startUnit(unit);
     }
-    await expect
-      .poll(() => holdfast(beta, ['status', '--all']), { timeout: 60_000, interval: 1000 })
-      .toMatch(/no server has its data.*holdfast\s+tree\s+reset/s);
-    await holdfast(beta, ['tree', 'reset', '--yes', '--wait']);
+    await follow(beta, {
+      code: 'coordination-down',
+      proposes:
+        'holdfast backup restore FILE --tree, or to begin with an empty tree: holdfast tree reset',
+      answer: 'shop',
+    });
+    await untilServers(alpha, alpha, beta, gamma);
     expect(await holdfast(gamma, ['tree', 'ls', '/'])).not.toContain('old');
     await holdfast(gamma, ['tree', 'create', '/keep', 'me']);
     const { stat } = JSON.parse(await holdfast(gamma, ['tree', 'stat', '/keep', '--json']));
@@ -97,11 +101,13 @@ describe('the servers of the coordination service', { timeout: 180_000 }, () => 
       facts.members.some(({ node, presence }) => node === lost.name && presence === 'down');
     await cluster.until('the other one is down', isDown, { host: last });
     await holdfast(last, ['node', 'remove', lost.name, '--yes']);
-    await expect
-      .poll(() => holdfast(last, ['status', '--all']), { timeout: 60_000, interval: 1000 })
-      .toMatch(/has\s+no\s+majority\s+without.*holdfast\s+backup\s+create/s);
-    await holdfast(last, ['backup', 'create', '/var/tmp/rest']);
-    await holdfast(last, ['backup', 'restore', '/var/tmp/rest', '--tree', '--yes', '--wait']);
+    await follow(last, {
+      code: 'coordination-down',
+      proposes: `on ${last.name}: holdfast backup create FILE, then holdfast backup restore FILE --tree`,
+      fills: { FILE: '/var/tmp/rest' },
+      answer: 'shop',
+    });
+    await untilServers(last, last);
     expect(await holdfast(last, ['tree', 'get', '/keep'])).toBe('me too');
   });
 });

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { problemsOf } from '../../src/api/problems.ts';
 import type { MirrorStatus } from '../../src/features/mirrors/problems.ts';
 import type { Host } from '../lab/host.ts';
-import { agentUnit, holdfast } from './cluster.ts';
+import { follow } from '../remedies/follow.ts';
+import { agentUnit } from './cluster.ts';
 import { serviceUnit, startService } from './service-unit.ts';
 import { SiteGroup } from './site-group.ts';
 
@@ -69,11 +69,6 @@ async function configure(site: string, from: string): Promise<void> {
   await group.cluster(site).configure(group.fileOf(site, configOf(site, from)));
 }
 
-async function problemsOn(site: string): Promise<readonly string[]> {
-  const status = await group.cluster(site).status();
-  return status === undefined ? [] : problemsOf(status).map(({ code }) => code);
-}
-
 describe('data and names across sites', { timeout: 300_000 }, () => {
   it('copies the tree and the keys, which are read-only on the other site', async () => {
     await untilMirrors('oslo', ({ state }) => state === 'current');
@@ -120,8 +115,11 @@ describe('data and names across sites', { timeout: 300_000 }, () => {
     await put(paris, 'blue');
     const [first] = await untilMirrors('oslo', ({ state }) => state === 'behind');
     expect(first?.asOfMs).toBeLessThanOrEqual(cutMs);
-    expect(await problemsOn('oslo')).toContain('mirror-behind');
-    expect(await holdfast(host, ['site', 'status'])).toMatch(/paris +\d+ (?:s|min).* behind/);
+    await follow(host, {
+      code: 'mirror-behind',
+      proposes: 'holdfast site status',
+      shows: /paris +\d+ (?:s|min).* behind/,
+    });
     await untilValue('oslo', 'green');
     await expect.poll(() => dig(host, 'web.service.consul'), patience).toBe('');
     expect(await dig(host, 'web.service.paris.consul')).toBe(paris.address());
@@ -134,10 +132,14 @@ describe('data and names across sites', { timeout: 300_000 }, () => {
     await expect.poll(() => put(group.hostOf('oslo'), 'white'), patience).toBe('true');
     await configure('paris', 'oslo');
     await untilMirrors('paris', ({ state }) => state === 'has-own-data');
-    expect(await problemsOn('paris')).toContain('mirror-blocked');
     await untilValue('paris', 'blue');
-    for (const name of ['shop', 'settings'])
-      await holdfast(paris, ['site', 'overwrite', name, '--yes']);
+    for (const name of ['shop', 'settings']) {
+      await follow(paris, {
+        code: 'mirror-blocked',
+        proposes: `holdfast site overwrite ${name}`,
+        answer: name,
+      });
+    }
     await untilValue('paris', 'white');
     await untilMirrors('paris', ({ state }) => state === 'current');
   });

@@ -2,6 +2,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../lab/host.ts';
 import { nodePath } from '../lab/project.ts';
+import { follow } from '../remedies/follow.ts';
 import { holdfast, TestCluster } from './cluster.ts';
 import { builtPrograms } from './programs.ts';
 
@@ -47,6 +48,12 @@ describe('secrets', { timeout: 180_000 }, () => {
     await cluster.configure(config.replace('monitor:', 'stopped: true, monitor:'));
     const text = /the secret db is not set, and is needed by db\n +holdfast secret set db/;
     expect(await on('alpha', 'status', '--all')).toMatch(text);
+    await follow(cluster.host('beta'), {
+      code: 'secret-missing',
+      proposes: 'holdfast secret set db',
+      answer: first,
+    });
+    expect(await read('beta')).toBe(first);
     expect(await set('beta', first)).toBe('the secret db is on all nodes\n');
     for (const { name } of cluster.running) expect(await read(name)).toBe(first);
     expect(await cluster.host('gamma').execOrThrow(['stat', '-c', '%a', file])).toBe('600\n');

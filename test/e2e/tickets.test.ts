@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { problemsOf } from '../../src/api/problems.ts';
 import type { Host } from '../lab/host.ts';
+import { follow } from '../remedies/follow.ts';
 import { ARBITER, SiteGroup } from './site-group.ts';
 
 const config = `options: { loss-limit: 0 }
@@ -39,18 +39,16 @@ async function runningOn(ticket: keyof typeof seconds): Promise<readonly string[
   return (await Promise.all(found)).flat();
 }
 
-function until(site: string, code: string): Promise<unknown> {
-  return group
-    .cluster(site)
-    .until(code, (status) => problemsOf(status).some((it) => it.code === code));
-}
-
 it(
   'gives an automatic ticket to the preferred site, and a manual one to the first that asks',
   async () => {
     await group.untilRunning('paris', 'shop');
-    await until('oslo', 'ticket-unheld');
-    await group.holdfast('paris', 'ticket', 'grant', 'mail', '--wait');
+    await follow(group.hostOf('paris'), {
+      code: 'ticket-unheld',
+      proposes: 'holdfast ticket grant mail',
+      answer: 'mail',
+    });
+    await group.untilRunning('paris', 'mail');
     expect([await runningOn('shop'), await runningOn('mail')]).toEqual([['paris'], ['paris']]);
     await group.until('oslo', 'it knows', ({ tickets }) =>
       tickets.every((it) => it.sites[1]?.isRunning),
@@ -68,7 +66,11 @@ it(
   'moves no ticket to a site that is not fit',
   async () => {
     await group.holdfast('oslo', 'node', 'standby', 'oslo1');
-    await until('paris', 'site-unfit');
+    await follow(group.hostOf('paris'), {
+      code: 'site-unfit',
+      proposes: 'holdfast site status',
+      shows: /oslo.*no node can run resources/,
+    });
     await expect(group.holdfast('paris', 'ticket', 'move', 'shop', 'oslo')).rejects.toThrow(
       'oslo is not fit: no node can run resources',
     );
@@ -129,8 +131,11 @@ it(
   'after a disaster takes the automatic ticket, and the manual one once a person confirms it',
   async () => {
     await group.powerOff('paris');
-    await until('oslo', 'site-silent');
-    expect(await group.holdfast('oslo', 'site', 'status')).toMatch(/paris +cluster +silent/);
+    await follow(group.hostOf('oslo'), {
+      code: 'site-silent',
+      proposes: 'holdfast site status',
+      shows: /paris +cluster +silent/,
+    });
     const grant = (...flags: readonly string[]): Promise<string> =>
       group.holdfast('oslo', 'ticket', 'grant', 'mail', ...flags);
     await expect(grant()).rejects.toThrow(/the last contact was[\s\S]*--is-off paris/);
@@ -160,19 +165,31 @@ it(
 it(
   'says when the file of a site differs, and forgets a site that was taken out',
   async () => {
-    const oslo = group.cluster('oslo');
+    const [oslo, host] = [group.cluster('oslo'), group.hostOf('oslo')];
+    await oslo.configure(
+      group.fileOf('oslo', config.replace('mail: {}', 'mail: { failover: automatic }')),
+    );
+    await follow(host, {
+      code: 'sites-differ',
+      proposes: 'holdfast config edit',
+      env: { VISUAL: "sed -i '/mail:/s/automatic/manual/'" },
+    });
     await oslo.configure(
       group
         .fileOf('oslo', config)
         .replace(/ {2}paris:.*\n/, '  rome: { at: [10.77.0.99] }\n')
         .replace('prefer: paris, ', ''),
     );
-    await until('oslo', 'site-not-joined');
-    await until('oslo', 'sites-differ');
-    expect(await group.holdfast('oslo', 'site', 'status')).toContain(
-      'holdfast site join rome TOKEN',
-    );
-    await group.holdfast('oslo', 'site', 'remove', 'paris', '--yes');
+    await follow(host, {
+      code: 'site-not-joined',
+      proposes: 'holdfast site status',
+      shows: /holdfast site join rome TOKEN/,
+    });
+    await follow(host, {
+      code: 'sites-differ',
+      proposes: 'holdfast site remove paris',
+      answer: 'paris',
+    });
     await group.until('oslo', 'paris is gone', ({ leftOver }) => leftOver.length === 0);
     expect(await group.holdfast(ARBITER, 'arbiter', 'remove', 'paris')).toContain(
       'no longer votes',

@@ -1,12 +1,10 @@
 /** A warm standby that needs a setting of the kernel, which a booted machine of the lab may not change. */
-import { join } from 'node:path';
+
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { projectRoot } from '../lab/project.ts';
 import { webConfiguration } from '../lab/web.ts';
+import { follow } from '../remedies/follow.ts';
 import { floatingIp, TestCluster, webConfig } from './cluster.ts';
 
-const soon = { timeout: 60_000, interval: 500 };
-const env = { PATH: `${join(projectRoot, 'bin')}:${process.env.PATH}` };
 let cluster: TestCluster;
 
 beforeAll(async () => {
@@ -20,17 +18,15 @@ test('a server that listens only on the floating address waits as a standby afte
   const listen = `s/listen 80/listen ${floatingIp}:80/`;
   await standby.execOrThrow(['sed', '-i', listen, webConfiguration]);
   await cluster.configure(webConfig('default').replace('web] }', 'web], warm-standby: true }'));
-  const repair = async (): Promise<string | undefined> => {
-    const { stdout } = await active.exec(['holdfast', 'status'], { env });
-    return new RegExp(`on ${standby.name}: (sysctl .*)`).exec(stdout)?.[1];
-  };
-  await expect.poll(repair, soon).toBeDefined();
-  await standby.execOrThrow(['sh', '-ec', (await repair()) ?? 'false'], { env });
+  await follow(active, {
+    code: 'needs-floating-address',
+    proposes: `on ${standby.name}: sysctl -w net.ipv4.ip_nonlocal_bind=1 >> /etc/sysctl.d/60-holdfast.conf && holdfast resource cleanup web`,
+    on: [standby],
+  });
   await cluster.untilCalm();
   expect(await standby.readFile('/etc/sysctl.d/60-holdfast.conf')).toContain(
     'ip_nonlocal_bind = 1',
   );
-  expect(await repair()).toBeUndefined();
   const observer = await cluster.lab.observe({ address: floatingIp });
   await observer.waitForAnswer({ from: active.name });
   await cluster.post('/v1/resources/site/move', {});

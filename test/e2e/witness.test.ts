@@ -4,6 +4,7 @@ import type { StatusReport } from '../../src/api/requests.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
 import { nodePath } from '../lab/project.ts';
+import { follow } from '../remedies/follow.ts';
 import { holdfast, TestCluster } from './cluster.ts';
 import { builtPrograms } from './programs.ts';
 import { addWitness, createWitnessedPair, startWitness } from './witnessed-pair.ts';
@@ -99,6 +100,12 @@ describe('a witness of two clusters', { timeout: 240_000 }, () => {
     };
     const about = findings.filter(({ node }) => node === 'witness');
     expect(about).toMatchObject([{ severity: 'note' }]);
+    await follow(lab.host('gamma'), {
+      doctor: /shared witness/,
+      proposes: 'there: holdfast witness list',
+      on: [lab.host('witness')],
+      shows: /bank/,
+    });
   });
 
   it('keeps its role when the file from which the cluster was made is applied again', async () => {

@@ -23,11 +23,13 @@ aside=$LAB_STATE/mount
 # Only harmless devices: no disks, and no watchdog that would reset the machine instead of the host.
 mount -n -t tmpfs -o mode=0755 tmpfs "$aside"
 mkdir "$aside/pts" "$aside/shm"
-for device in null zero full random urandom tty ptmx; do
+for device in null zero full random urandom tty; do
   : > "$aside/$device"
   mount -n --bind "/dev/$device" "$aside/$device"
 done
 mount -n --rbind /dev/pts "$aside/pts"
+# The kernel refuses a ptmx that is mounted here as a single file.
+ln -s pts/ptmx "$aside/ptmx"
 mount -n -t tmpfs -o mode=1777 tmpfs "$aside/shm"
 ln -s /proc/self/fd "$aside/fd"
 ln -s fd/0 "$aside/stdin"

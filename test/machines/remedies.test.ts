@@ -1,8 +1,11 @@
 /** The remedies that are commands of a host: each problem is made on a machine, and the command is typed as it is printed. */
+
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Host } from '../lab/host.ts';
+import { follow } from '../remedies/follow.ts';
 import { copiedMachineId } from '../remedies/on-hosts.ts';
-import { firstStart, looks, onHosts, recovery } from '../remedies/table.ts';
+import { looks, onHosts, recovery } from '../remedies/table.ts';
 import { holdfast, install, MachineCluster, TestPackages } from './machine-cluster.ts';
 
 const soon = { timeout: 90_000, interval: 1000 };
@@ -69,16 +72,17 @@ describe('a command that is proposed for a host', () => {
     await cluster.settled();
   });
 
-  test(firstStart, async () => {
-    const status = (): Promise<string> => screenOf(alpha, 'status');
+  test('the first start of a node that was added', async () => {
     await holdfast(alpha, 'node', 'remove', 'gamma', '--leave', '--yes');
     await type(gamma, 'systemctl stop holdfast; rm -r /var/lib/holdfast /etc/holdfast/*');
     const { token } = JSON.parse(await holdfast(alpha, 'cluster', 'token', '--json'));
     const links = [0, 1].flatMap((path) => ['--link', gamma.address(path)]);
     await holdfast(gamma, 'cluster', 'join', token, ...links);
-    await expect.poll(status, soon).toContain(`has never joined ${firstStart}`);
-    await type(gamma, firstStart.replace('on gamma: ', ''));
-    await expect.poll(status, soon).not.toContain('has never joined');
+    await follow(alpha, {
+      code: 'node-absent',
+      proposes: 'on gamma: systemctl start holdfast',
+      on: [gamma],
+    });
     await cluster.settled();
   });
 
@@ -89,8 +93,30 @@ describe('a command that is proposed for a host', () => {
       .poll(status, soon)
       .toContain('on alpha and beta; 99.0.0 on gamma holdfast cluster upgrade --package FILE');
     await cluster.settled();
-    await holdfast(gamma, 'cluster', 'upgrade', '--package', '/srv/holdfast.deb', '--yes');
-    await expect.poll(status, soon).not.toContain('different versions');
+    await follow(gamma, {
+      code: 'version-skew',
+      proposes: 'holdfast cluster upgrade --package FILE',
+      fills: { FILE: '/srv/holdfast.deb' },
+      answer: 'machines',
+    });
+  });
+
+  test('a witness for two nodes', async () => {
+    await holdfast(alpha, 'node', 'remove', 'gamma', '--leave', '--yes');
+    await type(gamma, 'systemctl stop holdfast; rm -r /var/lib/holdfast /etc/holdfast/*');
+    await alpha.copyIn(join(cluster.lab.directory, 'ssh-key'), '/srv/ssh-key');
+    await type(
+      alpha,
+      'cd ~root/.ssh; install -m 600 /srv/ssh-key id_ed25519; ssh-keyscan gamma > known_hosts',
+    );
+    await follow(alpha, {
+      code: 'single-point-of-failure',
+      proposes: 'holdfast node add root@HOST, then holdfast node role HOST witness',
+      fills: { HOST: 'gamma' },
+    });
+    await expect
+      .poll(() => screenOf(alpha, 'status'), soon)
+      .toMatch(/3 of 3 nodes.*gamma online witness/);
   });
 
   test(recovery, async () => {

@@ -70,7 +70,7 @@ export class TestRepository {
     const control = `Package: ${name}\nVersion: ${version}-1\nArchitecture: all\nMaintainer: test <test@localhost>\nDescription: test\n`;
     for (const [path, text] of Object.entries({ ...files, '/DEBIAN/control': control })) {
       mkdirSync(dirname(join(top, 'tree', path)), { recursive: true });
-      writeFileSync(join(top, 'tree', path), text);
+      writeFileSync(join(top, 'tree', path), text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
     }
     mkdirSync(out, { recursive: true });
     await runOrThrow(['dpkg-deb', '--build', join(top, 'tree'), out]);

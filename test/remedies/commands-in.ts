@@ -8,12 +8,12 @@ export const root: string = join(import.meta.dirname, '../..');
 /** Stands for what a text gets from a variable. */
 export const VALUE = '§';
 
-/** Programs of a host, and whether their second word says what they do. */
-const programs: Readonly<Record<string, boolean>> = {
-  ...{ systemctl: true, timedatectl: true, hostnamectl: true, nft: true, ip: true },
-  ...{ apt: true, 'apt-get': true, journalctl: false, 'systemd-machine-id-setup': false },
-  ...{ df: false, du: false, ps: false, ss: false, dmesg: false, iostat: false, sysctl: false },
-};
+/** Programs of a host. A remedy with another one fails in `table.test.ts`. */
+const programs: ReadonlySet<string> = new Set([
+  ...['systemctl', 'timedatectl', 'hostnamectl', 'journalctl', 'systemd-machine-id-setup'],
+  ...['apt', 'apt-get', 'dnf', 'zypper', 'nft', 'ip', 'ss', 'sysctl', 'podman', 'drbdadm'],
+  ...['df', 'du', 'ps', 'rm', 'mkdir', 'chmod'],
+]);
 
 /** The source files in a folder of `src`. */
 export function sourcesIn(folder: string): readonly string[] {
@@ -22,9 +22,13 @@ export function sourcesIn(folder: string): readonly string[] {
     .map((name) => join('src', folder, name));
 }
 
-/** The strings of a source file. */
-export function textsOf(path: string): readonly string[] {
-  let { statements } = new SourceCutter(readFileSync(join(root, path), 'utf8')).cut();
+export function sourceOf(path: string): string {
+  return readFileSync(join(root, path), 'utf8');
+}
+
+/** The strings of a source text. */
+export function textsIn(source: string): readonly string[] {
+  let { statements } = new SourceCutter(source).cut();
   const inner: string[] = [];
   while (/\$\{[^{}]*\}/.test(statements)) {
     statements = statements.replace(/\$\{([^{}]*)\}/g, (_, code: string) => {
@@ -39,29 +43,29 @@ export function textsOf(path: string): readonly string[] {
   );
 }
 
-/** The command lines in a text, each as its words. One begins the text, a clause or a quotation. */
-export function commandLinesIn(text: string): readonly (readonly string[])[] {
+/** The parts of a text that may be commands. One begins the text, a clause or a quotation. */
+export function clausesIn(text: string): readonly (readonly string[])[] {
   return text
     .replaceAll(/\\[`n]/g, '"')
-    .split(/: |[;,] (?:then |or |and )?|\|\| |&& | or (?=holdfast)|\((?=holdfast)|"|\. /)
-    .map((clause) => clause.trim().split(/ +/))
-    .filter(([program = '', next]) => {
-      if (program === 'holdfast') return next !== undefined;
-      return Object.hasOwn(programs, program) && (next !== undefined || program.includes('-'));
-    });
+    .split(/: |[;,] (?:then |or |and )?| ?\|\| | ?&& | or (?=holdfast)|\((?=holdfast)|"|\. /)
+    .map((clause) => clause.trim().split(/ +/));
 }
 
-/** What a command line does, without its arguments: `holdfast node online`, `df`. Undefined: it is a sentence. */
-export function nameOf([program = '', ...words]: readonly string[]): string | undefined {
-  if (program !== 'holdfast') {
-    return programs[program] === true ? `${program} ${words[0]}` : program;
-  }
-  const name = [words.slice(0, 2).join(' '), words[0] ?? ''].find(
+export function isCommandLine([program = '', next]: readonly string[]): boolean {
+  if (program !== 'holdfast' && !programs.has(program)) return false;
+  if (/^(?:is|has|runs)$/.test(next ?? '')) return false;
+  return next !== undefined || program.startsWith('systemd-');
+}
+
+/** The command lines in a text, each as its words. */
+export function commandLinesIn(text: string): readonly (readonly string[])[] {
+  return clausesIn(text).filter(isCommandLine);
+}
+
+/** The command of holdfast in a line, such as `node online`. Undefined: it has none, or is a sentence about holdfast. */
+export function nameOf([program, ...words]: readonly string[]): string | undefined {
+  if (program !== 'holdfast') return undefined;
+  return [words.slice(0, 2).join(' '), words[0] ?? ''].find(
     (it) => commandTable.has(it) || aliases.has(it) || it === 'help',
   );
-  return name === undefined ? undefined : `holdfast ${name}`;
-}
-
-export function commandsIn(text: string): readonly string[] {
-  return commandLinesIn(text).flatMap((words) => nameOf(words) ?? []);
 }

@@ -1,9 +1,7 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { flagsOf } from '../../src/cli/command-table.ts';
 import { loadCommand, readCommandLine, verbsOf } from '../../src/cli/dispatch.ts';
-import { commandLinesIn, nameOf, root, sourcesIn, textsOf, VALUE } from './commands-in.ts';
+import { commandLinesIn, nameOf, sourceOf, sourcesIn, textsIn, VALUE } from './commands-in.ts';
 import { Scene } from './scene.ts';
 
 /** What is wrong with a command line; undefined: nothing, or it is a sentence about holdfast. */
@@ -27,11 +25,9 @@ async function faultOf(words: readonly string[]): Promise<string | undefined> {
 
 describe('commands in messages', () => {
   test('all exist, with their flags', async () => {
-    const paths = sourcesIn('').filter((path) =>
-      /holdfast [a-z]/.test(readFileSync(join(root, path), 'utf8')),
-    );
+    const paths = sourcesIn('').filter((path) => /holdfast [a-z]/.test(sourceOf(path)));
     const lines = paths.flatMap((path) =>
-      textsOf(path)
+      textsIn(sourceOf(path))
         .flatMap(commandLinesIn)
         .filter(([program, noun]) => program === 'holdfast' && noun !== VALUE)
         .map((words) => ({ path, words })),

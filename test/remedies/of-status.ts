@@ -18,6 +18,7 @@ const pair = {
 } as const;
 const byFencing = 'options: { takeover: fencing }\n';
 const backupTask = 'tasks:\n  backup: { run: "true", schedule: 1h }\n';
+const nothingLeft = ['resource delete db --yes', 'resource delete site --yes'];
 const copies = 'cache systemd:cache --stopped';
 
 /** The checkers of the simulator read from the first configuration what may run twice. */
@@ -148,6 +149,28 @@ export const ofStatus: readonly RemedyCase[] = [
     proposes: 'holdfast logs --resource=cache',
     shows: /cache/,
   },
+  {
+    line: /sql-clone has no primary/,
+    cause: async (scene) => {
+      for (const { ports } of scene.cluster.simulation.hosts) {
+        ports.settle();
+        ports.of(FitHost).missingBytes = 1 << 30;
+      }
+      await scene.type('resource create sql ocf:heartbeat:pgsql --stopped');
+      await scene.type('clone create sql promotable=true fit.lag=16MB', 'resource start sql');
+      scene.wait(10_000);
+      await scene.type('node attribute alpha promotion-sql=10');
+    },
+    proposes: 'holdfast resource set sql-clone fit=',
+  },
+  {
+    line: /no resources yet/,
+    cause: nothingLeft,
+    proposes: 'holdfast resource create NAME AGENT',
+    fills: { NAME: 'mail', AGENT: 'systemd:postfix' },
+  },
+  { line: /no resources yet/, cause: nothingLeft, proposes: 'holdfast apply -f FILE' },
+  { line: /1 task/, config: backupTask, proposes: 'holdfast task list', shows: /backup/ },
   {
     status: 'no-quorum',
     cause: powerOff('bravo', 'charlie'),

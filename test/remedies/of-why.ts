@@ -125,6 +125,31 @@ export const ofWhy: readonly RemedyCase[] = [
   },
   {
     why: 'db',
+    rule: 'location',
+    config: `nodes: { alpha: { attributes: { disk: full } } }
+rules: [never: { resource: db, when: disk != ok }]`,
+    cause: ['node standby bravo', 'node standby charlie'],
+    proposes: 'holdfast attribute list alpha',
+    shows: /alpha +disk +full/,
+    repair: (scene) => scene.type('node attribute alpha disk=ok'),
+  },
+  {
+    why: 'db',
+    rule: 'location',
+    config: 'rules: [never: { id: frozen, resource: db, when: date from 2000-01-01 }]',
+    proposes: 'holdfast rule list',
+    shows: /frozen.*2000-01-01/,
+  },
+  {
+    why: 'db',
+    rule: 'capacity',
+    config: 'options: { placement: balanced }',
+    cause: ['resource set db uses.cpu=2'],
+    proposes: 'holdfast why db --all-nodes',
+    shows: /bravo +cannot run it: .*cpu/,
+  },
+  {
+    why: 'db',
     rule: 'colocation',
     cause: ['rule only site alpha', 'rule only db alpha', 'rule apart db site --id apart'],
     proposes: 'holdfast rule delete apart',
@@ -247,6 +272,12 @@ export const ofDoctor: readonly RemedyCase[] = [
     cause: ['rule only db alpha --id here'],
     proposes: 'holdfast rule list db',
     shows: /here/,
+  },
+  {
+    doctor: /rule here names brave, which is not a node/,
+    config: 'rules: [only: { id: here, resource: db, nodes: [alpha, brave] }]',
+    before: () => vi.stubEnv('VISUAL', 'sed -i s/brave/bravo/'),
+    proposes: 'holdfast config edit, and correct rule here',
   },
   {
     doctor: /a failover of site waits for the start of web/,

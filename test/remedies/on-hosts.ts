@@ -66,6 +66,12 @@ printf '[Service]\\nType=oneshot\\nRemainAfterExit=yes\\nExecStart=/bin/sh -c "$
 printf '#!/bin/sh\\nsystemctl daemon-reload && systemctl enable --now systemd-timesyncd\\n' > /tmp/p/DEBIAN/postinst
 chmod +x /tmp/p/DEBIAN/postinst`,
 );
+/** A package with a program, and with a unit that also runs it. */
+const redis = offered(
+  'redis-server',
+  `printf '#!/bin/sh\\nexec sleep 1000\\n' | install -D /dev/stdin /tmp/p/usr/bin/redis-server
+printf '[Service]\\nExecStart=/usr/bin/redis-server\\n' | install -D -m 644 /dev/stdin /tmp/p/usr/lib/systemd/system/redis-server.service`,
+);
 const clockDropIn = '/etc/systemd/system/holdfast.service.d/clock.conf';
 const clockLines = Object.entries(wallClockEnvironment).map(
   (pair) => `Environment=${pair.join('=')}`,
@@ -282,7 +288,33 @@ export const onHosts: readonly HostCase[] = [
     proposes: 'holdfast farm status shop',
     shows: /10\.77\.0\.3:9001.*refused/i,
     repair: 'holdfast farm remove shop 10.77.0.3:9001',
+  },
+  {
+    screen: 'status',
+    code: 'farm-drained',
+    cause: 'holdfast farm drain shop 10.77.0.3:9000',
+    finds: /10\.77\.0\.3:9000 is drained/,
+    proposes: 'holdfast farm drain shop 10.77.0.3:9000 --undo',
     after: `${usual} && systemctl stop back-end`,
+  },
+  {
+    screen: 'status',
+    code: 'node-not-ready',
+    everywhere: `printf '[Service]\\nExecStart=/bin/sleep 1000\\n' > /lib/systemd/system/hidden.service`,
+    cause: 'systemctl mask hidden && holdfast resource create hidden systemd:hidden',
+    finds: /hidden could not start on gamma: the unit hidden.service is masked/,
+    proposes: 'on gamma: systemctl unmask hidden.service',
+    after: usual,
+  },
+  {
+    screen: 'status',
+    code: 'node-not-ready',
+    everywhere: `${redis}\ndpkg -i p.deb`,
+    cause:
+      'dpkg -r redis-server && apt-get update && holdfast resource create cache process command=redis-server',
+    finds: /cache could not start on gamma: the program redis-server does not exist/,
+    proposes: 'on gamma: apt-get install redis-server && systemctl disable --now redis-server',
+    after: usual,
   },
   {
     screen: 'status',
@@ -317,10 +349,11 @@ export const looks: readonly string[] = [
   'ps -eo wbytes,pid,comm --sort -wbytes | head',
   'journalctl --dmesg --grep clocksource',
   'ip route',
-  'ip address show',
   'holdfast status',
   'holdfast status gamma',
+  'holdfast status --all',
   'holdfast node list',
+  'holdfast resource list',
   'holdfast config show',
   'holdfast doctor',
 ];
@@ -328,10 +361,3 @@ export const looks: readonly string[] = [
 /** Of a node that continues alone. */
 export const recovery =
   'systemctl stop holdfast; holdfast quorum recover --lost alpha; systemctl start holdfast';
-
-/** Of a node that was added, and has never run. */
-export const firstStart = 'on gamma: systemctl start holdfast';
-
-/** Of a host that sends from a floating address. */
-export const ownSource =
-  'sysctl -w net.ipv4.conf.net0.promote_secondaries=1 && holdfast resource restart ip';

@@ -4,6 +4,7 @@ import { problemsOf } from '../../src/api/problems.ts';
 import type { Finding } from '../../src/cli/doctor/finding.ts';
 import type { Explanation } from '../../src/model/explain.ts';
 import { runAtTerminal } from '../cli/support/run-command.ts';
+import { commandLinesIn } from './commands-in.ts';
 import { type RemedyCase, Scene } from './scene.ts';
 import { inSimulation, looks, onHosts } from './table.ts';
 
@@ -25,6 +26,10 @@ async function proposals({ served }: Scene, item: RemedyCase): Promise<readonly 
       .filter(({ code }) => code === item.status)
       .flatMap(({ next = '', remedies = [] }) => [next, ...remedies.map(({ command }) => command)]);
   }
+  if ('line' in item) {
+    const { out } = await served.run(...screenOf(item));
+    return item.line.test(out) && out.includes(item.proposes) ? [item.proposes] : [];
+  }
   if ('doctor' in item) {
     const { findings } = JSON.parse((await served.run('doctor', '--json')).out);
     return (findings as Finding[])
@@ -43,13 +48,18 @@ async function until(here: Scene, withinMs: number, isSo: () => Promise<boolean>
 }
 
 function screenOf(item: RemedyCase): readonly string[] {
-  if ('status' in item) return ['status', '--all'];
+  if ('status' in item || 'line' in item) return ['status', '--all'];
   return 'doctor' in item ? ['doctor'] : ['why', item.why];
 }
 
+function signOf(item: RemedyCase): string {
+  if ('status' in item) return item.status;
+  if ('why' in item) return item.rule;
+  return ('line' in item ? item.line : item.doctor).source;
+}
+
 function titleOf(item: RemedyCase): string {
-  const sign = 'status' in item ? item.status : 'doctor' in item ? item.doctor.source : item.rule;
-  return `${screenOf(item)[0]}, ${sign}: ${item.proposes}`;
+  return `${screenOf(item)[0]}, ${signOf(item)}: ${item.proposes}`;
 }
 
 describe('a command that is proposed', () => {
@@ -57,7 +67,8 @@ describe('a command that is proposed', () => {
     const here = await Scene.start(item);
     scene = here;
     const { served } = here;
-    const { cause = [], proposes, fills = {}, answer = 'yes' } = item;
+    const { cause = [], proposes, answer = 'yes' } = item;
+    const fills: RemedyCase['fills'] = { FILE: here.file, ...item.fills };
     await (typeof cause === 'function' ? cause(here) : here.type(...cause));
     if (item.isBrief !== true) here.wait(STEP_MS);
     const isProposed = async (): Promise<boolean> =>
@@ -73,7 +84,7 @@ describe('a command that is proposed', () => {
       return expect([...looks, ...onHosts.map((other) => other.proposes)]).toContain(ofHost);
     }
     await item.before?.(here);
-    const words = proposes.slice(proposes.indexOf('holdfast ')).split(' ').slice(1);
+    const [[, ...words] = []] = commandLinesIn(proposes);
     const typed = words.map((word) => word.replace(/[A-Z]{2,}/, (name) => fills[name] ?? name));
     const { out, error } = await runAtTerminal(served.socket(), answer, ...typed);
     expect(error).toBe('');

@@ -10,9 +10,10 @@ import type { Host } from '../sim/host.ts';
 import { goodAgents } from '../sim/operation-script.ts';
 import type { Cluster, ClusterShape } from '../sim/support/cluster.ts';
 
-/** Where a problem shows: in `status`, as the cause in `why`, or in `doctor`. */
+/** Where a problem shows: in `status`, in another line of it, as the cause in `why`, or in `doctor`. */
 export type Sign =
   | { readonly status: ProblemCode }
+  | { readonly line: RegExp }
   | { readonly why: string; readonly rule: Reason['rule'] }
   | { readonly doctor: RegExp };
 
@@ -64,10 +65,13 @@ export class Scene {
 
   /** Applies the usual configuration with these lines. */
   async configure(lines: string): Promise<void> {
-    const file = join(this.served.directory, 'cluster.yaml');
-    writeFileSync(file, `${baseConfig}${lines}\n`);
-    await this.type(`apply -f ${file} --yes`);
+    writeFileSync(this.file, `${baseConfig}${lines}\n`);
+    await this.type(`apply -f ${this.file} --yes`);
     this.wait(2000);
+  }
+
+  get file(): string {
+    return join(this.served.directory, 'cluster.yaml');
   }
 
   get cluster(): Cluster {

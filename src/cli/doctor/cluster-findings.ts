@@ -34,7 +34,8 @@ export function clusterFindings(examination: Examination): readonly Finding[] {
 function statusFindings({ status, missing, trouble }: Examination): readonly Finding[] {
   if (status === undefined) {
     const text = `${trouble?.message ?? 'no agent answers'}: only this host was checked`;
-    const fix = trouble?.hint ?? 'find out why the agent does not answer: journalctl -u holdfast';
+    const fix =
+      trouble?.hint ?? 'find out why the agent does not answer: journalctl -u holdfast -e';
     return [{ severity: 'fault', topic: 'cluster', node: undefined, text, fix }];
   }
   const problems = problemsOf(status)

@@ -150,18 +150,12 @@ function unitFindings({ checkUp }: ExaminedHost, say: Say): readonly Finding[] {
   return found;
 }
 
-function linkFindings({ checkUp }: ExaminedHost, say: Say): readonly Finding[] {
+function linkFindings({ checkUp, node }: ExaminedHost, say: Say): readonly Finding[] {
   return checkUp.links.flatMap(({ link, host, device }) => {
     if (device !== undefined) return [];
     const text = `no network device has its address ${host} of ${link}`;
-    return [
-      say(
-        'fault',
-        'ports',
-        text,
-        'bring the device up, or correct the address with "holdfast link set": ip address show',
-      ),
-    ];
+    const fix = `bring the device up, or correct the address: holdfast link set ${node} ${link}=ADDRESS`;
+    return [say('fault', 'ports', text, fix)];
   });
 }
 
@@ -181,7 +175,7 @@ function neighbourFindings(
   if (neighbours === undefined || 2 * neighbours.needed <= neighbours.limit) return [];
   const { family, limit, needed } = neighbours;
   const text = `its neighbour table (ARP) holds ${limit} addresses, and the nodes have ${needed}: when it is full, nodes are lost`;
-  const fix = `on this node, and in /etc/sysctl.d: sysctl -w net.${family}.neigh.default.gc_thresh3=${4 * needed}`;
+  const fix = `on this node: sysctl -w net.${family}.neigh.default.gc_thresh3=${4 * needed} >> /etc/sysctl.d/60-holdfast.conf`;
   return [say('warning', 'ports', text, fix)];
 }
 

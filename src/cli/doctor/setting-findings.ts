@@ -53,7 +53,9 @@ function ruleFindings(rule: Rule, nodes: readonly NodeId[], wallMs: number): rea
     return [setting('note', text, forget)];
   }
   const named = rule.kind === 'location' ? [rule.node] : rule.kind === 'only' ? rule.nodes : [];
-  const source = rule.kind === 'only' ? settingOfRule(rule.id, rule.resource) : undefined;
+  // Without a rule `only` the resource could start on every node, also on those that lack its data.
+  const source =
+    rule.kind === 'only' ? (settingOfRule(rule.id, rule.resource) ?? `rule ${rule.id}`) : undefined;
   const fix = source === undefined ? forget : `holdfast config edit, and correct ${source}`;
   return named
     .filter((node) => !nodes.includes(node))

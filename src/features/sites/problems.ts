@@ -93,12 +93,6 @@ export function isSilent(site: string | undefined, { others }: SitesReport): boo
   return others.some((it) => it.site === site && ['silent', 'not-joined'].includes(it.state));
 }
 
-/** The commands that join two sites. */
-export function joinAdvice({ site, isArbiter }: SiteStatus, self: string): string {
-  const token = `holdfast ${isArbiter ? 'arbiter' : 'site'} token ${self}`;
-  return `on ${site}: ${token}; then here: holdfast site join ${site} TOKEN`;
-}
-
 function siteProblem(status: SiteStatus, self: string, wallMs: number): StatusProblem | undefined {
   const { site, state, sinceMs, trouble } = status;
   switch (state) {

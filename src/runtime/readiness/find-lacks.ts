@@ -151,7 +151,7 @@ function portTrouble(
   const text = `port ${port} is in use by ${holder}, which listens at ${address}`;
   return {
     text,
-    fix: `free the port, or give each service an address of its own; ss -ltnp 'sport = :${port}'`,
+    fix: `free the port, or give each service an address of its own: ss -ltnp 'sport = :${port}'`,
   };
 }
 

@@ -5,6 +5,7 @@ import type { StatusReport } from '../../../src/api/requests.ts';
 import { banIn } from '../../../src/model/drbd.ts';
 import type { Host } from '../../lab/host.ts';
 import { PowerController } from '../../lab/power-controller.ts';
+import { follow } from '../../remedies/follow.ts';
 import { holdfast, TestCluster } from '../cluster.ts';
 import { CommitWriter } from './commit-writer.ts';
 import {
@@ -181,6 +182,11 @@ describe('examples/drbd, with a model in the place of the kernel module', () => 
     const [primary, peer] = await synchronizedPair();
     await cutReplication(primary);
     await warningsOfApply(primary, `${config}# An older file.\n`);
+    await follow(primary, {
+      code: 'drbd-outdated',
+      proposes: `on ${primary.name}: drbdadm status r0`,
+      shows: /role:Primary/,
+    });
     const move = await primary.exec([command, 'resource', 'move', 'database', peer.name, '--wait']);
     expect(move.exitCode).not.toBe(0);
     await untilServedBy(primary);
@@ -190,11 +196,14 @@ describe('examples/drbd, with a model in the place of the kernel module', () => 
       'the primary is known to be off',
       ({ facts, settled }) => settled && facts.members.some(({ proof }) => proof === 'fencing'),
     );
-    const screen = await peer.exec([command, 'status', '--all']);
-    expect(screen.stdout.replace(/\s+/g, ' ')).toContain('holdfast fence drbd-override r0 NODE');
     const handler = ['env', 'DRBD_RESOURCE=r0', join(drbdHome, 'drbd-fence-peer')];
     expect([(await peer.exec(handler)).exitCode, kernelLog(peer)]).toEqual([6, before]);
-    await holdfast(peer, ['fence', 'drbd-override', 'r0', peer.name, '--typed', peer.name]);
+    await follow(peer, {
+      code: 'drbd-outdated',
+      proposes: `start ${primary.name}; or, to lose the newest writes: holdfast fence drbd-override r0 NODE`,
+      fills: { NODE: peer.name },
+      answer: peer.name,
+    });
     await untilServedBy(peer);
   });
 });

@@ -58,3 +58,24 @@ export async function containerRemains(host: Host): Promise<string> {
 export async function killContainer(host: Host): Promise<void> {
   await host.execOrThrow(['pkill', '-KILL', '-x', 'serve']);
 }
+
+/** The image of the example in the registry of `serveImage`. */
+export const servedImage = '127.0.0.1:5000/nginx:1.27';
+
+/** A registry that only reads is a web server with these files. */
+const makeRegistry = `set -eu
+printf '[[registry]]\\nlocation = "127.0.0.1:5000"\\ninsecure = true\\n' >/etc/containers/registries.conf.d/lab.conf
+mkdir -p /var/registry/v2/nginx/blobs /var/registry/v2/nginx/manifests; cd /var/registry/v2
+podman save --quiet --format docker-dir --output ../saved ${exampleImage}
+echo '{}' >index.html
+mv ../saved/manifest.json nginx/manifests/1.27
+for file in ../saved/*; do mv "$file" "nginx/blobs/sha256:\${file##*/}"; done
+echo '.27:application/vnd.docker.distribution.manifest.v2+json' >../httpd.conf
+`;
+
+/** Starts a registry on the loopback address of a host with `installPodman`. */
+export async function serveImage(host: Host): Promise<void> {
+  await host.execOrThrow(['sh', '-c', makeRegistry], { timeoutMs: 120_000 });
+  const places = ['-p', '127.0.0.1:5000', '-h', '/var/registry', '-c', '/var/registry/httpd.conf'];
+  await host.startUnit({ name: 'registry', argv: ['busybox', 'httpd', '-f', ...places] });
+}

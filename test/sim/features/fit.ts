@@ -24,6 +24,8 @@ export class FitHost implements SimulatedPort<FitCheck> {
 
   /** Why the copies on this host are bad at present; undefined: they are fit. */
   trouble: string | undefined;
+  /** Bytes of the primary's log that the copies on this host lack. */
+  missingBytes = 0;
   /** During the faults of a run, copies become unfit and fit by themselves. */
   #isSettled = false;
 
@@ -44,7 +46,10 @@ export class FitHost implements SimulatedPort<FitCheck> {
     }
     this.#world.onHost(this.#host.index, between(this.#prng, 1, 50), () => {
       const check = { exitCode: this.trouble === undefined ? 0 : 1, line: this.trouble ?? '' };
-      this.#host.agent?.deliver(fitProtocol.answer({ instance, assignment, sample: { check } }));
+      const { missingBytes } = this;
+      const lag = { bytes: missingBytes, ms: 0, missingBytes };
+      const sample = missingBytes === 0 ? { check } : { check, lag };
+      this.#host.agent?.deliver(fitProtocol.answer({ instance, assignment, sample }));
     });
   }
 }

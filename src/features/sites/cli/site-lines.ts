@@ -2,13 +2,7 @@ import { spanText } from '../../../model/duration.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import type { Screen } from '../../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../../screen/table.ts';
-import {
-  isSilent,
-  joinAdvice,
-  type SharedTicket,
-  type SiteStatus,
-  type SitesReport,
-} from '../problems.ts';
+import { isSilent, type SharedTicket, type SiteStatus, type SitesReport } from '../problems.ts';
 
 /** The screen of `holdfast site status`. */
 export function siteLines(
@@ -76,4 +70,10 @@ function noteOn(status: SiteStatus, self: string): string | undefined {
   const { site, state, trouble } = status;
   if (state === 'not-joined') return `to join ${site}, ${joinAdvice(status, self)}`;
   return trouble === undefined ? undefined : `${site}: ${safeText(trouble)}`;
+}
+
+/** The commands that join two sites. */
+function joinAdvice({ site, isArbiter }: SiteStatus, self: string): string {
+  const token = `holdfast ${isArbiter ? 'arbiter' : 'site'} token ${self}`;
+  return `on ${site}: ${token}; then here: holdfast site join ${site} TOKEN`;
 }

@@ -107,7 +107,7 @@ class Kernel:
     def answer(self, client):
         command = client.recv(100).decode()
         code, text = 0, ''
-        if command == 'events2':
+        if command in ('events2', 'status'):
             text = self.events()
         elif command == 'new-minor':
             code = os.system('cp -a /var/lib/shared-disk /dev/drbd0')
@@ -153,7 +153,7 @@ def main(args):
         print('DRBD_KERNEL_VERSION_CODE=0x090200\nDRBDADM_VERSION_CODE=0x091600')
         return 0
     command = next(word for word in args if word[0] not in '-/')
-    if command in ('dump', 'sh-dev', 'fence-peer', 'unfence-peer'):
+    if command in ('dump', 'sh-dev', 'fence-peer', 'unfence-peer') or (command == 'status' and sys.argv[0].endswith('adm')):
         os.execv(REAL, [REAL, *args])
     while not os.path.exists(SOCKET):
         time.sleep(0.1)
