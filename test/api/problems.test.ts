@@ -396,6 +396,8 @@ rules: [{ ticket: { name: west, resource: shop } }]
     const { addresses } = member('bravo');
     const bare = member('bravo', { addresses: addresses.slice(0, 1) });
     expect(codes(withMembers(member('alpha'), bare))).toContain('single-path');
+    const both = problemsOf(withMembers(member('alpha', { addresses: bare.addresses }), bare));
+    expect(both.map(({ text }) => text).join()).toContain('alpha and bravo have a single network');
     const old = member('bravo', { version: '0.0.9' });
     expect(codes(withMembers(member('alpha'), old))).toContain('version-skew');
     const absent = member('delta', { presence: 'absent', incarnation: 0, sinceMs: wallMs });

@@ -36,7 +36,7 @@ export interface StatusSource {
   readonly nodes: readonly NodeInput[];
 }
 
-/** Nodes that are not members count as empty. `plan-actions.ts` delays starts of resources that they may still run. */
+/** Nodes that are not members count as empty. `collect-actions.ts` delays starts of resources that they may still run. */
 export function statusPart(source: StatusSource): StatusPart {
   const { situation, tickets, kept } = source;
   const instances = readInstances(source);
