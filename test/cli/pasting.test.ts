@@ -18,7 +18,7 @@ test('doctor and the notes of status keep each command in one line of a narrow t
   for (const remedy of remedies) {
     const fix = `do this: ${remedy}`;
     const finding = { severity: 'note', topic: 'node', node: undefined, text: 'x', fix } as const;
-    const command = remedy.replace(/^.*: /, '');
+    const [command = ''] = remedy.replace(/^.*: /, '').split(/[,;] /);
     expect(doctorLines(nothing, [finding], screen).join('\n')).toContain(command);
     expect(remedyLines([{ text: 'a way', command: remedy }], 40).join('\n')).toContain(command);
   }

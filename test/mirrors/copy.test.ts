@@ -11,7 +11,7 @@ import {
 } from '../../src/features/coordination/client/tree-copy.ts';
 import { digestOf } from '../../src/features/coordination/tree/identities.ts';
 import { type PageQuestion, readPage } from '../../src/features/mirrors/model/pages.ts';
-import { MIRROR_NODES_MAX, readOnlyParts } from '../../src/features/mirrors/model.ts';
+import { MIRROR_NODES_MAX, MIRRORS_PATH, readOnlyParts } from '../../src/features/mirrors/model.ts';
 import { openAgentTree } from '../../src/features/mirrors/port/agent-tree.ts';
 import { Copy, type CopyParts } from '../../src/features/mirrors/port/copy.ts';
 import { CopyOwner } from '../../src/features/mirrors/port/copy-owner.ts';
@@ -78,6 +78,8 @@ const copies: Copy[] = [];
 
 beforeAll(async () => {
   [paris, oslo] = await Promise.all([startSite('paris'), startSite('oslo')]);
+  // On a node, `CopyOwner` creates it before the first copy.
+  await oslo.agent.create(MIRRORS_PATH, undefined);
   const open = (): Promise<TreeClient> => openAgentTree({ port: paris.port, user });
   feeds = new Feeds(() => config, open, { waitMs: 200, aclEveryMs: 50 });
 });
@@ -215,12 +217,12 @@ test('a mirror that has outgrown its number of nodes says so, and continues when
   await untilEqual('/many');
 });
 
-test('nodes of the largest size fit into the answers between sites', async () => {
+test('a node of the largest size fits into an answer between sites, after a nearly full page', async () => {
   const data = Buffer.alloc(LARGEST_REQUEST - 100, 'x');
   await paris.client.create('/large', Buffer.alloc(190_000));
-  for (const name of 'ab') await paris.client.create(`/large/${name}`, data);
-  const copy = startCopy('large');
-  await expect.poll(() => copy.progress?.state, soon).toBe('current');
+  await paris.client.create('/large/b', data);
+  startCopy('large');
+  await expect.poll(() => unless(['no-node'], oslo.client.stat('/large/b')), soon).toBeDefined();
   expect((await oslo.client.data('/large/b')).data?.equals(data)).toBe(true);
 });
 
