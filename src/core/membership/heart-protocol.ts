@@ -213,7 +213,7 @@ export interface PeerView {
   readonly heard: boolean;
   /** Since when, in ms before this report: silent if not heard, heard otherwise. */
   readonly forMs: number;
-  /** Of a silent peer: when it was last known to work. `forMs` leaves out the time in which this node was stalled. */
+  /** When it was last known to work. `forMs` leaves out the time in which this node was stalled. */
   readonly lastAt?: Instant;
   /**
    * Nothing has come from it for longer than usual: it may fall silent next. Only reported of the one other node that runs

@@ -311,7 +311,8 @@ export class PeerWatch {
 
   /** Its last packet may have been under way for a round trip. */
   #lastSign(): Pick<PeerView, 'lastAt'> {
-    if (this.#heard || this.#lastAt === undefined) return {};
+    if (this.#lastAt === undefined) return {};
+    if (this.#heard) return { lastAt: this.#lastAt };
     const tripsMs = this.#links.flatMap(({ rttMs }) => rttMs ?? []);
     return { lastAt: addMs(this.#lastAt, tripsMs.length === 0 ? 0 : -Math.min(...tripsMs)) };
   }

@@ -35,11 +35,11 @@ export class HeardPeers {
     });
   }
 
-  /** A node that restarts quickly is never silent. Then it was last heard at most a lease time ago. */
+  /** A node that restarts quickly is never silent. Without a word from the heart, it was heard a lease time ago. */
   #keepFormer({ node, incarnation: present }: PeerView, now: Instant): void {
     const { incarnation = 0, grantMs = 0 } = peerView(this, node) ?? {};
     if (incarnation === 0 || incarnation === present) return;
-    const heardAt = this.lastHeard(node, incarnation);
+    const heardAt = this.lastSign(node, incarnation);
     const at = typeof heardAt === 'number' ? heardAt : addMs(now, -grantMs);
     this.#former.set(node, { incarnation, at });
   }
@@ -53,6 +53,11 @@ export class HeardPeers {
       return former?.incarnation === incarnation ? former.at : 'unknown';
     }
     return peer.heard ? undefined : (peer.lastAt ?? addMs(this.#viewAt, -peer.forMs));
+  }
+
+  /** The same, also if it still counts as heard: its lease may end before its silence is noticed. */
+  lastSign(node: NodeId, incarnation: number): Instant | 'unknown' | undefined {
+    return this.lastHeard(node, incarnation) ?? peerView(this, node)?.lastAt;
   }
 
   /** Whether the heart reports that the peer is silent, or that it does not hear this node. */

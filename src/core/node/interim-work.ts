@@ -408,8 +408,13 @@ export class InterimWork implements NodePart {
         return this.#reports.answer(effect, assumed);
       case 'degraded':
         return this.#reports.degraded(effect, interim.incarnation, assumed);
-      case 'failure':
-        return this.#reports.failure(effect, interim.incarnation, assumed);
+      case 'failure': {
+        // Without a good monitor of its own, this executor counts from the last one of the other.
+        const { workedAt = effect.monitor && addMs(context.now, -effect.monitor.intervalMs) } =
+          effect;
+        const dated = workedAt === undefined ? effect : { ...effect, workedAt };
+        return this.#reports.failure(dated, interim.incarnation, assumed);
+      }
       default:
         return unreachable(effect);
     }

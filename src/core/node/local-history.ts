@@ -25,6 +25,8 @@ import { isWitness } from './witness-role.ts';
 const SAME_TIME_MS = 1000;
 /** By then a node that has its lease again has heard all peers that are alive. */
 const PROPOSE_AFTER_MS = 1000;
+/** Within this time a new agent has checked all its instances. */
+const FIRST_MONITOR_MS = 60_000;
 const PROPOSAL = 'local events';
 
 type Failure = ExecutorEffect & { readonly kind: 'failure' };
@@ -40,7 +42,7 @@ type EventsAnswer = Extract<ApiResponse, { readonly kind: 'events' }>;
 export class LocalHistory implements NodePart {
   readonly #events: UnreportedEvents;
   readonly #proposals: PendingProposals;
-  readonly #heard: Pick<HeardPeers, 'lastHeard'>;
+  readonly #heard: Pick<HeardPeers, 'lastHeard' | 'lastSign'>;
   readonly #isSharedWitness: boolean;
   readonly #unlogged = new UnloggedRuns();
   readonly #failures: WaitingFailures;
@@ -54,12 +56,12 @@ export class LocalHistory implements NodePart {
   #proposeAt: Instant | undefined;
   /** An earlier process may have begun a time alone, and not lived to see its end. */
   #mayInheritAlone = true;
-  #unwatchedSince: Instant | undefined;
+  #start: { readonly at: Instant; readonly unwatchedSince: Instant } | undefined;
 
   constructor(
     { disk, wallOffsetMs, now, isSharedWitness = false }: NodeStart,
     proposals: PendingProposals,
-    heard: Pick<HeardPeers, 'lastHeard'>,
+    heard: Pick<HeardPeers, 'lastHeard' | 'lastSign'>,
   ) {
     this.#events = new UnreportedEvents(disk.unreported ?? [], wallOffsetMs, now);
     this.#written = this.#events.all;
@@ -87,7 +89,7 @@ export class LocalHistory implements NodePart {
     if (message.kind === 'hello') {
       this.#hasLease = message.leaseUntil !== undefined;
       this.#isCutOff = !this.#hasLease && message.incarnation !== 0;
-      this.#unwatchedSince ??= message.unwatchedSince;
+      this.#start ??= { at: context.now, unwatchedSince: message.unwatchedSince ?? context.now };
       this.#unlogged.heartHello(context);
       // A heart that has restarted does not know of these.
       for (const { what, at } of this.#events.all) {
@@ -129,12 +131,15 @@ export class LocalHistory implements NodePart {
     return workedAt === undefined ? failure : { ...failure, workedAt };
   }
 
-  /** This agent has never seen the instance work. The former one has, at the latest one monitor before its end. */
+  /** The executor has never seen the instance work. The one before it has, at the latest one monitor before its end. */
   #lastFormerCheck({ instance, monitor }: Failure, context: NodeContext): Instant | undefined {
     const { state, self, now, wallMs } = context;
-    if (this.#unwatchedSince === undefined || monitor === undefined) return undefined;
+    if (monitor === undefined) return undefined;
+    const start = this.#start;
+    const isFirst = start !== undefined && msBetween(start.at, now) < FIRST_MONITOR_MS;
+    const since = isFirst ? start.unwatchedSince : now;
     const ranMs = Math.max(0, wallMs - (state.instance(instance, self)?.sinceMs ?? 0));
-    return latest(addMs(this.#unwatchedSince, -monitor.intervalMs), addMs(now, -ranMs));
+    return latest(addMs(since, -monitor.intervalMs), addMs(now, -ranMs));
   }
 
   viewChanged(context: NodeContext): void {
@@ -187,7 +192,7 @@ export class LocalHistory implements NodePart {
   timed(command: Unstamped<Command>, { state, now }: NodeContext): Unstamped<Command> {
     if (command.kind !== 'lost' && command.kind !== 'alone') return command;
     const node = command.kind === 'lost' ? command.node : command.peer;
-    const heardAt = this.#heard.lastHeard(node, command.incarnation);
+    const heardAt = this.#heard.lastSign(node, command.incarnation);
     if (heardAt === undefined || state.level < HISTORY_LEVEL) return command;
     const silentMs = heardAt === 'unknown' ? heardAt : Math.round(msBetween(heardAt, now));
     return { ...command, silentMs };

@@ -2,7 +2,7 @@ import type { OwnReport } from '../../api/seen-status.ts';
 import { beyondLease } from '../../model/beyond-lease.ts';
 import { isBound } from '../../model/clone-shape.ts';
 import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
-import type { InstanceRole, InstanceStatus } from '../../model/status.ts';
+import { type InstanceRole, type InstanceStatus, works } from '../../model/status.ts';
 import { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
 import { workOf } from './duties.ts';
@@ -52,15 +52,21 @@ export function ownReport(
   const left = interim.leftovers.filter((id) => interim.state === undefined || isUnprobed(id));
   const others = [...new Set([...unprobed, ...left])];
   const isLate = state !== context.state || hasLateNews({ proposals, requests }, context);
-  if (isUsual && !isLate && others.length === 0) return undefined;
+  const endOf = (instance: InstanceId): End => {
+    if (incarnation === 0 && work.runs.isStopped(instance)) return 'stopped';
+    const wasShut =
+      stopped === 'nothing' && !gates.isClosing && work.runs.isUnseenSinceShut(instance);
+    return endBy(wasShut ? 'gate' : stopped, instance, state, self);
+  };
+  const hasEnded = (item: InstanceStatus): boolean =>
+    works(item) && after(endOf(item.instance), item).role !== item.role;
+  if (isUsual && !isLate && others.length === 0 && !state.instancesOn(self).some(hasEnded)) {
+    return undefined;
+  }
   const isInterim = ({ instance }: { readonly instance: InstanceId }): boolean =>
     interim.takes(instance, context) && !isUnprobed(instance);
   const usual = partOf(state, self, (item) => !isInterim(item) && !left.includes(item.instance));
   const alone = partOf(interim.state, self, ({ instance }) => interim.takes(instance, context));
-  const endOf = (instance: InstanceId): End =>
-    incarnation === 0 && work.runs.isStopped(instance)
-      ? 'stopped'
-      : endBy(stopped, instance, state, self);
   return {
     instances: [
       ...usual.instances.map((item) => after(endOf(item.instance), item)),

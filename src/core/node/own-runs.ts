@@ -1,27 +1,52 @@
 import type { InstanceId } from '../../model/ids.ts';
-import type { OperationResult } from '../../model/operation.ts';
-import { NOT_RUNNING, type Order } from '../../model/status.ts';
+import type { Operation, OperationResult } from '../../model/operation.ts';
+import { NOT_RUNNING } from '../../model/status.ts';
 
-/** What this agent has seen of its instances. Across the end of a membership, the log only knows what may still run. */
+/**
+ * What this agent has seen of its instances. Across the end of a lease or a membership, the log only knows what may
+ * still run.
+ */
 export class OwnRuns {
   readonly #mayRun = new Map<InstanceId, boolean>();
+  readonly #underWay = new Map<number, Pick<Operation, 'instance' | 'action'>>();
   /** No incarnation has run on this host before this agent. */
   #isSinceBoot = false;
+  /** The instances that have shown signs of life since the gate was shut; undefined: it never was. */
+  #sinceShut: Set<InstanceId> | undefined;
 
   booted(): void {
     this.#isSinceBoot = true;
   }
 
-  starting(instance: InstanceId): void {
-    this.#mayRun.set(instance, true);
+  gateShut(): void {
+    this.#sinceShut = new Set();
+    this.#underWay.clear();
   }
 
-  answered({ instance, action }: Order, { status, exitCode }: OperationResult): void {
-    const isGone = exitCode === NOT_RUNNING || (action === 'stop' && exitCode === 0);
-    this.#mayRun.set(instance, status !== 'done' || !isGone);
+  began({ id, instance, action }: Operation): void {
+    if (action !== 'notify') this.#underWay.set(id, { instance, action });
+    if (action === 'start') this.#saw(instance, true);
+  }
+
+  ended(id: number, { status, exitCode }: OperationResult): void {
+    const operation = this.#underWay.get(id);
+    this.#underWay.delete(id);
+    if (operation === undefined || status !== 'done') return;
+    const isGone = exitCode === NOT_RUNNING || (operation.action === 'stop' && exitCode === 0);
+    this.#saw(operation.instance, !isGone);
   }
 
   isStopped(instance: InstanceId): boolean {
     return !(this.#mayRun.get(instance) ?? !this.#isSinceBoot);
+  }
+
+  /** If it needs a lease, it has ended then. The log shows that only after the next monitor. */
+  isUnseenSinceShut(instance: InstanceId): boolean {
+    return this.#sinceShut?.has(instance) === false;
+  }
+
+  #saw(instance: InstanceId, mayRun: boolean): void {
+    this.#mayRun.set(instance, mayRun);
+    if (mayRun) this.#sinceShut?.add(instance);
   }
 }

@@ -114,7 +114,10 @@ export class OwnWork implements NodePart {
   }
 
   take(input: ExecutorInput, context: NodeContext): void {
-    if (input.kind === 'operation-done') this.#fencing.ended(input.operation, input.result);
+    if (input.kind === 'operation-done') {
+      this.#fencing.ended(input.operation, input.result);
+      this.runs.ended(input.operation, input.result);
+    }
     for (const effect of this.#executor.step(input, context.now)) this.#perform(effect, context);
   }
 
@@ -122,14 +125,13 @@ export class OwnWork implements NodePart {
     switch (effect.kind) {
       case 'operate':
         this.#fencing.began(effect.operation);
-        if (effect.operation.action === 'start') this.runs.starting(effect.operation.instance);
+        this.runs.began(effect.operation);
         return context.emit(effect);
       case 'prepare':
       case 'cancel':
       case 'watch':
         return context.emit(effect);
       case 'answer':
-        this.runs.answered(effect.order, effect.result);
         this.#history.carriedOut(effect, context);
         return this.#found(effect, context);
       case 'demoted':

@@ -79,6 +79,7 @@ export function takeHeartMessage(
   switch (message.kind) {
     case 'hello':
       parts.gates.heartHello();
+      if (message.shut !== undefined) parts.work.runs.gateShut();
       parts.heartLink.reset();
       parts.pair.heartHello(message.incarnation, context);
       parts.loss.heartHello(message.promises, context);
@@ -90,6 +91,7 @@ export function takeHeartMessage(
       break;
     case 'gate':
       parts.gates.changed(message);
+      if (!message.open) parts.work.runs.gateShut();
       break;
     case 'view':
       takeView(message.view, parts, context);

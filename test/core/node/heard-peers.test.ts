@@ -33,9 +33,10 @@ it('knows when an incarnation was last heard, also if its node is heard again wi
   report(3000, { incarnation: 7, heard: false, lastAt: instant(2400) });
   report(9000, { incarnation: 0 });
   expect(peers.lastHeard(beta, 7)).toBe(2400);
-  report(10_000, { incarnation: 9 });
+  report(10_000, { incarnation: 9, lastAt: instant(9900) });
+  expect([peers.lastHeard(beta, 9), peers.lastSign(beta, 9)]).toEqual([undefined, 9900]);
   report(11_000, { incarnation: 0 });
-  expect(peers.lastHeard(beta, 9)).toBe(10_500);
+  expect(peers.lastHeard(beta, 9)).toBe(9900);
 });
 
 it('a peer that is deaf to this node counts as silent, and one that is not reported does not', () => {

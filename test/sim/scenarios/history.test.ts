@@ -53,9 +53,9 @@ class Night {
   }
 
   /** Two nodes of which one votes, with a group that may overlap and a resource that may not. */
-  static pair(seed: number): { night: Night; voter: Host; other: Host } {
+  static pair(seed: number, hasNtp = false): { night: Night; voter: Host; other: Host } {
     const resources = [frontGroup({ overlap: 'allowed' }), primitive('db', { kind: 'process' })];
-    const night = new Night({ seed, nodes: 2, resources });
+    const night = new Night({ seed, nodes: 2, resources, hasNtp });
     const voter = night.cluster.leader();
     return { night, voter, other: night.cluster.otherThan(voter) };
   }
@@ -424,7 +424,7 @@ describe('the history with a second fault', () => {
   });
 
   it('has the end of an instance whose start its node did not see in the log', () => {
-    const { night, voter, other } = Night.pair(1);
+    const { night, voter, other } = Night.pair(1, true);
     const { cluster } = night;
     night.moveTo(voter);
     const move = { kind: 'move', resource: resourceId('db'), to: other.id, by: 'test' } as const;
@@ -496,5 +496,19 @@ describe('the history with a second fault', () => {
     expect(shown?.isAtMost).toBe(true);
     expect(shownMs).toBeGreaterThan(seenMs);
     expect(shownMs).toBeLessThan(seenMs + 7000);
+  });
+
+  it('counts from the last monitor if a node that continues alone finds a failure', () => {
+    const { night, voter, other } = Night.pair(1);
+    const { cluster } = night;
+    night.moveTo(other);
+    cluster.simulation.world.kill(other.index, instanceId('web'), false);
+    cluster.run(500);
+    voter.powerOff();
+    cluster.run(5000);
+    const seenMs = night.client.gapsMs(['web']).at(-1) ?? 0;
+    const shown = downtimesOf(knownEvents(night.answer(other)), (id) => id === 'web').at(-1);
+    expect(night.texts(other).join()).toMatch(/web.*without a quorum/);
+    expect((shown?.untilMs ?? 0) - (shown?.fromMs ?? 0)).toBeGreaterThan(seenMs);
   });
 });

@@ -138,6 +138,24 @@ describe('the status', () => {
     expect(ownRow(cluster, owner)).toEqual([]);
   });
 
+  it('does not show what the end of the lease has stopped when the lease is back', () => {
+    const cluster = new Cluster({
+      nodes: 3,
+      resources: [primitive('vip', { kind: 'address' })],
+    }).start();
+    const { simulation } = cluster;
+    const host = cluster.ownerOf('vip');
+    const undo = cluster.faults.cutLink(0);
+    const heal = cluster.faults.cutLink(1);
+    cluster.run(1500);
+    for (const back of [undo, heal]) back();
+    const isShown = (): boolean => resourceViews(statusOf(cluster, host))[0]?.state === 'running';
+    expect(simulation.waitFor(3000, isShown, 0.3)).toBe(true);
+    expect(cluster.ownersOf('vip')).toHaveLength(1);
+    cluster.untilWhole(5000);
+    expect(statusOf(cluster, cluster.ownerOf('vip')).own).toBeUndefined();
+  });
+
   it('shows the copy of a clone on its node all the time while that joins again', () => {
     const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
     const host = cluster.otherThan(cluster.leader());

@@ -40,6 +40,8 @@ export interface ClusterShape {
   readonly nodes?: number;
   readonly sites?: Sites;
   readonly driftMax?: number;
+  /** Otherwise the wall clocks differ by seconds, anew after each boot. */
+  readonly hasNtp?: boolean;
   readonly protection?: Protection;
   /** The last of three or more nodes is a witness. */
   readonly witness?: boolean;
@@ -105,6 +107,7 @@ export class Cluster {
         ...(shape.observers ?? []),
       ],
       driftMax,
+      hasNtp: shape.hasNtp ?? false,
       trace,
       sites: shape.sites,
       freeze: true,

@@ -93,6 +93,7 @@ export function taskStatements(
     if (own?.run === undefined) return [{ said, claim: { kind: 'nowhere', resource } }];
     const [, node] = /^runs on (\S+)/.exec(state) ?? [];
     if (node === undefined || status.wallMs - own.run.sinceMs < ANSWER_AGE_MS) return [];
-    return [{ said, claim: { kind: 'runs', resource, node } }];
+    // Its node hears of the run from the leader.
+    return [{ said, claim: { kind: 'runs', resource, node }, via: status.raft.leader ?? node }];
   });
 }

@@ -12,6 +12,8 @@ const TOLERANCE_MS = 200;
 interface Life {
   /** Since when it runs on each of its present nodes. */
   readonly since: Map<string, number>;
+  /** When it has ended on nodes that still have power. */
+  readonly ended: Map<string, number>;
   /** Undefined: it runs, or has never run. */
   down: Outage | undefined;
   readonly outagesMs: number[];
@@ -21,8 +23,8 @@ interface Life {
 
 interface Outage {
   fromMs: number;
-  /** The node that must report it; undefined: it has lost its power. */
-  readonly witness: string | undefined;
+  /** The nodes that must report an end; none: they have lost their power. */
+  readonly witnesses: readonly string[];
   /** So much of it does not count, unless a monitor looks for the resource. */
   unseenMs: number;
 }
@@ -50,7 +52,7 @@ export class Past {
 
   change({ name, node, isRunning, isPowerOff, atMs, unseenMs = 0 }: Change): void {
     const life = this.#lives.get(name) ?? {
-      ...{ since: new Map<string, number>(), down: undefined },
+      ...{ since: new Map<string, number>(), ended: new Map<string, number>(), down: undefined },
       ...{ outagesMs: [], stays: new Set<string>() },
     };
     this.#lives.set(name, life);
@@ -62,22 +64,25 @@ export class Past {
       return;
     }
     if (atMs - (life.since.get(node) ?? atMs) > ANSWER_AGE_MS) life.stays.add(node);
-    if (life.since.delete(node) && life.since.size === 0) {
-      life.down = { fromMs: atMs, witness: isPowerOff ? undefined : node, unseenMs };
-    }
+    if (!life.since.delete(node)) return;
+    if (isPowerOff) life.ended.delete(node);
+    else life.ended.set(node, atMs);
+    if (life.since.size > 0) return;
+    const recent = [...life.ended].filter(([, endMs]) => atMs - endMs < ANSWER_AGE_MS);
+    life.down = { fromMs: atMs, witnesses: recent.map(([witness]) => witness), unseenMs };
   }
 
   /** For this time these nodes could not notice or report the end of a resource, so it does not count. */
   excuse(nodes: readonly string[], ms: number): void {
     for (const { down } of this.#lives.values()) {
-      if (down?.witness !== undefined && nodes.includes(down.witness)) down.fromMs += ms;
+      if (down?.witnesses.some((witness) => nodes.includes(witness))) down.fromMs += ms;
     }
   }
 
   /** A monitor on this node looks for the resource. */
   noticed(name: string, node: string): void {
     const down = this.#lives.get(name)?.down;
-    if (down?.witness === node) down.unseenMs = 0;
+    if (down?.witnesses.includes(node)) down.unseenMs = 0;
   }
 
   /** Forgets what has been compared. */
