@@ -294,6 +294,7 @@ export const causes: readonly Cause[] = [
       operator.edit((text) =>
         addRule(text, { only: { id: 'fast-disk', resource: 'web', when: 'disk = ssd' } }),
       ),
+    hands: (_cluster, operator) => set(operator, eachNode('attributes', { disk: 'ssd' })),
   },
   {
     name: 'too little capacity everywhere',
