@@ -37,7 +37,7 @@ interface Quickest {
  * How much longer a message has taken than the quickest recent one of its sender: in a stream that loses packets, or
  * waiting for a stalled agent. Without this, the history would date a report by its arrival.
  *
- * After a start all messages so far may have been slow. Until two agree, the wall clocks tell the delay.
+ * After a start all messages so far may have been slow. Until two agree, the wall clocks show the delay.
  */
 export class TransitTimes {
   readonly #quickest = new Map<NodeId, Quickest>();

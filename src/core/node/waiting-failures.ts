@@ -29,7 +29,7 @@ export class WaitingFailures {
     this.#proposals = proposals;
   }
 
-  /** When the next failure has waited for so long that it needs a local event. */
+  /** The time at which the next waiting failure needs a local event. */
   deadline(now: Instant): Instant | undefined {
     return earliest(...this.#withoutCopy(now).map(({ at }) => addMs(at, WAIT_MS)));
   }
