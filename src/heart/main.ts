@@ -24,6 +24,8 @@ const roomPollMs = 500;
 const agentPatienceMs = 10_000;
 /** Delay after a crash, so that a heart that crashes repeatedly does not block a processor with real-time priority. */
 const crashPauseMs = 1000;
+/** Those of this process, with a larger young generation: with 1 MB a large plan takes a fifth longer. */
+const agentFlags = [...process.execArgv, '--max-semi-space-size=2'];
 
 /** The unit's main process. */
 async function main(): Promise<void> {
@@ -60,7 +62,7 @@ async function begin(
     directories,
     node,
     run: await nextRunWithRoom(directories, leftovers, watchdog),
-    agentCommand: inOrdinaryTime([process.execPath, ...process.execArgv, agentProgram()]),
+    agentCommand: inOrdinaryTime([process.execPath, ...agentFlags, agentProgram()]),
     onServing: () => manager.ready(),
     onUseless: () => {
       watchdog.disarm();

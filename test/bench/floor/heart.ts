@@ -20,7 +20,12 @@ const sockets = (hosts[self] ?? []).map((address, link) =>
     .on('message', (datagram) => receive(datagram, link))
     .bind(PORT, address),
 );
-const program = [process.execPath, ...process.execArgv, `${import.meta.dirname}/agent.js`];
+const program = [
+  process.execPath,
+  ...process.execArgv,
+  '--max-semi-space-size=2',
+  `${import.meta.dirname}/agent.js`,
+];
 const agent = spawn('chrt', ['--other', '0', ...program, ...process.argv.slice(2)]);
 agent.stdout.resume();
 // In a network of its own, so that the real agent of this host gets no events.
