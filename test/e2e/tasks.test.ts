@@ -119,10 +119,11 @@ describe('a cluster with tasks', { timeout: 240_000 }, () => {
     expect(begun.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(200);
     await last?.powerOn();
     await cluster.untilCalm();
-    // The record of a part is on its node, which may be the one that was off.
+    // The record of a part is on its node, which may be the one that was off. If that node could not report the end any
+    // more, the part ran again elsewhere and has two records.
     const history = ['task', 'history', 'many', `--run=${number}`];
     const failed = await holdfast(first, ...history);
-    expect(failed.stdout).toMatch(/^PART .*\n17 +\w+ .*exit code 3 +no input\n$/);
+    expect(failed.stdout).toMatch(/^PART .*\n(17 +\w+ .*exit code 3 +no input\n){1,2}$/);
     expect((await holdfast(first, ...history, '--part=17')).stdout).toBe('no input\n');
     await Promise.all(cluster.running.map((host) => host.exec(['touch', '/run/fixed'])));
     const resumed = await holdfast(first, 'task', 'resume', 'many', '--wait=1min');
