@@ -23,7 +23,7 @@ import { createdImage, type DiskImage } from './disk-image.ts';
 import { sampleFit } from './features/fit.ts';
 import { simulatedDevices } from './fence-devices.ts';
 import { addressesOf } from './host.ts';
-import { dataResource, harmlessResource, type Protection } from './simulation.ts';
+import { dataResource, harmlessResource, keepsData, type Protection } from './simulation.ts';
 
 export const hostNames: readonly NodeId[] = [
   'alpha',
@@ -98,8 +98,7 @@ export function protect(
     protection === 'fencing'
       ? ([harmlessResource, 'quorum'] as const)
       : ([dataResource, 'fencing'] as const);
-  // Every other cluster keeps it without a lease, too.
-  const isKept = protection === 'lease' && names.length % 2 === 1;
+  const isKept = keepsData(protection, names.length);
   return {
     ...config,
     options: { ...config.options, takeover, onLeaseLost, twoNode: isPair },

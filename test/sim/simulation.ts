@@ -99,7 +99,7 @@ export class Simulation {
       on: (host) => this.hosts[host]?.powerOn(),
     });
     this.devices.isHonest = options.protection === 'pair';
-    this.world.excuse = excuseOf(options.protection, this.world, this.devices);
+    this.world.excuse = excuseOf(options, this.world, this.devices);
     const receive = (to: number, from: number, link: number, packet: Packet): void => {
       const sender = this.names[from];
       const name = linkNames[link];
@@ -242,14 +242,22 @@ export class Simulation {
  */
 
 function excuseOf(
-  protection: Protection,
+  { protection, nodes }: SimulationOptions,
   world: World,
   devices: FenceDevices,
 ): (host: number, instance: InstanceId) => boolean {
   if (protection === 'watchdog') return () => false;
   if (protection === 'keep' || protection === 'pair') return (host) => devices.wasLiedAbout(host);
-  return (host, instance) =>
-    world.wasImpaired(host) && (!waitsForProof(protection, instance) || devices.wasLiedAbout(host));
+  return (host, instance) => {
+    const isKept = instance === dataResource && keepsData(protection, nodes);
+    const isUnproven = !waitsForProof(protection, instance) || devices.wasLiedAbout(host);
+    return (isKept || world.wasImpaired(host)) && isUnproven;
+  };
+}
+
+/** Every other cluster with devices and leases keeps its data resource without a lease: only the device protects that. */
+export function keepsData(protection: Protection, nodes: number): boolean {
+  return protection === 'lease' && nodes % 2 === 1;
 }
 
 /**

@@ -1,22 +1,21 @@
 import type { ApiResponse } from '../../api/requests.ts';
 import { addMs, earliest, type Instant, latest, msBetween } from '../../base/instant.ts';
-import { isBound } from '../../model/clone-shape.ts';
 import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
 import { type ClusterEvent, type LocalHappening, UNREPORTED } from '../../model/event.ts';
 import { isAloneBy } from '../../model/event-order.ts';
-import type { InstanceId, NodeId } from '../../model/ids.ts';
+import type { NodeId } from '../../model/ids.ts';
 import { knownEvents } from '../../model/timeline.ts';
 import type { ExecutorEffect } from '../executor/executor-io.ts';
 import type { HeartToAgent, ShutGate } from '../membership/heart-protocol.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { hasReport } from '../store/event-log.ts';
 import { later, type NodeContext, type Unstamped } from './context.ts';
-import { workOf } from './duties.ts';
 import type { HeardPeers } from './heard-peers.ts';
+import { endedWithIncarnation, endedWithLease, inGate } from './lease-ends.ts';
 import type { NodeStart } from './node-io.ts';
 import type { Applied, NodePart } from './node-part.ts';
 import type { PendingProposals } from './pending-proposals.ts';
-import { needsLease, UnloggedRuns } from './unlogged-runs.ts';
+import { UnloggedRuns } from './unlogged-runs.ts';
 import { UnreportedEvents } from './unreported-events.ts';
 import { WaitingFailures } from './waiting-failures.ts';
 import { isWitness } from './witness-role.ts';
@@ -46,11 +45,12 @@ export class LocalHistory implements NodePart {
   readonly #isSharedWitness: boolean;
   readonly #unlogged = new UnloggedRuns();
   readonly #failures: WaitingFailures;
+  #incarnation = 0;
   #hasLease = false;
   /** The lease of a member has ended, and none has begun since. */
   #isCutOff = false;
-  /** Silent peers that are in an event. */
-  readonly #silent = new Set<NodeId>();
+  /** The incarnations of silent peers that are in an event. */
+  readonly #silent = new Map<NodeId, number>();
   #written: UnreportedEvents['all'];
   /** Undefined: it has no lease, or has had it for long enough. */
   #proposeAt: Instant | undefined;
@@ -66,7 +66,8 @@ export class LocalHistory implements NodePart {
     this.#events = new UnreportedEvents(disk.unreported ?? [], wallOffsetMs, now);
     this.#written = this.#events.all;
     for (const { what } of this.#written) {
-      if (what.kind === 'contact-lost') for (const { node } of what.peers) this.#silent.add(node);
+      if (what.kind !== 'contact-lost') continue;
+      for (const { node, incarnation } of what.peers) this.#silent.set(node, incarnation);
     }
     this.#proposals = proposals;
     this.#failures = new WaitingFailures(proposals);
@@ -146,16 +147,21 @@ export class LocalHistory implements NodePart {
     const { state, self, now, view } = context;
     for (const { node, heard, incarnation } of view?.peers ?? []) {
       if (!heard) continue;
-      this.#silent.delete(node);
+      if (this.#silent.get(node) === incarnation) this.#silent.delete(node);
       this.#events.continued(node, incarnation);
     }
     if (!this.#isCutOff || isWitness(context) || state.halt !== undefined) return;
     const peers = state.members().flatMap(({ node, incarnation, presence }) => {
       const heardAt = this.#heard.lastHeard(node, incarnation);
-      if (typeof heardAt !== 'number' || presence !== 'joined' || this.#silent.has(node)) return [];
+      if (
+        typeof heardAt !== 'number' ||
+        presence !== 'joined' ||
+        this.#silent.get(node) === incarnation
+      )
+        return [];
       return [{ node, incarnation, silentMs: Math.round(msBetween(heardAt, now)) }];
     });
-    for (const { node } of peers) this.#silent.add(node);
+    for (const { node, incarnation } of peers) this.#silent.set(node, incarnation);
     if (peers.length > 0) this.add({ kind: 'contact-lost', node: self, peers }, context);
   }
 
@@ -166,6 +172,7 @@ export class LocalHistory implements NodePart {
   advance(context: NodeContext): void {
     if (this.#proposeAt !== undefined && context.now >= this.#proposeAt)
       this.#proposeAt = undefined;
+    if (context.incarnation !== this.#incarnation) this.#incarnationChanged(context);
     for (const { what, at } of this.#failures.newCopies(this.#isCutOff, context)) {
       this.add(what, context, at);
     }
@@ -177,6 +184,19 @@ export class LocalHistory implements NodePart {
     const isSame = this.#events.all.length === 0 && this.#written.length === 0;
     this.#written = this.#events.all;
     if (!isSame) context.persist({ unreported: this.#events.stored() }, () => undefined);
+  }
+
+  /** A node that is being fenced, or joins again by its own decision, stops everything before the log says so. */
+  #incarnationChanged(context: NodeContext): void {
+    const { state, self: node } = context;
+    const incarnation = this.#incarnation;
+    this.#incarnation = context.incarnation;
+    const member = state.member(node);
+    if (incarnation === 0 || member?.incarnation !== incarnation || member.presence !== 'joined')
+      return;
+    const ended = endedWithIncarnation(context);
+    if (ended !== undefined)
+      this.add({ kind: 'lease-ended', node, incarnation, ...ended }, context);
   }
 
   #endInheritedAlone(context: NodeContext): void {
@@ -231,19 +251,10 @@ export class LocalHistory implements NodePart {
     if (state.member(node)?.incarnation !== incarnation) return;
     const bound = inGate(context);
     this.#unlogged.shut({ incarnation, at }, bound, context);
-    const ended = [...new Set([...bound, ...onTheirWay(incarnation, context)])].flatMap(
-      (instance) => {
-        const work = workOf(state, instance, node);
-        return work === undefined || work.isKept
-          ? []
-          : [{ instance, isDemoted: work.isOnlyDemoted }];
-      },
-    );
-    if (ended.length === 0) return;
-    const stopped = ended.filter(({ isDemoted }) => !isDemoted).map(({ instance }) => instance);
-    const demoted = ended.filter(({ isDemoted }) => isDemoted).map(({ instance }) => instance);
+    const ended = endedWithLease(incarnation, context);
+    if (ended === undefined) return;
     const cause = withoutAgent ? { withoutAgent } : {};
-    this.add({ kind: 'lease-ended', node, incarnation, stopped, demoted, ...cause }, context, at);
+    this.add({ kind: 'lease-ended', node, incarnation, ...ended, ...cause }, context, at);
   }
 
   #propose(context: NodeContext): void {
@@ -254,29 +265,11 @@ export class LocalHistory implements NodePart {
     // The nodes accept no events from a shared witness.
     const isWanted = state.level >= HISTORY_LEVEL && !this.#isSharedWitness;
     this.#events.remove(({ report }) => !isWanted || isIn(state, report));
+    this.#events.remove((event) => this.#failures.isRefuted(event, this.#events.all, context));
     const reports = this.#events.reports(now);
     const [first] = reports;
     if (first === undefined) return;
     const command = { kind: 'local-events', reports, atMs } as const;
     this.#proposals.add(PROPOSAL, command, (known) => isIn(known, first.report), now);
   }
-}
-
-/** The instances that this node may have started or promoted without the applied log showing it yet. */
-function onTheirWay(incarnation: number, context: NodeContext): readonly InstanceId[] {
-  return [...context.state.orders()]
-    .filter((order) => order.node === context.self && order.incarnation === incarnation)
-    .filter(({ action }) => action === 'start' || action === 'promote')
-    .filter(({ instance, action }) => needsLease(instance, action === 'promote', context))
-    .map(({ instance }) => instance);
-}
-
-/** The instances that run inside the gate of this node, as far as the applied log knows. */
-function inGate({ state, self }: NodeContext): readonly InstanceId[] {
-  return state.facts().instances.flatMap(({ instance, node, role, failed }) => {
-    const isRunning = node === self && role !== 'stopped' && failed === undefined;
-    const work = isRunning ? workOf(state, instance, self) : undefined;
-    if (work === undefined || !isBound(instance, work.shape)) return [];
-    return role === 'promoted' || !work.isOnlyDemoted ? [instance] : [];
-  });
 }

@@ -1,6 +1,7 @@
 import { addMs, earliest, type Instant, msBetween } from '../../base/instant.ts';
 import type { Command } from '../../model/command.ts';
 import type { ClusterEvent, LocalHappening } from '../../model/event.ts';
+import { works } from '../../model/status.ts';
 import type { NodeContext } from './context.ts';
 import type { PendingProposals } from './pending-proposals.ts';
 import { needsLease } from './unlogged-runs.ts';
@@ -10,6 +11,12 @@ type Failed = Extract<ClusterEvent['what'], { readonly kind: 'failed' }>;
 
 /** The log normally shows a failure within milliseconds. */
 const WAIT_MS = 150;
+
+/** A local event. */
+interface Kept {
+  readonly what: LocalHappening;
+  readonly follows: number;
+}
 
 export interface WaitingFailure<What> {
   readonly what: What;
@@ -65,10 +72,7 @@ export class WaitingFailures {
   }
 
   /** Whether a local event is the copy of a failure that has reached the log after all. */
-  isLogged(
-    { what, follows }: { readonly what: LocalHappening; readonly follows: number },
-    { state }: NodeContext,
-  ): boolean {
+  isLogged({ what, follows }: Kept, { state }: NodeContext): boolean {
     if (what.kind !== 'alone-failed') return false;
     // A later agent may find the same failure again, but cannot say when it happened.
     const isOriginal = ({ action, uncheckedMs }: Failed): boolean =>
@@ -85,6 +89,28 @@ export class WaitingFailures {
           other.node === what.node &&
           isOriginal(other),
       );
+  }
+
+  /**
+   * Whether a failure has ended with an earlier agent, and this one finds nothing wrong: nothing has stopped the instance
+   * or started it again.
+   */
+  isRefuted(event: Kept, all: readonly Kept[], { state, now }: NodeContext): boolean {
+    const { what, follows } = event;
+    if (what.kind !== 'alone-failed' || what.action !== 'monitor') return false;
+    const status = state.instance(what.instance, what.node);
+    const isAbout = ({
+      what: other,
+    }: {
+      readonly what: ClusterEvent['what'] | LocalHappening;
+    }): boolean =>
+      'instance' in other && other.instance === what.instance && other.node === what.node;
+    const later = [
+      ...all.slice(all.indexOf(event) + 1),
+      ...state.eventsAfter(follows, Number.MAX_SAFE_INTEGER),
+    ];
+    const isWaiting = this.others(now).some(isAbout);
+    return status !== undefined && works(status) && !isWaiting && !later.some(isAbout);
   }
 
   #withoutCopy(now: Instant): readonly WaitingFailure<FailureCommand>[] {

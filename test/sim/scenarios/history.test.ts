@@ -7,6 +7,7 @@ import { downtimesOf, knownEvents, timelineOf } from '../../../src/model/timelin
 import type { Host } from '../host.ts';
 import { calmPath } from '../network.ts';
 import { Observer } from '../observer.ts';
+import { goodAgents } from '../operation-script.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
 import { Cluster, type ClusterShape } from '../support/cluster.ts';
 import type { Activation } from '../world.ts';
@@ -510,5 +511,38 @@ describe('the history with a second fault', () => {
     const shown = downtimesOf(knownEvents(night.answer(other)), (id) => id === 'web').at(-1);
     expect(night.texts(other).join()).toMatch(/web.*without a quorum/);
     expect((shown?.untilMs ?? 0) - (shown?.fromMs ?? 0)).toBeGreaterThan(seenMs);
+  });
+
+  it('has the end of what needs no lease on a node that stops because it is being fenced', () => {
+    const night = new Night({ nodes: 3, protection: 'lease', hasNtp: true });
+    const { cluster } = night;
+    const owner = cluster.otherThan(cluster.leader());
+    night.moveTo(owner);
+    cluster.simulation.devices.setMode(`power-${owner.id}`, 'half');
+    const request = { kind: 'fence', node: owner.id, action: 'off', by: 'test' } as const;
+    cluster.ask(cluster.leader().index, request);
+    cluster.run(50);
+    cluster.faults.isolate(owner.index);
+    cluster.run(1000);
+    expect(cluster.ownersOf('db')).not.toContain(owner.index);
+    expect(night.texts(owner).join('\n')).toMatch(/lost its lease: it stops .*db/);
+  });
+
+  it('forgets a failed monitor that the cluster never heard of, if the resource runs on', () => {
+    const night = new Night({ nodes: 3, protection: 'keep', hasNtp: true });
+    const { cluster } = night;
+    const owner = cluster.otherThan(cluster.leader());
+    night.moveTo(owner);
+    const heals = [0, 1].map((link) => cluster.faults.cutLink(link));
+    owner.quality = { ...goodAgents, fail: 1 };
+    const hasFailed = (): boolean => /db.*without a quorum/.test(night.texts(owner).join('\n'));
+    expect(cluster.simulation.waitFor(9000, hasFailed, 100)).toBe(true);
+    owner.healAgents();
+    cluster.run(100);
+    owner.killAgent();
+    cluster.run(1000);
+    for (const heal of heals) heal();
+    night.untilMorning();
+    expect(night.places(cluster.leader(), 'db', 1)).toEqual([cluster.ownerOf('db').id]);
   });
 });
