@@ -92,6 +92,8 @@ export interface Duties {
   readonly incarnation: number;
   /** Whether operations inside the gate may begin (R11). */
   readonly gateOpen: boolean;
+  /** The gate is open, but nothing may begin before the heart has confirmed a new stop plan. */
+  readonly awaitsGuard?: boolean;
   /** The heart has shut the gate, and soon kills promoted copies that are not demoted before. */
   readonly gateShut: boolean;
   /** Number of operations that may be in their first seconds at the same time. */

@@ -141,9 +141,10 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
   }
 
   #take(duties: Duties, now: Instant): ExecutorEffect[] {
-    const { incarnation, gateOpen } = this.#duties;
+    const before = this.#duties;
     // R10: the heart has stopped the exclusive instances, and the lease came back before another node owned them.
-    const isReopened = duties.gateOpen && !gateOpen && duties.incarnation === incarnation;
+    const isReopened =
+      hasGate(duties) && !hasGate(before) && duties.incarnation === before.incarnation;
     this.#duties = duties;
     this.#leaseStops.follow(duties, now);
     const effects: ExecutorEffect[] = [];
@@ -212,6 +213,10 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
       }
     }
   }
+}
+
+function hasGate({ gateOpen, awaitsGuard }: Duties): boolean {
+  return gateOpen || awaitsGuard === true;
 }
 
 /** Other copies are still being notified of it. */

@@ -30,7 +30,7 @@ export function dutiesOf(
   state: ClusterState,
   self: NodeId,
   incarnation: number,
-  gate: Pick<Duties, 'gateOpen' | 'gateShut'>,
+  gate: Pick<Duties, 'gateOpen' | 'awaitsGuard' | 'gateShut'>,
   processors = 1,
 ): Duties {
   const operationsMax =

@@ -77,6 +77,7 @@ export class OwnWork implements NodePart {
     const { state, self, incarnation } = context;
     this.#returning.follow(context);
     const gateOpen = this.#gates.isOpen(incarnation) && this.#heartLink.isGuarded;
+    const awaitsGuard = this.#gates.isOpen(incarnation) && !gateOpen;
     const gateShut = this.#gates.isShut(incarnation);
     const vetoes = this.#vetoers.flatMap((part) => part.vetoes?.(context) ?? []);
     const basis = [
@@ -87,13 +88,15 @@ export class OwnWork implements NodePart {
       state.level,
       incarnation,
       gateOpen,
+      awaitsGuard,
       gateShut,
       this.#interim.state,
     ];
     if (basis.every((item, at) => item === this.#reportedFrom[at])) return;
     this.#reportedFrom = basis;
     this.#fencing.gate(this.#gates.isOpen(incarnation));
-    const duties = dutiesOf(state, self, incarnation, { gateOpen, gateShut }, this.#processors);
+    const gate = { gateOpen, awaitsGuard, gateShut };
+    const duties = dutiesOf(state, self, incarnation, gate, this.#processors);
     const byOrder = new Map(vetoes);
     const orders = duties.orders.map((item) => ({ ...item, veto: byOrder.get(item.order.id) }));
     const own = this.#withoutInterim({ ...duties, orders }, context);
