@@ -1,4 +1,4 @@
-import { addMs, type Instant } from '../../base/instant.ts';
+import { addMs, type Instant, latest } from '../../base/instant.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { HeartView, PeerView } from '../membership/heart-protocol.ts';
 import type { RaftInput } from '../raft/contract.ts';
@@ -35,13 +35,12 @@ export class HeardPeers {
     });
   }
 
-  /** A node that restarts quickly is never silent. Without a word from the heart, it was heard a lease time ago. */
+  /** A node that restarts quickly is never silent. */
   #keepFormer({ node, incarnation: present }: PeerView, now: Instant): void {
-    const { incarnation = 0, grantMs = 0 } = peerView(this, node) ?? {};
+    const { incarnation = 0 } = peerView(this, node) ?? {};
     if (incarnation === 0 || incarnation === present) return;
-    const heardAt = this.lastSign(node, incarnation);
-    const at = typeof heardAt === 'number' ? heardAt : addMs(now, -grantMs);
-    this.#former.set(node, { incarnation, at });
+    const at = this.lastSign(node, incarnation, now);
+    if (typeof at === 'number') this.#former.set(node, { incarnation, at });
   }
 
   /** When an incarnation was last heard. `unknown`: not since this process started; undefined: it is heard. */
@@ -56,8 +55,13 @@ export class HeardPeers {
   }
 
   /** The same, also if it still counts as heard: its lease may end before its silence is noticed. */
-  lastSign(node: NodeId, incarnation: number): Instant | 'unknown' | undefined {
-    return this.lastHeard(node, incarnation) ?? peerView(this, node)?.lastAt;
+  lastSign(node: NodeId, incarnation: number, now: Instant): Instant | 'unknown' | undefined {
+    const peer = peerView(this, node);
+    const heardAt = this.lastHeard(node, incarnation);
+    if (peer === undefined || heardAt !== undefined) return heardAt;
+    // The heart's last report may be old, but it would have reported a silence of a lease time.
+    const earliestAt = addMs(now, -peer.grantMs);
+    return latest(earliestAt, peer.lastAt ?? earliestAt);
   }
 
   /** Whether the heart reports that the peer is silent, or that it does not hear this node. */

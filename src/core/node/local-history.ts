@@ -212,7 +212,7 @@ export class LocalHistory implements NodePart {
   timed(command: Unstamped<Command>, { state, now }: NodeContext): Unstamped<Command> {
     if (command.kind !== 'lost' && command.kind !== 'alone') return command;
     const node = command.kind === 'lost' ? command.node : command.peer;
-    const heardAt = this.#heard.lastSign(node, command.incarnation);
+    const heardAt = this.#heard.lastSign(node, command.incarnation, now);
     if (heardAt === undefined || state.level < HISTORY_LEVEL) return command;
     const silentMs = heardAt === 'unknown' ? heardAt : Math.round(msBetween(heardAt, now));
     return { ...command, silentMs };

@@ -34,9 +34,12 @@ it('knows when an incarnation was last heard, also if its node is heard again wi
   report(9000, { incarnation: 0 });
   expect(peers.lastHeard(beta, 7)).toBe(2400);
   report(10_000, { incarnation: 9, lastAt: instant(9900) });
-  expect([peers.lastHeard(beta, 9), peers.lastSign(beta, 9)]).toEqual([undefined, 9900]);
+  expect([peers.lastHeard(beta, 9), peers.lastSign(beta, 9, instant(10_100))]).toEqual([
+    undefined,
+    9900,
+  ]);
   report(11_000, { incarnation: 0 });
-  expect(peers.lastHeard(beta, 9)).toBe(9900);
+  expect(peers.lastHeard(beta, 9)).toBe(10_500);
 });
 
 it('a peer that is deaf to this node counts as silent, and one that is not reported does not', () => {
