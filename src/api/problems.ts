@@ -23,7 +23,7 @@ import { readinessProblems } from './readiness-problems.ts';
 import { missingNodeProblems } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';
 import { resourceProblems } from './resource-problems.ts';
-import { seenStatus } from './seen-status.ts';
+import { isJoinAwaited, seenStatus } from './seen-status.ts';
 import { type ProblemCode, problem, type Severity, type StatusProblem } from './status-problem.ts';
 import { twoNodeText } from './two-node-report.ts';
 
@@ -207,6 +207,10 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
         ? `${status.self} receives no heartbeats from ${node}, but ${others.join(', ')} does: the network is partly down`
         : `no heartbeats from ${node} for ${spanText(peer.forMs)}`;
     return [problem('warning', 'node-silent', node, text, 'holdfast link status')];
+  }
+  if (peer.agent && isJoinAwaited(status, member)) {
+    const text = `${node} has restarted, and has not joined again yet: its resources may have stopped`;
+    return [problem('warning', 'node-lost', node, text, `on ${node}: systemctl status holdfast`)];
   }
   if (peer.agent) return [];
   const text = `the agent of ${node} does not answer; its resources keep running`;

@@ -116,6 +116,15 @@ export function unseenPlaces(status: StatusReport, id: ResourceId): readonly Nod
     .map(({ node }) => node);
 }
 
+/** Whether a member has restarted, and the log does not know that yet. */
+export function isJoinAwaited(
+  { peers, wallMs }: StatusReport,
+  { node, sinceMs }: MemberStatus,
+): boolean {
+  const peer = peers.find((item) => item.node === node && item.isOutside);
+  return hasRestarted(peer, wallMs - sinceMs);
+}
+
 /** Whether a member is heard without the incarnation that the log still has, and not because that is new. */
 function hasRestarted(peer: PeerReport | undefined, joinedForMs: number): boolean {
   return peer !== undefined && joinedForMs > Math.min(peer.forMs, JOIN_HEARD_MS) + SILENT_MS;

@@ -337,6 +337,19 @@ describe('the status', () => {
     expect(ownRow(cluster, host)).toEqual([]);
   });
 
+  it('is not OK while a node that has restarted cannot join', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [unit] });
+    const leader = cluster.start().leader();
+    const host = cluster.otherThan(leader);
+    const status = statusOf(cluster, leader);
+    const peers = status.peers.map((peer) =>
+      peer.node === host.id ? { ...peer, forMs: 500, isOutside: true as const } : peer,
+    );
+    expect(problemsOf({ ...status, peers })).toContainEqual(
+      expect.objectContaining({ severity: 'warning', code: 'node-lost', about: host.id }),
+    );
+  });
+
   it('does not trust the log about a node that is back and still runs something alone', () => {
     const cluster = new Cluster({
       nodes: 2,
