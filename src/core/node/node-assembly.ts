@@ -10,6 +10,7 @@ import { Distances } from './distances.ts';
 import { ExpectedStarts } from './expected-starts.ts';
 import { featureNodes, type PartAround } from './feature-node.ts';
 import { FenceController } from './fence-controller.ts';
+import { FormerInterim } from './former-interim.ts';
 import { GateWatch } from './gate-watch.ts';
 import { HeardPeers } from './heard-peers.ts';
 import { HeartLink } from './heart-link.ts';
@@ -73,6 +74,7 @@ export class NodeAssembly {
   readonly heartLink: HeartLink;
   readonly work: OwnWork;
   readonly interim: InterimWork;
+  readonly formerInterim: FormerInterim;
   readonly history: LocalHistory;
   readonly expected: ExpectedStarts = new ExpectedStarts();
   readonly loss: LossController;
@@ -105,6 +107,7 @@ export class NodeAssembly {
       membership: this.membership,
       isConnected: () => this.connections.isConnected,
     });
+    this.formerInterim = new FormerInterim(disk.unreported ?? [], this.interim, this.reports);
     this.work = new OwnWork(
       ...[start, this.membership, this.heartLink, this.gates, this.reports, this.interim],
       this.history,
@@ -138,6 +141,7 @@ export class NodeAssembly {
       this.clock,
       start.isSharedWitness ? new SharedWitnessWork(this.proposals, this.reports) : this.work,
       this.interim,
+      this.formerInterim,
       ...featureNodes.flatMap((feature) => feature.part?.(around) ?? []),
       this.connections,
       this.load,

@@ -81,6 +81,7 @@ export function takeHeartMessage(
       parts.gates.heartHello();
       if (message.shut !== undefined) parts.work.runs.gateShut();
       parts.heartLink.reset();
+      parts.formerInterim.heartHello(message);
       parts.pair.heartHello(message.incarnation, context);
       parts.loss.heartHello(message.promises, context);
       parts.membership.heartHello(message.incarnation, context);

@@ -278,3 +278,27 @@ describe('the screens of the node that continues alone', () => {
     });
   });
 });
+
+describe('a node whose agent restarts while it is alone', () => {
+  it.each([0, 150, 250])('keeps nothing twice if the voter is back %i ms later', (laterMs) => {
+    const web = primitive('web', { kind: 'ocf', provider: 'heartbeat', type: 'nginx' });
+    const resources = [{ ...web, meta: { ...web.meta, overlap: 'allowed' as const } }];
+    const cluster = new Cluster({ nodes: 2, resources }).start();
+    const voter = cluster.leader();
+    const other = cluster.otherThan(voter);
+    expect(cluster.ownerOf('web')).toBe(voter);
+    // A voter whose heart hangs declares no node lost, so the incarnation continues.
+    voter.heart?.stall();
+    const isTwice = (): boolean => cluster.ownersOf('web').length === 2;
+    expect(cluster.simulation.waitFor(3000, isTwice)).toBe(true);
+    cluster.run(100);
+    const { incarnation } = cluster.status(other.index)?.lease ?? {};
+    other.killAgent();
+    cluster.run(laterMs);
+    voter.heart?.resume();
+    cluster.run(4000);
+    expect(cluster.status(other.index)?.lease.incarnation).toBe(incarnation);
+    expect(cluster.ownersOf('web')).toHaveLength(1);
+    cluster.untilWhole(5000);
+  });
+});
