@@ -80,7 +80,7 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'own-trouble': 'this node itself has a problem, such as a full disk.',
   'lease-awaited': 'this node has just joined and holds no lease yet.',
   'lease-lost': 'this node holds no lease and has stopped its exclusive resources.',
-  'node-lost': 'a node is lost or down.',
+  'node-lost': 'a node is lost or down, or has restarted and not joined again.',
   'disk-trouble': 'a node cannot write to its disk, so it does not vote.',
   'node-silent': 'this node receives no heartbeats from another one.',
   'resource-blocked': 'a resource could not be stopped and may still be running.',

@@ -57,7 +57,7 @@ export class Requests implements NodePart {
   /** The writes by the id that this node has given it. */
   readonly #passedOn = new Map<number, UnderWay>();
   #parked: Parked[] = [];
-  /** By section: `dueAt` of the newest change that was made for a client of this node. */
+  /** By section: the `dueAt` of a question that came when the last change was made for a client of this node. */
   readonly #madeUpTo = new Map<string, Instant>();
   readonly #sections: SectionController;
   #nextId: number;
@@ -77,7 +77,7 @@ export class Requests implements NodePart {
   }
 
   /**
-   * For how long the oldest change of a section by a client of this node has been waiting; 0: none is. One that a later
+   * For how long the oldest change of a section by a client of this node has been waiting; 0: none is. One that another
    * change has overtaken does not count: it was lost with its stream.
    */
   sectionWaitMs(now: Instant): number {
@@ -94,13 +94,9 @@ export class Requests implements NodePart {
   }
 
   #reply(question: Question, response: ApiResponse, context: NodeContext): void {
-    const { asker, request, dueAt } = question;
-    if (
-      response.kind !== 'error' &&
-      request.kind === 'change-section' &&
-      this.#isNewest(question)
-    ) {
-      this.#madeUpTo.set(request.section, dueAt);
+    const { asker, request } = question;
+    if (response.kind !== 'error' && request.kind === 'change-section' && asker.kind === 'client') {
+      this.#madeUpTo.set(request.section, addMs(context.now, WRITE_TIMEOUT_MS));
     }
     answer(asker, response, context);
   }
