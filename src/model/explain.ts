@@ -243,11 +243,13 @@ export function explainInstance(input: ExplainInput, assignment: Assignment): Ex
   return explainAbsence(input, assignment);
 }
 
+const mayStillRunBy: readonly Reason['rule'][] = ['blocked', 'waits-for-lost-node'];
+
 /** It does not run, and nothing is being done about it. */
 function explainAbsence(input: ExplainInput, assignment: Assignment): Explanation {
   const { instance, reason } = assignment;
   const obstacles = obstaclesOf(input, assignment);
-  const isBlocked = obstacles.some((obstacle) => obstacle.reason.rule === 'blocked');
+  const isBlocked = obstacles.some(({ reason: { rule } }) => mayStillRunBy.includes(rule));
   const end = isBlocked ? 'it is not started on another node' : `${instance} does not run`;
   const state = isBlocked ? 'waiting' : 'stopped';
   if (obstacles.length > 0) return hindered(state, obstacles, end);

@@ -94,6 +94,25 @@ describe('the status', () => {
     expect(why).toMatchObject({ explanation: { state: 'unknown' } });
   });
 
+  it('does not say that a resource does not run which a lost node may keep', () => {
+    const cluster = new Cluster({ nodes: 3, protection: 'lease' }).start();
+    const owner = cluster.ownerOf('db');
+    const others = cluster.simulation.hosts.filter((host) => host !== owner);
+    cluster.simulation.devices.setMode(`power-${owner.id}`, 'half');
+    cluster.faults.isolate(owner.index);
+    cluster.run(3000);
+    const leader = cluster.otherThan(owner);
+    const standby = others.map(({ id }) => [id, { ...defaultNode, standby: true }]);
+    cluster.configure(
+      ({ nodes }) => ({ nodes: { ...nodes, ...Object.fromEntries(standby) } }),
+      leader,
+    );
+    cluster.run(1000);
+    expect(cluster.ownerOf('db')).toBe(owner);
+    const found = problemsOf(statusOf(cluster, leader)).find(({ about }) => about === 'db');
+    expect(found?.text).toMatch(/may still be running db.* so it is not started on another node$/);
+  });
+
   it('does not show a promotable copy that the end of the lease has stopped', () => {
     const cluster = new Cluster({ nodes: 3, change: withAllFeatures }).start();
     const copy = cluster.otherThan(cluster.leader());

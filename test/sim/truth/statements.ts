@@ -196,7 +196,8 @@ function problemStatements(status: StatusReport): readonly Statement[] {
       const others = exclusive.filter((name) => !left.includes(name));
       claims.push(...each('absent', others, about));
     }
-    if (code === 'resource-not-running' && exclusive.includes(about) && !text.endsWith(' alone')) {
+    const isDoubted = / (alone|is not started on another node)$/.test(text);
+    if (code === 'resource-not-running' && exclusive.includes(about) && !isDoubted) {
       claims.push({ kind: 'nowhere', resource: about });
     }
     return claims.map((claim) => ({ said: `status: "${text}"`, claim }));
