@@ -91,11 +91,14 @@ describe('--wait of a change', () => {
   test('waits for a copy on a node where it has failed once and recovered', async () => {
     expect((await apply(`${site}clones: { all: { of: db, restarts: 3 } }\n`)).error).toBe('');
     await run('node standby charlie');
-    breaks('db', 'start', [2]);
-    await served.run('node', 'online', 'charlie');
-    served.cluster.simulation.waitFor(5000, () => served.status.facts.failures.length > 0);
     const host = served.cluster.host(2);
-    host.quality = goodAgents;
+    let first: number | undefined;
+    const broken = ({ id, action, instance }: Operation) => {
+      if (action === 'start' && instance.startsWith('db')) first ??= id;
+      return id === first ? { exitCode: 1, reason: 'cannot bind socket' } : undefined;
+    };
+    host.quality = { ...goodAgents, broken };
+    await served.run('node', 'online', 'charlie');
     served.cluster.run(10_000);
     const copies = (): number =>
       served.status.facts.instances.filter(

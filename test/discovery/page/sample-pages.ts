@@ -145,7 +145,13 @@ function withFarm(): SamplePage {
     ...{ farm: 'shop', node: nodeId(node), sinceMs: wallMs, backEnds },
   }));
   const addresses = [{ address: '10.77.0.100', resource: 'ip' }];
-  return sample(calm({ farms: [{ name: 'shop', addresses, named: [], balancers }] }));
+  const status = calm({ farms: [{ name: 'shop', addresses, named: [], balancers }] });
+  const copies = balancers.map(({ node }, number) => ({
+    ...{ instance: instanceId(`shop-balancer:${number}`), node, role: 'started' as const },
+    ...{ assignment: 1, failed: undefined, blocked: undefined, sinceMs: wallMs },
+  }));
+  const instances = [...status.facts.instances, ...copies];
+  return sample({ ...status, facts: { ...status.facts, instances } });
 }
 
 const lostNow: Happening = { kind: 'node-lost', node: nodeId('bravo'), incarnation: 12 };

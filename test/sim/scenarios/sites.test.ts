@@ -4,7 +4,7 @@ import { LeaderWatch } from '../../../src/core/raft/leader-watch.ts';
 import { statusScreen } from '../../../src/screen/status-screen.ts';
 import { replaceMethod } from '../bugs/bug.ts';
 import { Cluster, type ClusterShape, services } from '../support/cluster.ts';
-import { leaderLossMs, moveLeader, readMs, writeMs } from '../support/distances.ts';
+import { leaderLossMs, loseLeader, moveLeader, readMs, writeMs } from '../support/distances.ts';
 
 /** Two sites are 10 ms apart, and the third one is 100 ms from both. */
 const oneFar: ClusterShape = { nodes: 3, sites: { sizes: [1, 1, 1], roundTripMs: [5, 5, 95] } };
@@ -29,8 +29,12 @@ describe('a cluster over several sites', () => {
   it('misses that time with the deliberate bug that all voters have the same rank', () => {
     const sites = { sizes: [1, 1, 1], roundTripMs: 150 };
     onTestFinished(replaceMethod(LeaderWatch, 'setDistance', (set, [_rank, ms]) => set(0, ms)));
-    const isLate = (seed: number): boolean =>
-      leaderLossMs(new Cluster({ seed, nodes: 3, sites }).start()) > 2500;
+    const isLate = (seed: number): boolean => {
+      const cluster = new Cluster({ seed, nodes: 3, sites }).start();
+      loseLeader(cluster);
+      cluster.run(2500);
+      return cluster.ownersOf('db').length === 0;
+    };
     expect([1, 2, 3, 4, 5].some(isLate)).toBe(true);
   });
 

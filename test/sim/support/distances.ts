@@ -4,11 +4,16 @@ import { type Cluster, services } from './cluster.ts';
 
 /** The time from a power-off of the leader, which runs the services, until they run again. */
 export function leaderLossMs(cluster: Cluster): number {
+  loseLeader(cluster);
+  return cluster.untilActive(services, 15_000);
+}
+
+/** Switches the leader off while it runs the services. */
+export function loseLeader(cluster: Cluster): void {
   const owner = cluster.ownerOf('db');
   moveLeader(cluster, owner);
   cluster.run(2000 + 137 * (cluster.simulation.seed % 7)); // At any moment between two heartbeats.
   owner.powerOff();
-  return cluster.untilActive(services, 15_000);
 }
 
 export function moveLeader(cluster: Cluster, to: Host): void {
