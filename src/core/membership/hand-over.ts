@@ -38,6 +38,8 @@ export class HandOver {
   readonly #terms: HandOverTerms;
   #askedAt: Instant | undefined;
   #isOver = false;
+  /** Then the end of the stop is awaited, and no time. */
+  #isClosing = false;
   readonly #answered = new Set<NodeId>();
 
   constructor(terms: HandOverTerms = restartTerms) {
@@ -63,7 +65,7 @@ export class HandOver {
 
   /** When the process may end with the lease that it has. */
   due(): Instant {
-    if (this.#askedAt === undefined || this.#isOver) return never;
+    if (this.#askedAt === undefined || this.#isOver || this.#isClosing) return never;
     return addMs(this.#askedAt, this.#terms.patienceMs);
   }
 
@@ -76,7 +78,8 @@ export class HandOver {
     now: Instant,
     isNeeded = false,
   ): boolean {
-    if (this.#askedAt === undefined || this.#isOver || sight.isClosing) return false;
+    this.#isClosing = sight.isClosing;
+    if (this.#askedAt === undefined || this.#isOver || this.#isClosing) return false;
     if (isNeeded && now < this.due()) return false;
     const { leaseUntil } = sight;
     const neededMs = (timing?.detectMaxMs ?? 0) * this.#terms.share - grainMs;
