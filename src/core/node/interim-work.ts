@@ -106,6 +106,8 @@ export class InterimWork implements NodePart {
   #hasLease = false;
   #lookAt: Instant | undefined;
   #leftovers: readonly InstanceId[] = [];
+  /** Stops that are under way, by their operations. */
+  readonly #stops = new Map<number, InstanceId>();
   /** The settings of each resource, because they are asked for in every step. */
   readonly #settings = new WeakMap<ClusterConfig, ReadonlyMap<ResourceId, Settings>>();
 
@@ -128,6 +130,11 @@ export class InterimWork implements NodePart {
   /** Instances that it ran alone and that still run: exclusive ones until the heart has stopped them, copies until their probe. */
   get leftovers(): readonly InstanceId[] {
     return this.#leftovers;
+  }
+
+  /** Instances whose stop has outlasted the time alone. It would undo what the ordinary executor does with them meanwhile. */
+  get stillStopping(): readonly InstanceId[] {
+    return this.#interim === undefined ? [...this.#stops.values()] : [];
   }
 
   report(context: NodeContext): InterimReport | undefined {
@@ -160,6 +167,7 @@ export class InterimWork implements NodePart {
   }
 
   take(input: ExecutorInput, context: NodeContext): void {
+    if (input.kind === 'operation-done') this.#stops.delete(input.operation);
     for (const effect of this.#executor.step(input, context.now)) this.#perform(effect, context);
     this.#applyReports(context);
   }
@@ -392,6 +400,9 @@ export class InterimWork implements NodePart {
     const interim = this.#interim;
     switch (effect.kind) {
       case 'operate':
+        if (effect.operation.action === 'stop')
+          this.#stops.set(effect.operation.id, effect.operation.instance);
+        return context.emit(effect);
       case 'prepare':
       case 'cancel':
       case 'watch':

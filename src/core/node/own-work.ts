@@ -80,7 +80,9 @@ export class OwnWork implements NodePart {
     const awaitsGuard = this.#gates.isOpen(incarnation) && !gateOpen;
     const gateShut = this.#gates.isShut(incarnation);
     const vetoes = this.#vetoers.flatMap((part) => part.vetoes?.(context) ?? []);
+    const { stillStopping } = this.#interim;
     const basis = [
+      stillStopping.join(),
       vetoes.map(([order, { kind }]) => `${order} ${kind}`).join(),
       state,
       state.changed,
@@ -98,7 +100,9 @@ export class OwnWork implements NodePart {
     const gate = { gateOpen, awaitsGuard, gateShut };
     const duties = dutiesOf(state, self, incarnation, gate, this.#processors);
     const byOrder = new Map(vetoes);
-    const orders = duties.orders.map((item) => ({ ...item, veto: byOrder.get(item.order.id) }));
+    const orders = duties.orders
+      .filter(({ order }) => !stillStopping.includes(order.instance))
+      .map((item) => ({ ...item, veto: byOrder.get(item.order.id) }));
     const own = this.#withoutInterim({ ...duties, orders }, context);
     this.take({ kind: 'duties', duties: own }, context);
   }

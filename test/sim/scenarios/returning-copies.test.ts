@@ -9,6 +9,7 @@ import { eventText } from '../../../src/model/event-text.ts';
 import { primitiveOf, resourceId } from '../../../src/model/ids.ts';
 import type { Host } from '../host.ts';
 import { Observer } from '../observer.ts';
+import { goodAgents } from '../operation-script.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
 import { Cluster, type ClusterShape } from '../support/cluster.ts';
 import type { Activation } from '../world.ts';
@@ -134,4 +135,27 @@ describe('a copy that kept running while its node was cut off', () => {
     run.cluster.run(1000);
     expect(endsAfterCut(run)).toBe(true);
   });
+});
+
+it.each([4, 5])('restarts a warm standby whose stop outlasts the next join (seed %i)', (seed) => {
+  const resources = [frontGroup({ overlap: 'allowed' }, true)];
+  const cluster = new Cluster({ seed, nodes: 2, resources }).start();
+  const { simulation } = cluster;
+  const host = cluster.otherThan(cluster.leader());
+  const status = () => cluster.status(host.index) ?? expect.fail('no status');
+  const heal = cluster.faults.isolate(host.index);
+  cluster.run(5000);
+  heal();
+  expect(simulation.waitFor(2000, () => status().lease.incarnation === 0, 0.05)).toBe(true);
+  const healAgain = cluster.faults.isolate(host.index);
+  host.quality = { ...goodAgents, slowness: 8 };
+  const isStopping = (): boolean =>
+    status().own?.orders.some(
+      ({ action, instance }) => action === 'stop' && primitiveOf(instance) === 'web',
+    ) === true;
+  expect(simulation.waitFor(3000, isStopping, 1)).toBe(true);
+  host.healAgents();
+  healAgain();
+  cluster.run(2500);
+  expect(simulation.world.running(host.index).map(primitiveOf)).toContain('web');
 });
