@@ -8,6 +8,7 @@ import { type ClusterConfig, defaultOptions } from '../../../src/model/config.ts
 import type { ClusterEvent } from '../../../src/model/event.ts';
 import { inOrderOfTime } from '../../../src/model/event-order.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../../src/model/ids.ts';
+import type { Operation } from '../../../src/model/operation.ts';
 import { primitivesOf } from '../../../src/model/resources.ts';
 import { knownEvents } from '../../../src/model/timeline.ts';
 import { promotable } from '../all-features.ts';
@@ -165,13 +166,16 @@ export class TruthChecker extends Observer {
   }
 
   override onNodeEffect(host: number, effect: NodeEffect): void {
-    if (effect.kind === 'operate' && effect.operation.action === 'monitor') {
-      const { instance } = effect.operation;
-      const { id } = this.#simulation().host(host);
-      for (const name of [instance, promoted(primitiveOf(instance))]) this.#past.noticed(name, id);
-    }
+    if (effect.kind === 'operate') this.#operated(this.#simulation().host(host), effect.operation);
     if (effect.kind !== 'note' || effect.note.kind !== 'member') return;
     this.#members.set(host, effect.note.incarnation);
+  }
+
+  #operated({ id, quality }: Host, { action, instance }: Operation): void {
+    if (action === 'start' && quality.lie > 0)
+      this.#past.mayBeFaked(instance, id, MONITOR_EVERY_MS);
+    if (action !== 'monitor') return;
+    for (const name of [instance, promoted(primitiveOf(instance))]) this.#past.noticed(name, id);
   }
 
   override onPowerOff(host: number): void {

@@ -24,7 +24,7 @@ interface Life {
 interface Outage {
   fromMs: number;
   /** The nodes that must report an end; none: they have lost their power. */
-  readonly witnesses: readonly string[];
+  readonly witnesses: string[];
   /** So much of it does not count, unless a monitor looks for the resource. */
   unseenMs: number;
 }
@@ -77,6 +77,14 @@ export class Past {
     for (const { down } of this.#lives.values()) {
       if (down?.witnesses.some((witness) => nodes.includes(witness))) down.fromMs += ms;
     }
+  }
+
+  /** A start on this node may report a success that it did not have. */
+  mayBeFaked(name: string, node: string, unseenMs: number): void {
+    const down = this.#lives.get(name)?.down;
+    if (down === undefined) return;
+    down.witnesses.push(node);
+    down.unseenMs = unseenMs;
   }
 
   /** A monitor on this node looks for the resource. */
