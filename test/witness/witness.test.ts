@@ -113,6 +113,9 @@ describe('shared witness', { timeout: 4 * waitMs }, () => {
     await untilServed('shop', first);
     await untilServed('bank', other);
     const incarnation = other?.state.member(nodeId('w'))?.incarnation;
+    // The witness may join first, and a node that was never a member is not lost.
+    const hasJoined = (): boolean => second?.state.member(nodeId('a'))?.presence === 'joined';
+    await until('the first node is a member', hasJoined);
     await first?.close();
     const isLost = (): boolean => second?.state.member(nodeId('a'))?.presence === 'down';
     await until('the loss is committed by the other node and the witness', isLost);
