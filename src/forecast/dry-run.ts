@@ -5,15 +5,12 @@ import type { Command } from '../model/command.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { Outcome } from '../model/outcome.ts';
 import type { Plan, Snapshot } from '../model/plan.ts';
-import type { MemberStatus, Order } from '../model/status.ts';
+import { type MemberStatus, NOT_RUNNING, type Order } from '../model/status.ts';
 import { type DownProof, downProofOf } from './down-proof.ts';
 import type { StepLog } from './steps.ts';
 
 /** A command of the log without the leader's time. */
 export type Unstamped<C> = C extends unknown ? Omit<C, 'atMs'> : never;
-
-/** OCF: not running. */
-const NOT_RUNNING = 7;
 
 /** A copy of the replicated state on which commands are tried out. */
 export class DryRun {

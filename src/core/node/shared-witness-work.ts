@@ -1,7 +1,7 @@
 import type { Command } from '../../model/command.ts';
 import type { OperationResult } from '../../model/operation.ts';
 import { SHARED_WITNESS_LEVEL } from '../../model/shared-witness.ts';
-import type { OrderAction } from '../../model/status.ts';
+import { NOT_RUNNING, type OrderAction } from '../../model/status.ts';
 import { isWitnessCommand } from '../../model/witness-commands.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
@@ -11,7 +11,6 @@ import type { Reports } from './reports.ts';
 
 /** OCF exit codes. */
 const NOT_INSTALLED = 5;
-const NOT_RUNNING = 7;
 
 /**
  * What a shared witness does in place of running resources (docs/dev/adr/0060).

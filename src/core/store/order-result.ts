@@ -1,7 +1,13 @@
 import { FAILED_CHECK_LEVEL } from '../../model/command.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { primitiveById } from '../../model/resources.ts';
-import type { Failure, InstanceStatus, Order, OrderAnswer } from '../../model/status.ts';
+import {
+  type Failure,
+  type InstanceStatus,
+  NOT_RUNNING,
+  type Order,
+  type OrderAnswer,
+} from '../../model/status.ts';
 import { storedTexts } from '../../model/stored-texts.ts';
 import type { State } from './state.ts';
 
@@ -11,7 +17,6 @@ export type StampedAnswer = OrderAnswer & { readonly atMs: number };
 /** OCF exit codes: running, promoted, and the degraded form of both. */
 const RUNNING: readonly number[] = [0, 190];
 const PROMOTED: readonly number[] = [8, 191];
-const NOT_RUNNING = 7;
 const NOT_INSTALLED = 5;
 
 /** The status of an instance after the answer to an order; undefined: unknown, so that it is probed again. */
