@@ -101,6 +101,11 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
     }
   }
 
+  /** The next duties come from another state, whose orders may have the ids of former ones. */
+  abandonOrders(): void {
+    for (const queue of this.#queues.values()) queue.abandonOrders();
+  }
+
   deadline(): Instant | undefined {
     let first = earliest(this.#noticeWaits.deadline(), this.#pace.deadline());
     for (const queue of this.#queues.values()) first = earliest(first, queue.deadline());

@@ -66,6 +66,8 @@ interface Task {
   readonly step: StopStep;
   /** The result of the first operation of a stop. */
   readonly first: OperationResult | undefined;
+  /** The order no longer exists, and a later one may have its id. */
+  readonly isAbandoned?: true;
 }
 
 interface Running {
@@ -135,7 +137,7 @@ export class InstanceQueue {
 
   /** Checks everything: for tests and the simulator. */
   assertInvariants(): void {
-    const begun = (this.#running?.task ?? this.#next)?.order.id;
+    const begun = this.#begun;
     const waiting = this.#waiting?.order.id;
     const isNew = waiting === undefined || (waiting > this.#answered && waiting !== begun);
     assert(isNew, 'executor: an order would begin again');
@@ -153,8 +155,24 @@ export class InstanceQueue {
 
   /** Whether this queue has begun or answered the order; then it does not begin again. */
   knows(order: Order): boolean {
+    return order.id <= this.#answered || this.#begun === order.id;
+  }
+
+  /** The id of the order that is being carried out. */
+  get #begun(): number | undefined {
     const task = this.#running?.task ?? this.#next;
-    return order.id <= this.#answered || task?.order.id === order.id;
+    return task?.isAbandoned ? undefined : task?.order.id;
+  }
+
+  /** Forgets all ids of orders. What has begun is finished, but its result is not reported. */
+  abandonOrders(): void {
+    this.#answered = 0;
+    this.#reported = undefined;
+    this.#next &&= { ...this.#next, isAbandoned: true };
+    if (this.#running === undefined) return;
+    const { task, checked: _, ...running } = this.#running;
+    this.#running =
+      task === undefined ? running : { ...running, task: { ...task, isAbandoned: true } };
   }
 
   deadline(): Instant | undefined {
@@ -443,9 +461,11 @@ export class InstanceQueue {
   #finishTask(task: Task, result: OperationResult): ExecutorEffect[] {
     const { order, step } = task;
     if (order.action === 'start') this.#isUnbegun = lacksTools(result);
-    if (order.action !== 'stop') return this.#answer(order, result);
+    const answer = (last: OperationResult): ExecutorEffect[] =>
+      task.isAbandoned ? [] : this.#answer(order, last);
+    if (order.action !== 'stop') return answer(result);
     const after = afterStop(step, result, task.first, this.#isUnbegun);
-    if (after.kind === 'answer') return this.#answer(order, after.result);
+    if (after.kind === 'answer') return answer(after.result);
     this.#next = { ...task, step: after.step, first: task.first ?? result };
     return [];
   }

@@ -391,6 +391,7 @@ export class InterimWork implements NodePart {
       { kind: 'duties', duties: { incarnation, ...gate, operationsMax: 1, ...nothing } },
       context,
     );
+    this.#executor.abandonOrders();
     this.#interim = undefined;
     this.#proposals.clear();
     context.changed();

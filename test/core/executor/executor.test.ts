@@ -143,6 +143,19 @@ function sleep(): readonly ExecutorEffect[] {
   return executor.step({ kind: 'wake' }, now);
 }
 
+describe('abandoned orders', () => {
+  it('get no answer, and a new order with the same id begins after them', () => {
+    const start = begun(give({ orders: [order(5, 'start')] }));
+    give({});
+    executor.abandonOrders();
+    expect(operations(give({ orders: [order(5, 'stop')] }))).toEqual([]);
+    executor.assertInvariants();
+    const effects = done(start, result(0));
+    expect(effects).toMatchObject([{ kind: 'operate', operation: { action: 'stop' } }]);
+    expect(done(begun(effects), result(0))).toMatchObject([{ order: { id: 5, action: 'stop' } }]);
+  });
+});
+
 const shape: CloneShape = {
   clone: resourceId('webs'),
   copies: 3,

@@ -8,6 +8,7 @@ import { plainPaint } from '../../../src/screen/paint.ts';
 import { checkedCluster } from '../../../src/screen/plugin-result.ts';
 import { statusScreen } from '../../../src/screen/status-screen.ts';
 import type { Host } from '../host.ts';
+import { goodAgents } from '../operation-script.ts';
 import { realMachines } from '../real-machines.ts';
 import { runSeed } from '../run-seed.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
@@ -300,5 +301,26 @@ describe('a node whose agent restarts while it is alone', () => {
     expect(cluster.status(other.index)?.lease.incarnation).toBe(incarnation);
     expect(cluster.ownersOf('web')).toHaveLength(1);
     cluster.untilWhole(5000);
+  });
+});
+
+describe('a node whose time alone ends in the middle of a start', () => {
+  it('starts the resource again when it is alone the next time', () => {
+    const resources = [frontGroup({ overlap: 'allowed', restarts: 100 })];
+    const cluster = new Cluster({ nodes: 2, resources }).start();
+    const voter = cluster.leader();
+    const other = cluster.otherThan(voter);
+    const kill = (): boolean => cluster.simulation.world.kill(other.index, instanceId('web'), true);
+    const heal = cluster.faults.isolate(other.index);
+    // The orders of the assumed state get numbers that the log uses only much later.
+    for (let count = 0; count < 8; count += 1) {
+      expect(cluster.simulation.waitFor(60_000, kill, 500)).toBe(true);
+    }
+    other.quality = { ...goodAgents, slowness: 20 };
+    heal();
+    cluster.untilWhole(20_000);
+    other.healAgents();
+    voter.powerOff();
+    cluster.untilActive(['vip', 'web'], 2000);
   });
 });
