@@ -23,7 +23,7 @@ export interface OwnReport {
 }
 
 /** A node that is silent for this long is normally lost; the voters wait longer after their start or late heartbeats. */
-const SILENT_MS = 2000;
+export const SILENT_MS = 2000;
 /** Even slow heartbeats name a new incarnation within this time. */
 const JOIN_HEARD_MS = 4000;
 

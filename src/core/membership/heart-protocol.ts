@@ -220,6 +220,8 @@ export interface PeerView {
    * resources.
    */
   readonly late?: true;
+  /** Set if it would be silent by now without a stall of this node: the time since its last packet, in ms. */
+  readonly overdueMs?: number;
   readonly agent: boolean;
   readonly incarnation: Incarnation;
   readonly hears: readonly NodeId[];

@@ -55,6 +55,8 @@ export class PeerWatch {
   #lastAt: Instant | undefined;
   /** The end of the last stall of this node. */
   #resumedAt: Instant = longAgo;
+  /** No heartbeat has come since then, apart from those that had waited. */
+  #isUnproven = false;
   /** When the peer last reported that it hears this node. */
   #heardSelfAt: Instant | undefined;
   #agent = false;
@@ -222,7 +224,10 @@ export class PeerWatch {
       this.#admission = packet.incarnation;
     }
     this.grant.arrived(now, packet.rttMs, bounds);
+    const isProof = this.#isUnproven && msBetween(this.#resumedAt, now) > backlogMs;
+    if (isProof) this.#isUnproven = false;
     const same =
+      !isProof &&
       this.#agent === packet.agent &&
       this.#incarnation === packet.incarnation &&
       sameNodes(this.#hears, packet.hears);
@@ -287,6 +292,7 @@ export class PeerWatch {
   /** This node was stalled: what it did not hear in that time says nothing about others. */
   stalled(now: Instant): void {
     this.#resumedAt = now;
+    this.#isUnproven = true;
     this.grant.interrupted();
     if (this.#heard) this.#heardAt = now;
     this.#isLate = false;
@@ -301,12 +307,19 @@ export class PeerWatch {
       forMs: msBetween(this.#changedAt, now),
       ...this.#lastSign(),
       ...(this.#heard && this.#isLate ? { late: true } : {}),
+      ...this.#overdue(now, bounds),
       agent: this.#agent,
       incarnation: this.#incarnation,
       hears: this.#hears,
       grantMs: this.grant.grantMs(bounds),
       links: this.#links.map((watch) => watch.view(now)),
     };
+  }
+
+  #overdue(now: Instant, bounds: GrantBounds): Pick<PeerView, 'overdueMs'> {
+    if (!this.#heard || !this.#isUnproven) return {};
+    const overdueMs = msBetween(this.#lastAt ?? this.#changedAt, now);
+    return overdueMs > msBetween(this.#heardAt, this.due(bounds)) ? { overdueMs } : {};
   }
 
   /** Its last packet may have been under way for a round trip. */

@@ -5,6 +5,7 @@ import {
   type PeerReport,
   type StatusReport,
 } from '../../api/requests.ts';
+import { SILENT_MS } from '../../api/seen-status.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { isAloneBy } from '../../model/event-order.ts';
 import { canFence, mayLookAt, noFencing } from '../../model/fencing.ts';
@@ -138,14 +139,18 @@ function peerReports(context: NodeContext): readonly PeerReport[] {
   return (context.view?.peers ?? []).map((peer) => ({
     ...aheadOf(context, peer.node),
     node: peer.node,
-    heard: peer.heard,
-    forMs: peer.forMs,
+    ...hearing(peer),
     agent: peer.agent,
     hears: peer.hears,
     grantMs: peer.grantMs,
     ...(isReturning(context, peer) ? { isReturning: true as const } : {}),
     ...(peer.heard && peer.incarnation === 0 ? { isOutside: true as const } : {}),
   }));
+}
+
+/** After a stall of this node, its heart waits again for peers that may have been gone for long. */
+function hearing({ heard, forMs, overdueMs = 0 }: PeerView): Pick<PeerReport, 'heard' | 'forMs'> {
+  return overdueMs >= SILENT_MS ? { heard: false, forMs: overdueMs } : { heard, forMs };
 }
 
 /** The report of the end of its time alone may be lost, so the time is limited. */

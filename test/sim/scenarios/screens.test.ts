@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import type { StatusReport } from '../../../src/api/requests.ts';
+import { nodesInReach } from '../../../src/api/seen-status.ts';
 import { farmRow, farmViews } from '../../../src/features/farms/cli/farm-lines.ts';
 import { instanceRows } from '../../../src/features/services/cli/instance-rows.ts';
 import type { ServiceInstance } from '../../../src/features/services/model/catalog.ts';
@@ -476,5 +477,29 @@ describe('the screens of features', () => {
     cluster.faults.isolate(host.index);
     cluster.run(6000);
     expect(states()).toEqual(['stopped', 'unknown', 'unknown']);
+  });
+});
+
+describe('a node that was frozen', () => {
+  it('does not count a peer that has lost its power meanwhile', () => {
+    const cluster = new Cluster({ nodes: 2, resources: [unit] }).start();
+    const voter = cluster.leader();
+    const host = cluster.otherThan(voter);
+    host.freeze();
+    voter.powerOff();
+    cluster.run(8000);
+    host.thaw();
+    cluster.run(50);
+    expect(nodesInReach(statusOf(cluster, host)).map(({ node }) => node)).toEqual([host.id]);
+  });
+
+  it('hears a peer that works with its next heartbeat', () => {
+    const cluster = new Cluster({ nodes: 2, resources: [unit] }).start();
+    const voter = cluster.leader();
+    voter.freeze();
+    cluster.run(8000);
+    voter.thaw();
+    cluster.run(150);
+    expect(statusOf(cluster, voter).peers).toMatchObject([{ heard: true }]);
   });
 });
