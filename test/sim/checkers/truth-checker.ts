@@ -107,6 +107,11 @@ export class TruthChecker extends Observer {
     this.#term = term;
   }
 
+  /** A fault may begin and end between two regular looks. */
+  override onFault(): void {
+    this.#lookAtHosts();
+  }
+
   override onHeartEffect(host: number, effect: HeartEffect): void {
     if (effect.kind !== 'note') return;
     if (effect.note.kind === 'lease-ended') this.#withoutLease.add(host);
