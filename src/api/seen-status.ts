@@ -6,6 +6,7 @@
 
 import { beyondLease } from '../model/beyond-lease.ts';
 import { isBeingFenced } from '../model/fencing.ts';
+import { hearsHalf } from '../model/half-of-voters.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { settingsOf } from '../model/resource-settings.ts';
 import { primitiveById } from '../model/resources.ts';
@@ -72,6 +73,7 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
     status.peers.filter(({ isOutside }) => isOutside).map((peer) => [peer.node, peer]),
   );
   const returning = status.peers.find(({ isReturning }) => isReturning)?.node;
+  const halfCut = withoutMajority(status);
   const sightOf = ({ node, presence, incarnation, sinceMs }: MemberStatus): Sight => {
     if (node === status.self && (status.own !== undefined || presence === 'joined')) return 'known';
     if (presence === 'lost') return 'unknown';
@@ -80,7 +82,9 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
     const { fencing } = status;
     if (fencing !== undefined && isBeingFenced(fencing.status, node, incarnation)) return 'unknown';
     if (hasRestarted(outside.get(node), status.wallMs - sinceMs)) return 'unknown';
-    return isOld || silent.has(node) || node === returning ? 'unknown' : 'known';
+    return isOld || silent.has(node) || halfCut.has(node) || node === returning
+      ? 'unknown'
+      : 'known';
   };
   return new Map(status.facts.members.map((member) => [member.node, sightOf(member)]));
 }
@@ -137,6 +141,13 @@ export function nodesInReach(status: StatusReport): readonly MemberStatus[] {
   return presentNodes(status).filter(
     ({ node }) => sights.get(node) === 'known' || !(silent.has(node) || isUnwatched(status, node)),
   );
+}
+
+/** Peers whose lease ends seconds before the voters can declare them lost. */
+function withoutMajority({ peers, raft }: StatusReport): ReadonlySet<NodeId> {
+  const others = peers.filter(({ node }) => raft.voters.length > 2 || !raft.voters.includes(node));
+  const found = others.filter((peer) => peer.heard && hearsHalf(peer, raft.voters));
+  return new Set(found.map(({ node }) => node));
 }
 
 function silentForAll({ peers }: StatusReport): ReadonlySet<NodeId> {

@@ -129,7 +129,10 @@ export class PacketIntake {
     );
   }
 
-  /** A missing ack is always allowed. Here it makes sure that a node that can only send is declared lost. */
+  /**
+   * A missing ack is always allowed. Here it makes sure that a node is declared lost that can only send, or that has heard
+   * too few voters for longer than any grant lasts.
+   */
   #unheard(
     peer: PeerWatch,
     packet: HeartbeatPacket,
@@ -137,7 +140,9 @@ export class PacketIntake {
     now: Instant,
   ): AckRefusal | undefined {
     const withinMs = peer.grant.grantMs(timing) / 2;
-    return peer.hearsLately(this.#parts.self, packet, now, withinMs) ? undefined : unheard;
+    const halfMs = peer.hearsHalfMs(this.#parts.guard.lease.voters, packet, now);
+    const isHeard = peer.hearsLately(this.#parts.self, packet, now, withinMs);
+    return isHeard && halfMs <= timing.detectMaxMs ? undefined : unheard;
   }
 
   /** R3: this voter promises nothing about the node before the grant has ended. */

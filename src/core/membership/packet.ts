@@ -80,7 +80,7 @@ export type AckRefusal =
     }
   /** The voter's heart has just started and its log is not yet applied up to its floor (R8). */
   | { readonly kind: 'starting' }
-  /** The sender has not heard this voter for long: a grant would not reach it, and would only delay its loss. */
+  /** The sender has not heard this voter, or enough voters, for long: a grant would be of no use, and would only delay its loss. */
   | { readonly kind: 'unheard' };
 
 /** One direction of one connection: a peer as reached over one link. */

@@ -1,4 +1,5 @@
 import { addMs, type Instant, instant, msBetween } from '../../base/instant.ts';
+import { hearsHalf } from '../../model/half-of-voters.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
 import { Grant, type GrantBounds } from './grant.ts';
 import type { PeerView } from './heart-protocol.ts';
@@ -59,6 +60,8 @@ export class PeerWatch {
   #isUnproven = false;
   /** When the peer last reported that it hears this node. */
   #heardSelfAt: Instant | undefined;
+  /** Since when its heartbeats say that it hears only half of the voters. */
+  #halfSince: Instant | undefined;
   #agent = false;
   #incarnation: Incarnation = 0;
   /** The peer's newest incarnation. Unlike the one above, it is kept while the peer is no member. */
@@ -144,6 +147,13 @@ export class PeerWatch {
   hearsLately(self: NodeId, packet: HeartbeatPacket, now: Instant, withinMs: number): boolean {
     if (packet.hears.includes(self)) this.#heardSelfAt = now;
     return this.#heardSelfAt !== undefined && msBetween(this.#heardSelfAt, now) <= withinMs;
+  }
+
+  /** For how long the peer has been reporting that it hears exactly half of the voters, in ms. */
+  hearsHalfMs(voters: readonly NodeId[], packet: HeartbeatPacket, now: Instant): number {
+    const isHalf = hearsHalf({ node: this.node, hears: packet.hears }, voters);
+    this.#halfSince = isHalf ? (this.#halfSince ?? now) : undefined;
+    return msBetween(this.#halfSince ?? now, now);
   }
 
   /** Whether a heartbeat is a copy of a round that already came on another link. */
@@ -253,6 +263,7 @@ export class PeerWatch {
     }
     this.#heard = false;
     this.#changedAt = this.#heardAt;
+    this.#halfSince = undefined;
     return 'silent';
   }
 

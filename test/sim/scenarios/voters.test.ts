@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type ClusterConfig, defaultNode } from '../../../src/model/config.ts';
+import { sightsOf } from '../../../src/api/seen-status.ts';
+import { type ClusterConfig, defaultNode, defaultOptions } from '../../../src/model/config.ts';
 import type { Host } from '../host.ts';
 import { Cluster, services } from '../support/cluster.ts';
 
@@ -55,6 +56,23 @@ describe('voters', () => {
     node.powerOff();
     cluster.untilActive(services, 2500);
     node.powerOn();
+    cluster.untilWhole(15_000);
+  });
+
+  it('a node that hears only one of two voters is declared lost, because it cannot have a lease', () => {
+    const cluster = new Cluster({ seed: 24, nodes: 3 }).start();
+    const node = cluster.ownerOf('db');
+    expect(setRole(cluster, cluster.leader(), node, 'learner')).toBe('done');
+    cluster.run(3000);
+    const leader = cluster.leader();
+    expect(cluster.status(leader.index)?.raft.voters).toHaveLength(2);
+    const heal = cluster.faults.cutOneWay(leader.index, node.index);
+    cluster.run(1000);
+    expect(cluster.ownersOf('db')).not.toContain(node.index);
+    const status = cluster.status(leader.index) ?? expect.fail('no status');
+    expect(sightsOf(status).get(node.id)).toBe('unknown');
+    cluster.untilActive(services, defaultOptions.detectMaxMs + 1000);
+    heal();
     cluster.untilWhole(15_000);
   });
 });
