@@ -48,6 +48,12 @@ export class Places {
     for (const other of former) this.demote(other, start);
   }
 
+  /** What a node has started alone, and still runs, belongs to the cluster from now on. */
+  adopt(node: NodeId): void {
+    for (const place of this.on(node))
+      this.#running.set(keyOf(place), { ...place, isAlone: false });
+  }
+
   promote(place: Place, fromMs: number): void {
     const track = trackOf(this.#promoted, primitiveOf(place.instance));
     track.begin(keyOf(place), place.node, { fromMs, why: undefined });

@@ -105,7 +105,8 @@ export class TimelineReader {
       case 'alone-ended': {
         this.#aloneAhead.get(what.node)?.shift();
         const end = { fromMs: atMs, why: `${what.node} joins again` };
-        return this.#endOn(what.node, end, ({ instance }) => what.stopped.includes(instance));
+        this.#endOn(what.node, end, ({ instance }) => what.stopped.includes(instance));
+        return this.places.adopt(what.node);
       }
       default:
         return;

@@ -94,6 +94,18 @@ describe('a timeline', () => {
     expect(away(list)).toEqual([[110, 5000, true]]);
   });
 
+  test('has the loss of a node whose start alone ended after the probe of the cluster', () => {
+    const list = events(
+      [100, alone],
+      [105, done('probe', 'started', bravo)],
+      [110, startedAlone],
+      [120, { kind: 'alone-ended', node: bravo, stopped: [], report: 3 }],
+      [9000, { kind: 'node-lost', node: bravo, incarnation: 3, silentMs: 500 }],
+      [9100, done('start', 'started')],
+    );
+    expect(away(list)).toEqual([[8500, 9100, undefined]]);
+  });
+
   test('has the failure of a node that was alone, although the leader worked all the time', () => {
     const before = [
       [10, { kind: 'leader-elected', node: alpha, term: 2 }],
