@@ -101,6 +101,12 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
     }
   }
 
+  /** The instances whose stop is under way, in any of its steps. */
+  get stopping(): readonly InstanceId[] {
+    if (this.#queues.size === 0) return [];
+    return [...this.#queues].filter(([, queue]) => queue.isStopping).map(([instance]) => instance);
+  }
+
   /** The next duties come from another state, whose orders may have the ids of former ones. */
   abandonOrders(): void {
     for (const queue of this.#queues.values()) queue.abandonOrders();

@@ -164,6 +164,10 @@ export class InstanceQueue {
     return task?.isAbandoned ? undefined : task?.order.id;
   }
 
+  get isStopping(): boolean {
+    return (this.#running?.task ?? this.#next)?.order.action === 'stop';
+  }
+
   /** Forgets all ids of orders. What has begun is finished, but its result is not reported. */
   abandonOrders(): void {
     this.#answered = 0;

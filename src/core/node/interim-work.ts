@@ -48,6 +48,8 @@ export interface InterimHost {
   readonly isConnected: () => boolean;
   /** Keeps an event for the history of the cluster. */
   readonly record: (what: LocalHappening) => void;
+  /** Has the cluster probe a resource on this node. */
+  readonly appeared: (resource: ResourceId) => void;
   readonly membership: Pick<
     OwnMembership,
     'waitsSince' | 'awaitsAllDown' | 'isAlone' | 'beAlone' | 'endAlone'
@@ -106,8 +108,6 @@ export class InterimWork implements NodePart {
   #hasLease = false;
   #lookAt: Instant | undefined;
   #leftovers: readonly InstanceId[] = [];
-  /** Stops that are under way, by their operations. */
-  readonly #stops = new Map<number, InstanceId>();
   /** The settings of each resource, because they are asked for in every step. */
   readonly #settings = new WeakMap<ClusterConfig, ReadonlyMap<ResourceId, Settings>>();
 
@@ -134,7 +134,7 @@ export class InterimWork implements NodePart {
 
   /** Instances whose stop has outlasted the time alone. It would undo what the ordinary executor does with them meanwhile. */
   get stillStopping(): readonly InstanceId[] {
-    return this.#interim === undefined ? [...this.#stops.values()] : [];
+    return this.#interim === undefined ? this.#executor.stopping : [];
   }
 
   report(context: NodeContext): InterimReport | undefined {
@@ -167,7 +167,6 @@ export class InterimWork implements NodePart {
   }
 
   take(input: ExecutorInput, context: NodeContext): void {
-    if (input.kind === 'operation-done') this.#stops.delete(input.operation);
     for (const effect of this.#executor.step(input, context.now)) this.#perform(effect, context);
     this.#applyReports(context);
   }
@@ -323,7 +322,7 @@ export class InterimWork implements NodePart {
 
   /**
    * Whether nothing is left to do here: each instance that runs here is ordered for this node in the log, or stopped
-   * because the log has given it to the other one.
+   * because the log has given it to the other one. One that cannot be stopped is left to the cluster.
    */
   #isDecided(interim: Interim, returnedAt: Instant, context: NodeContext): boolean {
     const { state, firstOrder } = interim;
@@ -337,9 +336,9 @@ export class InterimWork implements NodePart {
       ({ instance }) => isOpen(instance) && this.takes(instance, context),
     );
     for (const status of instances) {
-      const { instance, node, assignment, role } = status;
+      const { instance, node, assignment, role, blocked } = status;
       if (node !== self || !this.mayOverlap(instance, state)) continue;
-      if (assignment === undefined && role === 'stopped') continue;
+      if (blocked !== undefined || (assignment === undefined && role === 'stopped')) continue;
       const owner = ownerAfter(instance, firstOrder, context);
       if (owner === self) continue;
       isDecided = false;
@@ -385,6 +384,11 @@ export class InterimWork implements NodePart {
     const running = isStopped ? this.#running(context) : [];
     this.#events.end(running.filter(isExclusive), context);
     this.#leftovers = running;
+    const own = isStopped ? [] : (this.#interim?.state.instancesOn(context.self) ?? []);
+    for (const { instance, blocked } of own) {
+      if (blocked !== undefined && this.takes(instance, context))
+        this.#host.appeared(primitiveOf(instance));
+    }
     const nothing = { orders: [], owned: [], absent: [], notices: [] };
     const gate = { gateOpen: false, gateShut: false };
     this.take(
@@ -401,9 +405,6 @@ export class InterimWork implements NodePart {
     const interim = this.#interim;
     switch (effect.kind) {
       case 'operate':
-        if (effect.operation.action === 'stop')
-          this.#stops.set(effect.operation.id, effect.operation.instance);
-        return context.emit(effect);
       case 'prepare':
       case 'cancel':
       case 'watch':

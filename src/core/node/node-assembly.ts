@@ -102,6 +102,7 @@ export class NodeAssembly {
     this.history = new LocalHistory(start, this.proposals, this.heard);
     this.interim = new InterimWork(start.firstOperation, {
       record: (what) => this.history.add(what, context()),
+      appeared: (id) => this.reports.appeared(id, this.membership.incarnation, context()),
       isGuarded: () => this.heartLink.isGuarded,
       isOpen: (incarnation) => this.gates.isOpen(incarnation),
       membership: this.membership,

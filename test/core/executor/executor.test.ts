@@ -144,6 +144,16 @@ function sleep(): readonly ExecutorEffect[] {
 }
 
 describe('abandoned orders', () => {
+  it('count as a stop under way until the last step of one that is forced', () => {
+    const stop = begun(give({ orders: [order(5, 'stop')] }));
+    give({});
+    executor.abandonOrders();
+    const kill = begun(done(stop, result(1)));
+    expect(executor.stopping).toEqual([web]);
+    expect(done(begun(done(kill, result(0))), result(0))).toEqual([]);
+    expect(executor.stopping).toEqual([]);
+  });
+
   it('get no answer, and a new order with the same id begins after them', () => {
     const start = begun(give({ orders: [order(5, 'start')] }));
     give({});

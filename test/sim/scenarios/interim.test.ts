@@ -3,6 +3,7 @@ import { problemsOf } from '../../../src/api/problems.ts';
 import type { StatusReport } from '../../../src/api/requests.ts';
 import { healthAnswer } from '../../../src/cli/exporter/exporter.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
+import type { Operation } from '../../../src/model/operation.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
 import { plainPaint } from '../../../src/screen/paint.ts';
 import { checkedCluster } from '../../../src/screen/plugin-result.ts';
@@ -322,5 +323,30 @@ describe('a node whose time alone ends in the middle of a start', () => {
     other.healAgents();
     voter.powerOff();
     cluster.untilActive(['vip', 'web'], 2000);
+  });
+});
+
+describe('a stop that fails on a node that was alone', () => {
+  it('reaches the log, where a cleanup can repeat it', () => {
+    const web = primitive('web', { kind: 'ocf', provider: 'heartbeat', type: 'nginx' });
+    const resources = [{ ...web, meta: { overlap: 'allowed' as const } }];
+    const cluster = new Cluster({ nodes: 2, resources }).start();
+    const voter = cluster.leader();
+    const other = cluster.otherThan(voter);
+    voter.heart?.stall();
+    expect(cluster.simulation.waitFor(3000, () => cluster.ownersOf('web').length === 2)).toBe(true);
+    cluster.run(200);
+    const end = { exitCode: 1, reason: 'device or resource busy' };
+    const broken = ({ action }: Operation) => (['stop', 'kill'].includes(action) ? end : undefined);
+    other.quality = { ...goodAgents, broken };
+    voter.heart?.resume();
+    cluster.run(5000);
+    expect(cluster.status(other.index)?.interim).toBeUndefined();
+    const blocked = cluster.status(voter.index)?.facts.instances.filter((item) => item.blocked);
+    expect(blocked).toMatchObject([{ instance: 'web', node: other.id }]);
+    other.healAgents();
+    cluster.ask(voter.index, { kind: 'cleanup', resource: undefined, node: undefined, by: 'test' });
+    cluster.untilWhole(5000);
+    expect(cluster.ownersOf('web')).toHaveLength(1);
   });
 });
