@@ -91,6 +91,8 @@ export type SectionChange =
       /** The text for the audit. */
       readonly what: string;
       readonly by: string;
+      /** It reports a state, and is not repeated after a later request with the same `what`. */
+      readonly isReplaceable?: true;
     }
   | Extract<DeclaredRequest, { readonly kind: 'restore-section' }>;
 

@@ -44,6 +44,10 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
     return this.stalled ? undefined : this.#machine.peek?.(request, this.#clock.now());
   }
 
+  get state(): AgentMachine['state'] {
+    return this.#machine.state;
+  }
+
   get runner(): ResourceRunner {
     return this.#outlets.runner;
   }

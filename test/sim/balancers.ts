@@ -1,5 +1,7 @@
+import { ReportSchedule } from '../../src/features/farms/core/report-schedule.ts';
 import type { BackEnd } from '../../src/features/farms/model/farm-status.ts';
 import { balancerName } from '../../src/features/farms/model.ts';
+import { farms } from '../../src/features/farms/state.ts';
 import { primitiveOf } from '../../src/model/ids.ts';
 import { backEndOf, farmName, promotable } from './all-features.ts';
 import type { Host } from './host.ts';
@@ -14,8 +16,8 @@ const LOOK_MS = 1000;
  */
 export class Balancers {
   readonly #simulation: Simulation;
-  /** By process of an agent: its last report that the log has confirmed. */
-  readonly #reported = new WeakMap<object, string>();
+  /** By process of an agent. */
+  readonly #schedules = new WeakMap<object, ReportSchedule>();
 
   constructor(simulation: Simulation) {
     this.#simulation = simulation;
@@ -29,18 +31,16 @@ export class Balancers {
   }
 
   #report({ id: node, index, agent }: Host): void {
-    const backEnds = this.#runs(balancerName(farmName), index)
-      ? { backEnds: this.#backEnds() }
-      : {};
-    const body = { farm: farmName, node, ...backEnds };
-    const text = JSON.stringify(body);
-    if (agent === undefined || this.#reported.get(agent) === text) return;
-    this.#reported.delete(agent);
-    const report = { kind: 'change-section', section: 'farms', request: 'report' } as const;
+    if (agent?.state === undefined || agent.stalled) return;
+    const schedule = this.#schedules.get(agent) ?? new ReportSchedule();
+    this.#schedules.set(agent, schedule);
+    const isRunning = this.#runs(balancerName(farmName), index);
+    const report = { farm: farmName, node, ...(isRunning ? { backEnds: this.#backEnds() } : {}) };
+    const logged = [...agent.state.sections.of(farms).values()].find((item) => item.node === node);
+    const request = schedule.next(report, logged);
+    // The checker of the log tells requests apart by their authors.
     const by = `balancer-${node}-${Math.round(this.#simulation.now)}`;
-    this.#simulation.request(index, { ...report, body, what: '', by }, (answer) => {
-      if (answer.kind === 'done') this.#reported.set(agent, text);
-    });
+    if (request !== undefined) this.#simulation.request(index, { ...request, by }, () => {});
   }
 
   #backEnds(): readonly BackEnd[] {

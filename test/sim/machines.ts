@@ -7,8 +7,11 @@ import type {
   HeartStart,
 } from '../../src/core/membership/heart-machine.ts';
 import type { NodeEffect, NodeInput, NodeStart } from '../../src/core/node/node-io.ts';
+import type { ClusterState } from '../../src/core/store/cluster-state.ts';
 
 export interface AgentMachine extends Machine<NodeInput, NodeEffect> {
+  /** The applied state, as the ports of features see it. */
+  readonly state?: ClusterState | undefined;
   /** Answers a request that only reads, without a step. */
   peek?(request: ApiRequest, now: Instant): ApiResponse | undefined;
 }

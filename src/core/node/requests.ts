@@ -59,6 +59,8 @@ export class Requests implements NodePart {
   #parked: Parked[] = [];
   /** By section: the `dueAt` of a question that came when the last change was made for a client of this node. */
   readonly #madeUpTo = new Map<string, Instant>();
+  /** The newest request with `isReplaceable` for each subject. */
+  readonly #newest = new Map<string, ApiRequest>();
   readonly #sections: SectionController;
   #nextId: number;
 
@@ -103,6 +105,7 @@ export class Requests implements NodePart {
 
   fromClient(id: number, request: ApiRequest, context: NodeContext): void {
     const dueAt = addMs(context.now, WRITE_TIMEOUT_MS);
+    if (isReplaceable(request)) this.#newest.set(request.what, request);
     this.#take({ asker: { kind: 'client', id }, request, dueAt }, context);
   }
 
@@ -201,7 +204,10 @@ export class Requests implements NodePart {
 
   #take(question: Question, context: NodeContext): void {
     const { leader, role } = context.raft;
-    if (role === 'leader') {
+    const { asker, request } = question;
+    if (isReplaceable(request) && this.#newest.get(request.what) !== request) {
+      answer(asker, errorResponse('conflict', 'a later report has replaced this one'), context);
+    } else if (role === 'leader') {
       this.#lead(question, context);
     } else if (leader === undefined || !takesRequests(leader, context)) {
       this.#park(question, undefined, context);
@@ -210,7 +216,7 @@ export class Requests implements NodePart {
       this.#nextId += 1;
       const { term } = context.raft;
       this.#passedOn.set(id, { question, term, isTraceable: true });
-      context.send(leader, { kind: 'request', id, term, request: question.request });
+      context.send(leader, { kind: 'request', id, term, request });
     }
   }
 
@@ -258,6 +264,10 @@ const notLeading = errorResponse('no-leader', 'that node does not lead any more'
  */
 function mayRepeat(request: ApiRequest): boolean {
   return request.kind !== 'transfer-leadership';
+}
+
+function isReplaceable(request: ApiRequest): request is ApiRequest & { readonly what: string } {
+  return request.kind === 'change-section' && request.isReplaceable === true;
 }
 
 /** A shared witness must not see requests. It leads only until a node can. */

@@ -20,11 +20,7 @@ function farmPort({ self, clusterId, state, ask }: PortAround): Port {
       farmReports(state())
         .find(({ name }) => name === farm)
         ?.balancers.find(({ node }) => node === self),
-    report: (body) => {
-      const what = `the balancer of the farm ${body.farm} on ${self}`;
-      const common = { kind: 'change-section', section: 'farms', request: 'report' } as const;
-      return ask({ ...common, body, what, by: self });
-    },
+    ask,
   });
 }
 

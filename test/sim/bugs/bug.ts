@@ -67,7 +67,13 @@ export function installBug(bug: Bug): { readonly machines: Machines; remove(): v
       node: (start) => {
         const machine = node(start);
         const changed = changedMachine(start.self, machine, bug.node?.());
-        return { ...changed, peek: (request, now) => machine.peek?.(request, now) };
+        return {
+          ...changed,
+          peek: (request, now) => machine.peek?.(request, now),
+          get state() {
+            return machine.state;
+          },
+        };
       },
     },
     remove: () => {

@@ -1,15 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
-import type { StatusReport } from '../../../src/api/requests.ts';
+import type { ApiRequest, ApiResponse, StatusReport } from '../../../src/api/requests.ts';
 import { nodesInReach } from '../../../src/api/seen-status.ts';
 import { farmRow, farmViews } from '../../../src/features/farms/cli/farm-lines.ts';
+import { ReportSchedule } from '../../../src/features/farms/core/report-schedule.ts';
 import { instanceRows } from '../../../src/features/services/cli/instance-rows.ts';
 import type { ServiceInstance } from '../../../src/features/services/model/catalog.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
 import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
-import { withAllFeatures } from '../all-features.ts';
+import { farmName, withAllFeatures } from '../all-features.ts';
 import { Balancers } from '../balancers.ts';
 import type { Host } from '../host.ts';
 import { calmPath } from '../network.ts';
@@ -412,6 +413,29 @@ describe('the screens of features', () => {
     for (const host of [0, 1]) cluster.host(host).powerOff();
     cluster.run(6000);
     expect(rows()).toEqual([['shop', 'unknown', '10.0.0.101 on an unknown node']]);
+  });
+
+  it('keep the newest report of a balancer if an older one was lost with its stream', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [], change: withAllFeatures }).start();
+    const leader = cluster.leader();
+    const { index, id: node } = cluster.host(leader.index === 0 ? 1 : 0);
+    const schedule = new ReportSchedule();
+    const report = (text: string): ApiRequest =>
+      schedule.next({ farm: farmName, node, trouble: [text] }, undefined) ??
+      expect.fail('no report');
+    const heal = cluster.faults.cutPair(leader.index, index);
+    let older: ApiResponse | undefined;
+    cluster.simulation.request(index, report('older'), (answer) => {
+      older = answer;
+    });
+    cluster.run(600);
+    heal();
+    cluster.run(300);
+    expect(cluster.askAndWait(index, report('newer'), 1000)?.kind).toBe('done');
+    leader.powerOff();
+    expect(cluster.simulation.waitFor(8000, () => older !== undefined)).toBe(true);
+    const [farm] = statusOf(cluster, cluster.host(index)).farms ?? [];
+    expect(farm?.balancers).toMatchObject([{ node, trouble: ['newer'] }]);
   });
 
   it('do not repeat the last report of the own balancer while the next one waits', () => {

@@ -1,14 +1,15 @@
 import { rmSync } from 'node:fs';
-import { canonicalJson } from '../../../base/canonical-json.ts';
+import type { SectionChange } from '../../../api/requests.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Catalog } from '../../services/model/catalog.ts';
 import { NO_STATES } from '../core/balancer-view.ts';
+import { ReportSchedule } from '../core/report-schedule.ts';
 import type { BalancerStatus } from '../model/farm-status.ts';
 import { balancerName, type FarmConfig, farmPlace } from '../model.ts';
 import { saveStates } from './balancer-effects.ts';
 import { HaproxyRunner } from './haproxy-runner.ts';
-import type { Runner, RunnerStatus } from './runner.ts';
+import type { Runner } from './runner.ts';
 import { UdpRunner } from './udp-runner.ts';
 
 export interface FarmKeeperOptions {
@@ -20,7 +21,7 @@ export interface FarmKeeperOptions {
   /** The last report of this node that the cluster has. */
   readonly reported: (farm: string) => BalancerStatus | undefined;
   /** Puts a report of this node into the log. */
-  readonly report: (status: Omit<BalancerStatus, 'sinceMs'>) => Promise<unknown>;
+  readonly ask: (request: SectionChange) => Promise<unknown>;
 }
 
 /** Certificates and pages change without a change of the cluster. */
@@ -30,8 +31,7 @@ const FILES_EVERY_LOOKS = 10;
 export class FarmKeeper {
   readonly #options: FarmKeeperOptions;
   readonly #runners = new Map<string, Runner>();
-  /** Farms whose report is on its way. */
-  readonly #reporting = new Set<string>();
+  readonly #reports = new ReportSchedule();
   #looks = 0;
 
   constructor(options: FarmKeeperOptions) {
@@ -89,17 +89,10 @@ export class FarmKeeper {
     if (this.#runners.get(farm.name) === runner) await runner.follow({ ...around, farm, catalog });
   }
 
-  /** Only changes of a state enter the log, and no reasons that only read differently. */
   #report(farm: string, runner: Runner): void {
-    const { reported, report, self } = this.#options;
+    const { reported, ask, self } = this.#options;
     const status = runner.status();
-    if (status === undefined || this.#reporting.has(farm)) return;
-    if (stateText(status) === stateText(reported(farm) ?? {})) return;
-    this.#reporting.add(farm);
-    void report({ farm, node: self, ...status }).finally(() => this.#reporting.delete(farm));
+    const request = status && this.#reports.next({ farm, node: self, ...status }, reported(farm));
+    if (request !== undefined) void ask(request);
   }
-}
-
-function stateText({ backEnds, trouble }: RunnerStatus): string {
-  return canonicalJson([backEnds?.map(({ address, state }) => `${address} ${state}`), trouble]);
 }
