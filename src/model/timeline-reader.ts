@@ -99,7 +99,10 @@ export class TimelineReader {
         return this.#leaseEnded(what, atMs);
       case 'alone-begun': {
         this.#aloneAhead.get(what.node)?.shift();
-        const isStillAlone = number === UNREPORTED && atMs > (this.#lastJoinMs.get(what.node) ?? 0);
+        const isOver =
+          this.#aloneAhead.get(what.node)?.[0] === 'alone-ended' ||
+          atMs <= (this.#lastJoinMs.get(what.node) ?? 0);
+        const isStillAlone = number === UNREPORTED && !isOver;
         return what.hasBooted ? this.#bootedAlone(what, isStillAlone) : undefined;
       }
       case 'alone-ended': {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterEvent, Happening } from '../../src/model/event.ts';
+import { type ClusterEvent, type Happening, UNREPORTED } from '../../src/model/event.ts';
 import { instanceId, nodeId, resourceId } from '../../src/model/ids.ts';
 import { downtimesOf, timelineOf } from '../../src/model/timeline.ts';
 
@@ -92,6 +92,23 @@ describe('a timeline', () => {
       [9000, { ...alone, hasBooted: true }],
     );
     expect(away(list)).toEqual([[110, 5000, true]]);
+  });
+
+  test('ends no stay on the peer of a node that was alone, and has yet to report that', () => {
+    const logged = events(
+      [5, { kind: 'node-joined', node: alpha, incarnation: 3 }],
+      [20, done('start', 'started')],
+    );
+    const unreported = events(
+      [100, { ...alone, hasBooted: true }],
+      [110, startedAlone],
+      [900, { kind: 'alone-ended', node: bravo, stopped: [web], report: 3 }],
+    ).map((event) => ({ ...event, number: UNREPORTED }));
+    expect(
+      brief([...logged, ...unreported])
+        .at(-1)
+        ?.slice(1, 3),
+    ).toEqual([undefined, 'alpha']);
   });
 
   test('has the loss of a node whose start alone ended after the probe of the cluster', () => {
