@@ -156,6 +156,8 @@ function silentForAll({ peers }: StatusReport): ReadonlySet<NodeId> {
     ({ heard, forMs, hears }) => !heard && (forMs >= SILENT_MS || hears.length === 0),
   );
   if (silent.length === 0) return new Set();
-  const heardByOthers = new Set(peers.flatMap(({ heard, hears }) => (heard ? hears : [])));
+  // A peer that was silent a moment ago may have been stalled, and then still waits for nodes that are gone.
+  const steady = peers.filter(({ heard, forMs }) => heard && forMs >= SILENT_MS);
+  const heardByOthers = new Set(steady.flatMap(({ hears }) => hears));
   return new Set(silent.map(({ node }) => node)).difference(heardByOthers);
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../src/api/requests.ts';
-import { nodesInReach } from '../../../src/api/seen-status.ts';
+import { nodesInReach, sightsOf } from '../../../src/api/seen-status.ts';
 import { farmRow, farmViews } from '../../../src/features/farms/cli/farm-lines.ts';
 import { ReportSchedule } from '../../../src/features/farms/core/report-schedule.ts';
 import { instanceRows } from '../../../src/features/services/cli/instance-rows.ts';
@@ -515,6 +515,18 @@ describe('a node that was frozen', () => {
     host.thaw();
     cluster.run(50);
     expect(nodesInReach(statusOf(cluster, host)).map(({ node }) => node)).toEqual([host.id]);
+  });
+
+  it('is not believed at first when it says that it hears a node', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [unit] }).start();
+    const status = statusOf(cluster, cluster.host(0));
+    const sightOfCharlie = (forMs: number): string | undefined => {
+      const peers = status.peers.map((peer) =>
+        peer.node === 'bravo' ? { ...peer, forMs } : { ...peer, heard: false, forMs: 9000 },
+      );
+      return sightsOf({ ...status, peers }).get(cluster.host(2).id);
+    };
+    expect([200, 3000].map(sightOfCharlie)).toEqual(['unknown', 'known']);
   });
 
   it('hears a peer that works with its next heartbeat', () => {
