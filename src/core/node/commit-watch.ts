@@ -16,10 +16,14 @@ export class CommitWatch {
   /** A commit that this node knows of and has not applied, because its own disk is slow. */
   #behind: { readonly commit: number; readonly since: Instant } | undefined;
 
+  /** The end of the last long wait. What the nodes could not report during it follows. */
+  #resumedAt: Instant | undefined;
+
   /** Call it after every step. */
   look(raft: Pick<Raft, 'leader' | 'configurationStatus'>, now: Instant): void {
     const { commit, applied, lastIndex } = raft.configurationStatus();
     const isWaiting = raft.leader === undefined || lastIndex > commit;
+    if ((this.stalledMs(now) ?? 0) >= OUTDATED_MS) this.#resumedAt = now;
     if (!isWaiting) this.#since = undefined;
     else if (this.#since === undefined || commit !== this.#commit) this.#since = now;
     this.#commit = commit;
@@ -32,6 +36,8 @@ export class CommitWatch {
   /** Whether the applied state may lack what has happened some seconds ago. */
   isOutdated(now: Instant): boolean {
     const behindMs = msBetween(this.#behind?.since ?? now, now);
+    const isRecent = this.#resumedAt !== undefined && msBetween(this.#resumedAt, now) < OUTDATED_MS;
+    if (isRecent && this.#since !== undefined) return true;
     return !this.#wasCurrent || Math.max(this.stalledMs(now) ?? 0, behindMs) >= OUTDATED_MS;
   }
 

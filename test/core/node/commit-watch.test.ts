@@ -18,3 +18,19 @@ test('a node is outdated while its own disk keeps it from applying what is commi
   expect(watch.stalledMs(instant(2500))).toBeUndefined();
   expect(isOutdated(2600, 14, 14)).toBe(false);
 });
+
+test('a node stays outdated while the reports of a long wait enter the log', () => {
+  const watch = new CommitWatch();
+  const isOutdated = (atMs: number, commit: number, lastIndex: number): boolean => {
+    const configuration = { voters: [], learners: [] };
+    const status = { configuration, configurationIndex: 1, commit, applied: commit, lastIndex };
+    watch.look({ leader: nodeId('alpha'), configurationStatus: () => status }, instant(atMs));
+    return watch.isOutdated(instant(atMs));
+  };
+  expect(isOutdated(0, 5, 5)).toBe(false);
+  expect(isOutdated(10, 5, 6)).toBe(false);
+  expect(isOutdated(5000, 6, 9)).toBe(true);
+  expect(isOutdated(5100, 9, 9)).toBe(false);
+  expect(isOutdated(5200, 9, 12)).toBe(true);
+  expect(isOutdated(7100, 12, 13)).toBe(false);
+});
