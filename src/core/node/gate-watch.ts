@@ -16,6 +16,8 @@ export class GateWatch {
   #shut = 0;
   /** The newest incarnation of this boot that is over; undefined: the heart has not reported that. */
   #retired: number | undefined;
+  /** The newest incarnation whose gate has opened since this agent started; 0: none. */
+  #opened = 0;
   /** The gate is shut, and its processes have not all ended yet. */
   #isClosing = false;
 
@@ -31,6 +33,7 @@ export class GateWatch {
     this.#open = open ? incarnation : 0;
     this.#shut = open ? 0 : incarnation;
     this.#isClosing = !open;
+    if (open) this.#opened = incarnation;
   }
 
   allDown({ incarnation, retired }: HeartToAgent & { readonly kind: 'all-down' }): void {
@@ -61,6 +64,10 @@ export class GateWatch {
 
   isOpen(incarnation: number): boolean {
     return incarnation !== 0 && this.#open === incarnation;
+  }
+
+  wasOpen(incarnation: number): boolean {
+    return this.#opened === incarnation;
   }
 
   /** The result is also false for a gate that was shut before this agent started. */

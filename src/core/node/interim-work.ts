@@ -12,7 +12,7 @@ import {
 } from '../../model/ids.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { allPrimitives } from '../../model/resources.ts';
-import { isAlive } from '../../model/status.ts';
+import { type InstanceStatus, isAlive, works } from '../../model/status.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
 import { warmGroupOf } from '../../model/warm-standby.ts';
 import { Executor } from '../executor/executor.ts';
@@ -44,6 +44,8 @@ export interface InterimHost {
   readonly isGuarded: () => boolean;
   /** The heart lets this node run something although it is no member. */
   readonly isOpen: (incarnation: number) => boolean;
+  /** This process has seen the gates of an incarnation open. */
+  readonly wasOpen: (incarnation: number) => boolean;
   /** Clients can reach this node, as far as it knows. */
   readonly isConnected: () => boolean;
   /** Keeps an event for the history of the cluster. */
@@ -52,7 +54,13 @@ export interface InterimHost {
   readonly appeared: (resource: ResourceId) => void;
   readonly membership: Pick<
     OwnMembership,
-    'waitsSince' | 'awaitsAllDown' | 'isAlone' | 'beAlone' | 'endAlone'
+    | 'waitsSince'
+    | 'awaitsAllDown'
+    | 'isAlone'
+    | 'beAlone'
+    | 'endAlone'
+    | 'hasJoinedItself'
+    | 'rejoin'
   >;
 }
 
@@ -139,14 +147,18 @@ export class InterimWork implements NodePart {
 
   report(context: NodeContext): InterimReport | undefined {
     if (this.#interim === undefined) return undefined;
-    return { sinceMs: this.#interim.sinceMs, resources: this.#running(context).map(primitiveOf) };
+    const resources = this.#running(context, works).map(primitiveOf);
+    return { sinceMs: this.#interim.sinceMs, resources };
   }
 
-  #running({ self }: NodeContext): readonly InstanceId[] {
+  #running(
+    { self }: NodeContext,
+    counts: (status: InstanceStatus) => boolean,
+  ): readonly InstanceId[] {
     const state = this.#interim?.state;
     if (state === undefined) return [];
     const own = state.facts().instances.filter((item) => {
-      return item.node === self && isAlive(item) && this.mayOverlap(item.instance, state);
+      return item.node === self && counts(item) && this.mayOverlap(item.instance, state);
     });
     return own.map(({ instance }) => instance);
   }
@@ -235,10 +247,16 @@ export class InterimWork implements NodePart {
       this.#lookAt = addMs(context.now, LOOK_AGAIN_MS);
       return;
     }
+    const { membership, wasOpen } = this.#host;
+    // Only the first lease opens the gates of a member. Without one it continues as a node that has not joined.
+    if (membership.hasJoinedItself && !wasOpen(context.incarnation)) {
+      membership.rejoin(context.incarnation, context);
+      return;
+    }
     this.#interim = this.#assume(peer, context);
     this.#expected = undefined;
     this.#hasAll = false;
-    if (this.#interim.isOutside) this.#host.membership.beAlone();
+    if (this.#interim.isOutside) membership.beAlone();
     this.#events.begin(peer, this.#interim.isOutside, context);
     context.emit({ kind: 'note', note: { kind: 'interim', peer } });
     context.changed();
@@ -381,7 +399,7 @@ export class InterimWork implements NodePart {
   /** `isStopped`: the heart stops all that runs here. */
   #end(context: NodeContext, isStopped = false): void {
     const { incarnation } = context;
-    const running = isStopped ? this.#running(context) : [];
+    const running = isStopped ? this.#running(context, isAlive) : [];
     this.#events.end(running.filter(isExclusive), context);
     this.#leftovers = running;
     const own = isStopped ? [] : (this.#interim?.state.instancesOn(context.self) ?? []);

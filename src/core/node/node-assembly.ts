@@ -105,6 +105,7 @@ export class NodeAssembly {
       appeared: (id) => this.reports.appeared(id, this.membership.incarnation, context()),
       isGuarded: () => this.heartLink.isGuarded,
       isOpen: (incarnation) => this.gates.isOpen(incarnation),
+      wasOpen: (incarnation) => this.gates.wasOpen(incarnation),
       membership: this.membership,
       isConnected: () => this.connections.isConnected,
     });

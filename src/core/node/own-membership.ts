@@ -105,6 +105,11 @@ export class OwnMembership {
     return this.#phase.kind === 'putting-down';
   }
 
+  /** The present incarnation began with a join of this process. */
+  get hasJoinedItself(): boolean {
+    return this.#joinedAt !== undefined && this.incarnation !== 0;
+  }
+
   get hasLeft(): boolean {
     return this.#phase.kind === 'left';
   }

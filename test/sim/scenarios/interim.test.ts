@@ -350,3 +350,41 @@ describe('a stop that fails on a node that was alone', () => {
     expect(cluster.ownersOf('web')).toHaveLength(1);
   });
 });
+
+describe('a node whose only voter fails between its join and its first lease', () => {
+  it('continues alone like one that has not joined', () => {
+    const { cluster, voter, other } = pair(1);
+    moveTo(cluster, voter);
+    other.powerOff();
+    cluster.run(3000);
+    const isMember = (): boolean => (cluster.status(other.index)?.lease.incarnation ?? 0) !== 0;
+    const isAdmitted = (): boolean =>
+      cluster.status(voter.index)?.facts.members.every(({ presence }) => presence === 'joined') ===
+      true;
+    other.powerOn();
+    expect(cluster.simulation.waitFor(5000, isAdmitted, 0.1)).toBe(true);
+    voter.heart?.stall();
+    expect(cluster.simulation.waitFor(100, isMember, 0.1)).toBe(true);
+    voter.powerOff();
+    expect(cluster.status(other.index)?.lease.standing).toBe(false);
+    cluster.untilActive(['vip', 'web'], BOOT_LIMIT_MS);
+    voter.powerOn();
+    cluster.untilWhole(10_000);
+  });
+});
+
+describe('a start that fails on a node that is alone', () => {
+  it('does not count as running', () => {
+    const { cluster, voter, other } = pair(1);
+    moveTo(cluster, voter);
+    const end = { exitCode: 1, reason: 'no such file' };
+    const broken = ({ instance, action }: Operation) =>
+      instance === 'web' && action === 'start' ? end : undefined;
+    other.quality = { ...goodAgents, broken };
+    voter.powerOff();
+    const namesWeb = (): boolean =>
+      cluster.status(other.index)?.interim?.resources.some((id) => id === 'web') === true;
+    expect(cluster.simulation.waitFor(2000, namesWeb, 2)).toBe(false);
+    expect(cluster.status(other.index)?.interim).toBeDefined();
+  });
+});
