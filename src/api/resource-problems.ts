@@ -20,7 +20,7 @@ import { banProblems } from './ban-problems.ts';
 import { copyProblems } from './copy-problems.ts';
 import { awaitsPromotion } from './primary-problems.ts';
 import type { StatusReport } from './requests.ts';
-import { isOutdated } from './seen-status.ts';
+import { isOutdated, unseenPlaces } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
 /** Maximum number of resources that are reported with all causes; the others with the decisive one. */
@@ -269,14 +269,17 @@ function cloneProblems(status: StatusReport, off: StoppedByWish): readonly Statu
   });
 }
 
-/** Of two nodes, the one that the log has as lost may only be cut off, and then it runs what may overlap. */
+/** Of two nodes, the one that is no member may only be cut off, and then it runs what may overlap. */
 function aloneText(status: StatusReport, resource: ResourceId): string {
   const { members, level } = status.facts;
   const peer = members.find(({ node }) => node !== status.self);
-  const isCutOff = peer?.presence === 'lost' || peer?.presence === 'down';
-  if (members.length !== 2 || !isCutOff || !mayOverlap(settingsOf(status, resource), level))
-    return '';
-  return `. If ${peer.node} is only cut off, it may run ${resource} alone`;
+  if (members.length !== 2 || peer === undefined || peer.presence === 'joined') return '';
+  if (!mayOverlap(settingsOf(status, resource), level)) return '';
+  if (peer.presence === 'lost' || peer.presence === 'down') {
+    return `. If ${peer.node} is only cut off, it may run ${resource} alone`;
+  }
+  if (!unseenPlaces(status, resource).includes(peer.node)) return '';
+  return `. If ${peer.node} has started again and is cut off, it may run ${resource} alone`;
 }
 
 /** A copy of a clone whose node is not there, or not to be used. */

@@ -76,8 +76,10 @@ describe('the status', () => {
     host.powerOn();
     cluster.run(8000);
     expect(cluster.ownerOf('web')).toBe(host);
-    const web = resourceViews(statusOf(cluster, voter)).find(({ name }) => name === 'web');
-    expect(web?.state).toBe('unknown');
+    const status = statusOf(cluster, voter);
+    expect(resourceViews(status).find(({ name }) => name === 'web')?.state).toBe('unknown');
+    const problem = problemsOf(status).find(({ code }) => code === 'resource-not-running');
+    expect(problem?.text).toMatch(/has started again and is cut off, it may run vip alone$/);
   });
 
   it('does not call stopped what the voter may run, on a node that is alone and on standby', () => {
