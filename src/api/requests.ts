@@ -352,6 +352,8 @@ export interface PeerReport {
   readonly forMs: number;
   readonly agent: boolean;
   readonly hears: readonly NodeId[];
+  /** For how long `hears` has been the same; absent: it may be old, because its heartbeats are slow. */
+  readonly hearsForMs?: number;
   readonly grantMs: number;
   /** Its heartbeats name no incarnation: it has booted or given its incarnation up, or is only just joining. */
   readonly isOutside?: true;

@@ -68,12 +68,15 @@ export type Sight = 'known' | 'unknown' | 'gone';
 
 export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
   const isOld = isOutdated(status);
-  const silent = silentForAll(status);
+  const unheard = new Set([
+    ...silentForAll(status),
+    ...withoutMajority(status),
+    ...cutFromLeader(status),
+  ]);
   const outside = new Map(
     status.peers.filter(({ isOutside }) => isOutside).map((peer) => [peer.node, peer]),
   );
   const returning = status.peers.find(({ isReturning }) => isReturning)?.node;
-  const halfCut = withoutMajority(status);
   const sightOf = ({ node, presence, incarnation, sinceMs }: MemberStatus): Sight => {
     if (node === status.self && (status.own !== undefined || presence === 'joined')) return 'known';
     if (presence === 'lost') return 'unknown';
@@ -82,9 +85,7 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
     const { fencing } = status;
     if (fencing !== undefined && isBeingFenced(fencing.status, node, incarnation)) return 'unknown';
     if (hasRestarted(outside.get(node), status.wallMs - sinceMs)) return 'unknown';
-    return isOld || silent.has(node) || halfCut.has(node) || node === returning
-      ? 'unknown'
-      : 'known';
+    return isOld || unheard.has(node) || node === returning ? 'unknown' : 'known';
   };
   return new Map(status.facts.members.map((member) => [member.node, sightOf(member)]));
 }
@@ -148,6 +149,19 @@ function withoutMajority({ peers, raft }: StatusReport): ReadonlySet<NodeId> {
   const others = peers.filter(({ node }) => raft.voters.length > 2 || !raft.voters.includes(node));
   const found = others.filter((peer) => peer.heard && hearsHalf(peer, raft.voters));
   return new Set(found.map(({ node }) => node));
+}
+
+/** Peers whose reports do not reach the log. They may have a lease by the other voters. */
+function cutFromLeader({ peers, self, raft: { leader } }: StatusReport): readonly NodeId[] {
+  if (leader === undefined) return [];
+  const misses = (peer: PeerReport | undefined, other: NodeId): boolean =>
+    peer?.heard === true && (peer.hearsForMs ?? 0) >= SILENT_MS && !peer.hears.includes(other);
+  const ofLeader = peers.find(({ node }) => node === leader);
+  const isMissed = ({ node, heard, forMs }: PeerReport): boolean =>
+    leader === self ? !heard && forMs >= SILENT_MS : misses(ofLeader, node);
+  return peers
+    .filter((peer) => peer !== ofLeader && (misses(peer, leader) || isMissed(peer)))
+    .map(({ node }) => node);
 }
 
 function silentForAll({ peers }: StatusReport): ReadonlySet<NodeId> {

@@ -4,6 +4,7 @@ import type { CommitWatch } from './commit-watch.ts';
 import type { NodeContext } from './context.ts';
 import type { CurrentReads } from './current-reads.ts';
 import type { GateWatch } from './gate-watch.ts';
+import type { HeardPeers } from './heard-peers.ts';
 import type { InterimWork } from './interim-work.ts';
 import type { Leadership } from './leadership.ts';
 import { whyNotLeave } from './leave-check.ts';
@@ -28,6 +29,7 @@ export interface AnsweringParts {
   readonly commits: CommitWatch;
   readonly currentReads: CurrentReads;
   readonly gates: GateWatch;
+  readonly heard: HeardPeers;
   readonly history: LocalHistory;
   readonly interim: InterimWork;
   readonly leadership: Leadership;
@@ -69,13 +71,14 @@ export class ClientRequests {
 
   /** The answer to a request that only reads the applied state; undefined for all others. */
   read(request: ApiRequest, context: NodeContext): ApiResponse | undefined {
-    const { commits, history, interim, membership, pair, trouble } = this.#parts;
+    const { commits, heard, history, interim, membership, pair, trouble } = this.#parts;
     const modes = (): OwnKnowledge => ({
       twoNode: pair.report(context),
       interim: interim.report(context),
       own: ownReport(this.#parts, context),
       isOutdated: commits.isOutdated(context.now),
       assumed: interim.state,
+      hearsForMs: (node) => heard.hearsForMs(node, context.now),
     });
     const read = readAnswer(request, membership.incarnation, trouble(), modes, context);
     return read?.kind === 'events' ? history.completed(read, context) : read;

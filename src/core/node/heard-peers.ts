@@ -1,4 +1,4 @@
-import { addMs, type Instant, latest } from '../../base/instant.ts';
+import { addMs, type Instant, latest, msBetween } from '../../base/instant.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { HeartView, PeerView } from '../membership/heart-protocol.ts';
 import type { RaftInput } from '../raft/contract.ts';
@@ -11,6 +11,8 @@ export class HeardPeers {
   #viewAt: Instant | undefined;
   /** The last incarnation of each peer that its heartbeats no longer name. */
   readonly #former = new Map<NodeId, { readonly incarnation: number; readonly at: Instant }>();
+  /** Since when each peer has been heard with the same list of nodes that it hears. */
+  readonly #steadySince = new Map<NodeId, Instant>();
 
   constructor(self: NodeId) {
     this.#self = self;
@@ -25,6 +27,7 @@ export class HeardPeers {
   changed(view: HeartView, now: Instant): readonly RaftInput[] {
     const before = this.#view;
     for (const peer of view.peers) this.#keepFormer(peer, now);
+    for (const peer of view.peers) this.#keepSteady(peer, now);
     this.#view = view;
     this.#viewAt = now;
     return view.peers.flatMap((peer): readonly RaftInput[] => {
@@ -33,6 +36,20 @@ export class HeardPeers {
       if (known !== undefined && this.#hearsMutually(known) === isConnected) return [];
       return [{ kind: isConnected ? 'peer-heard' : 'peer-silent', peer: peer.node }];
     });
+  }
+
+  #keepSteady({ node, heard, hears }: PeerView, now: Instant): void {
+    const before = peerView(this, node);
+    const isSame =
+      before?.heard === heard &&
+      before.hears.length === hears.length &&
+      before.hears.every((other, at) => other === hears[at]);
+    if (!isSame) this.#steadySince.set(node, now);
+  }
+
+  /** For how long the heartbeats of a peer have named the same nodes as heard, in ms. */
+  hearsForMs(node: NodeId, now: Instant): number {
+    return msBetween(this.#steadySince.get(node) ?? now, now);
   }
 
   /** A node that restarts quickly is never silent. */

@@ -28,6 +28,7 @@ export interface OwnKnowledge extends Pick<StatusReport, 'twoNode' | 'interim' |
   readonly isOutdated: boolean;
   /** The state by which it acts while it continues alone. */
   readonly assumed: ClusterState | undefined;
+  readonly hearsForMs: (node: NodeId) => number;
 }
 
 /** Everything that `status` and similar commands show, from this node's own applied state and its heart's view. */
@@ -35,7 +36,7 @@ export function statusReport(
   context: NodeContext,
   incarnation: number,
   trouble: readonly string[],
-  { twoNode, interim, own, isOutdated }: OwnKnowledge,
+  { twoNode, interim, own, isOutdated, hearsForMs }: OwnKnowledge,
 ): StatusReport {
   const { state, view } = context;
   const planned = planNow(context);
@@ -58,7 +59,7 @@ export function statusReport(
     },
     failover: failoverTimes(context),
     links: linkReports(context),
-    peers: peerReports(context),
+    peers: peerReports(context, hearsForMs),
     options,
     nodes: state.config?.nodes ?? {},
     resources: state.config?.resources ?? [],
@@ -135,13 +136,22 @@ export function linkReports(context: NodeContext): readonly LinkReport[] {
   );
 }
 
-function peerReports(context: NodeContext): readonly PeerReport[] {
+function peerReports(
+  context: NodeContext,
+  hearsForMs: OwnKnowledge['hearsForMs'],
+): readonly PeerReport[] {
+  const { voters } = context.raft.configurationStatus().configuration;
+  const isSlow = (node: NodeId): boolean => {
+    const both = [context.self, node];
+    return both.some((one) => isWitness(context, one)) || !both.some((one) => voters.includes(one));
+  };
   return (context.view?.peers ?? []).map((peer) => ({
     ...aheadOf(context, peer.node),
     node: peer.node,
     ...hearing(peer),
     agent: peer.agent,
     hears: peer.hears,
+    ...(isSlow(peer.node) ? {} : { hearsForMs: Math.round(hearsForMs(peer.node)) }),
     grantMs: peer.grantMs,
     ...(isReturning(context, peer) ? { isReturning: true as const } : {}),
     ...(peer.heard && peer.incarnation === 0 ? { isOutside: true as const } : {}),

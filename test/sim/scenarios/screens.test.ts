@@ -506,6 +506,28 @@ describe('the screens of features', () => {
   });
 });
 
+describe('a node that keeps its lease while it is cut off from the leader', () => {
+  it.each(['to', 'from'])('has unknown resources if packets %s it are lost', (direction) => {
+    const cluster = new Cluster({ nodes: 3, resources: [unit] }).start();
+    const leader = cluster.leader();
+    const host = cluster.otherThan(leader);
+    const sights = (): readonly (string | undefined)[] =>
+      [leader, cluster.otherThan(leader, host)].map((asked) =>
+        sightsOf(statusOf(cluster, asked)).get(host.id),
+      );
+    const [from, to] = direction === 'to' ? [leader, host] : [host, leader];
+    const heal = cluster.faults.cutOneWay(from.index, to.index);
+    cluster.run(1000);
+    expect(sights()).toEqual(['known', 'known']);
+    cluster.run(1900);
+    expect(statusOf(cluster, host).lease.standing).toBe(true);
+    expect(sights()).toEqual(['unknown', 'unknown']);
+    heal();
+    cluster.run(500);
+    expect(sights()).toEqual(['known', 'known']);
+  });
+});
+
 describe('a node that was frozen', () => {
   it('does not count a peer that has lost its power meanwhile', () => {
     const cluster = new Cluster({ nodes: 2, resources: [unit] }).start();
@@ -526,7 +548,11 @@ describe('a node that was frozen', () => {
       const peers = status.peers.map((peer) =>
         peer.node === 'bravo' ? { ...peer, forMs } : { ...peer, heard: false, forMs: 9000 },
       );
-      return sightsOf({ ...status, peers }).get(cluster.host(2).id);
+      return sightsOf({
+        ...status,
+        peers,
+        raft: { ...status.raft, leader: cluster.host(1).id },
+      }).get(cluster.host(2).id);
     };
     expect([200, 3000].map(sightOfCharlie)).toEqual(['unknown', 'known']);
   });
