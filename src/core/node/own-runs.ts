@@ -36,6 +36,11 @@ export class OwnRuns {
     this.#saw(operation.instance, !isGone);
   }
 
+  /** The runtime has reported the end of its process. */
+  exited(instance: InstanceId): void {
+    this.#saw(instance, false);
+  }
+
   isStopped(instance: InstanceId): boolean {
     return !(this.#mayRun.get(instance) ?? !this.#isSinceBoot);
   }

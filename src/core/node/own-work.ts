@@ -125,6 +125,7 @@ export class OwnWork implements NodePart {
       this.#fencing.ended(input.operation, input.result);
       this.runs.ended(input.operation, input.result);
     }
+    if (input.kind === 'ended' && input.certain) this.runs.exited(input.instance);
     for (const effect of this.#executor.step(input, context.now)) this.#perform(effect, context);
   }
 

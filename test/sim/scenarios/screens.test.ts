@@ -386,6 +386,19 @@ describe('the status', () => {
     expect(row?.runsUnknown).toBe(true);
   });
 
+  it('does not show a copy that has died before the node joined again', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+    const host = cluster.otherThan(cluster.leader());
+    const { world } = cluster.simulation;
+    const heal = cluster.faults.isolate(host.index);
+    world.kill(host.index, world.running(host.index)[0] ?? expect.fail('no copy'), true);
+    cluster.run(4000);
+    heal();
+    const isShown = (): boolean => ownRow(cluster, host)?.includes('cache') === true;
+    expect(cluster.simulation.waitFor(5000, isShown, 0.5)).toBe(true);
+    expect(world.running(host.index)).toHaveLength(1);
+  });
+
   it('shows the copy of a clone on a node that is cut off, and not after its reboot', () => {
     const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
     const host = cluster.host(0);
