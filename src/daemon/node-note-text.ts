@@ -40,6 +40,10 @@ export function nodeNoteText(note: NodeNote): Line | undefined {
           : `it reaches a majority in ${Math.round(best.commitMs)} ms, and this node in ${Math.round(own.commitMs)} ms`;
       return { urgency: 'notice', text: `transferring leadership to ${best.node}: ${why}` };
     }
+    case 'cut-leader': {
+      const text = `transferring leadership to ${note.to}: it reaches ${note.node}, and this node does not`;
+      return { urgency: 'warning', text };
+    }
     case 'being-fenced':
       return {
         urgency: 'error',

@@ -3,7 +3,7 @@ import { compareText } from '../../base/order.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { siteOf } from '../../model/sites.ts';
 import { majority } from '../raft/quorum.ts';
-import { isHeard, type NodeContext } from './context.ts';
+import { isHeard, type NodeContext, peerView } from './context.ts';
 import { goingNodes } from './leave-check.ts';
 import { isWitness } from './witness-role.ts';
 
@@ -85,13 +85,25 @@ function isBetter(other: Place, own: Place): boolean {
   );
 }
 
-function isAble(node: NodeId, context: NodeContext): boolean {
+/** Whether a voter could lead now. */
+export function isAble(node: NodeId, context: NodeContext): boolean {
   const member = context.state.member(node);
   const isWell = member?.presence === 'joined' && member.diskTrouble === undefined;
-  return isWell && isHeard(context, node) && !goingNodes(context).includes(node);
+  const stays = isWell && isHeard(context, node) && !goingNodes(context).includes(node);
+  return stays && (node === context.self || reachesAll(node, context));
+}
+
+/** In both directions, as far as the heartbeats to this node show. */
+function reachesAll(voter: NodeId, context: NodeContext): boolean {
+  const heard = new Set(peerView(context, voter)?.hears);
+  return context.state.members().every(({ node, presence }) => {
+    if (node === voter || presence !== 'joined' || isWitness(context, node)) return true;
+    const peer = peerView(context, node);
+    return heard.has(node) && (peer?.heard !== true || peer.hears.includes(voter));
+  });
 }
 
 /** A new leader would begin the wait for a lost node again. */
-function isCalm({ state }: NodeContext): boolean {
+export function isCalm({ state }: NodeContext): boolean {
   return state.members().every(({ presence }) => presence !== 'lost');
 }

@@ -6,6 +6,7 @@ import { CommitWatch } from './commit-watch.ts';
 import { Connections } from './connections.ts';
 import type { NodeContext } from './context.ts';
 import { CurrentReads } from './current-reads.ts';
+import { CutLeader } from './cut-leader.ts';
 import { Distances } from './distances.ts';
 import { ExpectedStarts } from './expected-starts.ts';
 import { featureNodes, type PartAround } from './feature-node.ts';
@@ -161,6 +162,7 @@ export class NodeAssembly {
       this.leadership,
       this.witnessRole,
       this.distances,
+      new CutLeader(),
       this.batch,
       this.relay,
       this.source,

@@ -212,6 +212,8 @@ export type NodeNote =
   | { readonly kind: 'being-fenced' }
   /** This node transfers leadership, because another voter is a better place for it. */
   | { readonly kind: 'better-place'; readonly own: Place; readonly best: Place }
+  /** The same, because it has no contact with a member that the other voter reaches. */
+  | { readonly kind: 'cut-leader'; readonly node: NodeId; readonly to: NodeId }
   | { readonly kind: 'loss'; readonly note: LossNote }
   | {
       readonly kind: 'decided';

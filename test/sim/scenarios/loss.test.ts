@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { resourceId } from '../../../src/model/ids.ts';
+import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { TAKEOVER_LIMIT_MS } from '../run-seed.ts';
 import { Cluster, services } from '../support/cluster.ts';
 
@@ -76,6 +76,29 @@ describe('loss', () => {
       cluster.run(3000);
     });
   });
+
+  it.each(['to', 'from', 'both'])(
+    'a leader makes way if its paths to one member fail (%s)',
+    (way) => {
+      const cluster = new Cluster({ seed: 4 }).start();
+      const leader = cluster.leader();
+      const service =
+        ['db', 'web'].find((id) => cluster.ownerOf(id) !== leader) ??
+        expect.fail('all run on the leader');
+      const owner = cluster.ownerOf(service);
+      cluster.calmly(() => {
+        if (way !== 'from') cluster.faults.cutOneWay(leader.index, owner.index);
+        if (way !== 'to') cluster.faults.cutOneWay(owner.index, leader.index);
+        cluster.run(9000);
+      });
+      const next = cluster.leader();
+      expect([leader, owner]).not.toContain(next);
+      cluster.simulation.world.kill(owner.index, instanceId(service), true);
+      cluster.untilActive([service], 1000);
+      cluster.run(30_000);
+      expect(cluster.leader()).toBe(next);
+    },
+  );
 
   it('two nodes of five simultaneously, all services are back within the stated time', () => {
     const cluster = new Cluster({ seed: 5 }).start();
