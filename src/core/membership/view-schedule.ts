@@ -9,6 +9,11 @@ const periodPerPeerMs = 5;
 const promptPeersMax = 32;
 const gapPerPeerMs = 0.1;
 
+/** Time between two views without a change, for an agent in another process. */
+export function viewPeriodMs(peers: number): number {
+  return Math.max(periodMs.usual, peers * periodPerPeerMs);
+}
+
 /** When the heart reports its view to the agent: after each change, and regularly with new figures. */
 export class ViewSchedule {
   readonly #isEmbedded: boolean;
@@ -50,8 +55,7 @@ export class ViewSchedule {
 
   sent(peers: number, now: Instant): void {
     this.#isStale = false;
-    const usualMs = this.#isEmbedded ? periodMs.embedded : periodMs.usual;
-    this.#routineAt = addMs(now, Math.max(usualMs, peers * periodPerPeerMs));
+    this.#routineAt = addMs(now, this.#isEmbedded ? periodMs.embedded : viewPeriodMs(peers));
     this.#earliestAt = peers > promptPeersMax ? addMs(now, peers * gapPerPeerMs) : now;
   }
 }

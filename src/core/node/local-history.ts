@@ -14,6 +14,7 @@ import type { HeardPeers } from './heard-peers.ts';
 import { endedWithIncarnation, endedWithLease, inGate } from './lease-ends.ts';
 import type { NodeStart } from './node-io.ts';
 import type { Applied, NodePart } from './node-part.ts';
+import { OwnStalls } from './own-stalls.ts';
 import type { PendingProposals } from './pending-proposals.ts';
 import { UnloggedRuns } from './unlogged-runs.ts';
 import { UnreportedEvents } from './unreported-events.ts';
@@ -44,6 +45,7 @@ export class LocalHistory implements NodePart {
   readonly #heard: Pick<HeardPeers, 'lastHeard' | 'lastSign'>;
   readonly #isSharedWitness: boolean;
   readonly #unlogged = new UnloggedRuns();
+  readonly #stalls = new OwnStalls();
   readonly #failures: WaitingFailures;
   #incarnation = 0;
   #hasLease = false;
@@ -103,7 +105,7 @@ export class LocalHistory implements NodePart {
       this.#isCutOff = !message.standing && message.incarnation === context.incarnation;
       const isWaiting = message.standing && this.#events.all.length > 0;
       this.#proposeAt = isWaiting ? later(context, PROPOSE_AFTER_MS) : undefined;
-      this.viewChanged(context);
+      this.#lookAtPeers(context);
     } else if (message.kind === 'gate' && !message.open) {
       // Also of an incarnation that this node has just given up, because it is being fenced.
       this.#shut({ incarnation: message.incarnation, at: message.at ?? context.now }, context);
@@ -123,27 +125,37 @@ export class LocalHistory implements NodePart {
     if (what !== undefined) this.add(what, context);
   }
 
-  /** A failure that is found after the end of a lease counts from then, if no event says that the instance ended there. */
+  /**
+   * A failure that is found after the end of a lease counts from then, if no event says that the instance ended there. One
+   * that is found after a stall counts from its beginning.
+   */
   dated(failure: Failure, context: NodeContext): Failure {
     const workedAt =
       this.#unlogged.endOf(failure.instance, context) ??
       failure.workedAt ??
       this.#lastFormerCheck(failure, context);
-    return workedAt === undefined ? failure : { ...failure, workedAt };
+    const stalledAt = this.#stalls.recent(context);
+    const knownAt = earliest(workedAt, stalledAt && latest(stalledAt, startOf(failure, context)));
+    return knownAt === undefined ? failure : { ...failure, workedAt: knownAt };
   }
 
   /** The executor has never seen the instance work. The one before it has, at the latest one monitor before its end. */
-  #lastFormerCheck({ instance, monitor }: Failure, context: NodeContext): Instant | undefined {
-    const { state, self, now, wallMs } = context;
+  #lastFormerCheck(failure: Failure, context: NodeContext): Instant | undefined {
+    const { monitor } = failure;
+    const { now } = context;
     if (monitor === undefined) return undefined;
     const start = this.#start;
     const isFirst = start !== undefined && msBetween(start.at, now) < FIRST_MONITOR_MS;
     const since = isFirst ? start.unwatchedSince : now;
-    const ranMs = Math.max(0, wallMs - (state.instance(instance, self)?.sinceMs ?? 0));
-    return latest(addMs(since, -monitor.intervalMs), addMs(now, -ranMs));
+    return latest(addMs(since, -monitor.intervalMs), startOf(failure, context));
   }
 
   viewChanged(context: NodeContext): void {
+    this.#stalls.viewChanged(context);
+    this.#lookAtPeers(context);
+  }
+
+  #lookAtPeers(context: NodeContext): void {
     const { state, self, now, view } = context;
     for (const { node, heard, incarnation } of view?.peers ?? []) {
       if (!heard) continue;
@@ -272,4 +284,8 @@ export class LocalHistory implements NodePart {
     const command = { kind: 'local-events', reports, atMs } as const;
     this.#proposals.add(PROPOSAL, command, (known) => isIn(known, first.report), now);
   }
+}
+
+function startOf({ instance }: Failure, { state, self, now, wallMs }: NodeContext): Instant {
+  return addMs(now, -Math.max(0, wallMs - (state.instance(instance, self)?.sinceMs ?? 0)));
 }

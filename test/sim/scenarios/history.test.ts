@@ -499,6 +499,23 @@ describe('the history with a second fault', () => {
     expect(shownMs).toBeLessThan(seenMs + 7000);
   });
 
+  it('counts from the freeze of a host if an address has expired during it', () => {
+    const { night, voter, other } = Night.pair(1, true);
+    const { cluster } = night;
+    night.moveTo(voter);
+    voter.freeze();
+    cluster.run(5000);
+    other.powerOff();
+    cluster.run(4000);
+    voter.thaw();
+    cluster.run(3000);
+    other.powerOn();
+    night.untilMorning();
+    const shown = downtimesOf(knownEvents(night.answer(voter)), (id) => id === 'vip').at(-1);
+    expect(shown?.isAtMost).toBe(true);
+    expect((shown?.untilMs ?? 0) - (shown?.fromMs ?? 0)).toBeGreaterThan(4000);
+  });
+
   it('counts from the last monitor if a node that continues alone finds a failure', () => {
     const { night, voter, other } = Night.pair(1);
     const { cluster } = night;
