@@ -38,9 +38,7 @@ export class Balancers {
     const report = { farm: farmName, node, ...(isRunning ? { backEnds: this.#backEnds() } : {}) };
     const logged = [...agent.state.sections.of(farms).values()].find((item) => item.node === node);
     const request = schedule.next(report, logged);
-    // The checker of the log tells requests apart by their authors.
-    const by = `balancer-${node}-${Math.round(this.#simulation.now)}`;
-    if (request !== undefined) this.#simulation.request(index, { ...request, by }, () => {});
+    if (request !== undefined) this.#simulation.request(index, request, () => {});
   }
 
   #backEnds(): readonly BackEnd[] {

@@ -57,8 +57,6 @@ export class Requests implements NodePart {
   /** The writes by the id that this node has given it. */
   readonly #passedOn = new Map<number, UnderWay>();
   #parked: Parked[] = [];
-  /** By section: the `dueAt` of a question that came when the last change was made for a client of this node. */
-  readonly #madeUpTo = new Map<string, Instant>();
   /** The newest request with `isReplaceable` for each subject. */
   readonly #newest = new Map<string, ApiRequest>();
   readonly #sections: SectionController;
@@ -78,29 +76,22 @@ export class Requests implements NodePart {
     return first;
   }
 
-  /**
-   * For how long the oldest change of a section by a client of this node has been waiting; 0: none is. One that another
-   * change has overtaken does not count: it was lost with its stream.
-   */
-  sectionWaitMs(now: Instant): number {
+  /** For how long the oldest report of this node has been waiting; 0: none is. */
+  reportWaitMs(now: Instant): number {
     const waits = [...this.#appended.values(), ...this.#passedOn.values(), ...this.#parked]
       .map(({ question }) => question)
-      .filter((question) => this.#isNewest(question))
+      .filter(({ asker, request }) => asker.kind === 'client' && isReplaceable(request))
       .map(({ dueAt }) => WRITE_TIMEOUT_MS - msBetween(now, dueAt));
     return waits.reduce((longest, ms) => Math.max(longest, ms), 0);
   }
 
-  #isNewest({ asker, request, dueAt }: Question): boolean {
-    if (asker.kind !== 'client' || request.kind !== 'change-section') return false;
-    return dueAt > (this.#madeUpTo.get(request.section) ?? Number.NEGATIVE_INFINITY);
-  }
-
-  #reply(question: Question, response: ApiResponse, context: NodeContext): void {
-    const { asker, request } = question;
-    if (response.kind !== 'error' && request.kind === 'change-section' && asker.kind === 'client') {
-      this.#madeUpTo.set(request.section, addMs(context.now, WRITE_TIMEOUT_MS));
+  /** Reports may have been lost with the former stream. Unlike other changes, they may be made twice. */
+  leaderConnected(context: NodeContext): void {
+    for (const [id, { question }] of [...this.#passedOn]) {
+      if (!isReplaceable(question.request)) continue;
+      this.#passedOn.delete(id);
+      this.#take(question, context);
     }
-    answer(asker, response, context);
   }
 
   fromClient(id: number, request: ApiRequest, context: NodeContext): void {
@@ -125,7 +116,7 @@ export class Requests implements NodePart {
     const isRefusal = response.kind === 'error' && response.code === 'no-leader';
     const waitMs = RETRY_MS + (roundTripMs(context, context.raft.leader) ?? 0);
     if (isRefusal) this.#park(found.question, addMs(context.now, waitMs), context);
-    else this.#reply(found.question, response, context);
+    else answer(found.question.asker, response, context);
   }
 
   applied({ entry, done }: Applied, context: NodeContext): void {
@@ -143,13 +134,13 @@ export class Requests implements NodePart {
     const own = this.#appended.get(index);
     if (own?.term === term) {
       this.#appended.delete(index);
-      this.#reply(own.question, outcomeResponse(outcome, index), context);
+      answer(own.question.asker, outcomeResponse(outcome, index), context);
     }
     if (passedOn?.node !== context.self) return;
     const found = this.#passedOn.get(passedOn.id);
     if (found === undefined) return;
     this.#passedOn.delete(passedOn.id);
-    this.#reply(found.question, outcomeResponse(outcome, index), context);
+    answer(found.question.asker, outcomeResponse(outcome, index), context);
   }
 
   /** The log has reached this entry. Requests to leaders of earlier terms that it does not contain are repeated. */
@@ -181,16 +172,11 @@ export class Requests implements NodePart {
   }
 
   wake(context: NodeContext): void {
-    const unknown = errorResponse(
-      'timeout',
-      'no answer from the cluster in time: it is not known whether the change was made',
-      'look at "holdfast status" and "holdfast events", then try again',
-    );
     for (const items of [this.#appended, this.#passedOn]) {
       for (const [key, { question }] of items) {
         if (question.dueAt > context.now) continue;
         items.delete(key);
-        answer(question.asker, unknown, context);
+        answer(question.asker, unknownResult, context);
       }
     }
     const due = this.#parked.filter(({ tryAt }) => tryAt <= context.now);
@@ -237,7 +223,7 @@ export class Requests implements NodePart {
       ? this.#sections.plan(request, context)
       : plannedCommand(request, context);
     if (next.kind === 'answer') {
-      this.#reply(question, next.response, context);
+      answer(asker, next.response, context);
       return;
     }
     const passedOn = asker.kind === 'peer' ? { node: asker.node, id: asker.id } : undefined;
@@ -254,6 +240,12 @@ export class Requests implements NodePart {
     }
   }
 }
+
+const unknownResult = errorResponse(
+  'timeout',
+  'no answer from the cluster in time: it is not known whether the change was made',
+  'look at "holdfast status" and "holdfast events", then try again',
+);
 
 /** The node that forwarded the request asks again. */
 const notLeading = errorResponse('no-leader', 'that node does not lead any more');

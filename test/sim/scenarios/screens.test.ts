@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
-import type { ApiRequest, ApiResponse, StatusReport } from '../../../src/api/requests.ts';
+import type { StatusReport } from '../../../src/api/requests.ts';
 import { nodesInReach, sightsOf } from '../../../src/api/seen-status.ts';
 import { farmRow, farmViews } from '../../../src/features/farms/cli/farm-lines.ts';
 import { ReportSchedule } from '../../../src/features/farms/core/report-schedule.ts';
@@ -430,28 +430,36 @@ describe('the screens of features', () => {
     expect(rows()).toEqual([['shop', 'unknown', '10.0.0.101 on an unknown node']]);
   });
 
-  it('keep the newest report of a balancer if an older one was lost with its stream', () => {
-    const cluster = new Cluster({ nodes: 3, resources: [], change: withAllFeatures }).start();
-    const leader = cluster.leader();
-    const { index, id: node } = cluster.host(leader.index === 0 ? 1 : 0);
-    const schedule = new ReportSchedule();
-    const report = (text: string): ApiRequest =>
-      schedule.next({ farm: farmName, node, trouble: [text] }, undefined) ??
-      expect.fail('no report');
-    const heal = cluster.faults.cutPair(leader.index, index);
-    let older: ApiResponse | undefined;
-    cluster.simulation.request(index, report('older'), (answer) => {
-      older = answer;
-    });
-    cluster.run(600);
-    heal();
-    cluster.run(300);
-    expect(cluster.askAndWait(index, report('newer'), 1000)?.kind).toBe('done');
-    leader.powerOff();
-    expect(cluster.simulation.waitFor(8000, () => older !== undefined)).toBe(true);
-    const [farm] = statusOf(cluster, cluster.host(index)).farms ?? [];
-    expect(farm?.balancers).toMatchObject([{ node, trouble: ['newer'] }]);
-  });
+  it.each(['stream', 'leader'])(
+    'have the newest report of a balancer after the loss of a %s',
+    (lost) => {
+      const cluster = new Cluster({ nodes: 3, resources: [], change: withAllFeatures }).start();
+      const leader = cluster.leader();
+      const host = cluster.host(leader.index === 0 ? 1 : 0);
+      const schedule = new ReportSchedule();
+      const report = (text: string): void => {
+        const request = schedule.next(
+          { farm: farmName, node: host.id, trouble: [text] },
+          undefined,
+        );
+        cluster.ask(host.index, request ?? expect.fail('no report'));
+      };
+      const heal = cluster.faults.cutPair(leader.index, host.index);
+      report('older');
+      if (lost === 'leader') {
+        leader.powerOff();
+        const hasNoLeader = (): boolean => statusOf(cluster, host).raft.leader === undefined;
+        expect(cluster.simulation.waitFor(3000, hasNoLeader, 1)).toBe(true);
+      }
+      report('newer');
+      cluster.run(600);
+      heal();
+      cluster.run(3000);
+      const { farms = [], own } = statusOf(cluster, host);
+      expect(farms[0]?.balancers).toMatchObject([{ trouble: ['newer'] }]);
+      expect(own).toBeUndefined();
+    },
+  );
 
   it('do not repeat the last report of the own balancer while the next one waits', () => {
     const cluster = started();
