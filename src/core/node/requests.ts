@@ -166,6 +166,7 @@ export class Requests implements NodePart {
 
   roleChanged({ leader }: Pick<Role, 'leader'>, context: NodeContext): void {
     if (!takesRequests(leader, context)) return;
+    this.leaderConnected(context);
     const parked = this.#parked;
     this.#parked = [];
     for (const { question } of parked) this.#take(question, context);

@@ -430,7 +430,7 @@ describe('the screens of features', () => {
     expect(rows()).toEqual([['shop', 'unknown', '10.0.0.101 on an unknown node']]);
   });
 
-  it.each(['stream', 'leader'])(
+  it.each(['stream', 'path', 'leader'])(
     'have the newest report of a balancer after the loss of a %s',
     (lost) => {
       const cluster = new Cluster({ nodes: 3, resources: [], change: withAllFeatures }).start();
@@ -452,6 +452,7 @@ describe('the screens of features', () => {
         expect(cluster.simulation.waitFor(3000, hasNoLeader, 1)).toBe(true);
       }
       report('newer');
+      if (lost === 'path') cluster.run(2000);
       cluster.run(600);
       heal();
       cluster.run(3000);
