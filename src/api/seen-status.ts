@@ -15,7 +15,6 @@ import { mayOverlap, mayStillRun } from '../model/takeover-needs.ts';
 import { quorumState } from './quorum.ts';
 import { presentNodes } from './redundancy.ts';
 import type { PeerReport, StatusReport } from './requests.ts';
-import { isUnwatched } from './unwatched-nodes.ts';
 
 /** The instances and unanswered orders of the asked node, as it knows them itself. */
 export interface OwnReport {
@@ -138,9 +137,9 @@ function hasRestarted(peer: PeerReport | undefined, joinedForMs: number): boolea
 /** Members that take part now, without those that the log lists only because it cannot record their loss. */
 export function nodesInReach(status: StatusReport): readonly MemberStatus[] {
   const sights = sightsOf(status);
-  const silent = new Set(status.peers.filter(({ heard }) => !heard).map(({ node }) => node));
+  const heard = new Set(status.peers.filter((peer) => peer.heard).map(({ node }) => node));
   return presentNodes(status).filter(
-    ({ node }) => sights.get(node) === 'known' || !(silent.has(node) || isUnwatched(status, node)),
+    ({ node }) => sights.get(node) === 'known' || node === status.self || heard.has(node),
   );
 }
 

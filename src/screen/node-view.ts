@@ -91,7 +91,7 @@ function stateOf(
   if (presence !== 'joined') return presence;
   const peer = status.peers.find((item) => item.node === node);
   if (peer !== undefined && !peer.heard) return 'silent';
-  if (sight === 'unknown' && isUnwatched(status, node)) return 'silent';
+  if (sight === 'unknown' && peer === undefined && node !== status.self) return 'silent';
   const config = Object.hasOwn(status.nodes, node) ? status.nodes[node] : undefined;
   if (status.leaving?.includes(node)) return 'leaving';
   if (config?.maintenance || status.options.maintenance) return 'maintenance';

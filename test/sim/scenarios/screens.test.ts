@@ -386,6 +386,15 @@ describe('the status', () => {
     expect(row?.runsUnknown).toBe(true);
   });
 
+  it('counts no other node before the first report of the heart', () => {
+    const cluster = new Cluster({ nodes: 2, resources: [unit] }).start();
+    const voter = cluster.leader();
+    const status = statusOf(cluster, voter);
+    const early = { ...status, peers: [], raft: { ...status.raft, outdated: true as const } };
+    expect(nodesInReach(early).map(({ node }) => node)).toEqual([voter.id]);
+    expect(nodeViews(early).map(({ state }) => state)).toEqual(['online', 'silent']);
+  });
+
   it('does not show a copy that has died before the node joined again', () => {
     const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
     const host = cluster.otherThan(cluster.leader());
