@@ -51,6 +51,9 @@ export interface SeenAddress {
   readonly isUnknown?: true;
 }
 
+/** Within this time after its start a balancer is reported, unless its back ends are as before. */
+const FIRST_REPORT_MS = 2000;
+
 /** The farms without what the log still says about nodes that are gone (docs/dev/adr/0067). */
 export function seenFarms(report: StatusReport): readonly SeenFarm[] {
   const { farms = [] } = report;
@@ -84,8 +87,11 @@ export function seenFarms(report: StatusReport): readonly SeenFarm[] {
       // The reports of the asked node also need the log.
       const isLate =
         isOld || (node === report.self && (!report.lease.standing || report.own !== undefined));
-      // Before the probe, the report is from an earlier membership.
-      const isFormer = copy === undefined && balancer.backEnds !== undefined;
+      // Before the probe and just after a start, the report is about an earlier process.
+      const isNew =
+        copy === undefined ||
+        (copy.sinceMs > sinceMs && Math.abs(report.wallMs - copy.sinceMs) < FIRST_REPORT_MS);
+      const isFormer = isNew && balancer.backEnds !== undefined;
       return sight === 'unknown' || isLate || isFormer
         ? { ...balancer, isUnknown: true }
         : balancer;

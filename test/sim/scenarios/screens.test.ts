@@ -503,6 +503,19 @@ describe('the screens of features', () => {
     expect(farm?.balancers.filter(({ isUnknown }) => isUnknown)).toMatchObject([{ node: 'alpha' }]);
   });
 
+  it('do not repeat the last report of a balancer that has just started again', () => {
+    const cluster = started();
+    const status = statusOf(cluster, cluster.host(2));
+    const unknown = (agoMs: number): readonly string[] => {
+      const instances = status.facts.instances.map((item) =>
+        item.node === 'alpha' ? { ...item, sinceMs: status.wallMs - agoMs } : item,
+      );
+      const [farm] = farmViews({ ...status, facts: { ...status.facts, instances } });
+      return (farm?.balancers ?? []).filter(({ isUnknown }) => isUnknown).map(({ node }) => node);
+    };
+    expect([100, 2500].map(unknown)).toEqual([['alpha'], []]);
+  });
+
   it('do not say "no primary" while its lost node may still run it', () => {
     const cluster = started();
     const { instances } = statusOf(cluster, cluster.host(0)).facts;
