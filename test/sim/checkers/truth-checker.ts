@@ -176,10 +176,11 @@ export class TruthChecker extends Observer {
     this.#members.set(host, effect.note.incarnation);
   }
 
-  #operated({ id, quality }: Host, { action, instance }: Operation): void {
+  #operated({ id, quality }: Host, { action, instance, meta }: Operation): void {
     if (action === 'start' && quality.lie > 0)
       this.#past.mayBeFaked(instance, id, MONITOR_EVERY_MS);
-    if (action !== 'monitor') return;
+    // A probe follows a new membership, and cannot tell when the resource has ended in the former one.
+    if (action !== 'monitor' || meta.interval === '0') return;
     for (const name of [instance, promoted(primitiveOf(instance))]) this.#past.noticed(name, id);
   }
 
