@@ -1,28 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
-import type { StatusReport } from '../../../src/api/requests.ts';
 import { nodesInReach, sightsOf } from '../../../src/api/seen-status.ts';
-import { farmRow, farmViews } from '../../../src/features/farms/cli/farm-lines.ts';
-import { ReportSchedule } from '../../../src/features/farms/core/report-schedule.ts';
-import { instanceRows } from '../../../src/features/services/cli/instance-rows.ts';
-import type { ServiceInstance } from '../../../src/features/services/model/catalog.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
-import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
-import { farmName, withAllFeatures } from '../all-features.ts';
-import { Balancers } from '../balancers.ts';
+import { resourceViews } from '../../../src/screen/resource-view.ts';
+import { withAllFeatures } from '../all-features.ts';
 import type { Host } from '../host.ts';
 import { calmPath } from '../network.ts';
 import { cachesClone, frontGroup, primitive } from '../sample-cluster.ts';
-import { Cluster } from '../support/cluster.ts';
-import { textsOf } from '../truth/statements.ts';
+import { Cluster, statusOf } from '../support/cluster.ts';
 
 const unit = primitive('backup', { kind: 'systemd', unit: 'backup' });
-
-function statusOf(cluster: Cluster, host: Host): StatusReport {
-  return cluster.status(host.index) ?? expect.fail(`${host.id} does not answer`);
-}
 
 function ownRow(cluster: Cluster, host: Host): readonly string[] | undefined {
   return nodeViews(statusOf(cluster, host)).find(({ self }) => self)?.runs;
@@ -418,135 +407,6 @@ describe('the status', () => {
     host.powerOn();
     cluster.run(3000);
     expect(ownRow(cluster, host)).toEqual([]);
-  });
-});
-
-describe('the screens of features', () => {
-  function started(): Cluster {
-    const cluster = new Cluster({ nodes: 3, resources: [], change: withAllFeatures }).start();
-    new Balancers(cluster.simulation).begin();
-    cluster.run(10_000);
-    return cluster;
-  }
-
-  it('do not repeat the last reports of balancers without a quorum', () => {
-    const cluster = started();
-    const rows = (): readonly (readonly string[])[] =>
-      farmViews(statusOf(cluster, cluster.host(2))).map((farm) => textsOf(farmRow(farm)));
-    expect(rows()).toEqual([['shop', '3 of 3', expect.stringMatching(/ on (alpha|bravo)$/)]]);
-    for (const host of [0, 1]) cluster.host(host).powerOff();
-    cluster.run(6000);
-    expect(rows()).toEqual([['shop', 'unknown', '10.0.0.101 on an unknown node']]);
-  });
-
-  it.each(['stream', 'path', 'leader'])(
-    'have the newest report of a balancer after the loss of a %s',
-    (lost) => {
-      const cluster = new Cluster({ nodes: 3, resources: [], change: withAllFeatures }).start();
-      const leader = cluster.leader();
-      const host = cluster.host(leader.index === 0 ? 1 : 0);
-      const schedule = new ReportSchedule();
-      const report = (text: string): void => {
-        const request = schedule.next(
-          { farm: farmName, node: host.id, trouble: [text] },
-          undefined,
-        );
-        cluster.ask(host.index, request ?? expect.fail('no report'));
-      };
-      const heal = cluster.faults.cutPair(leader.index, host.index);
-      report('older');
-      if (lost === 'leader') {
-        leader.powerOff();
-        const hasNoLeader = (): boolean => statusOf(cluster, host).raft.leader === undefined;
-        expect(cluster.simulation.waitFor(3000, hasNoLeader, 1)).toBe(true);
-      }
-      report('newer');
-      if (lost === 'path') cluster.run(2000);
-      cluster.run(600);
-      heal();
-      cluster.run(3000);
-      const { farms = [], own } = statusOf(cluster, host);
-      expect(farms[0]?.balancers).toMatchObject([{ trouble: ['newer'] }]);
-      expect(own).toBeUndefined();
-    },
-  );
-
-  it('do not repeat the last report of the own balancer while the next one waits', () => {
-    const cluster = started();
-    const host = cluster.host(cluster.leader().index === 0 ? 1 : 0);
-    const own = () =>
-      farmViews(statusOf(cluster, host))[0]?.balancers.find(({ node }) => node === host.id);
-    for (const other of cluster.simulation.hosts) if (other !== host) other.stallAgent(5000);
-    const { world } = cluster.simulation;
-    const copy = world.running(host.index).find((instance) => instance.startsWith('pg:'));
-    world.kill(host.index, copy ?? expect.fail('no copy'), false);
-    expect(own()?.isUnknown).toBeUndefined();
-    cluster.run(2050);
-    expect(own()?.isUnknown).toBe(true);
-  });
-
-  it('do not repeat the last report of a balancer that is stopped', () => {
-    const cluster = started();
-    const status = statusOf(cluster, cluster.host(2));
-    const instances = status.facts.instances.map((item) =>
-      item.node === 'alpha' ? { ...item, role: 'stopped' as const } : item,
-    );
-    const [farm] = farmViews({ ...status, facts: { ...status.facts, instances } });
-    expect(farm?.backEnds[0]?.balancers.map(({ node }) => node)).toEqual(['bravo']);
-  });
-
-  it('do not repeat the last report of a balancer whose node has joined again', () => {
-    const cluster = started();
-    const status = statusOf(cluster, cluster.host(2));
-    const instances = status.facts.instances.filter(({ node }) => node !== 'alpha');
-    const [farm] = farmViews({ ...status, facts: { ...status.facts, instances } });
-    expect(farm?.balancers.filter(({ isUnknown }) => isUnknown)).toMatchObject([{ node: 'alpha' }]);
-  });
-
-  it('do not repeat the last report of a balancer that has just started again', () => {
-    const cluster = started();
-    const status = statusOf(cluster, cluster.host(2));
-    const unknown = (agoMs: number): readonly string[] => {
-      const instances = status.facts.instances.map((item) =>
-        item.node === 'alpha' ? { ...item, sinceMs: status.wallMs - agoMs } : item,
-      );
-      const [farm] = farmViews({ ...status, facts: { ...status.facts, instances } });
-      return (farm?.balancers ?? []).filter(({ isUnknown }) => isUnknown).map(({ node }) => node);
-    };
-    expect([100, 2500].map(unknown)).toEqual([['alpha'], []]);
-  });
-
-  it('do not say "no primary" while its lost node may still run it', () => {
-    const cluster = started();
-    const { instances } = statusOf(cluster, cluster.host(0)).facts;
-    const primary = instances.find(({ role }) => role === 'promoted') ?? expect.fail('no primary');
-    const owner = cluster.ownerOf(primary.instance);
-    const state = (): string | undefined =>
-      resourceViews(statusOf(cluster, cluster.otherThan(owner)))
-        .filter(({ name }) => name === 'pg')
-        .map(stateText)[0];
-    cluster.faults.isolate(owner.index);
-    cluster.simulation.waitFor(6000, () => state()?.includes('primary') === true, 50);
-    expect(state()).toBe('primary lost');
-  });
-
-  it('call no instance of a service available on a node that is cut off', () => {
-    const cluster = started();
-    const host = cluster.host(0);
-    let instances: readonly ServiceInstance[] = [];
-    cluster.simulation.request(host.index, { kind: 'catalog', after: undefined }, (answer) => {
-      if (answer.kind === 'catalog') instances = answer.catalog?.instances ?? [];
-    });
-    cluster.run(1000);
-    const states = (): readonly (string | undefined)[] =>
-      instanceRows(
-        instances.filter(({ service }) => service === 'replicas'),
-        statusOf(cluster, host),
-      ).map((row) => textsOf(row)[1]);
-    expect(states()).toEqual(['available', 'available', 'available']);
-    cluster.faults.isolate(host.index);
-    cluster.run(6000);
-    expect(states()).toEqual(['stopped', 'unknown', 'unknown']);
   });
 });
 

@@ -243,6 +243,11 @@ export class Cluster {
   }
 }
 
+/** The status of a host that must answer. */
+export function statusOf(cluster: Cluster, host: Host): StatusReport {
+  return cluster.status(host.index) ?? expect.fail(`${host.id} does not answer`);
+}
+
 /** What the scenarios' clusters run. */
 export const services: readonly string[] = ['vip', 'web', 'db'];
 
