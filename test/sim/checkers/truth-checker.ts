@@ -274,7 +274,7 @@ export class TruthChecker extends Observer {
 
   /** Returns the nodes that cannot notice or report the end of a resource at present. */
   #lookAtHosts(): readonly string[] {
-    const { now, hosts, network } = this.#simulation();
+    const { now, hosts, network, devices } = this.#simulation();
     const reality = this.#reality;
     const late: string[] = [];
     for (const { id, index, powered, agent, heart, quality } of hosts) {
@@ -283,7 +283,8 @@ export class TruthChecker extends Observer {
       if (isBlind) this.#disturbed(now);
       if (!powered) continue;
       const isPoor = network.isPoor(index);
-      if (isPoor) reality.delay(id, now);
+      const isTakenForOff = devices.wasLiedAbout(index) && this.#withoutLease.has(index);
+      if (isPoor || isTakenForOff) reality.delay(id, now);
       if (isBlind) reality.hide(id, now);
       if (quality !== goodAgents) reality.hide(id, now + MONITOR_MS);
       if (isBlind || quality !== goodAgents) late.push(id);
