@@ -59,7 +59,11 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
     const text = `${self} has stopped ${namesOf(stopped)}: without a lease it runs only resources that may overlap`;
     return [problem('critical', 'lease-lost', self, text)];
   }
-  const left = own.filter(isAlive);
+  const starting = facts.orders.filter(
+    ({ instance, node, action }) =>
+      node === self && action === 'start' && mustRunOnce(status, primitiveOf(instance)),
+  );
+  const left = [...own.filter(isAlive), ...starting];
   const except = left.length === 0 ? '' : ` except ${namesOf(left)}`;
   const what = {
     keep: 'keeps its resources running',
@@ -78,6 +82,6 @@ function outdatedProblems(status: StatusReport): readonly StatusProblem[] {
   return [problem('warning', 'outdated', self, text, 'holdfast doctor')];
 }
 
-function namesOf(instances: readonly InstanceStatus[]): string {
+function namesOf(instances: readonly Pick<InstanceStatus, 'instance'>[]): string {
   return listText(sortedTexts(new Set(instances.map(({ instance }) => primitiveOf(instance)))));
 }

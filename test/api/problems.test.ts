@@ -452,6 +452,12 @@ rules: [{ ticket: { name: west, resource: shop } }]
       ({ code }) => code === 'lease-lost',
     );
     expect(found?.text).toContain('has stopped its exclusive resources except vm:');
+    const { instance, node } = running('vm', 'alpha', 0);
+    const reason = { rule: 'node-lost', node } as const;
+    const order = { id: 1, decision: 1, incarnation: 1, takeover: false, atMs: 0, reason };
+    const own = { instances: [], orders: [{ ...order, instance, node, action: 'start' as const }] };
+    const starting = problemsOf({ ...base, resources, own }).map(({ text }) => text);
+    expect(starting).toContainEqual(expect.stringContaining('resources except vm:'));
   });
 });
 
