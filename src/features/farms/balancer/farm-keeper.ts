@@ -1,10 +1,9 @@
 import { rmSync } from 'node:fs';
-import type { SectionChange } from '../../../api/requests.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Catalog } from '../../services/model/catalog.ts';
 import { NO_STATES } from '../core/balancer-view.ts';
-import { ReportSchedule } from '../core/report-schedule.ts';
+import { type ReportRequest, ReportSchedule } from '../core/report-schedule.ts';
 import type { BalancerStatus } from '../model/farm-status.ts';
 import { balancerName, type FarmConfig, farmPlace } from '../model.ts';
 import { saveStates } from './balancer-effects.ts';
@@ -21,7 +20,7 @@ export interface FarmKeeperOptions {
   /** The last report of this node that the cluster has. */
   readonly reported: (farm: string) => BalancerStatus | undefined;
   /** Puts a report of this node into the log. */
-  readonly ask: (request: SectionChange) => Promise<unknown>;
+  readonly ask: (request: ReportRequest) => Promise<unknown>;
 }
 
 /** Certificates and pages change without a change of the cluster. */

@@ -1,8 +1,18 @@
-import type { SectionChange } from '../../../api/requests.ts';
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import type { BalancerStatus } from '../model/farm-status.ts';
 
 type Report = Omit<BalancerStatus, 'sinceMs'>;
+
+/** As the node takes it. */
+export interface ReportRequest {
+  readonly kind: 'change-section';
+  readonly section: 'farms';
+  readonly request: 'report';
+  readonly body: Report;
+  readonly what: string;
+  readonly by: string;
+  readonly isReplaceable: true;
+}
 
 /**
  * When a balancer is reported to the log: in each look until the log has its state. It does not wait for an answer, because
@@ -13,7 +23,7 @@ export class ReportSchedule {
   readonly #sent = new Map<string, string>();
 
   /** The request to send now, if any. `logged`: the last report that the log has. */
-  next(report: Report, logged: BalancerStatus | undefined): SectionChange | undefined {
+  next(report: Report, logged: BalancerStatus | undefined): ReportRequest | undefined {
     const { farm, node } = report;
     const text = stateText(report);
     if (text === stateText(logged ?? {}) && text === (this.#sent.get(farm) ?? text))
@@ -21,7 +31,7 @@ export class ReportSchedule {
     this.#sent.set(farm, text);
     const what = `the balancer of the farm ${farm} on ${node}`;
     const call = { kind: 'change-section', section: 'farms', request: 'report' } as const;
-    return { ...call, body: { ...report }, what, by: node, isReplaceable: true };
+    return { ...call, body: report, what, by: node, isReplaceable: true };
   }
 }
 
