@@ -155,7 +155,8 @@ class Run {
       hasOverlap,
       options.warmStandby ?? forkPrng(seed, 'warm').chance(0.3),
     );
-    const plain = protect(sampleConfig(resources), protection, names);
+    const guarded = protect(sampleConfig(resources), protection, names);
+    const plain = this.#plan.profile === 'loss' ? withoutFenceLimit(guarded, size) : guarded;
     const hasWitness = options.witness ?? forkPrng(seed, 'witness').chance(0.5);
     const whole = hasWitness ? withWitness(plain, names) : plain;
     const hasTasks = !isNight && (options.hasTasks ?? seed % 3 === 0);
@@ -449,6 +450,12 @@ class Run {
       return;
     }
   }
+}
+
+/** Nodes that fail one after the other would reach the limit, which holds back a takeover on purpose. */
+function withoutFenceLimit(config: ClusterConfig, nodes: number): ClusterConfig {
+  const { fencing } = config;
+  return fencing === undefined ? config : { ...config, fencing: { ...fencing, stormLimit: nodes } };
 }
 
 /** A recorded decision must be the same when it is repeated from its file. */
