@@ -91,7 +91,7 @@ export type SectionChange =
       /** The text for the audit. */
       readonly what: string;
       readonly by: string;
-      /** It reports a state, and is not repeated after a later request with the same `what`. */
+      /** It reports a state every second until the log has that; a later request with the same `what` replaces it. */
       readonly isReplaceable?: true;
     }
   | Extract<DeclaredRequest, { readonly kind: 'restore-section' }>;

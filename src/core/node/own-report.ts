@@ -22,7 +22,7 @@ export interface OwnSources {
   readonly interim: Pick<InterimWork, 'state' | 'takes' | 'leftovers'>;
   readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
-  readonly requests: Pick<Requests, 'reportWaitMs'>;
+  readonly requests: Pick<Requests, 'reports'>;
   readonly work: Pick<OwnWork, 'runs'>;
 }
 
@@ -82,7 +82,7 @@ function hasLateNews(
   { proposals, requests }: Pick<OwnSources, 'proposals' | 'requests'>,
   { now }: NodeContext,
 ): boolean {
-  if (requests.reportWaitMs(now) >= LATE_MS) return true;
+  if (requests.reports.waitMs(now) >= LATE_MS) return true;
   return proposals
     .waiting(now)
     .some(({ command, forMs }) => command.kind === 'section' && forMs >= LATE_MS);

@@ -1,5 +1,5 @@
 import { type ApiRequest, type ApiResponse, isSectionChange } from '../../api/requests.ts';
-import { addMs, earliest, type Instant, msBetween } from '../../base/instant.ts';
+import { addMs, earliest, type Instant } from '../../base/instant.ts';
 import type { PassedOn } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Outcome } from '../../model/outcome.ts';
@@ -8,6 +8,7 @@ import { type NodeContext, roundTripMs } from './context.ts';
 import { errorResponse } from './next-command.ts';
 import type { Applied, NodePart, Role } from './node-part.ts';
 import { plannedCommand, transferred } from './planned-command.ts';
+import { isReplaceable, REPORT_TIMEOUT_MS, ReplaceableReports } from './replaceable-reports.ts';
 import type { SectionController } from './section-controller.ts';
 import { votersReached } from './voters-reached.ts';
 
@@ -52,13 +53,12 @@ interface Parked {
  * 5.4 of the paper), and the node asks the new leader.
  */
 export class Requests implements NodePart {
+  readonly reports: ReplaceableReports = new ReplaceableReports();
   /** The writes by index in the log. */
   readonly #appended = new Map<number, UnderWay>();
   /** The writes by the id that this node has given it. */
   readonly #passedOn = new Map<number, UnderWay>();
   #parked: Parked[] = [];
-  /** The newest request with `isReplaceable` for each subject. */
-  readonly #newest = new Map<string, ApiRequest>();
   readonly #sections: SectionController;
   #nextId: number;
 
@@ -76,27 +76,15 @@ export class Requests implements NodePart {
     return first;
   }
 
-  /** For how long the oldest report of this node has been waiting; 0: none is. */
-  reportWaitMs(now: Instant): number {
-    const waits = [...this.#appended.values(), ...this.#passedOn.values(), ...this.#parked]
-      .map(({ question }) => question)
-      .filter(({ asker, request }) => asker.kind === 'client' && isReplaceable(request))
-      .map(({ dueAt }) => WRITE_TIMEOUT_MS - msBetween(now, dueAt));
-    return waits.reduce((longest, ms) => Math.max(longest, ms), 0);
-  }
-
-  /** Reports may have been lost with the former stream. Unlike other changes, they may be made twice. */
-  leaderConnected(context: NodeContext): void {
-    for (const [id, { question }] of [...this.#passedOn]) {
-      if (!isReplaceable(question.request)) continue;
-      this.#passedOn.delete(id);
-      this.#take(question, context);
-    }
+  #reply({ asker, request }: Question, response: ApiResponse, context: NodeContext): void {
+    if (response.kind !== 'error') this.reports.made(request);
+    answer(asker, response, context);
   }
 
   fromClient(id: number, request: ApiRequest, context: NodeContext): void {
-    const dueAt = addMs(context.now, WRITE_TIMEOUT_MS);
-    if (isReplaceable(request)) this.#newest.set(request.what, request);
+    const isReport = isReplaceable(request);
+    if (isReport) this.reports.asked(request, context.now);
+    const dueAt = addMs(context.now, isReport ? REPORT_TIMEOUT_MS : WRITE_TIMEOUT_MS);
     this.#take({ asker: { kind: 'client', id }, request, dueAt }, context);
   }
 
@@ -116,7 +104,7 @@ export class Requests implements NodePart {
     const isRefusal = response.kind === 'error' && response.code === 'no-leader';
     const waitMs = RETRY_MS + (roundTripMs(context, context.raft.leader) ?? 0);
     if (isRefusal) this.#park(found.question, addMs(context.now, waitMs), context);
-    else answer(found.question.asker, response, context);
+    else this.#reply(found.question, response, context);
   }
 
   applied({ entry, done }: Applied, context: NodeContext): void {
@@ -134,13 +122,13 @@ export class Requests implements NodePart {
     const own = this.#appended.get(index);
     if (own?.term === term) {
       this.#appended.delete(index);
-      answer(own.question.asker, outcomeResponse(outcome, index), context);
+      this.#reply(own.question, outcomeResponse(outcome, index), context);
     }
     if (passedOn?.node !== context.self) return;
     const found = this.#passedOn.get(passedOn.id);
     if (found === undefined) return;
     this.#passedOn.delete(passedOn.id);
-    answer(found.question.asker, outcomeResponse(outcome, index), context);
+    this.#reply(found.question, outcomeResponse(outcome, index), context);
   }
 
   /** The log has reached this entry. Requests to leaders of earlier terms that it does not contain are repeated. */
@@ -166,18 +154,22 @@ export class Requests implements NodePart {
 
   roleChanged({ leader }: Pick<Role, 'leader'>, context: NodeContext): void {
     if (!takesRequests(leader, context)) return;
-    this.leaderConnected(context);
     const parked = this.#parked;
     this.#parked = [];
     for (const { question } of parked) this.#take(question, context);
   }
 
   wake(context: NodeContext): void {
+    const unknown = errorResponse(
+      'timeout',
+      'no answer from the cluster in time: it is not known whether the change was made',
+      'look at "holdfast status" and "holdfast events", then try again',
+    );
     for (const items of [this.#appended, this.#passedOn]) {
       for (const [key, { question }] of items) {
         if (question.dueAt > context.now) continue;
         items.delete(key);
-        answer(question.asker, unknownResult, context);
+        answer(question.asker, unknown, context);
       }
     }
     const due = this.#parked.filter(({ tryAt }) => tryAt <= context.now);
@@ -192,7 +184,7 @@ export class Requests implements NodePart {
   #take(question: Question, context: NodeContext): void {
     const { leader, role } = context.raft;
     const { asker, request } = question;
-    if (isReplaceable(request) && this.#newest.get(request.what) !== request) {
+    if (this.reports.isReplaced(request)) {
       answer(asker, errorResponse('conflict', 'a later report has replaced this one'), context);
     } else if (role === 'leader') {
       this.#lead(question, context);
@@ -224,7 +216,7 @@ export class Requests implements NodePart {
       ? this.#sections.plan(request, context)
       : plannedCommand(request, context);
     if (next.kind === 'answer') {
-      answer(asker, next.response, context);
+      this.#reply(question, next.response, context);
       return;
     }
     const passedOn = asker.kind === 'peer' ? { node: asker.node, id: asker.id } : undefined;
@@ -242,12 +234,6 @@ export class Requests implements NodePart {
   }
 }
 
-const unknownResult = errorResponse(
-  'timeout',
-  'no answer from the cluster in time: it is not known whether the change was made',
-  'look at "holdfast status" and "holdfast events", then try again',
-);
-
 /** The node that forwarded the request asks again. */
 const notLeading = errorResponse('no-leader', 'that node does not lead any more');
 
@@ -257,10 +243,6 @@ const notLeading = errorResponse('no-leader', 'that node does not lead any more'
  */
 function mayRepeat(request: ApiRequest): boolean {
   return request.kind !== 'transfer-leadership';
-}
-
-function isReplaceable(request: ApiRequest): request is ApiRequest & { readonly what: string } {
-  return request.kind === 'change-section' && request.isReplaceable === true;
 }
 
 /** A shared witness must not see requests. It leads only until a node can. */

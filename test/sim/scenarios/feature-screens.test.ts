@@ -6,6 +6,7 @@ import type { ServiceInstance } from '../../../src/features/services/model/catal
 import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
 import { farmName, withAllFeatures } from '../all-features.ts';
 import { Balancers } from '../balancers.ts';
+import type { Host } from '../host.ts';
 import { Cluster, statusOf } from '../support/cluster.ts';
 import { textsOf } from '../truth/statements.ts';
 
@@ -27,37 +28,40 @@ describe('the screens of features', () => {
     expect(rows()).toEqual([['shop', 'unknown', '10.0.0.101 on an unknown node']]);
   });
 
-  it.each(['stream', 'path', 'leader'])(
-    'have the newest report of a balancer after the loss of a %s',
-    (lost) => {
-      const cluster = new Cluster({ nodes: 3, resources: [], change: withAllFeatures }).start();
-      const leader = cluster.leader();
-      const host = cluster.host(leader.index === 0 ? 1 : 0);
-      const schedule = new ReportSchedule();
-      const report = (text: string): void => {
-        const request = schedule.next(
-          { farm: farmName, node: host.id, trouble: [text] },
-          undefined,
-        );
-        cluster.ask(host.index, request ?? expect.fail('no report'));
-      };
-      const heal = cluster.faults.cutPair(leader.index, host.index);
-      report('older');
-      if (lost === 'leader') {
-        leader.powerOff();
-        const hasNoLeader = (): boolean => statusOf(cluster, host).raft.leader === undefined;
-        expect(cluster.simulation.waitFor(3000, hasNoLeader, 1)).toBe(true);
-      }
-      report('newer');
-      if (lost === 'path') cluster.run(2000);
-      cluster.run(600);
-      heal();
-      cluster.run(3000);
-      const { farms = [], own } = statusOf(cluster, host);
-      expect(farms[0]?.balancers).toMatchObject([{ trouble: ['newer'] }]);
-      expect(own).toBeUndefined();
-    },
-  );
+  function reporting(): { cluster: Cluster; host: Host; report: (text: string) => void } {
+    const cluster = new Cluster({ nodes: 3, resources: [], change: withAllFeatures }).start();
+    const host = cluster.host(cluster.leader().index === 0 ? 1 : 0);
+    const schedule = new ReportSchedule();
+    const report = (text: string): void => {
+      const request = schedule.next({ farm: farmName, node: host.id, trouble: [text] }, undefined);
+      cluster.ask(host.index, request ?? expect.fail('no report'));
+    };
+    return { cluster, host, report };
+  }
+
+  it('have the newest report of a balancer after the loss of the leader', () => {
+    const { cluster, host, report } = reporting();
+    const leader = cluster.leader();
+    leader.powerOff();
+    report('older');
+    const hasNoLeader = (): boolean => statusOf(cluster, host).raft.leader === undefined;
+    expect(cluster.simulation.waitFor(3000, hasNoLeader, 1)).toBe(true);
+    report('newer');
+    cluster.run(3000);
+    expect(statusOf(cluster, host).farms?.[0]?.balancers).toMatchObject([{ trouble: ['newer'] }]);
+  });
+
+  it('do not wait long for a report that was lost', () => {
+    const { cluster, host, report } = reporting();
+    const heal = cluster.faults.cutPair(cluster.leader().index, host.index);
+    report('lost');
+    cluster.run(300);
+    heal();
+    cluster.run(900);
+    expect(statusOf(cluster, host).own).toBeDefined();
+    cluster.run(400);
+    expect(statusOf(cluster, host).own).toBeUndefined();
+  });
 
   it('do not repeat the last report of the own balancer while the next one waits', () => {
     const cluster = started();
