@@ -144,10 +144,16 @@ export function nodesInReach(status: StatusReport): readonly MemberStatus[] {
 }
 
 /** Peers whose lease ends seconds before the voters can declare them lost. */
-function withoutMajority({ peers, raft }: StatusReport): ReadonlySet<NodeId> {
-  const others = peers.filter(({ node }) => raft.voters.length > 2 || !raft.voters.includes(node));
-  const found = others.filter((peer) => peer.heard && hearsHalf(peer, raft.voters));
-  return new Set(found.map(({ node }) => node));
+function withoutMajority({ peers, facts, raft: { voters } }: StatusReport): readonly NodeId[] {
+  if (facts.members.length <= 2 || voters.length % 2 === 1) return [];
+  const heard = peers.filter((peer) => peer.heard);
+  const others = heard.filter(({ node }) => voters.includes(node));
+  return heard
+    .filter(({ node, hears }) => {
+      const deaf = others.filter((voter) => !voter.hears.includes(node)).map((voter) => voter.node);
+      return hearsHalf({ node, hears: hears.filter((voter) => !deaf.includes(voter)) }, voters);
+    })
+    .map(({ node }) => node);
 }
 
 /** Peers whose reports do not reach the log. They may have a lease by the other voters. */

@@ -19,11 +19,21 @@ export class CommitWatch {
   /** The end of the last long wait. What the nodes could not report during it follows. */
   #resumedAt: Instant | undefined;
 
+  /** The last message of another node that led. A node on slow paths waits long before it gives that leader up. */
+  #ledAt: Instant | undefined;
+  #hasLeader = false;
+
+  leaderHeard(now: Instant): void {
+    this.#ledAt = now;
+  }
+
   /** Call it after every step. */
-  look(raft: Pick<Raft, 'leader' | 'configurationStatus'>, now: Instant): void {
+  look(raft: Pick<Raft, 'role' | 'leader' | 'configurationStatus'>, now: Instant): void {
+    if (this.#waitMs(now) >= OUTDATED_MS) this.#resumedAt = now;
+    this.#hasLeader = raft.leader !== undefined;
+    if (raft.role === 'leader') this.#ledAt = undefined;
     const { commit, applied, lastIndex } = raft.configurationStatus();
     const isWaiting = raft.leader === undefined || lastIndex > commit;
-    if ((this.stalledMs(now) ?? 0) >= OUTDATED_MS) this.#resumedAt = now;
     if (!isWaiting) this.#since = undefined;
     else if (this.#since === undefined || commit !== this.#commit) this.#since = now;
     this.#commit = commit;
@@ -38,7 +48,12 @@ export class CommitWatch {
     const behindMs = msBetween(this.#behind?.since ?? now, now);
     const isRecent = this.#resumedAt !== undefined && msBetween(this.#resumedAt, now) < OUTDATED_MS;
     if (isRecent && this.#since !== undefined) return true;
-    return !this.#wasCurrent || Math.max(this.stalledMs(now) ?? 0, behindMs) >= OUTDATED_MS;
+    return !this.#wasCurrent || Math.max(this.#waitMs(now), behindMs) >= OUTDATED_MS;
+  }
+
+  #waitMs(now: Instant): number {
+    const unledMs = this.#hasLeader ? 0 : msBetween(this.#ledAt ?? now, now);
+    return Math.max(this.stalledMs(now) ?? 0, unledMs);
   }
 
   /** How long entries have been waiting for their commit; undefined: none are waiting. */

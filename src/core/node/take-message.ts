@@ -17,6 +17,7 @@ export function takePeerMessage(
   switch (message.kind) {
     case 'raft':
       context.raftStep({ kind: 'message', from, message: message.message });
+      if (from === context.raft.leader) parts.commits.leaderHeard(context.now);
       return doubtLeader(from, parts, context);
     case 'loss':
       return parts.loss.receive(from, message.message, context);

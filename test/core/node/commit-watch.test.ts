@@ -8,7 +8,10 @@ test('a node is outdated while its own disk keeps it from applying what is commi
   const isOutdated = (atMs: number, commit: number, applied: number): boolean => {
     const configuration = { voters: [], learners: [] };
     const status = { configuration, configurationIndex: 1, commit, applied, lastIndex: commit };
-    watch.look({ leader: nodeId('alpha'), configurationStatus: () => status }, instant(atMs));
+    watch.look(
+      { role: 'follower', leader: nodeId('alpha'), configurationStatus: () => status },
+      instant(atMs),
+    );
     return watch.isOutdated(instant(atMs));
   };
   expect(isOutdated(0, 9, 5)).toBe(true);
@@ -24,7 +27,10 @@ test('a node stays outdated while the reports of a long wait enter the log', () 
   const isOutdated = (atMs: number, commit: number, lastIndex: number): boolean => {
     const configuration = { voters: [], learners: [] };
     const status = { configuration, configurationIndex: 1, commit, applied: commit, lastIndex };
-    watch.look({ leader: nodeId('alpha'), configurationStatus: () => status }, instant(atMs));
+    watch.look(
+      { role: 'follower', leader: nodeId('alpha'), configurationStatus: () => status },
+      instant(atMs),
+    );
     return watch.isOutdated(instant(atMs));
   };
   expect(isOutdated(0, 5, 5)).toBe(false);
@@ -33,4 +39,15 @@ test('a node stays outdated while the reports of a long wait enter the log', () 
   expect(isOutdated(5100, 9, 9)).toBe(false);
   expect(isOutdated(5200, 9, 12)).toBe(true);
   expect(isOutdated(7100, 12, 13)).toBe(false);
+});
+
+test('a node without a leader is outdated two seconds after the last message of the former one', () => {
+  const watch = new CommitWatch();
+  const configuration = { voters: [], learners: [] };
+  const status = { configuration, configurationIndex: 1, commit: 5, applied: 5, lastIndex: 5 };
+  const raft = { role: 'follower', configurationStatus: () => status } as const;
+  watch.leaderHeard(instant(100));
+  watch.look({ ...raft, leader: nodeId('alpha') }, instant(100));
+  watch.look({ ...raft, leader: undefined }, instant(1900));
+  expect([2000, 2100].map((atMs) => watch.isOutdated(instant(atMs)))).toEqual([false, true]);
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { sightsOf } from '../../../src/api/seen-status.ts';
 import { type ClusterConfig, defaultNode, defaultOptions } from '../../../src/model/config.ts';
 import type { Host } from '../host.ts';
-import { Cluster, services } from '../support/cluster.ts';
+import { Cluster, services, statusOf } from '../support/cluster.ts';
 
 /** Asks that a node vote no more, or again. */
 function setRole(
@@ -59,6 +59,19 @@ describe('voters', () => {
     cluster.untilWhole(15_000);
   });
 
+  it('a third node does not know what two voters run of which one does not hear the other', () => {
+    const cluster = new Cluster({ seed: 24, nodes: 3 }).start();
+    const leader = cluster.leader();
+    const third = cluster.otherThan(leader);
+    const voter = cluster.otherThan(leader, third);
+    expect(setRole(cluster, leader, third, 'learner')).toBe('done');
+    cluster.run(3000);
+    cluster.faults.cutOneWay(voter.index, leader.index);
+    cluster.run(600);
+    const sights = sightsOf(statusOf(cluster, third));
+    expect([sights.get(leader.id), sights.get(voter.id)]).toEqual(['unknown', 'unknown']);
+  });
+
   it('a node that hears only one of two voters is declared lost, because it cannot have a lease', () => {
     const cluster = new Cluster({ seed: 24, nodes: 3 }).start();
     const node = cluster.ownerOf('db');
@@ -69,8 +82,7 @@ describe('voters', () => {
     const heal = cluster.faults.cutOneWay(leader.index, node.index);
     cluster.run(1000);
     expect(cluster.ownersOf('db')).not.toContain(node.index);
-    const status = cluster.status(leader.index) ?? expect.fail('no status');
-    expect(sightsOf(status).get(node.id)).toBe('unknown');
+    expect(sightsOf(statusOf(cluster, leader)).get(node.id)).toBe('unknown');
     cluster.untilActive(services, defaultOptions.detectMaxMs + 1000);
     heal();
     cluster.untilWhole(15_000);
