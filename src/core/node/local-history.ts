@@ -19,6 +19,7 @@ import type { PendingProposals } from './pending-proposals.ts';
 import { UnloggedRuns } from './unlogged-runs.ts';
 import { UnreportedEvents } from './unreported-events.ts';
 import { WaitingFailures } from './waiting-failures.ts';
+import { WaitingStarts } from './waiting-starts.ts';
 import { isWitness } from './witness-role.ts';
 
 /** Times that were read from the disk went through the wall clock. */
@@ -47,6 +48,7 @@ export class LocalHistory implements NodePart {
   readonly #unlogged = new UnloggedRuns();
   readonly #stalls = new OwnStalls();
   readonly #failures: WaitingFailures;
+  readonly #starts: WaitingStarts;
   #incarnation = 0;
   #hasLease = false;
   /** The lease of a member has ended, and none has begun since. */
@@ -73,6 +75,7 @@ export class LocalHistory implements NodePart {
     }
     this.#proposals = proposals;
     this.#failures = new WaitingFailures(proposals);
+    this.#starts = new WaitingStarts(proposals);
     this.#heard = heard;
     this.#isSharedWitness = isSharedWitness;
   }
@@ -177,18 +180,20 @@ export class LocalHistory implements NodePart {
     if (peers.length > 0) this.add({ kind: 'contact-lost', node: self, peers }, context);
   }
 
-  deadline({ now }: NodeContext): Instant | undefined {
-    return earliest(this.#proposeAt, this.#isCutOff ? undefined : this.#failures.deadline(now));
+  deadline(context: NodeContext): Instant | undefined {
+    const failureAt = this.#isCutOff ? undefined : this.#failures.deadline(context.now);
+    return earliest(this.#proposeAt, failureAt, this.#starts.deadline(this.#isCutOff, context));
   }
 
   advance(context: NodeContext): void {
     if (this.#proposeAt !== undefined && context.now >= this.#proposeAt)
       this.#proposeAt = undefined;
     if (context.incarnation !== this.#incarnation) this.#incarnationChanged(context);
-    for (const { what, at } of this.#failures.newCopies(this.#isCutOff, context)) {
-      this.add(what, context, at);
+    for (const waiting of [this.#starts, this.#failures]) {
+      for (const { what, at } of waiting.newCopies(this.#isCutOff, context))
+        this.add(what, context, at);
+      this.#events.remove((event) => waiting.isLogged(event, context));
     }
-    this.#events.remove((event) => this.#failures.isLogged(event, context));
     const isBack = this.#hasLease && this.#proposeAt === undefined;
     if (isBack && this.#mayInheritAlone) this.#endInheritedAlone(context);
     if (isBack && this.#events.all.length > 0) this.#propose(context);
@@ -271,7 +276,8 @@ export class LocalHistory implements NodePart {
 
   #propose(context: NodeContext): void {
     const { state, self, now, wallMs: atMs, incarnation } = context;
-    if (incarnation === 0 || this.#proposals.has(PROPOSAL) || this.#failures.isWaiting(now)) return;
+    if (incarnation === 0 || this.#proposals.has(PROPOSAL)) return;
+    if (this.#failures.isWaiting(now) || this.#starts.isWaiting(now)) return;
     const isIn = (known: ClusterState, report: number): boolean =>
       hasReport(known.eventsAfter(0, Number.MAX_SAFE_INTEGER), self, report);
     // The nodes accept no events from a shared witness.

@@ -13,12 +13,12 @@ type Failed = Extract<ClusterEvent['what'], { readonly kind: 'failed' }>;
 const WAIT_MS = 150;
 
 /** A local event. */
-interface Kept {
+export interface Kept {
   readonly what: LocalHappening;
   readonly follows: number;
 }
 
-export interface WaitingFailure<What> {
+export interface Waiting<What> {
   readonly what: What;
   readonly at: Instant;
 }
@@ -49,7 +49,7 @@ export class WaitingFailures {
   }
 
   /** The local events that are still to be made. */
-  newCopies(isCutOff: boolean, context: NodeContext): readonly WaitingFailure<LocalHappening>[] {
+  newCopies(isCutOff: boolean, context: NodeContext): readonly Waiting<LocalHappening>[] {
     return this.#withoutCopy(context.now).flatMap(({ what: command, at }) => {
       const { instance, node, uncheckedMs } = command;
       const isPromoted = context.state.instance(instance, node)?.role === 'promoted';
@@ -67,7 +67,7 @@ export class WaitingFailures {
   }
 
   /** Those that are in no local event. */
-  others(now: Instant): readonly WaitingFailure<Failed>[] {
+  others(now: Instant): readonly Waiting<Failed>[] {
     return this.#withoutCopy(now).map(({ what, at }) => ({ what: failedOf(what), at }));
   }
 
@@ -113,7 +113,7 @@ export class WaitingFailures {
     return status !== undefined && works(status) && !isWaiting && !later.some(isAbout);
   }
 
-  #withoutCopy(now: Instant): readonly WaitingFailure<FailureCommand>[] {
+  #withoutCopy(now: Instant): readonly Waiting<FailureCommand>[] {
     return this.#proposals.waiting(now).flatMap(({ command, forMs }) => {
       if (command.kind !== 'failure' || command.byLease === true) return [];
       return this.#copied.has(command) ? [] : [{ what: command, at: addMs(now, -forMs) }];

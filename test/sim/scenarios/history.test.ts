@@ -499,6 +499,36 @@ describe('the history with a second fault', () => {
     expect(shownMs).toBeLessThan(seenMs + 7000);
   });
 
+  it.each([true, false])(
+    'has a start whose result waits for a quorum once (power-off: %s)',
+    (isOff) => {
+      const night = new Night({ nodes: 3, protection: 'keep', hasNtp: true });
+      const { cluster } = night;
+      const leader = cluster.leader();
+      const host = cluster.otherThan(leader);
+      night.moveTo(leader);
+      const move = { kind: 'move', resource: resourceId('db'), to: host.id, by: 'test' } as const;
+      cluster.ask(leader.index, move);
+      expect(
+        cluster.simulation.waitFor(2000, () => cluster.ownersOf('db').includes(host.index), 0.1),
+      ).toBe(true);
+      const heal = cluster.faults.cutLink(0);
+      const healOther = cluster.faults.cutLink(1);
+      cluster.run(5000);
+      if (isOff) host.powerOff();
+      heal();
+      healOther();
+      cluster.run(3000);
+      host.powerOn();
+      night.untilMorning();
+      expect(night.places(leader, 'db', 4)).toContain(host.id);
+      const alone = night
+        .texts(leader)
+        .filter((text) => text.endsWith(`db is started on ${host.id} (without a quorum)`));
+      expect(alone).toHaveLength(isOff ? 1 : 0);
+    },
+  );
+
   it('counts from the freeze of a host if an address has expired during it', () => {
     const { night, voter, other } = Night.pair(1, true);
     const { cluster } = night;
