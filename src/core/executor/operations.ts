@@ -18,14 +18,7 @@ export function orderedOperation(id: number, order: Order, work: Work): Operatio
   const { startTimeoutMs, migrateTimeoutMs = startTimeoutMs } = operations;
   switch (order.action) {
     case 'probe':
-      return {
-        ...operation(id, order, work, 'monitor', {
-          timeoutMs: operations.monitors[0]?.timeoutMs ?? PROBE_TIMEOUT_MS,
-          meta: { interval: '0' },
-        }),
-        // It changes nothing, and must also work when the gate is not open yet.
-        exclusive: false,
-      };
+      return probeOperation(id, order, work);
     case 'start': {
       const meta: Meta = order.takeover ? { takeover: 'yes' } : {};
       return operation(id, order, work, 'start', { timeoutMs: startTimeoutMs, meta });
@@ -52,6 +45,22 @@ export function orderedOperation(id: number, order: Order, work: Work): Operatio
       return operation(id, order, work, order.action, { timeoutMs: migrateTimeoutMs, meta });
     }
   }
+}
+
+export function probeOperation(
+  id: number,
+  order: Pick<Order, 'instance' | 'incarnation'>,
+  work: Work,
+): Operation {
+  const { operations } = work.primitive;
+  return {
+    ...operation(id, order, work, 'monitor', {
+      timeoutMs: operations.monitors[0]?.timeoutMs ?? PROBE_TIMEOUT_MS,
+      meta: { interval: '0' },
+    }),
+    // It changes nothing, and must also work when the gate is not open yet.
+    exclusive: false,
+  };
 }
 
 /** A start that may follow soon, for agents that can prepare it. */
@@ -81,7 +90,7 @@ export function stopStepOperation(id: number, order: Order, work: Work, step: St
     case 'kill':
       return operation(id, order, work, 'kill', { timeoutMs: KILL_TIMEOUT_MS, meta: {} });
     case 'look':
-      return orderedOperation(id, { ...order, action: 'probe' }, work);
+      return probeOperation(id, order, work);
     case 'stop':
     case 'stop-again':
       return orderedOperation(id, order, work);

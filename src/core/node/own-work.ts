@@ -12,6 +12,7 @@ import type { InterimWork } from './interim-work.ts';
 import type { LocalHistory } from './local-history.ts';
 import type { NodeStart } from './node-io.ts';
 import type { NodePart } from './node-part.ts';
+import { OutsideProbes } from './outside-probes.ts';
 import type { OwnMembership } from './own-membership.ts';
 import { OwnRuns } from './own-runs.ts';
 import type { Reports } from './reports.ts';
@@ -30,6 +31,7 @@ export class OwnWork implements NodePart {
   readonly #history: Pick<LocalHistory, 'carriedOut' | 'dated'>;
   readonly #fencing = new FencingFailures();
   readonly #returning = new ReturningCopies();
+  readonly #outside: OutsideProbes;
   /** The inputs from which the executor's present duties were computed. */
   #reportedFrom: readonly unknown[] = [];
   #vetoers: readonly NodePart[] = [];
@@ -44,6 +46,7 @@ export class OwnWork implements NodePart {
     history: Pick<LocalHistory, 'carriedOut' | 'dated'>,
   ) {
     this.#executor = new Executor(firstOperation);
+    this.#outside = new OutsideProbes(firstOperation, this.runs);
     this.#processors = processors;
     this.#membership = membership;
     this.#heartLink = heartLink;
@@ -63,7 +66,7 @@ export class OwnWork implements NodePart {
   }
 
   deadline(): Instant | undefined {
-    return earliest(this.#executor.deadline(), this.#fencing.deadline());
+    return earliest(this.#executor.deadline(), this.#fencing.deadline(), this.#outside.deadline());
   }
 
   wake(context: NodeContext): void {
@@ -76,6 +79,8 @@ export class OwnWork implements NodePart {
   advance(context: NodeContext): void {
     const { state, self, incarnation } = context;
     this.#returning.follow(context);
+    const probe = this.#outside.next((instance) => this.#interim.takes(instance, context), context);
+    if (probe !== undefined) this.#perform({ kind: 'operate', operation: probe }, context);
     const gateOpen = this.#gates.isOpen(incarnation) && this.#heartLink.isGuarded;
     const awaitsGuard = this.#gates.isOpen(incarnation) && !gateOpen;
     const gateShut = this.#gates.isShut(incarnation);
@@ -124,6 +129,7 @@ export class OwnWork implements NodePart {
     if (input.kind === 'operation-done') {
       this.#fencing.ended(input.operation, input.result);
       this.runs.ended(input.operation, input.result);
+      this.#outside.ended(input.operation);
     }
     if (input.kind === 'ended' && input.certain) this.runs.exited(input.instance);
     for (const effect of this.#executor.step(input, context.now)) this.#perform(effect, context);

@@ -384,6 +384,24 @@ describe('the status', () => {
     expect(nodeViews(early).map(({ state }) => state)).toEqual(['online', 'silent']);
   });
 
+  it('shows the end of a copy on a node that is no member', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+    const host = cluster.otherThan(cluster.leader());
+    const { simulation } = cluster;
+    const heal = cluster.faults.isolate(host.index);
+    cluster.run(3000);
+    heal();
+    const isOutside = (): boolean => statusOf(cluster, host).lease.incarnation === 0;
+    expect(simulation.waitFor(3000, isOutside, 0.1)).toBe(true);
+    cluster.faults.isolate(host.index);
+    cluster.run(3000);
+    expect([isOutside(), ownRow(cluster, host)]).toEqual([true, ['cache']]);
+    const [copy = expect.fail('no copy')] = simulation.world.running(host.index);
+    simulation.world.kill(host.index, copy, true);
+    cluster.run(2500);
+    expect(ownRow(cluster, host)).toEqual([]);
+  });
+
   it('does not show a copy that has died before the node joined again', () => {
     const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
     const host = cluster.otherThan(cluster.leader());
