@@ -26,7 +26,7 @@ export function openRaft({ self, disk, admittedAt, prng, now, logLimits }: NodeS
 }
 
 /**
- * The commit index is written only with the next entry. The floor was applied, so it is committed too: a node whose log
+ * The commit index is mostly written with the next entry. The floor was applied, so it is committed too: a node whose log
  * ends with a voter set needs no leader to apply it (R8), and to report it to the others (R14).
  */
 function commitOf({ commit, floor, entries }: DiskState): number {

@@ -44,6 +44,8 @@ export class Outbox {
   /** The writes, in the order of their tickets. */
   #pending: PendingWrite[] = [];
   #nextTicket = 1;
+  /** The commit index in the last write; undefined before the first one. */
+  #writtenCommit: number | undefined;
 
   /** The ticket of this step's write, if the step makes one. */
   get ticket(): number {
@@ -70,6 +72,11 @@ export class Outbox {
   /** Term, vote or both have changed. */
   writeHardState(): void {
     this.#isDirty = true;
+  }
+
+  /** Writes the commit index, if it has grown since the last write. Normally it waits for the next entry. */
+  writeCommit(commit: number): void {
+    if (commit > (this.#writtenCommit ?? commit)) this.#isDirty = true;
   }
 
   writeEntries(entries: readonly Entry[]): void {
@@ -152,6 +159,7 @@ export class Outbox {
       ...(this.#truncateFrom === undefined ? {} : { truncateFrom: this.#truncateFrom }),
       ...(this.#append.length === 0 ? {} : { append: this.#append }),
     };
+    this.#writtenCommit = log.commit;
     const ticket = this.#nextTicket;
     this.#nextTicket += 1;
     this.#pending.push({ ticket, since: now, stableTo: log.lastIndex, replies: [] });

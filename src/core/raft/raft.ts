@@ -300,6 +300,8 @@ export class Raft<Data extends SnapshotData = string>
     const { outbox, settings, mayCampaign } = this.#core;
     this.#watch.rearm(now);
     if (this.leader !== undefined) outbox.note({ kind: 'leader-silent', leader: this.leader });
+    // No next entry is in sight, and after a restart this node would not know the orders that it has carried out last.
+    else outbox.writeCommit(this.#core.log.commit);
     // Until the vote for this term is on disk, another term would not help.
     if (this.#role.kind === 'candidate' && !this.#role.isAsking) return;
     // A node whose disk hangs could not vote for itself: it leaves the election to others.

@@ -238,6 +238,20 @@ function compareAllLogs(cluster: TestCluster): void {
   }
 }
 
+/** A crash that was planned earlier may still come. As in the product, the others then get new streams to that node. */
+function streamsOfRestarts(cluster: TestCluster): () => void {
+  const known = new Map(cluster.nodes.map((node) => [node, node.raft]));
+  return () => {
+    for (const node of cluster.nodes) {
+      if (known.get(node) === node.raft) continue;
+      known.set(node, node.raft);
+      for (const other of cluster.nodes) {
+        if (other !== node) cluster.input(other, { kind: 'stream-up', peer: node.id });
+      }
+    }
+  };
+}
+
 /** The liveness half: all is well again, so a command must reach every member within the limit. */
 function recover(cluster: TestCluster, chaos: Chaos): void {
   cluster.faults = calm;
@@ -250,7 +264,9 @@ function recover(cluster: TestCluster, chaos: Chaos): void {
     return cluster.oracle.commands > before;
   }, 5000);
   must(hasCommitted, 'liveness: nothing can be committed');
+  const connect = streamsOfRestarts(cluster);
   const hasSpread = cluster.runUntil(() => {
+    connect();
     const status = cluster.leader?.raft?.status(cluster.now);
     if (status === undefined) return false;
     const { voters, learners } = status.configuration;

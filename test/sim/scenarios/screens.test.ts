@@ -384,6 +384,25 @@ describe('the status', () => {
     expect(nodeViews(early).map(({ state }) => state)).toEqual(['online', 'silent']);
   });
 
+  it('has the last order before the loss of the quorum also after a restart', () => {
+    const stopped = { ...cachesClone(), meta: { targetRole: 'stopped' as const } };
+    const cluster = new Cluster({ nodes: 3, resources: [stopped] }).start();
+    const host = cluster.otherThan(cluster.leader());
+    const { simulation } = cluster;
+    const isOrdered = (): boolean =>
+      statusOf(cluster, host).facts.orders.some(
+        ({ node, action }) => node === host.id && action === 'start',
+      );
+    cluster.configure(() => ({ resources: [cachesClone()] }));
+    expect(simulation.waitFor(1000, isOrdered, 0.05)).toBe(true);
+    cluster.faults.isolate(host.index);
+    cluster.run(4000);
+    host.killAgent();
+    cluster.run(2000);
+    expect(simulation.world.running(host.index)).toHaveLength(1);
+    expect(isOrdered()).toBe(true);
+  });
+
   it('shows the end of a copy on a node that is no member', () => {
     const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
     const host = cluster.otherThan(cluster.leader());
