@@ -204,10 +204,11 @@ export class TruthChecker extends Observer {
       const events = eventsOf(host);
       // The oldest ones may no longer be kept.
       if ((events[0]?.number ?? Number.POSITIVE_INFINITY) > this.#compared + 1) continue;
+      const wallMs = statusOf(host)?.wallMs ?? 0;
       const [text] = [
         this.#past.forgottenLoss(events),
         ...instances.map((instance) => this.#past.forgottenPlace(events, instance)),
-        ...timed.map((resource) => this.#past.forgottenTime(events, resource)),
+        ...timed.map((resource) => this.#past.forgottenTime(events, resource, wallMs)),
       ].filter((found) => found !== undefined);
       this.statements += 1 + instances.length + timed.length;
       if (text === undefined) continue;

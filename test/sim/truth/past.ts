@@ -130,12 +130,17 @@ export class Past {
   }
 
   /** Set if the downtimes of a primitive are shown shorter than they were, as the end of a sentence. */
-  forgottenTime(events: readonly ClusterEvent[], resource: string): string | undefined {
+  forgottenTime(
+    events: readonly ClusterEvent[],
+    resource: string,
+    wallMs: number,
+  ): string | undefined {
     const { outagesMs = [] } =
       this.#lives.get(promoted(resource)) ?? this.#lives.get(resource) ?? {};
     const shownMs = downtimesOf(events, (instance) => primitiveOf(instance) === resource)
-      .filter(({ untilMs = this.#sinceMs }) => untilMs > this.#sinceMs)
-      .map(({ fromMs, untilMs = fromMs }) => untilMs - fromMs);
+      .filter(({ fromMs, untilMs = fromMs }) => untilMs > this.#sinceMs)
+      // One that lasts may contain an earlier one, if the resource is not known to have worked between them.
+      .map(({ fromMs, untilMs = wallMs }) => untilMs - fromMs);
     if (sum(shownMs) >= sum(outagesMs) - TOLERANCE_MS * outagesMs.length) return undefined;
     const text = (lengths: readonly number[]): string => lengths.map(Math.round).join(' + ') || '0';
     return `timeline ${resource}: down for ${text(shownMs)} ms, but it was for ${text(outagesMs)} ms`;
