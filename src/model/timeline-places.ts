@@ -79,6 +79,17 @@ export class Places {
     this.#anyCopy.get(primitiveOf(place.instance))?.end(key, end);
     this.demote(place, end);
   }
+
+  /** For a failure that reaches the log after another event has ended the stay. */
+  endEarlier(place: Place, end: End, foundMs: number): void {
+    const id = primitiveOf(place.instance);
+    const tracks = [
+      this.instances.get(place.instance),
+      this.#anyCopy.get(id),
+      this.#promoted.get(id),
+    ];
+    for (const track of tracks) track?.endEarlier(keyOf(place), end, foundMs);
+  }
 }
 
 function keyOf({ instance, node }: Place): string {

@@ -251,8 +251,9 @@ export class TimelineReader {
     const how = action === 'exit' ? 'it died' : `${action} failed`;
     const doubt = uncheckedMs > EXACT_MS ? { isAtMost: true as const } : {};
     const end = { fromMs: atMs - uncheckedMs, why: `${how}: ${shownFailure(text)}`, ...doubt };
-    if (action === 'start') this.places.end(what, end);
-    else this.#end(what, end);
+    if (action === 'start') return this.places.end(what, end);
+    this.places.endEarlier(what, end, atMs);
+    this.#end(what, end);
   }
 
   #begin(place: RunningPlace, fromMs: number, reason: Reason | undefined): void {

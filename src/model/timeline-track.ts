@@ -75,6 +75,15 @@ export class Track {
     }
   }
 
+  /** Moves the end of the last stay at the place back, if that is later than the time at which this end was found. */
+  endEarlier(place: string, end: End, foundMs: number): void {
+    const after = this.#turns.findLastIndex(({ places }) => places.has(place)) + 1;
+    if ((this.#turns[after]?.change.fromMs ?? foundMs) <= foundMs) return;
+    const later = this.#turns.splice(after);
+    this.end(place, end);
+    this.#turns.push(...later);
+  }
+
   /** Adds a gap that is over, unless the present stretch began after its beginning: then the gap is known. */
   interrupt(place: string, end: End, untilMs: number): void {
     const last = this.#turns.at(-1);

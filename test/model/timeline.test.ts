@@ -111,6 +111,24 @@ describe('a timeline', () => {
     ).toEqual([undefined, 'alpha']);
   });
 
+  test('counts from a death that reaches the log after the order of a stop', () => {
+    const died = {
+      kind: 'failed',
+      instance: web,
+      node: alpha,
+      action: 'exit',
+      exitCode: 7,
+      text: '',
+    } as const;
+    const list = events(
+      [20, done('start', 'started')],
+      [9000, ordered('stop')],
+      [1000, died],
+      [9500, done('start', 'started', bravo)],
+    );
+    expect(away(list)).toEqual([[1000, 9500, undefined]]);
+  });
+
   test('has the loss of a node whose start alone ended after the probe of the cluster', () => {
     const list = events(
       [100, alone],
