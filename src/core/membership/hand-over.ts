@@ -9,14 +9,17 @@ interface HandOverTerms {
   readonly patienceMs: number;
   /** The share of Dmax that the lease must still last. */
   readonly share: number;
+  /** After the wait, a lease with less than this share is left to end first, unless that takes another Dmax. */
+  readonly leastShare: number;
 }
 
-const restartTerms: HandOverTerms = { patienceMs: 2000, share: 1 };
+/** A heart is held up while its agent ends, and could not stop anything if the lease ended then. */
+const restartTerms: HandOverTerms = { patienceMs: 2000, share: 1, leastShare: 0.4 };
 /**
  * Several interfaces go down one after the other, each with a notice of its own. The last notices come when no path
  * is left, and must not make the outage longer.
  */
-export const outageTerms: HandOverTerms = { patienceMs: 500, share: 0.8 };
+export const outageTerms: HandOverTerms = { patienceMs: 500, share: 0.8, leastShare: 0 };
 /** Clocks and the unit of packets (µs) lead to rounding. */
 const grainMs = 1;
 
@@ -38,6 +41,8 @@ export class HandOver {
   readonly #terms: HandOverTerms;
   #askedAt: Instant | undefined;
   #isOver = false;
+  /** Set once the wait is over and the lease is too short. */
+  #extraMs: number | undefined;
   /** Then the end of the stop is awaited, and no time. */
   #isClosing = false;
   readonly #answered = new Set<NodeId>();
@@ -66,7 +71,7 @@ export class HandOver {
   /** When the process may end with the lease that it has. */
   due(): Instant {
     if (this.#askedAt === undefined || this.#isOver || this.#isClosing) return never;
-    return addMs(this.#askedAt, this.#terms.patienceMs);
+    return addMs(this.#askedAt, this.#terms.patienceMs + (this.#extraMs ?? 0));
   }
 
   /**
@@ -80,11 +85,16 @@ export class HandOver {
   ): boolean {
     this.#isClosing = sight.isClosing;
     if (this.#askedAt === undefined || this.#isOver || this.#isClosing) return false;
-    if (isNeeded && now < this.due()) return false;
+    const isLate = now >= addMs(this.#askedAt, this.#terms.patienceMs);
+    if (isNeeded && !isLate) return false;
+    const { detectMaxMs = 0 } = timing ?? {};
     const { leaseUntil } = sight;
-    const neededMs = (timing?.detectMaxMs ?? 0) * this.#terms.share - grainMs;
+    const neededMs = detectMaxMs * this.#terms.share - grainMs;
     const isLong = leaseUntil === undefined || leaseUntil >= addMs(this.#askedAt, neededMs);
-    this.#isOver = isLong || now >= this.due();
+    const isShort =
+      leaseUntil !== undefined && leaseUntil < addMs(now, detectMaxMs * this.#terms.leastShare);
+    if (isLate && isShort) this.#extraMs ??= detectMaxMs;
+    this.#isOver = isLate ? !isShort || now >= this.due() : isLong;
     return this.#isOver;
   }
 }
