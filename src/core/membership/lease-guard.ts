@@ -177,7 +177,8 @@ export class LeaseGuard {
       if (fact.lost && !this.#lost) this.#isOver(incarnation, now); // R9: it has learned that it is lost.
       return false;
     }
-    this.#shutAll(now); // R12: the join has ended the previous incarnation.
+    // R12: the join has ended the previous incarnation. One that is over already never runs beside a time alone.
+    if (!fact.lost || this.#alone === undefined) this.#shutAll(now);
     if (this.#stood) this.#leaseEnded();
     this.lease.begin(fact.incarnation, firstSequence);
     this.#selfStopMs = this.#configure?.timing.selfStopMs ?? defaultSelfStopMs;
@@ -198,7 +199,7 @@ export class LeaseGuard {
   #isOver(incarnation: Incarnation, now: Instant): void {
     this.#lost = true;
     this.#retire(incarnation);
-    this.#shutAll(now);
+    if (this.#alone === undefined) this.#shutAll(now);
     this.remember();
   }
 

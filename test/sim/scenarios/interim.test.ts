@@ -373,6 +373,25 @@ describe('a node whose only voter fails between its join and its first lease', (
   });
 });
 
+describe('a node that has booted alone and gets the log without a heartbeat', () => {
+  it('keeps its resources when it reads that its former incarnation is lost', () => {
+    const { cluster, voter, other } = pair(1);
+    moveTo(cluster, voter);
+    other.powerOff();
+    cluster.run(3000);
+    const heal = cluster.faults.isolate(other.index);
+    other.powerOn();
+    cluster.run(BOOT_LIMIT_MS);
+    expect(cluster.ownersOf('web')).toContain(other.index);
+    voter.heart?.stall();
+    heal();
+    cluster.run(1500);
+    const own = cluster.status(other.index)?.facts.members.find(({ node }) => node === other.id);
+    expect(own?.presence).toBe('down');
+    expect(cluster.ownersOf('web')).toContain(other.index);
+  });
+});
+
 describe('a start that fails on a node that is alone', () => {
   it('does not count as running', () => {
     const { cluster, voter, other } = pair(1);
