@@ -32,9 +32,12 @@ export class RecurringChecks {
     this.#isHinted = false;
   }
 
-  /** The runtime watches the processes of the instance, and has seen the first change only now. */
+  /**
+   * The runtime watches the processes of the instance, and has seen the first change only now. That says nothing about one
+   * that had ended before the watch began.
+   */
   hinted(now: Instant): void {
-    if (!this.#isHinted) this.#workedAt = now;
+    if (!this.#isHinted && this.#workedAt !== undefined) this.#workedAt = now;
     this.#isHinted = true;
   }
 
