@@ -132,7 +132,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         if (!input.up) return;
         this.#parts.clock.connected(input.peer, this.#context);
         this.#raftStep({ kind: 'stream-up', peer: input.peer });
-        if (input.peer === this.#raft.leader) this.#parts.proposals.repeat(this.#now);
+        if (input.peer !== this.#raft.leader) return;
+        this.#parts.proposals.repeat(this.#now);
+        this.#parts.requests.leaderConnected(this.#context);
         return;
       case 'sealed-snapshot': {
         const dropsTail = this.#parts.log.beginsInPlainText;

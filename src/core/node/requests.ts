@@ -88,6 +88,15 @@ export class Requests implements NodePart {
     this.#take({ asker: { kind: 'client', id }, request, dueAt }, context);
   }
 
+  /** Reports may have been lost with the former stream. Unlike other changes, they may be made twice. */
+  leaderConnected(context: NodeContext): void {
+    for (const [id, { question }] of [...this.#passedOn]) {
+      if (!isReplaceable(question.request)) continue;
+      this.#passedOn.delete(id);
+      this.#take(question, context);
+    }
+  }
+
   /** `term`: the one in which the peer took this node for the leader. */
   fromPeer(passedOn: PassedOn, term: number, request: ApiRequest, context: NodeContext): void {
     const asker: Asker = { kind: 'peer', ...passedOn };

@@ -51,13 +51,23 @@ describe('the screens of features', () => {
     expect(statusOf(cluster, host).farms?.[0]?.balancers).toMatchObject([{ trouble: ['newer'] }]);
   });
 
+  it('have a report as soon as the stream that has lost it is back', () => {
+    const { cluster, host, report } = reporting();
+    const heal = cluster.faults.cutOneWay(host.index, cluster.leader().index);
+    report('lost');
+    cluster.run(450);
+    heal();
+    cluster.run(300);
+    expect(statusOf(cluster, host).farms?.[0]?.balancers).toMatchObject([{ trouble: ['lost'] }]);
+  });
+
   it('do not wait long for a report that was lost', () => {
     const { cluster, host, report } = reporting();
     const heal = cluster.faults.cutPair(cluster.leader().index, host.index);
     report('lost');
-    cluster.run(300);
+    cluster.run(10);
     heal();
-    cluster.run(900);
+    cluster.run(1190);
     expect(statusOf(cluster, host).own).toBeDefined();
     cluster.run(400);
     expect(statusOf(cluster, host).own).toBeUndefined();
