@@ -10,6 +10,7 @@ import {
   primitiveOf,
   type ResourceId,
 } from '../../model/ids.ts';
+import type { Operation } from '../../model/operation.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { allPrimitives } from '../../model/resources.ts';
 import { type InstanceStatus, isAlive, works } from '../../model/status.ts';
@@ -50,6 +51,7 @@ export interface InterimHost {
   readonly isConnected: () => boolean;
   /** Keeps an event for the history of the cluster. */
   readonly record: (what: LocalHappening) => void;
+  readonly began: (operation: Operation) => void;
   /** Has the cluster probe a resource on this node. */
   readonly appeared: (resource: ResourceId) => void;
   readonly membership: Pick<
@@ -423,6 +425,8 @@ export class InterimWork implements NodePart {
     const interim = this.#interim;
     switch (effect.kind) {
       case 'operate':
+        this.#host.began(effect.operation);
+        return context.emit(effect);
       case 'prepare':
       case 'cancel':
       case 'watch':

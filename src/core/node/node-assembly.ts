@@ -104,6 +104,7 @@ export class NodeAssembly {
     this.interim = new InterimWork(start.firstOperation, {
       record: (what) => this.history.add(what, context()),
       appeared: (id) => this.reports.appeared(id, this.membership.incarnation, context()),
+      began: (operation) => this.work.runs.began(operation),
       isGuarded: () => this.heartLink.isGuarded,
       isOpen: (incarnation) => this.gates.isOpen(incarnation),
       wasOpen: (incarnation) => this.gates.wasOpen(incarnation),

@@ -44,13 +44,12 @@ export function ownReport(
       ({ node, instance }) =>
         node === self && endBy('incarnation', instance, state, self) !== 'stopped',
     )
-    .map(({ instance }) => instance)
-    .filter((instance) => !work.runs.isStopped(instance));
+    .map(({ instance }) => instance);
   // The assumed state knows nothing of a copy until that is probed.
   const isUnprobed = (instance: InstanceId): boolean =>
     !isExclusive(instance) && interim.state?.instance(instance, self) === undefined;
   const left = interim.leftovers.filter((id) => interim.state === undefined || isUnprobed(id));
-  const others = [...new Set([...unprobed, ...left])];
+  const others = [...new Set([...unprobed, ...left])].filter((id) => !work.runs.isStopped(id));
   const isLate = state !== context.state || hasLateNews({ proposals, requests }, context);
   const endOf = (instance: InstanceId): End => {
     if (incarnation === 0 && work.runs.isStopped(instance)) return 'stopped';
