@@ -29,6 +29,8 @@ interface Quickest {
   /** Arrival minus sending, each by its own clock. */
   readonly offsetMs: number;
   readonly at: Instant;
+  /** When the last message was sent. */
+  readonly sentAt: Instant;
   /** Another message was as quick. Delays vary, so these two had none. */
   readonly isConfirmed: boolean;
 }
@@ -52,10 +54,18 @@ export class TransitTimes {
       ? known.offsetMs + DRIFT * msBetween(known.at, now)
       : Number.POSITIVE_INFINITY;
     const offsetMs = Math.min(seenMs, formerMs);
+    // Messages that are sent together have the same delay.
+    const isApart = isKnown && sent.at !== known.sentAt;
     const isConfirmed =
-      Math.abs(seenMs - formerMs) < NOTABLE_MS ||
+      (Math.abs(seenMs - formerMs) < NOTABLE_MS && (isApart || known?.isConfirmed === true)) ||
       (isKnown && known.isConfirmed && seenMs > formerMs);
-    this.#quickest.set(from, { clock: sent.clock, offsetMs, at: now, isConfirmed });
+    this.#quickest.set(from, {
+      clock: sent.clock,
+      offsetMs,
+      at: now,
+      sentAt: sent.at,
+      isConfirmed,
+    });
     const byWallMs = isConfirmed ? 0 : wallMs - (sent.wallMs ?? wallMs);
     return Math.round(Math.max(seenMs - offsetMs, byWallMs < CLOCK_STEP_MS ? byWallMs : 0));
   }

@@ -28,3 +28,10 @@ it('does not take a wall clock that is far off for a delay', () => {
   expect(found([0, 300], 3_600_000)).toEqual([0, 297]);
   expect(found([0, 300], -4000)).toEqual([0, 297]);
 });
+
+it('does not take two messages that were sent together for a sign that they were quick', () => {
+  const times = new TransitTimes();
+  const sent = { clock: 1, at: instant(77_000), wallMs: WALL_MS };
+  const arrival = { now: instant(200), wallMs: WALL_MS + 200 };
+  expect([1, 2].map(() => times.delayOf(beta, sent, arrival))).toEqual([200, 200]);
+});
