@@ -3,7 +3,7 @@ import { groupBugs } from './group-bugs.ts';
 import { runGroup } from './run-group.ts';
 
 /** Few, because `npm run soak` runs many. Each deliberate bug must be found within them as well. */
-const seeds = [1, 2, 3, 4, 5] as const;
+const seeds = [1, 2, 3, 4, 5, 15] as const;
 
 describe('groups of the coordination service under faults', () => {
   test('keep their promises to clients, and run in the same way under the same seed', () => {
