@@ -220,7 +220,7 @@ export interface PeerView {
    * resources.
    */
   readonly late?: true;
-  /** Set if it would be silent by now without a stall of this node: the time since its last packet, in ms. */
+  /** Set if it would be silent by now without a stall of this node, or its own late heartbeats: the time since its last packet, in ms. */
   readonly overdueMs?: number;
   readonly agent: boolean;
   readonly incarnation: Incarnation;

@@ -328,9 +328,11 @@ export class PeerWatch {
   }
 
   #overdue(now: Instant, bounds: GrantBounds): Pick<PeerView, 'overdueMs'> {
-    if (!this.#heard || !this.#isUnproven) return {};
+    // Just after slow heartbeats, a long pause is usual.
+    if (!this.#heard || this.#answerBy !== undefined) return {};
     const overdueMs = msBetween(this.#lastAt ?? this.#changedAt, now);
-    return overdueMs > msBetween(this.#heardAt, this.due(bounds)) ? { overdueMs } : {};
+    const usualMs = Math.max(silentIntervals * bounds.intervalMs, silentPauses * this.#bothPauseMs);
+    return overdueMs > usualMs ? { overdueMs } : {};
   }
 
   /** Its last packet may have been under way for a round trip. */

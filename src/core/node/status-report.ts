@@ -158,7 +158,7 @@ function peerReports(
   }));
 }
 
-/** After a stall of this node, its heart waits again for peers that may have been gone for long. */
+/** After a stall of this node, or late heartbeats, its heart waits for peers that may have been gone for long. */
 function hearing({ heard, forMs, overdueMs = 0 }: PeerView): Pick<PeerReport, 'heard' | 'forMs'> {
   return overdueMs >= SILENT_MS ? { heard: false, forMs: overdueMs } : { heard, forMs };
 }

@@ -103,6 +103,14 @@ describe('PeerWatch', () => {
     expect(watch.due(bounds)).toBe(3250);
   });
 
+  it('reports a silence that it still waits out, because heartbeats were late before', () => {
+    const watch = peer();
+    watch.heartbeat(beat(1), instant(100), bounds);
+    watch.heartbeat(beat(2), instant(3100), bounds);
+    expect(watch.view(instant(3200), bounds).overdueMs).toBeUndefined();
+    expect(watch.view(instant(5600), bounds)).toMatchObject({ heard: true, overdueMs: 2500 });
+  });
+
   it('a newer run begins its sequences again, an older one is refused', () => {
     const watch = peer();
     watch.heartbeat(beat(900), instant(100), bounds);
