@@ -58,6 +58,10 @@ export class Gate {
     return this.#state.kind === 'open';
   }
 
+  get isClosing(): boolean {
+    return this.#state.kind === 'closing';
+  }
+
   /** The incarnation that may still have something running; undefined once everything has stopped. */
   get incarnation(): Incarnation | undefined {
     return this.#state.kind === 'shut' ? undefined : this.#state.incarnation;

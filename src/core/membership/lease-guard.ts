@@ -62,7 +62,7 @@ export class LeaseGuard {
   #guards: readonly GuardEntry[] = [];
   /**
    * Entries of earlier agent processes in this incarnation: a restarted agent whose log lags behind may not yet know
-   * everything that runs. They are dropped when everything has stopped.
+   * everything that runs. Also those that are being stopped. They are dropped when everything has stopped.
    */
   #inherited: readonly GuardEntry[] = [];
   /** The connection that sent the present plan. */
@@ -209,7 +209,15 @@ export class LeaseGuard {
   }
 
   setStopPlan(version: number, entries: readonly GuardEntry[], now: Instant): void {
-    if (this.#guardedBy !== this.#connection) this.#inherited = this.#plan();
+    // A stop that has begun is finished, also if the log has forgotten the instance. Only a demotion may end it.
+    const isEnding = ({ keeps, demotes }: GuardEntry): boolean =>
+      this.#gateOf(keeps === true).isClosing && demotes !== true;
+    const taken = this.#guards.filter(
+      (guard) => this.#guardedBy !== this.#connection || isEnding(guard),
+    );
+    const names = new Set(taken.map(({ instance }) => instance));
+    const others = this.#inherited.filter(({ instance }) => !names.has(instance));
+    this.#inherited = [...taken, ...others];
     this.#guardedBy = this.#connection;
     this.#guards = entries;
     this.#guarded = true;
@@ -301,9 +309,7 @@ export class LeaseGuard {
 
   /** Whether something is being stopped. */
   get isClosing(): boolean {
-    return [this.#gate, this.#keptGate].some(
-      (gate) => gate.incarnation !== undefined && !gate.isOpen,
-    );
+    return this.#gate.isClosing || this.#keptGate.isClosing;
   }
 
   /** This process ends for a restart. The addresses stay for the rest of the lease, which is returned. */

@@ -679,6 +679,20 @@ describe('Heart: stalls and restarts', () => {
     expect(host.memory?.guards).toEqual([]);
   });
 
+  it('R10: finishes the stop of a unit that leaves the plan while the gate is closing', () => {
+    const world = warmWorld();
+    const host = world.host('a');
+    host.putDownMs = undefined;
+    const web = { instance: instanceId('web'), controlGroups: ['unit:web'] };
+    world.say(host, { kind: 'guard', version: 2, entries: [web] });
+    world.say(host, { kind: 'put-down' });
+    // The log has the node as down, and forgets what ran there.
+    world.say(host, { kind: 'guard', version: 3, entries: [] });
+    world.runFor(300);
+    const kill = effects(host, 'put-down').find(({ effect }) => effect.signal === 'kill');
+    expect(kill?.effect.controlGroups).toEqual(['unit:web']);
+  });
+
   it('R10: leaves it to the agent to demote a copy, and ends at half of S what is not demoted', () => {
     const world = warmWorld();
     const host = world.host('a');
