@@ -53,10 +53,11 @@ export class HeardPeers {
   }
 
   /** A node that restarts quickly is never silent. */
-  #keepFormer({ node, incarnation: present }: PeerView, now: Instant): void {
+  #keepFormer({ node, incarnation: present, overdueMs, lastAt }: PeerView, now: Instant): void {
     const { incarnation = 0 } = peerView(this, node) ?? {};
     if (incarnation === 0 || incarnation === present) return;
-    const at = this.lastSign(node, incarnation, now);
+    // After a stall of this node, the packets that have waited say nothing about the time.
+    const at = overdueMs === undefined ? this.lastSign(node, incarnation, now) : lastAt;
     if (typeof at === 'number') this.#former.set(node, { incarnation, at });
   }
 
@@ -76,6 +77,7 @@ export class HeardPeers {
     const peer = peerView(this, node);
     const heardAt = this.lastHeard(node, incarnation);
     if (peer === undefined || heardAt !== undefined) return heardAt;
+    if (peer.overdueMs !== undefined && peer.lastAt !== undefined) return peer.lastAt;
     // The heart's last report may be old, but it would have reported a silence of a lease time.
     const earliestAt = addMs(now, -peer.grantMs);
     return latest(earliestAt, peer.lastAt ?? earliestAt);

@@ -40,6 +40,10 @@ it('knows when an incarnation was last heard, also if its node is heard again wi
   ]);
   report(11_000, { incarnation: 0 });
   expect(peers.lastHeard(beta, 9)).toBe(10_500);
+  // This node is stalled, and the peer reboots meanwhile.
+  report(12_000, { incarnation: 11, lastAt: instant(11_900) });
+  report(20_000, { incarnation: 0, lastAt: instant(12_300), overdueMs: 7700 });
+  expect(peers.lastHeard(beta, 11)).toBe(12_300);
 });
 
 it('a peer that is deaf to this node counts as silent, and one that is not reported does not', () => {
