@@ -111,6 +111,18 @@ describe('a timeline', () => {
     ).toEqual([undefined, 'alpha']);
   });
 
+  test('counts from the end of an incarnation that has undone a start before its result', () => {
+    const ended = { node: alpha, incarnation: 3, stopped: [web], demoted: [], report: 1 };
+    const list = events(
+      [100, ordered('start')],
+      [105, { kind: 'lease-ended', ...ended }],
+      [110, done('start', 'started')],
+      [9000, { kind: 'node-joined', node: alpha, incarnation: 9 }],
+      [9100, done('start', 'started')],
+    );
+    expect(away(list)).toEqual([[105, 9100, undefined]]);
+  });
+
   test('counts from a death that reaches the log after the order of a stop', () => {
     const died = {
       kind: 'failed',
