@@ -12,7 +12,7 @@ import type { Reason, ReasonOf } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
 import { chainTo, settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf } from '../model/resources.ts';
-import type { InstanceStatus, MemberStatus } from '../model/status.ts';
+import { type InstanceStatus, type MemberStatus, runningCodes } from '../model/status.ts';
 import { shownFailure } from '../model/stored-texts.ts';
 import { mayOverlap } from '../model/takeover-needs.ts';
 import { unboundServers } from '../model/warm-standby.ts';
@@ -79,9 +79,6 @@ function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProb
   const next = reinitCommand(failed.reason, resource, node) ?? `holdfast why ${resource}`;
   return [problem('critical', 'resource-failed', instance, text, next)];
 }
-
-/** OCF exit codes of a probe: it runs. */
-const runningCodes: readonly number[] = [0, 8, 190, 191];
 
 /** To stop it there is safe: whatever else runs of it is on another node. */
 function startedOutside(

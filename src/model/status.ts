@@ -176,6 +176,8 @@ export function isAlive({ role, failed }: Pick<InstanceStatus, 'role' | 'failed'
 
 /** OCF exit code of a monitor. */
 export const NOT_RUNNING = 7;
+/** OCF exit codes of a monitor: it runs, also if promoted or degraded. */
+export const runningCodes: readonly number[] = [0, 8, 190, 191];
 
 /** Name of the attribute that holds a promotion score: of a resource, or of one copy of a unique clone. */
 export function promotionAttribute(resource: ResourceId | InstanceId): string {

@@ -1,9 +1,6 @@
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
-import { NOT_RUNNING } from '../../model/status.ts';
-
-/** OCF exit codes of a monitor: it runs, also if promoted or degraded. */
-const RUNNING: readonly number[] = [0, 8, 190, 191];
+import { NOT_RUNNING, runningCodes } from '../../model/status.ts';
 
 /**
  * What this agent has seen of its instances. Across the end of a lease or a membership, the log only knows what may
@@ -36,7 +33,7 @@ export class OwnRuns {
     this.#underWay.delete(id);
     if (operation === undefined || status !== 'done') return;
     const isGone = exitCode === NOT_RUNNING || (operation.action === 'stop' && exitCode === 0);
-    const isUnclear = operation.action === 'monitor' && !isGone && !RUNNING.includes(exitCode);
+    const isUnclear = operation.action === 'monitor' && !isGone && !runningCodes.includes(exitCode);
     if (!isUnclear) this.#saw(operation.instance, !isGone);
   }
 

@@ -16,7 +16,7 @@ export interface ReportRequest {
 
 /**
  * When a balancer is reported to the log: in each look until the log has its state. It does not wait for an answer, because
- * that takes ten seconds if the request was lost with its stream.
+ * the request may have been lost with its stream.
  */
 export class ReportSchedule {
   /** By farm: the last state that was sent, which may still be on its way. */
