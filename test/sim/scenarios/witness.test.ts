@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { sightsOf } from '../../../src/api/seen-status.ts';
 import { defaultNode } from '../../../src/model/config.ts';
+import { instanceId } from '../../../src/model/ids.ts';
 import type { Host } from '../host.ts';
-import { Cluster, services } from '../support/cluster.ts';
+import { Cluster, services, statusOf } from '../support/cluster.ts';
 
 /** D, S, and 200 ms for commits and starts: no longer than with a third node. */
 const TAKEOVER_MS = 1200;
@@ -65,5 +67,24 @@ describe('two nodes and a witness', () => {
     }
     expect(cluster.simulation.waitFor(2000, hasLeader)).toBe(true);
     expect(cluster.simulation.waitFor(5000, () => !hasLeader())).toBe(false);
+  });
+});
+
+describe('two nodes that reach only their witness', () => {
+  it('restart nothing on the one that does not lead, until that is switched off', () => {
+    const cluster = new Cluster({ nodes: 3, witness: true, sharedWitness: true }).start();
+    cluster.faults.cutPair(0, 1);
+    cluster.run(15_000);
+    const leader = cluster.leader();
+    const other = cluster.host(1 - leader.index);
+    const service =
+      ['db', 'web'].find((id) => cluster.ownerOf(id) === other) ??
+      expect.fail('all run on the leader');
+    expect(sightsOf(statusOf(cluster, leader)).get(other.id)).toBe('unknown');
+    cluster.simulation.world.kill(other.index, instanceId(service), true);
+    cluster.run(10_000);
+    expect(cluster.ownersOf(service)).toEqual([]);
+    other.powerOff();
+    cluster.untilActive(services, 8000);
   });
 });
