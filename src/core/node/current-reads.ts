@@ -150,14 +150,14 @@ export class CurrentReads implements NodePart {
   }
 
   #askLeader(id: number, round: Round, context: NodeContext): void {
-    const { raft, state, self, now } = context;
+    const { raft, self, now } = context;
     const { leader } = raft;
     const { reached, isMajority } = votersReached(context);
     if (leader === undefined && !isMajority) for (const read of round.reads) read.until = now;
     const longestMs = Math.max(0, ...reached.map((voter) => roundTripMs(context, voter) ?? 0));
     round.askAt = addMs(now, RETRY_MS + 2 * longestMs);
     if (raft.role === 'leader') return this.#confirm({ id, node: undefined }, context);
-    if (leader === undefined || (state.member(leader)?.level ?? 1) < LEVEL) return;
+    if (leader === undefined || !answersReads(leader, context)) return;
     const asked = round.replies === undefined ? nearestMajority(leader, context) : undefined;
     round.replies ??= new Map([[self, termReply(id, context)]]);
     if (asked === undefined) context.send(leader, { kind: 'read-request', id });
@@ -186,6 +186,10 @@ export class CurrentReads implements NodePart {
     this.#askers.set(question, asker);
     context.raftStep({ kind: 'confirm-leadership', id: question });
   }
+}
+
+export function answersReads(leader: NodeId, { state }: NodeContext): boolean {
+  return (state.member(leader)?.level ?? 1) >= LEVEL;
 }
 
 function termReply(id: number, { raft, isLeading }: NodeContext): TermReply {

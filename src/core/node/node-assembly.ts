@@ -12,6 +12,7 @@ import { ExpectedStarts } from './expected-starts.ts';
 import { featureNodes, type PartAround } from './feature-node.ts';
 import { FenceController } from './fence-controller.ts';
 import { FormerInterim } from './former-interim.ts';
+import { FormerJoins } from './former-joins.ts';
 import { GateWatch } from './gate-watch.ts';
 import { HeardPeers } from './heard-peers.ts';
 import { HeartLink } from './heart-link.ts';
@@ -98,7 +99,8 @@ export class NodeAssembly {
     this.peers = new PeerBook(start);
     this.heard = new HeardPeers(self);
     this.links = new OwnLinks(start.addresses, start.linksAt ?? 0);
-    this.membership = new OwnMembership(this.links, this.proposals, start);
+    const formerJoins = new FormerJoins(this.currentReads, start);
+    this.membership = new OwnMembership(this.links, this.proposals, formerJoins, start);
     this.heartLink = new HeartLink(disk.floor, disk.detectMaxMs);
     this.history = new LocalHistory(start, this.proposals, this.heard);
     this.interim = new InterimWork(start.firstOperation, {

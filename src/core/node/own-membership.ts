@@ -2,7 +2,6 @@ import { unreachable } from '../../base/assert.ts';
 import { Basis } from '../../base/basis.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { addMs, type Instant, msBetween } from '../../base/instant.ts';
-import type { Command } from '../../model/command.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { isBeingFenced } from '../../model/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -10,6 +9,7 @@ import type { MemberStatus } from '../../model/status.ts';
 import type { MemberFact } from '../membership/heart-protocol.ts';
 import { isWorker, type NodeContext } from './context.ts';
 import { featureNodes } from './feature-node.ts';
+import type { FormerJoins } from './former-joins.ts';
 import { mayStop } from './leave-check.ts';
 import type { NodeStart } from './node-io.ts';
 import type { OwnLinks } from './own-links.ts';
@@ -49,8 +49,7 @@ export class OwnMembership {
   readonly #links: Pick<OwnLinks, 'addresses'>;
   readonly #proposals: PendingProposals;
   readonly #watchdogMs: number | undefined;
-  /** The indexes of the joins of this node that were on its disk when this process started. */
-  readonly #formerJoins: readonly number[];
+  readonly #formerJoins: Pick<FormerJoins, 'isOnDisk' | 'areApplied'>;
   readonly #disk = new DiskReport();
   readonly #factsBasis = new Basis();
   #facts: readonly MemberFact[] = [];
@@ -71,13 +70,10 @@ export class OwnMembership {
   constructor(
     links: Pick<OwnLinks, 'addresses'>,
     proposals: PendingProposals,
-    host: Pick<NodeStart, 'watchdogMs' | 'sawHalt'> &
-      Partial<Pick<NodeStart, 'disk' | 'self'>> = {},
+    formerJoins: Pick<FormerJoins, 'isOnDisk' | 'areApplied'>,
+    host: Pick<NodeStart, 'watchdogMs' | 'sawHalt'> = {},
   ) {
-    this.#formerJoins = (host.disk?.entries ?? []).flatMap((entry) => {
-      const command = entry.kind === 'command' ? (entry.command as Partial<Command>) : undefined;
-      return command?.kind === 'join' && command.node === host.self ? [entry.index] : [];
-    });
+    this.#formerJoins = formerJoins;
     this.#watchdogMs = host.watchdogMs;
     this.#sawHalt = host.sawHalt ?? false;
     this.#links = links;
@@ -186,11 +182,11 @@ export class OwnMembership {
       case 'down':
         if (isBeingFenced(context.state.fencing, member.node, member.incarnation)) return;
         if (this.#waitsForStart(context) || !this.#wouldStay(member, context)) return;
+        if (!this.#formerJoins.areApplied(context, () => this.advance(context))) return;
         return this.#askJoin(member, context);
       case 'joining':
         if (member.incarnation === this.#phase.previous) return;
-        // The host may have been off since then, which only a new join shows.
-        if (this.#formerJoins.includes(member.incarnation)) return this.#askJoin(member, context);
+        if (this.#formerJoins.isOnDisk(member.incarnation)) return this.#askJoin(member, context);
         return this.#joined(member, context);
       case 'member':
       case 'leaving':

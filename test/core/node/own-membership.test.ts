@@ -6,6 +6,8 @@ import { instanceId } from '../../../src/model/ids.ts';
 import { alpha, beta, gamma } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';
 
+const noFormerJoins = { isOnDisk: (): boolean => false, areApplied: (): boolean => true };
+
 let fake: FakeContext;
 let proposals: PendingProposals;
 let membership: OwnMembership;
@@ -14,7 +16,7 @@ beforeEach(() => {
   fake.world.join(beta);
   fake.world.apply({ kind: 'add-node', node: alpha, addresses: [], tokenId: undefined });
   proposals = new PendingProposals();
-  membership = new OwnMembership({ addresses: [] }, proposals);
+  membership = new OwnMembership({ addresses: [] }, proposals, noFormerJoins);
 });
 
 const putDown = { kind: 'put-down' };
@@ -183,7 +185,7 @@ describe('a node of a cluster that is stopped', () => {
     fake.world.apply({ ...stop, until });
     const incarnation = fake.world.incarnation(alpha);
     proposals = new PendingProposals();
-    membership = new OwnMembership({ addresses: [] }, proposals, { sawHalt });
+    membership = new OwnMembership({ addresses: [] }, proposals, noFormerJoins, { sawHalt });
     membership.heartHello(0, fake.context);
     membership.allDown(incarnation, fake.context);
     expect(proposals.has(`join ${incarnation}`)).toBe(joins);

@@ -400,6 +400,27 @@ describe('the history with a second fault', () => {
     night.expectTrueEverywhere(site);
   });
 
+  it.each(seeds)('has the power-off of a node whose full disk lacks its join (seed %i)', (seed) => {
+    const night = new Night({ seed, nodes: 3 });
+    const { cluster } = night;
+    const victim = cluster.otherThan(cluster.leader());
+    const incarnation = (): number | undefined =>
+      cluster.status(cluster.leader().index)?.facts.members.find(({ node }) => node === victim.id)
+        ?.incarnation;
+    const first = incarnation();
+    victim.powerOff();
+    victim.powerOn();
+    victim.disk.fill();
+    expect(cluster.simulation.waitFor(5000, () => incarnation() !== first, 10)).toBe(true);
+    cluster.run(50);
+    const second = incarnation();
+    victim.powerOff();
+    victim.disk.repair();
+    victim.powerOn();
+    night.untilMorning();
+    expect(incarnation()).not.toBe(second);
+  });
+
   it('counts from the power failure although the leader was stalled then', () => {
     const night = new Night({ nodes: 3 });
     const leader = night.cluster.leader();
