@@ -1,4 +1,5 @@
 import { fencingDoubt } from '../model/config-file/unproven-fencing.ts';
+import type { NodeId } from '../model/ids.ts';
 import { type Survival, survivalOf } from '../model/survival.ts';
 import { cutsPower } from '../model/two-node.ts';
 import { quorumState } from './quorum.ts';
@@ -10,7 +11,7 @@ import { problem, type StatusProblem } from './status-problem.ts';
  * The failures that the cluster survives at present. Undefined while it has problems, because these are more important.
  */
 export function presentSurvival(status: StatusReport): Survival | undefined {
-  const { facts, interim, twoNode, raft } = status;
+  const { facts, interim, twoNode, raft, peers } = status;
   if (quorumState(status) !== 'quorate' || interim !== undefined || facts.halt !== undefined) {
     return undefined;
   }
@@ -18,6 +19,9 @@ export function presentSurvival(status: StatusReport): Survival | undefined {
   const isTwoNode = twoNode !== undefined && twoNode.why.kind !== 'lack';
   // One of the two has just joined, and gets its vote in a moment; or it has a problem of its own.
   if (nodes.length === 0 || (isTwoNode && twoNode.why.kind !== 'pledged')) return undefined;
+  // A voter that only this node does not hear may still vote for the others.
+  const isSilent = (node: NodeId): boolean => peers.some((p) => p.node === node && !p.heard);
+  if (nodes.some((node) => raft.voters.includes(node) && isSilent(node))) return undefined;
   const { staying, survives } = redundancyOf(status);
   return survivalOf({
     nodes,

@@ -11,10 +11,10 @@ import { unsteadyNodes } from '../model/unsteady.ts';
 import { type Unstoppable, unstoppable } from '../model/unstoppable.ts';
 import { placedMembers } from '../model/warm-standby.ts';
 import { clockProblems } from './clock-problems.ts';
-import { downProblem } from './down-problem.ts';
 import { featureStatuses } from './feature-status.ts';
 import { fencingProblems } from './fencing-problems.ts';
 import { linkProblems, singlePathProblems } from './link-problems.ts';
+import { memberProblems, partialCutText } from './member-problems.ts';
 import { interimProblem, ownProblems } from './own-problems.ts';
 import { survivalProblems } from './present-survival.ts';
 import { promotionProblems } from './primary-problems.ts';
@@ -23,7 +23,7 @@ import { readinessProblems } from './readiness-problems.ts';
 import { missingNodeProblems } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';
 import { resourceProblems } from './resource-problems.ts';
-import { isJoinAwaited, seenStatus } from './seen-status.ts';
+import { seenStatus } from './seen-status.ts';
 import { type ProblemCode, problem, type Severity, type StatusProblem } from './status-problem.ts';
 import { twoNodeText } from './two-node-report.ts';
 
@@ -58,12 +58,6 @@ function waitsForAnother(reason: Reason): boolean {
   }
   return reason.refusals.some(({ because }) => waitsForAnother(because));
 }
-
-/** After a start the voters wait for `detect.max` before they declare a node lost, and then need this long at most. */
-const FIRST_LOSSES_MS = 5000;
-
-/** A server with much memory and many disks needs minutes. */
-const BOOT_MS = 300_000;
 
 /** Everything that a person should know about the cluster, worst first. */
 export function problemsOf(report: StatusReport): readonly StatusProblem[] {
@@ -104,8 +98,14 @@ function quorumProblems(status: StatusReport): readonly StatusProblem[] {
   const { reached, needed } = votersInReach(status);
   if (reached.length >= needed) {
     const mute = listText(muteVoters(status));
+    const stall = `no majority has confirmed a write for ${spanText(raft.stalledMs ?? 0)}`;
+    const [cut] = raft.voters.flatMap((voter) => partialCutText(status, voter) ?? []);
+    if (cut !== undefined && muteVoters(status).length === 0 && isStalled(status)) {
+      const text = `no quorum: ${cut}, and ${stall}; nothing can be started or changed on ${self}`;
+      return [problem('critical', 'no-quorum', undefined, text, 'holdfast link status')];
+    }
     const cause = isStalled(status)
-      ? `no majority has confirmed a write for ${spanText(raft.stalledMs ?? 0)}; nothing can be started or changed. Is a disk full, or are packets of this node lost?`
+      ? `${stall}; nothing can be started or changed. Is a disk full, or are packets of this node lost?`
       : `${mute} cannot write; nothing can be started or changed`;
     const text = `no quorum: ${reached.length} of ${raft.voters.length} voters are reachable, but ${cause}`;
     return [problem('critical', 'no-quorum', undefined, text, 'holdfast doctor')];
@@ -151,90 +151,6 @@ function twoNodeProblem({ raft, self, twoNode }: StatusReport): StatusProblem | 
   const what = mayGoAlone ? 'will continue alone soon' : 'must not continue alone';
   const next = mayGoAlone ? 'holdfast fence status' : override;
   return problem('critical', 'no-quorum', undefined, `no quorum: ${self} ${what}: ${text}`, next);
-}
-
-function memberProblems(status: StatusReport): readonly StatusProblem[] {
-  return status.facts.members.flatMap((member) => memberProblem(status, member));
-}
-
-function memberProblem(status: StatusReport, member: MemberStatus): readonly StatusProblem[] {
-  const { node, presence } = member;
-  if (isStillBooting(status, member)) {
-    const text = `${node} has not joined since the cluster started: it may still be booting`;
-    return [problem('warning', 'node-lost', node, text, `on ${node}: systemctl status holdfast`)];
-  }
-  const since = spanText(status.wallMs - member.sinceMs);
-  const isAway = presence === 'lost' || presence === 'down';
-  if (isAway && Object.hasOwn(status.nodes, node) && status.nodes[node]?.role === 'witness') {
-    // Its unit has another name if it is a shared witness.
-    const look = `on ${node}: systemctl status 'holdfast*'`;
-    const text = `${node}, a witness, has been away for ${since}: nothing stops, but its vote is missing if a node fails`;
-    return [problem('warning', 'node-lost', node, text, look)];
-  }
-  if (isAway && node === status.self && !status.lease.standing) {
-    const text = `${node} was lost ${since} ago, and has not joined again yet`;
-    return [problem('critical', 'node-lost', node, text, 'holdfast link status')];
-  }
-  if (presence === 'lost') {
-    const how =
-      status.options.takeover === 'fencing'
-        ? 'its resources start elsewhere after a fence device or an operator has confirmed that it is off'
-        : 'its resources start elsewhere as soon as its lease has ended';
-    const text = `${node} was lost ${since} ago: ${how}`;
-    const look = `on ${node}: systemctl status holdfast`;
-    const next = isVouchedFor(status, node)
-      ? `once it is off: holdfast fence confirm ${node}`
-      : look;
-    return [problem('critical', 'node-lost', node, text, next)];
-  }
-  if (presence === 'down') return [downProblem(status, member)];
-  if (presence === 'absent') {
-    const text = `${node} was added to the cluster, but has never joined`;
-    return [problem('note', 'node-absent', node, text, `on ${node}: systemctl start holdfast`)];
-  }
-  if (presence === 'joined' && member.diskTrouble !== undefined && node !== status.self) {
-    const text = `${node} cannot write to its disk, so it does not vote: ${member.diskTrouble}`;
-    return [problem('critical', 'disk-trouble', node, text, `on ${node}: df -h /var/lib/holdfast`)];
-  }
-  const peer = status.peers.find((item) => item.node === node);
-  if (presence !== 'joined' || peer === undefined) return [];
-  // Without a quorum the problem about that names the silent nodes.
-  if (!peer.heard && quorumState(status) !== 'quorate') return [];
-  if (!peer.heard) {
-    const others = status.peers.filter((p) => p.heard && p.hears.includes(node)).map((p) => p.node);
-    const text =
-      others.length > 0
-        ? `${status.self} receives no heartbeats from ${node}, but ${others.join(', ')} does: the network is partly down`
-        : `no heartbeats from ${node} for ${spanText(peer.forMs)}`;
-    return [problem('warning', 'node-silent', node, text, 'holdfast link status')];
-  }
-  if (peer.agent && isJoinAwaited(status, member)) {
-    const text = `${node} has restarted, and has not joined again yet: its resources may have stopped`;
-    return [problem('warning', 'node-lost', node, text, `on ${node}: systemctl status holdfast`)];
-  }
-  if (peer.agent) return [];
-  const text = `the agent of ${node} does not answer; its resources keep running`;
-  return [problem('warning', 'agent-down', node, text, `on ${node}: journalctl -u holdfast -e`)];
-}
-
-/**
- * In a cold start of all hosts the slowest one is declared lost before it has joined. That is no failure: all others have
- * joined after it last did, and it was lost as soon as the first of them could notice its absence.
- */
-function isStillBooting({ facts, options, wallMs }: StatusReport, member: MemberStatus): boolean {
-  if (member.presence !== 'lost' && member.presence !== 'down') return false;
-  const lostMs = member.lossesMs?.at(-1) ?? member.sinceMs;
-  const joined = facts.members.filter(({ presence }) => presence === 'joined');
-  const started = Math.min(...joined.map(({ sinceMs }) => sinceMs));
-  const isOlder = joined.every(({ incarnation }) => incarnation > member.incarnation);
-  const isFirstLoss =
-    lostMs >= started && lostMs <= started + options.detectMaxMs + FIRST_LOSSES_MS;
-  return isOlder && isFirstLoss && wallMs - started < BOOT_MS;
-}
-
-/** Whether only a person can say that a lost node is off. */
-function isVouchedFor({ options, fencing }: StatusReport, node: MemberStatus['node']): boolean {
-  return options.takeover === 'fencing' && fencing?.unfenceable.includes(node) !== false;
 }
 
 /** Overdue maintenance is as bad as a failure: nothing is recovered, and it may have been forgotten. */

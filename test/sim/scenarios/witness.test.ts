@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
 import { sightsOf } from '../../../src/api/seen-status.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { instanceId } from '../../../src/model/ids.ts';
@@ -71,6 +72,20 @@ describe('two nodes and a witness', () => {
 });
 
 describe('two nodes that reach only their witness', () => {
+  it('both name the missing contact, and propose to look at the links', () => {
+    const cluster = new Cluster({ nodes: 3, witness: true, sharedWitness: true }).start();
+    cluster.faults.cutPair(0, 1);
+    cluster.run(15_000);
+    for (const index of [0, 1]) {
+      const [first, ...others] = problemsOf(statusOf(cluster, cluster.host(index)));
+      expect(first?.text).toContain(
+        `no heartbeats from ${cluster.host(1 - index).id}, but charlie does`,
+      );
+      expect(first?.next).toBe('holdfast link status');
+      expect(others.map(({ code }) => code)).toEqual(['unprotected']);
+    }
+  });
+
   it('restart nothing on the one that does not lead, until that is switched off', () => {
     const cluster = new Cluster({ nodes: 3, witness: true, sharedWitness: true }).start();
     cluster.faults.cutPair(0, 1);
