@@ -1,4 +1,4 @@
-import { type Instant, msBetween } from '../../base/instant.ts';
+import { addMs, type Instant, msBetween } from '../../base/instant.ts';
 import type { Raft } from '../raft/raft.ts';
 
 /** An election, or a write to a busy disk, takes less. */
@@ -13,7 +13,7 @@ export class CommitWatch {
   #since: Instant | undefined;
   /** Since its start this node has once had a leader, and nothing that waited for its commit. */
   #wasCurrent = false;
-  /** A commit that this node knows of and has not applied, because its own disk is slow. */
+  /** A commit that this node knows of and has not applied, because its own disk is slow. `since`: when the wait for it began. */
   #behind: { readonly commit: number; readonly since: Instant } | undefined;
 
   /** The end of the last long wait. What the nodes could not report during it follows. */
@@ -29,7 +29,8 @@ export class CommitWatch {
 
   /** Call it after every step. */
   look(raft: Pick<Raft, 'role' | 'leader' | 'configurationStatus'>, now: Instant): void {
-    if (this.#waitMs(now) >= OUTDATED_MS) this.#resumedAt = now;
+    const waitMs = this.#waitMs(now);
+    if (waitMs >= OUTDATED_MS) this.#resumedAt = now;
     this.#hasLeader = raft.leader !== undefined;
     if (raft.role === 'leader') this.#ledAt = undefined;
     const { commit, applied, lastIndex } = raft.configurationStatus();
@@ -38,7 +39,7 @@ export class CommitWatch {
     else if (this.#since === undefined || commit !== this.#commit) this.#since = now;
     this.#commit = commit;
     if (applied >= (this.#behind?.commit ?? 0)) {
-      this.#behind = applied < commit ? { commit, since: now } : undefined;
+      this.#behind = applied < commit ? { commit, since: addMs(now, -waitMs) } : undefined;
     }
     this.#wasCurrent ||= !isWaiting && applied >= commit;
   }
@@ -47,7 +48,7 @@ export class CommitWatch {
   isOutdated(now: Instant): boolean {
     const behindMs = msBetween(this.#behind?.since ?? now, now);
     const isRecent = this.#resumedAt !== undefined && msBetween(this.#resumedAt, now) < OUTDATED_MS;
-    if (isRecent && this.#since !== undefined) return true;
+    if (isRecent && (this.#since !== undefined || this.#behind !== undefined)) return true;
     return !this.#wasCurrent || Math.max(this.#waitMs(now), behindMs) >= OUTDATED_MS;
   }
 

@@ -3,42 +3,51 @@ import { instant } from '../../../src/base/instant.ts';
 import { CommitWatch } from '../../../src/core/node/commit-watch.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 
-test('a node is outdated while its own disk keeps it from applying what is committed', () => {
-  const watch = new CommitWatch();
-  const isOutdated = (atMs: number, commit: number, applied: number): boolean => {
-    const configuration = { voters: [], learners: [] };
-    const status = { configuration, configurationIndex: 1, commit, applied, lastIndex: commit };
+/** A follower that looks at its log, and says whether it is outdated. */
+function follower(
+  watch = new CommitWatch(),
+): (atMs: number, applied: number, commit: number, lastIndex: number) => boolean {
+  const configuration = { voters: [], learners: [] };
+  return (atMs, applied, commit, lastIndex) => {
+    const status = { configuration, configurationIndex: 1, commit, applied, lastIndex };
     watch.look(
       { role: 'follower', leader: nodeId('alpha'), configurationStatus: () => status },
       instant(atMs),
     );
     return watch.isOutdated(instant(atMs));
   };
-  expect(isOutdated(0, 9, 5)).toBe(true);
-  expect(isOutdated(10, 9, 9)).toBe(false);
-  expect(isOutdated(20, 12, 9)).toBe(false);
-  expect(isOutdated(2500, 14, 10)).toBe(true);
+}
+
+test('a node is outdated while its own disk keeps it from applying what is committed', () => {
+  const watch = new CommitWatch();
+  const isOutdated = follower(watch);
+  expect(isOutdated(0, 5, 9, 9)).toBe(true);
+  expect(isOutdated(10, 9, 9, 9)).toBe(false);
+  expect(isOutdated(20, 9, 12, 12)).toBe(false);
+  expect(isOutdated(2500, 10, 14, 14)).toBe(true);
   expect(watch.stalledMs(instant(2500))).toBeUndefined();
-  expect(isOutdated(2600, 14, 14)).toBe(false);
+  expect(isOutdated(2600, 14, 14, 14)).toBe(false);
 });
 
 test('a node stays outdated while the reports of a long wait enter the log', () => {
-  const watch = new CommitWatch();
-  const isOutdated = (atMs: number, commit: number, lastIndex: number): boolean => {
-    const configuration = { voters: [], learners: [] };
-    const status = { configuration, configurationIndex: 1, commit, applied: commit, lastIndex };
-    watch.look(
-      { role: 'follower', leader: nodeId('alpha'), configurationStatus: () => status },
-      instant(atMs),
-    );
-    return watch.isOutdated(instant(atMs));
-  };
-  expect(isOutdated(0, 5, 5)).toBe(false);
-  expect(isOutdated(10, 5, 6)).toBe(false);
-  expect(isOutdated(5000, 6, 9)).toBe(true);
-  expect(isOutdated(5100, 9, 9)).toBe(false);
-  expect(isOutdated(5200, 9, 12)).toBe(true);
-  expect(isOutdated(7100, 12, 13)).toBe(false);
+  const isOutdated = follower();
+  expect(isOutdated(0, 5, 5, 5)).toBe(false);
+  expect(isOutdated(10, 5, 5, 6)).toBe(false);
+  expect(isOutdated(5000, 6, 6, 9)).toBe(true);
+  expect(isOutdated(5100, 9, 9, 9)).toBe(false);
+  expect(isOutdated(5200, 9, 9, 12)).toBe(true);
+  expect(isOutdated(5300, 9, 12, 12)).toBe(true);
+  expect(isOutdated(5400, 12, 12, 12)).toBe(false);
+  expect(isOutdated(7100, 12, 12, 13)).toBe(false);
+});
+
+test('the wait for a commit and the wait for the own disk count together', () => {
+  const isOutdated = follower();
+  expect(isOutdated(0, 5, 5, 5)).toBe(false);
+  expect(isOutdated(100, 5, 5, 6)).toBe(false);
+  expect(isOutdated(1600, 5, 6, 6)).toBe(false);
+  expect(isOutdated(2100, 5, 6, 6)).toBe(true);
+  expect(isOutdated(2200, 6, 6, 6)).toBe(false);
 });
 
 test('a node without a leader is outdated two seconds after the last message of the former one', () => {
