@@ -19,7 +19,7 @@ import { goodAgents } from '../operation-script.ts';
 import { exponential, forkPrng } from '../random-streams.ts';
 import type { Simulation } from '../simulation.ts';
 import { farmStatements, serviceStatements, taskStatements } from '../truth/feature-statements.ts';
-import { Past } from '../truth/past.ts';
+import { type Membership, Past } from '../truth/past.ts';
 import { ANSWER_AGE_MS, Reality } from '../truth/reality.ts';
 import {
   promoted,
@@ -63,8 +63,7 @@ export class TruthChecker extends Observer {
   readonly #reality: Reality;
   readonly #prng: Prng;
   readonly #past = new Past();
-  /** The incarnation of each host that is a member. */
-  readonly #members = new Map<number, number>();
+  readonly #members = new Map<number, Membership>();
   readonly #withoutLease = new Set<number>();
   #term = 0;
   #disturbedUntilMs = 0;
@@ -172,8 +171,15 @@ export class TruthChecker extends Observer {
 
   override onNodeEffect(host: number, effect: NodeEffect): void {
     if (effect.kind === 'operate') this.#operated(this.#simulation().host(host), effect.operation);
-    if (effect.kind !== 'note' || effect.note.kind !== 'member') return;
-    this.#members.set(host, effect.note.incarnation);
+    if (effect.kind !== 'note') return;
+    const { note } = effect;
+    const known = this.#members.get(host);
+    if (note.kind === 'join-asked' && known !== undefined) {
+      this.#members.set(host, { ...known, isJoining: true });
+    } else if (note.kind === 'member') {
+      const { id: node } = this.#simulation().host(host);
+      this.#members.set(host, { node, incarnation: note.incarnation, isJoining: false });
+    }
   }
 
   #operated({ id, quality }: Host, { action, instance, meta }: Operation): void {
@@ -185,9 +191,8 @@ export class TruthChecker extends Observer {
   }
 
   override onPowerOff(host: number): void {
-    const incarnation = this.#members.get(host);
-    if (incarnation !== undefined)
-      this.#past.poweredOff(this.#simulation().host(host).id, incarnation);
+    const membership = this.#members.get(host);
+    if (membership !== undefined) this.#past.poweredOff(membership);
     this.#members.delete(host);
     this.#withoutLease.delete(host);
   }

@@ -29,6 +29,14 @@ interface Outage {
   unseenMs: number;
 }
 
+/** The last incarnation in which a node has worked. */
+export interface Membership {
+  readonly node: string;
+  readonly incarnation: number;
+  /** It has asked for the next one, which the log may have already. */
+  readonly isJoining: boolean;
+}
+
 /** A resource that runs only once, or the promoted role of a primitive, has begun or ended on a node. */
 export interface Change {
   readonly name: string;
@@ -46,7 +54,7 @@ export interface Change {
  */
 export class Past {
   readonly #lives = new Map<string, Life>();
-  #powerOffs: { readonly node: string; readonly incarnation: number }[] = [];
+  #powerOffs: Membership[] = [];
   /** By the wall clock: earlier downtimes have been compared. */
   #sinceMs = Number.NEGATIVE_INFINITY;
 
@@ -104,15 +112,16 @@ export class Past {
   }
 
   /** A member has lost its power. */
-  poweredOff(node: string, incarnation: number): void {
-    this.#powerOffs.push({ node, incarnation });
+  poweredOff(membership: Membership): void {
+    this.#powerOffs.push(membership);
   }
 
   /** The first power-off that the events do not mention, as the end of a sentence. */
   forgottenLoss(events: readonly ClusterEvent[]): string | undefined {
-    const forgotten = this.#powerOffs.find(
-      ({ node, incarnation }) => !events.some(({ what }) => isEndOf(what, node, incarnation)),
-    );
+    const forgotten = this.#powerOffs.find(({ node, incarnation, isJoining }) => {
+      const ended = [incarnation, ...(isJoining ? nextIncarnation(events, node, incarnation) : [])];
+      return !ended.some((one) => events.some(({ what }) => isEndOf(what, node, one)));
+    });
     return (
       forgotten &&
       `events: nothing of the power-off of ${forgotten.node} in incarnation ${forgotten.incarnation}`
@@ -145,6 +154,19 @@ export class Past {
     const text = (lengths: readonly number[]): string => lengths.map(Math.round).join(' + ') || '0';
     return `timeline ${resource}: down for ${text(shownMs)} ms, but it was for ${text(outagesMs)} ms`;
   }
+}
+
+function nextIncarnation(
+  events: readonly ClusterEvent[],
+  node: string,
+  incarnation: number,
+): readonly number[] {
+  return events
+    .flatMap(({ what }) =>
+      what.kind === 'node-joined' && what.node === node ? [what.incarnation] : [],
+    )
+    .filter((other) => other > incarnation)
+    .slice(0, 1);
 }
 
 function isEndOf(what: ClusterEvent['what'], node: string, incarnation: number): boolean {
