@@ -162,9 +162,12 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
     const owned = new Map(duties.owned.map((item) => [item.instance, item]));
     const absent = new Map(duties.absent.map(({ instance, work }) => [instance, work]));
     const orders = new Map<InstanceId, Duties['orders'][number]>();
+    /** Their orders have begun, so they may have run before the log shows it. */
+    const begun = new Set<InstanceId>();
     for (const item of duties.orders) {
       const isDone = item.order.answer !== undefined;
       const known = isDone || this.#queues.get(item.order.instance)?.knows(item.order) === true;
+      if (known && item.order.action !== 'probe') begun.add(item.order.instance);
       if (!known && !orders.has(item.order.instance)) orders.set(item.order.instance, item);
     }
     for (const instance of [...owned.keys(), ...absent.keys(), ...orders.keys()]) {
@@ -184,7 +187,8 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
       const pending = pendings.has(instance);
       const place = { owned: owned.get(instance), absent: absent.get(instance) };
       effects.push(...queue.assign(place, orders.get(instance), pending, now));
-      if (isReopened && owned.has(instance) && isExclusive(instance)) queue.doubt(now);
+      const mayHaveRun = owned.has(instance) || begun.has(instance);
+      if (isReopened && mayHaveRun && isExclusive(instance)) queue.doubt(now);
       // Kept while an answered order is still in the log, so that it does not begin again.
       if (queue.idle && !pending) this.#queues.delete(instance);
     }

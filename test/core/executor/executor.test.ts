@@ -719,6 +719,19 @@ describe('what this node owns', () => {
     expect(operations(give({ owned }))).toMatchObject([{ action: 'monitor', instance: db }]);
   });
 
+  it.each([true, false])(
+    'is asked after a start that the log did not show while the gate was shut (answered before: %s)',
+    (isAnswered) => {
+      const orders = [order(2, 'start')];
+      const start = begun(give({ orders }));
+      if (isAnswered) done(start, result(0));
+      give({ orders, gateOpen: false });
+      expect(operations(give({ orders }))).toEqual([]);
+      if (!isAnswered) done(start, result(0));
+      expect(begun(give({ owned: [[web, 2]] }))).toMatchObject({ action: 'monitor' });
+    },
+  );
+
   it('does not fail by the end that its own stop brings', () => {
     done(begun(give({ owned: [[web, 1]] })), result(0));
     give({ owned: [[web, 1]], orders: [order(2, 'stop')] });
