@@ -189,8 +189,8 @@ export const onHosts: readonly HostCase[] = [
   },
   {
     screen: 'doctor',
-    // The service is installed, and switched off.
-    cause: `${timeService}\ndpkg -i p.deb; systemctl disable --now systemd-timesyncd\n${wrongClock}`,
+    // The service is installed, and switched off. timedated lists the NTP services only when it starts.
+    cause: `${timeService}\ndpkg -i p.deb; systemctl disable --now systemd-timesyncd; systemctl stop systemd-timedated\n${wrongClock}`,
     finds: /its clock is [^;]+ ahead of that of alpha/,
     proposes: 'on both: timedatectl set-ntp true || apt install systemd-timesyncd',
     after: usualClock,
