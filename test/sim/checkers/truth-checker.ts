@@ -113,7 +113,10 @@ export class TruthChecker extends Observer {
 
   override onHeartEffect(host: number, effect: HeartEffect): void {
     if (effect.kind !== 'note') return;
-    if (effect.note.kind === 'lease-ended') this.#withoutLease.add(host);
+    if (effect.note.kind === 'lease-ended') {
+      this.#withoutLease.add(host);
+      if (effect.note.keeps !== true) this.#past.leaseEnded(this.#simulation().host(host).id);
+    }
     if (effect.note.kind === 'peer-heard') this.#mayBeBack();
     if (effect.note.kind === 'lease-gained') {
       this.#mayBeBack();

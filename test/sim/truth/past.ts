@@ -27,6 +27,8 @@ interface Outage {
   readonly witnesses: string[];
   /** So much of it does not count, unless a monitor looks for the resource. */
   unseenMs: number;
+  /** Nodes that have stopped everything since then: their monitors cannot tell that it had ended before. */
+  readonly swept: Set<string>;
 }
 
 /** The last incarnation in which a node has worked. */
@@ -77,7 +79,8 @@ export class Past {
     else life.ended.set(node, atMs);
     if (life.since.size > 0) return;
     const recent = [...life.ended].filter(([, endMs]) => atMs - endMs < ANSWER_AGE_MS);
-    life.down = { fromMs: atMs, witnesses: recent.map(([witness]) => witness), unseenMs };
+    const witnesses = recent.map(([witness]) => witness);
+    life.down = { fromMs: atMs, witnesses, unseenMs, swept: new Set() };
   }
 
   /** For this time these nodes could not notice or report the end of a resource, so it does not count. */
@@ -98,7 +101,12 @@ export class Past {
   /** A monitor on this node looks for the resource. */
   noticed(name: string, node: string): void {
     const down = this.#lives.get(name)?.down;
-    if (down?.witnesses.includes(node)) down.unseenMs = 0;
+    if (down?.witnesses.includes(node) && !down.swept.has(node)) down.unseenMs = 0;
+  }
+
+  /** The lease of this node has ended, and its heart stops what needs one. */
+  leaseEnded(node: string): void {
+    for (const { down } of this.#lives.values()) down?.swept.add(node);
   }
 
   /** Forgets what has been compared. */
