@@ -1,13 +1,12 @@
 import type { ClusterEvent, Happening } from './event.ts';
-import type { NodeId } from './ids.ts';
+import { isExclusive, type NodeId } from './ids.ts';
 
 /** A leader declares a dead node lost within this time: twice the default of `detect.max`, and a margin. */
 const NOTICE_MS = 12_000;
 
-/** Events that a node causes itself. Others, such as an order, are also recorded for a node that is dead. */
+/** Events that a node causes itself, apart from results. Others, such as an order, are also recorded for a node that is dead. */
 const ownKinds: readonly Happening['kind'][] = [
   'node-joined',
-  'done',
   'failed',
   'mended',
   'degraded',
@@ -28,6 +27,8 @@ export class SignsOfLife {
   /** The present leader; its node is undefined if the election is older than the oldest event. */
   #leader: { readonly node?: NodeId; readonly sinceMs: number } = { sinceMs: 0 };
   #firstMs: number | undefined;
+  /** The times of the orders without a result, by their ids. */
+  readonly #orderedMs = new Map<number, number>();
 
   read({ atMs, what, follows }: ClusterEvent): void {
     this.#firstMs ??= atMs;
@@ -36,6 +37,8 @@ export class SignsOfLife {
     if (what.kind === 'node-lost' || what.kind === 'node-left') {
       this.#formerMs.set(what.node, this.#allMs);
     }
+    if (what.kind === 'ordered') this.#orderedMs.set(what.order, atMs);
+    if (what.kind === 'done') this.#readResult(what, atMs);
     if (ownKinds.includes(what.kind) && 'node' in what && what.node !== undefined) {
       this.#ownMs.set(what.node, atMs);
     }
@@ -43,6 +46,16 @@ export class SignsOfLife {
     if (follows !== undefined || atMs - this.#leader.sinceMs < NOTICE_MS) return;
     this.#allMs = atMs - NOTICE_MS;
     if (this.#leader.node !== undefined) this.#ownMs.set(this.#leader.node, atMs);
+  }
+
+  /** The result of a copy may have waited until the other copies were notified, long after its node has failed. */
+  #readResult(result: Extract<Happening, { kind: 'done' }>, atMs: number): void {
+    const { order, action, instance, node, durationMs } = result;
+    const orderedMs = this.#orderedMs.get(order) ?? Number.NEGATIVE_INFINITY;
+    this.#orderedMs.delete(order);
+    const mayHaveWaited = !isExclusive(instance) && action !== 'probe';
+    const signMs = mayHaveWaited ? Math.min(atMs, orderedMs + durationMs) : atMs;
+    if (signMs > (this.#ownMs.get(node) ?? 0)) this.#ownMs.set(node, signMs);
   }
 
   lastMs(node: NodeId): number {

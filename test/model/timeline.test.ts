@@ -221,6 +221,20 @@ describe('a timeline', () => {
     expect(away(list)).toEqual([[38_000, 63_000, true]]);
   });
 
+  test('a result that has waited for notifications is a sign of life only for the time of its action', () => {
+    const copy = instanceId('cache:1');
+    const list = events(
+      [20, done('start', 'started')],
+      [100, ordered('start', alpha, copy)],
+      [9000, { kind: 'leader-elected', node: bravo, term: 2 }],
+      [9010, done('start', 'started', alpha, copy)],
+      [9500, { kind: 'node-joined', node: alpha, incarnation: 9, unnoticed: 3 }],
+      [9600, done('start', 'started')],
+    );
+    const [downtime] = downtimesOf(list, (instance) => instance === web);
+    expect(downtime).toMatchObject({ fromMs: 105, untilMs: 9600, isAtMost: true });
+  });
+
   test('a loss ends a stay immediately, and a start elsewhere ends the gap', () => {
     const list = events(
       [10, ordered('start')],
