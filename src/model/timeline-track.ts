@@ -68,7 +68,9 @@ export class Track {
     const divided = turns[at];
     if (divided === undefined) return;
     const doubt = end.isUnknown === true ? { isUnknown: end.isUnknown } : {};
-    const since = [{ ...divided, change: end }, ...turns.splice(at + 1)];
+    // A mere bound may be older than the start.
+    const fromMs = end.isAtMost === true ? Math.max(end.fromMs, divided.change.fromMs) : end.fromMs;
+    const since = [{ ...divided, change: { ...end, fromMs } }, ...turns.splice(at + 1)];
     for (const { change, places } of since) {
       const others = [...places].filter(([other]) => other !== place);
       turns.push({ change: { ...change, ...doubt }, places: new Map(others) });

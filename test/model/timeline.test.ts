@@ -235,6 +235,17 @@ describe('a timeline', () => {
     expect(downtime).toMatchObject({ fromMs: 105, untilMs: 9600, isAtMost: true });
   });
 
+  test('an end that no node saw does not lie before the start of that stay', () => {
+    const copy = instanceId('cache:1');
+    const list = events(
+      [100, ordered('start', alpha, copy)],
+      [9010, done('start', 'started', alpha, copy)],
+      [9500, { kind: 'node-joined', node: alpha, incarnation: 9, unnoticed: 3 }],
+      [9600, done('start', 'started', alpha, copy)],
+    );
+    expect(away(list)).toEqual([[9010, 9600, true]]);
+  });
+
   test('a loss ends a stay immediately, and a start elsewhere ends the gap', () => {
     const list = events(
       [10, ordered('start')],
