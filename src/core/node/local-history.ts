@@ -264,6 +264,7 @@ export class LocalHistory implements NodePart {
   }
 
   #shut({ incarnation, at }: ShutGate, context: NodeContext, withoutAgent = false): void {
+    this.#starts.gateShut(at);
     const { state, self: node } = context;
     if (state.member(node)?.incarnation !== incarnation) return;
     const bound = inGate(context);

@@ -26,9 +26,15 @@ export class WaitingStarts {
   readonly #copied = new WeakSet<Command>();
   /** The order of each copy. */
   readonly #orders = new WeakMap<LocalHappening, number>();
+  #shutAt: Instant | undefined;
 
   constructor(proposals: Pick<PendingProposals, 'waiting'>) {
     this.#proposals = proposals;
+  }
+
+  /** The heart has stopped what needs a lease, also if the lease is back by now. */
+  gateShut(at: Instant): void {
+    this.#shutAt = at;
   }
 
   deadline(isCutOff: boolean, context: NodeContext): Instant | undefined {
@@ -71,8 +77,11 @@ export class WaitingStarts {
       const order = state.order(command.order);
       const isDone = command.status === 'done' && command.exitCode === 0;
       if (order?.action !== 'start' || !isDone || !isExclusive(order.instance)) return [];
-      const isOver = isCutOff && !keepsAll && needsLease(order.instance, false, context);
-      return isOver ? [] : [{ command, order, at: addMs(now, -forMs) }];
+      const at = addMs(now, -forMs);
+      const wasShut = this.#shutAt !== undefined && this.#shutAt >= addMs(at, -command.durationMs);
+      const isOver =
+        (isCutOff || wasShut) && !keepsAll && needsLease(order.instance, false, context);
+      return isOver ? [] : [{ command, order, at }];
     });
   }
 }
