@@ -1,7 +1,7 @@
 import type { OwnReport } from '../../api/seen-status.ts';
 import { beyondLease } from '../../model/beyond-lease.ts';
 import { isBound } from '../../model/clone-shape.ts';
-import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
+import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { type InstanceRole, type InstanceStatus, works } from '../../model/status.ts';
 import { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
@@ -49,7 +49,10 @@ export function ownReport(
   const isUnprobed = (instance: InstanceId): boolean =>
     !isExclusive(instance) && interim.state?.instance(instance, self) === undefined;
   const left = interim.leftovers.filter((id) => interim.state === undefined || isUnprobed(id));
-  const others = [...new Set([...unprobed, ...left])].filter((id) => !work.runs.isStopped(id));
+  const ending = membership.isPuttingDown ? forgottenByLog(work.runs.seenRunning, context) : [];
+  const others = [...new Set([...unprobed, ...left, ...ending])].filter(
+    (id) => !work.runs.isStopped(id),
+  );
   const isLate = state !== context.state || hasLateNews({ proposals, requests }, context);
   const endOf = (instance: InstanceId): End => {
     if (incarnation === 0 && work.runs.isStopped(instance)) return 'stopped';
@@ -74,6 +77,20 @@ export function ownReport(
     ],
     orders: [...usual.orders.filter(({ instance }) => endOf(instance) === 'none'), ...alone.orders],
   };
+}
+
+/** The log has no instances of a node that is down, but those that need no lease run until the heart has stopped them. */
+function forgottenByLog(
+  instances: readonly InstanceId[],
+  { state, self }: NodeContext,
+): readonly InstanceId[] {
+  const { outlasting = [] } = state.member(self) ?? {};
+  return instances.filter(
+    (id) =>
+      isExclusive(id) &&
+      outlasting.includes(primitiveOf(id)) &&
+      state.instance(id, self) === undefined,
+  );
 }
 
 /** For example the end of a task, or the report of a balancer. */

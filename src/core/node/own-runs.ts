@@ -46,6 +46,11 @@ export class OwnRuns {
     return !(this.#mayRun.get(instance) ?? !this.#isSinceBoot);
   }
 
+  /** The instances that ran when this agent last saw them. */
+  get seenRunning(): readonly InstanceId[] {
+    return [...this.#mayRun].flatMap(([instance, mayRun]) => (mayRun ? [instance] : []));
+  }
+
   /** If it needs a lease, it has ended then. The log shows that only after the next monitor. */
   isUnseenSinceShut(instance: InstanceId): boolean {
     return this.#sinceShut?.has(instance) === false;

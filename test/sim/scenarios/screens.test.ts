@@ -150,6 +150,35 @@ describe('the status', () => {
     expect(ownRow(cluster, owner)).toEqual([]);
   });
 
+  it('shows what may overlap on a node that learns that it is down, until its process has ended', () => {
+    const resources = [frontGroup({ overlap: 'allowed' })];
+    const cluster = new Cluster({ nodes: 2, resources }).start();
+    const voter = cluster.leader();
+    const host = cluster.otherThan(voter);
+    const setStandby = (standby: boolean): void => {
+      cluster.configure(({ nodes }) => ({
+        nodes: { ...nodes, [voter.id]: { ...defaultNode, standby } },
+      }));
+      cluster.run(1000);
+    };
+    setStandby(true);
+    const { things } = cluster.simulation.world.kernel(host.index);
+    for (const [key, thing] of things) things.set(key, { ...thing, stubborn: true });
+    const heal = cluster.faults.mute(host.index);
+    cluster.run(3000);
+    setStandby(false); // A takeover from a node that is down removes its instances from the log.
+    expect(cluster.ownersOf('web')).toHaveLength(2);
+    heal();
+    const hasEnded = (): boolean => {
+      if (!cluster.ownersOf('web').includes(host.index)) return true;
+      expect(ownRow(cluster, host)).toContain('web');
+      return false;
+    };
+    expect(cluster.simulation.waitFor(3000, hasEnded, 5)).toBe(true);
+    cluster.run(100);
+    expect(ownRow(cluster, host)).toEqual([]);
+  });
+
   it('does not show what the end of the lease has stopped when the lease is back', () => {
     const cluster = new Cluster({
       nodes: 3,
