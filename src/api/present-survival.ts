@@ -19,10 +19,11 @@ export function presentSurvival(status: StatusReport): Survival | undefined {
   const isTwoNode = twoNode !== undefined && twoNode.why.kind !== 'lack';
   // One of the two has just joined, and gets its vote in a moment; or it has a problem of its own.
   if (nodes.length === 0 || (isTwoNode && twoNode.why.kind !== 'pledged')) return undefined;
-  // A voter that only this node does not hear may still vote for the others.
-  const isSilent = (node: NodeId): boolean => peers.some((p) => p.node === node && !p.heard);
-  if (nodes.some((node) => raft.voters.includes(node) && isSilent(node))) return undefined;
   const { staying, survives } = redundancyOf(status);
+  // A voter that only this node does not hear may still vote for the others, so the risk may not exist.
+  const isSilent = (node: NodeId): boolean => peers.some((p) => p.node === node && !p.heard);
+  const isUnsure = nodes.some((node) => raft.voters.includes(node) && isSilent(node));
+  if (survives === 0 && isUnsure) return undefined;
   return survivalOf({
     nodes,
     voters: staying.length > 0 ? staying : raft.voters,

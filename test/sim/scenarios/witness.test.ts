@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { presentSurvival } from '../../../src/api/present-survival.ts';
 import { problemsOf } from '../../../src/api/problems.ts';
 import { sightsOf } from '../../../src/api/seen-status.ts';
 import { defaultNode } from '../../../src/model/config.ts';
@@ -68,6 +69,18 @@ describe('two nodes and a witness', () => {
     }
     expect(cluster.simulation.waitFor(2000, hasLeader)).toBe(true);
     expect(cluster.simulation.waitFor(5000, () => !hasLeader())).toBe(false);
+  });
+});
+
+describe('a voter that does not hear another one', () => {
+  it('still says what the cluster survives if enough votes are left', () => {
+    const cluster = new Cluster({ nodes: 5 }).start();
+    const one = cluster.otherThan(cluster.leader());
+    cluster.faults.cutPair(one.index, cluster.otherThan(cluster.leader(), one).index);
+    cluster.run(8000);
+    const status = statusOf(cluster, one);
+    expect(status.peers.filter(({ heard }) => !heard)).toHaveLength(1);
+    expect(presentSurvival(status)?.pointsOfFailure).toEqual([]);
   });
 });
 
