@@ -79,7 +79,7 @@ export function ownReport(
   };
 }
 
-/** The log has no instances of a node that is down, but those that need no lease run until the heart has stopped them. */
+/** A takeover removes the instances of a node that is down from the log, but those that need no lease run until the heart has stopped them. */
 function forgottenByLog(
   instances: readonly InstanceId[],
   { state, self }: NodeContext,
