@@ -3,6 +3,7 @@ import { type InstanceId, isExclusive, type NodeId } from './ids.ts';
 import type { Reason } from './reason.ts';
 import { reasonText } from './reason-text.ts';
 import { shownFailure } from './stored-texts.ts';
+import { mayBeCut } from './timeline-cuts.ts';
 import { type Place, Places, type RunningPlace } from './timeline-places.ts';
 import { SignsOfLife } from './timeline-signs.ts';
 import type { End } from './timeline-track.ts';
@@ -16,6 +17,7 @@ const EXACT_MS = 200;
 /** Reads events in the order of time, and keeps where the instances run. */
 export class TimelineReader {
   readonly places: Places = new Places();
+  readonly #events: readonly ClusterEvent[];
   readonly #isAsked: (instance: InstanceId) => boolean;
   /** Incarnations whose end the leader has not seen. */
   readonly #unwitnessed = new Set<string>();
@@ -46,6 +48,7 @@ export class TimelineReader {
   readonly #aloneAhead = new Map<NodeId, ('alone-begun' | 'alone-ended')[]>();
 
   constructor(events: readonly ClusterEvent[], isAsked: (instance: InstanceId) => boolean) {
+    this.#events = events;
     this.#isAsked = isAsked;
     this.#cutAtMs = events.some(({ number }) => number === 1) ? undefined : events[0]?.atMs;
     for (const event of events) this.#lookAhead(event);
@@ -112,12 +115,8 @@ export class TimelineReader {
         const isStillAlone = number === UNREPORTED && !isOver;
         return what.hasBooted ? this.#bootedAlone(what, isStillAlone) : undefined;
       }
-      case 'alone-ended': {
-        this.#aloneAhead.get(what.node)?.shift();
-        const end = { fromMs: atMs, why: `${what.node} joins again` };
-        this.#endOn(what.node, end, ({ instance }) => what.stopped.includes(instance));
-        return this.places.adopt(what.node);
-      }
+      case 'alone-ended':
+        return this.#aloneEnded(what, atMs);
       default:
         return;
     }
@@ -160,7 +159,9 @@ export class TimelineReader {
       if (peer.hasContinued === true || isFormer) continue;
       const fromMs = atMs - peer.silentMs;
       if (this.#unwitnessed.has(keyOf(peer))) {
-        this.#endOn(peer.node, { fromMs, why: `${peer.node} is lost` });
+        if (mayBeCut({ reporter: node, peer, atMs }, this.#events))
+          this.#signs.worked(peer.node, fromMs);
+        else this.#endOn(peer.node, { fromMs, why: `${peer.node} is lost` });
       } else if (isUnreported && !this.#lastHeard.has(keyOf(peer))) {
         const why = `${node} has lost contact with ${peer.node}`;
         this.#endOn(peer.node, { fromMs, why, isUnknown: true });
@@ -178,6 +179,17 @@ export class TimelineReader {
     this.#undone.set(node, { end, starts });
     for (const instance of stopped.filter(this.#isAsked)) this.#end({ instance, node }, end);
     for (const instance of demoted) this.places.demote({ instance, node }, end);
+  }
+
+  #aloneEnded({ node, stopped }: Of<'alone-ended'>, atMs: number): void {
+    this.#aloneAhead.get(node)?.shift();
+    const end = { fromMs: atMs, why: `${node} joins again` };
+    this.#endOn(node, end, ({ instance }) => stopped.includes(instance));
+    if (this.#signs.isOut(node)) {
+      // It does not know yet that it is lost. It stops these as soon as it does, and does not report that.
+      this.#endOn(node, { ...end, isAtMost: true }, ({ instance }) => isExclusive(instance));
+    }
+    this.places.adopt(node);
   }
 
   /** The peer may have been running all the time: the log shows later whether its incarnation has ended. */

@@ -55,7 +55,17 @@ export class SignsOfLife {
     this.#orderedMs.delete(order);
     const mayHaveWaited = !isExclusive(instance) && action !== 'probe';
     const signMs = mayHaveWaited ? Math.min(atMs, orderedMs + durationMs) : atMs;
-    if (signMs > (this.#ownMs.get(node) ?? 0)) this.#ownMs.set(node, signMs);
+    this.worked(node, signMs);
+  }
+
+  /** The log has the end of its last incarnation, and no join since. */
+  isOut(node: NodeId): boolean {
+    return this.#formerMs.has(node);
+  }
+
+  /** The node is known to have worked at this time. */
+  worked(node: NodeId, atMs: number): void {
+    if (atMs > (this.#ownMs.get(node) ?? 0)) this.#ownMs.set(node, atMs);
   }
 
   lastMs(node: NodeId): number {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type ClusterEvent, type Happening, UNREPORTED } from '../../src/model/event.ts';
-import { instanceId, nodeId, resourceId } from '../../src/model/ids.ts';
+import { instanceId, type NodeId, nodeId, resourceId } from '../../src/model/ids.ts';
 import { downtimesOf, timelineOf } from '../../src/model/timeline.ts';
 
 const [alpha, bravo] = [nodeId('alpha'), nodeId('bravo')];
@@ -72,6 +72,55 @@ describe('a timeline', () => {
       [3000, { kind: 'contact-lost', node: bravo, peers, report: 1 }],
     );
     expect(away(list)).toEqual([]);
+  });
+
+  describe('a report of silence about a node that was off later', () => {
+    const silence = (node: NodeId, peer: NodeId): Happening => {
+      const peers = [{ node: peer, incarnation: 3, silentMs: 1000 }];
+      return { kind: 'contact-lost', node, peers, report: 1 };
+    };
+    const bravoLost = { kind: 'node-lost', node: bravo, incarnation: 3, silentMs: 1000 } as const;
+    const elected = { kind: 'leader-elected', node: alpha, term: 2 } as const;
+    const awayWith = (...between: readonly (readonly [number, Happening])[]) =>
+      away(
+        events(
+          [20, done('start', 'started')],
+          [2000, silence(bravo, alpha)],
+          ...between,
+          [90_000, { kind: 'node-joined', node: alpha, incarnation: 9, unnoticed: 3 }],
+          [91_000, done('start', 'started')],
+          [95_000, bravoLost],
+        ),
+      );
+
+    test('dates its end if nothing shows that it continued', () => {
+      const exact = [[1000, 91_000, undefined]];
+      expect(awayWith()).toEqual(exact);
+      const unheard = { ...bravoLost, silentMs: 'unknown' } as const;
+      expect(awayWith([85_000, elected], [89_000, unheard])).toEqual(exact);
+      const booted = { ...alone, node: alpha, peer: bravo, hasBooted: true };
+      expect(awayWith([80_000, booted], [81_000, silence(alpha, bravo)])).toEqual(exact);
+    });
+
+    test('is only a bound if it was the reporter that was lost, or both saw the cut', () => {
+      expect(awayWith([2100, bravoLost])).toEqual([[1000, 91_000, true]]);
+      expect(awayWith([2100, silence(alpha, bravo)])).toEqual([[1000, 91_000, true]]);
+    });
+
+    test('is only a bound if the leader continued, or had lost the reporter before', () => {
+      expect(awayWith([3000, ordered('probe')])).toEqual([[1000, 91_000, true]]);
+      expect(awayWith([2500, elected], [3000, ordered('probe')])).toEqual([
+        [1000, 91_000, undefined],
+      ]);
+      expect(awayWith([500, bravoLost])).toEqual([[1000, 91_000, true]]);
+      const joined = { kind: 'node-joined', node: bravo, incarnation: 4 } as const;
+      expect(awayWith([500, bravoLost], [600, joined])).toEqual([[1000, 91_000, undefined]]);
+    });
+
+    test('yields to a later sign of life', () => {
+      const other = done('probe', 'stopped', alpha, instanceId('other'));
+      expect(awayWith([2100, bravoLost], [60_000, other])).toEqual([[60_000, 91_000, true]]);
+    });
   });
 
   test('a repeated start ends the outage that the end of a lease has begun', () => {
@@ -151,6 +200,18 @@ describe('a timeline', () => {
       [9100, done('start', 'started')],
     );
     expect(away(list)).toEqual([[8500, 9100, undefined]]);
+  });
+
+  test('counts from the end of the time alone of a node that has yet to learn of its loss', () => {
+    const list = events(
+      [50, { kind: 'node-lost', node: bravo, incarnation: 3, silentMs: 20 }],
+      [100, alone],
+      [110, startedAlone],
+      [500, { kind: 'alone-ended', node: bravo, stopped: [], report: 3 }],
+      [5000, { kind: 'node-joined', node: bravo, incarnation: 9 }],
+      [5100, done('start', 'started', bravo)],
+    );
+    expect(away(list)).toEqual([[500, 5100, true]]);
   });
 
   test('has the failure of a node that was alone, although the leader worked all the time', () => {

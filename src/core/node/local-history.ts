@@ -93,7 +93,7 @@ export class LocalHistory implements NodePart {
 
   heartSays(message: HeartToAgent, context: NodeContext): void {
     if (message.kind === 'hello') {
-      this.#hasLease = message.leaseUntil !== undefined;
+      this.#leaseIs(message.leaseUntil !== undefined, context);
       this.#isCutOff = !this.#hasLease && message.incarnation !== 0;
       this.#start ??= { at: context.now, unwatchedSince: message.unwatchedSince ?? context.now };
       this.#unlogged.heartHello(context);
@@ -104,15 +104,19 @@ export class LocalHistory implements NodePart {
       if (message.wasShut !== undefined) this.#unlogged.wasShut(message.wasShut, context);
       if (message.shut !== undefined) this.#missedShut(message.shut, context);
     } else if (message.kind === 'lease') {
-      this.#hasLease = message.standing;
+      this.#leaseIs(message.standing, context);
       this.#isCutOff = !message.standing && message.incarnation === context.incarnation;
-      const isWaiting = message.standing && this.#events.all.length > 0;
-      this.#proposeAt = isWaiting ? later(context, PROPOSE_AFTER_MS) : undefined;
       this.#lookAtPeers(context);
     } else if (message.kind === 'gate' && !message.open) {
       // Also of an incarnation that this node has just given up, because it is being fenced.
       this.#shut({ incarnation: message.incarnation, at: message.at ?? context.now }, context);
     }
+  }
+
+  #leaseIs(isStanding: boolean, context: NodeContext): void {
+    this.#hasLease = isStanding;
+    const isWaiting = isStanding && this.#events.all.length > 0;
+    this.#proposeAt = isWaiting ? later(context, PROPOSE_AFTER_MS) : undefined;
   }
 
   applied({ entry }: Applied, context: NodeContext): void {

@@ -344,6 +344,24 @@ describe('the history of two nodes without a witness', () => {
     night.expectTrueEverywhere(site, 0);
   });
 
+  it.each(seeds)('does not date a reboot of the voter back to an earlier cut (seed %i)', (seed) => {
+    const { night, voter, other } = Night.pair(seed);
+    const { cluster } = night;
+    night.moveTo(voter);
+    const heal = cluster.faults.partition([0]);
+    cluster.run(60_000);
+    voter.powerOff();
+    cluster.run(5000);
+    voter.powerOn();
+    cluster.run(5000);
+    heal();
+    night.untilMorning();
+    const seenMs = night.client.gapsMs(['db']).at(-1) ?? 0;
+    const shown = downtimesOf(knownEvents(night.answer(other)), (id) => id === 'db').at(-1);
+    expect(shown?.isAtMost).toBe(true);
+    expect((shown?.untilMs ?? 0) - (shown?.fromMs ?? 0)).toBeGreaterThan(seenMs);
+  });
+
   it.each(seeds)('has what a node did that booted alone (seed %i)', (seed) => {
     const { night, voter, other } = Night.pair(seed);
     night.moveTo(voter);
@@ -385,6 +403,23 @@ describe('the history with a second fault', () => {
     const [shown] = downtimesOf(knownEvents(night.answer(cluster.leader())), (id) => id === 'db');
     expect(seenMs).toBeGreaterThan(1500);
     expect((shown?.untilMs ?? 0) - (shown?.fromMs ?? 0)).toBeGreaterThan(seenMs - TOLERANCE_MS);
+  });
+
+  it('has that silent peers continued, also from an agent that starts after the cut', () => {
+    const night = new Night({ nodes: 3 });
+    const { cluster } = night;
+    const host = cluster.otherThan(cluster.leader());
+    const undos = [0, 1].map((link) => cluster.faults.cutLink(link));
+    cluster.run(3000);
+    host.breakAgent(1000);
+    for (const undo of undos) undo();
+    night.untilMorning();
+    const peers = night
+      .answer(host)
+      .events.flatMap(({ what }) =>
+        what.kind === 'contact-lost' && what.node === host.id ? what.peers : [],
+      );
+    expect(peers.map(({ hasContinued }) => hasContinued)).toEqual([true, true]);
   });
 
   it('has a takeover of a node that crashes soon after it', () => {

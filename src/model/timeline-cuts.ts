@@ -1,0 +1,43 @@
+import type { ClusterEvent, Happening, SilentPeer } from './event.ts';
+import type { NodeId } from './ids.ts';
+
+/** A report that a peer is silent. */
+export interface Silence {
+  readonly reporter: NodeId;
+  readonly peer: SilentPeer;
+  /** The time of the report. */
+  readonly atMs: number;
+}
+
+/**
+ * Whether the peer may have continued after a silence, so that its later failure did not begin with it: the cluster went on, had
+ * declared the reporter lost, or the peer missed the reporter as well. `events`: in the order of time.
+ */
+export function mayBeCut(
+  { reporter, peer, atMs }: Silence,
+  events: readonly ClusterEvent[],
+): boolean {
+  const fromMs = atMs - peer.silentMs;
+  let isReporterLost = false;
+  let isSameLeader = true;
+  for (const event of events) {
+    const { what, follows } = event;
+    const isSince = event.atMs > fromMs;
+    if (endsIncarnation(what, peer)) break;
+    if (isSince && what.kind === 'alone-begun' && what.node === peer.node && what.hasBooted) break;
+    if (isSince && what.kind === 'contact-lost' && what.node === peer.node) return true;
+    if (isSince && what.kind === 'leader-elected') isSameLeader = false;
+    if (isSameLeader && follows === undefined && event.atMs > atMs) return true;
+    if (what.kind === 'node-lost' && what.node === reporter) {
+      // A leader that has never heard the reporter may have booted since.
+      isReporterLost ||= !isSince || typeof what.silentMs === 'number';
+    }
+    if (!isSince && what.kind === 'node-joined' && what.node === reporter) isReporterLost = false;
+  }
+  return isReporterLost;
+}
+
+function endsIncarnation(what: Happening, { node, incarnation }: SilentPeer): boolean {
+  if (what.kind === 'node-joined') return what.node === node && what.incarnation > incarnation;
+  return what.kind === 'node-lost' && what.node === node && what.incarnation === incarnation;
+}
