@@ -305,7 +305,7 @@ class Run {
     const isOneClock = this.#hasNtp && kinds.every(({ name }) => name !== 'clock step');
     this.#judged(() => {
       truth.ask(true);
-      truth.askAboutPast(profile !== 'storm' || isOneClock);
+      truth.askAboutPast(isOneClock ? 'times' : profile === 'storm' ? 'nothing' : 'lengths');
       return undefined;
     });
   }

@@ -28,6 +28,7 @@ import {
   timelineStatements,
   whyStatements,
 } from '../truth/statements.ts';
+import { Stints } from '../truth/stints.ts';
 import type { Activation } from '../world.ts';
 import { exclusiveInstances } from './recovery-checker.ts';
 
@@ -38,6 +39,8 @@ const MONITOR_EVERY_MS = 5000;
 const LATE_PACKET_MS = 1200;
 /** With a longer `detect.min`, slow or late heartbeats often delay a loss up to `detect.max`. */
 const WIDE_AREA_MS = 3500;
+/** A lease outlasts `detect.max` by less than this. */
+const LEASE_MARGIN_MS = 2000;
 /** Time between two looks at power and faults of the hosts. */
 const HOSTS_MS = 100;
 
@@ -63,6 +66,7 @@ export class TruthChecker extends Observer {
   readonly #reality: Reality;
   readonly #prng: Prng;
   readonly #past = new Past();
+  readonly #stints: Stints;
   readonly #members = new Map<number, Membership>();
   readonly #withoutLease = new Set<number>();
   #term = 0;
@@ -79,6 +83,7 @@ export class TruthChecker extends Observer {
     this.#config = config;
     const isWideArea = config.options.detectMinMs > defaultOptions.detectMinMs;
     this.#reality = new Reality(names, isWideArea ? WIDE_AREA_MS : 0);
+    this.#stints = new Stints(config.options.detectMaxMs + LEASE_MARGIN_MS);
     this.#prng = forkPrng(seed, 'truth');
   }
 
@@ -166,7 +171,10 @@ export class TruthChecker extends Observer {
     const isDelayed = isPowerOff && simulation.network.isPoor(host);
     const unseenMs = why === 'died unnoticed' ? MONITOR_EVERY_MS : isDelayed ? LATE_PACKET_MS : 0;
     const change = { node, atMs, isPowerOff, unseenMs };
-    if (isExclusive(instance)) this.#past.change({ ...change, name: instance, isRunning: active });
+    if (isExclusive(instance)) {
+      this.#past.change({ ...change, name: instance, isRunning: active });
+      this.#stints.change(instance, node, active, atMs);
+    }
     if (resource === promotable) {
       this.#past.change({ ...change, name: promoted(resource), isRunning: isPromoted });
     }
@@ -202,12 +210,12 @@ export class TruthChecker extends Observer {
 
   /**
    * In the morning: the history of each node has all that has happened since the last call. Throws a `Violation` if not.
-   * `isTimed`: the lengths of downtimes are compared as well.
+   * `compared`: what is compared of downtimes as well. Their times need clocks that agree.
    */
-  askAboutPast(isTimed: boolean): void {
-    const { hosts } = this.#simulation();
+  askAboutPast(compared: 'nothing' | 'lengths' | 'times'): void {
+    const { hosts, now } = this.#simulation();
     const instances = this.#config.resources.flatMap(exclusiveInstances);
-    const timed = isTimed ? [...instances, promotable] : [];
+    const timed = compared === 'nothing' ? [] : [...instances, promotable];
     for (const host of hosts) {
       const events = eventsOf(host);
       // The oldest ones may no longer be kept.
@@ -217,6 +225,7 @@ export class TruthChecker extends Observer {
         this.#past.forgottenLoss(events),
         ...instances.map((instance) => this.#past.forgottenPlace(events, instance)),
         ...timed.map((resource) => this.#past.forgottenTime(events, resource, wallMs)),
+        compared === 'times' ? this.#stints.inventedDowntime(events, wallMs - now) : undefined,
       ].filter((found) => found !== undefined);
       this.statements += 1 + instances.length + timed.length;
       if (text === undefined) continue;
@@ -225,6 +234,7 @@ export class TruthChecker extends Observer {
     }
     const first = this.#simulation().host(0);
     this.#compared = Math.max(0, ...eventsOf(first).map(({ number }) => number));
+    this.#stints.beginAgain();
     this.#past.beginAgain(statusOf(first)?.wallMs ?? 0);
   }
 
@@ -295,6 +305,7 @@ export class TruthChecker extends Observer {
       const isTakenForOff = devices.wasLiedAbout(index) && this.#withoutLease.has(index);
       if (isPoor || isTakenForOff) reality.delay(id, now);
       if (isBlind) reality.hide(id, now);
+      if (isBlind || this.#withoutLease.has(index)) this.#stints.doubt(id, now);
       if (quality !== goodAgents) reality.hide(id, now + MONITOR_MS);
       if (isBlind || quality !== goodAgents) late.push(id);
     }
