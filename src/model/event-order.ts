@@ -7,15 +7,21 @@ import type { NodeId } from './ids.ts';
  */
 export function inOrderOfTime(events: readonly ClusterEvent[]): readonly ClusterEvent[] {
   const ordered: ClusterEvent[] = [];
+  /** Late events that stand behind a later one. Their places say nothing about the time. */
+  const heldBack = new Set<ClusterEvent>();
   for (const event of events) {
     const { follows, atMs } = event;
+    const isEarlier = (other: ClusterEvent): boolean => other.atMs <= atMs && !heldBack.has(other);
     const before = ordered.findLastIndex(
       (other) =>
         follows === undefined ||
-        other.atMs <= atMs ||
+        isEarlier(other) ||
         (other.number <= follows && other.index > 0) ||
         isOfSameNode(other, event),
     );
+    const previous = ordered[before];
+    if (follows !== undefined && previous !== undefined && !isEarlier(previous))
+      heldBack.add(event);
     ordered.splice(before + 1, 0, event);
   }
   return ordered;
