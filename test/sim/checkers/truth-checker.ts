@@ -68,6 +68,8 @@ export class TruthChecker extends Observer {
   readonly #past = new Past();
   readonly #stints: Stints;
   readonly #members = new Map<number, Membership>();
+  /** An agent watches an instance from the time at which the log has its start. By instance and node. */
+  readonly #unwatched = new Set<string>();
   readonly #withoutLease = new Set<number>();
   #term = 0;
   #disturbedUntilMs = 0;
@@ -152,7 +154,9 @@ export class TruthChecker extends Observer {
     const simulation = this.#simulation();
     const { id: node } = simulation.host(host);
     if (isTaskRun(instance)) return this.#reality.resource(node, instance, active, atMs);
-    this.#disturbed(why === 'died unnoticed' ? atMs + MONITOR_MS : atMs);
+    const isUnnoticed =
+      why === 'died unnoticed' || (why === 'died' && this.#unwatched.has(`${instance} ${node}`));
+    this.#disturbed(isUnnoticed ? atMs + MONITOR_MS : atMs);
     const resource = primitiveOf(instance);
     const { things, addresses } = simulation.world.kernel(host);
     const held = [...addresses.values()].filter(({ expiresAtMs }) => expiresAtMs > atMs);
@@ -162,14 +166,14 @@ export class TruthChecker extends Observer {
     const isPromoted = copies.some((copy) => copy.isPromoted);
     this.#reality.resource(node, resource, copies.length > 0 || held.some(isOf), atMs);
     this.#reality.resource(node, promoted(resource), isPromoted, atMs);
-    if (why === 'died unnoticed') {
+    if (isUnnoticed) {
       for (const name of [resource, promoted(resource)]) {
         this.#reality.hide(node, atMs + MONITOR_MS, name);
       }
     }
     const isPowerOff = why === 'power-off';
     const isDelayed = isPowerOff && simulation.network.isPoor(host);
-    const unseenMs = why === 'died unnoticed' ? MONITOR_EVERY_MS : isDelayed ? LATE_PACKET_MS : 0;
+    const unseenMs = isUnnoticed ? MONITOR_EVERY_MS : isDelayed ? LATE_PACKET_MS : 0;
     const change = { node, atMs, isPowerOff, unseenMs };
     if (isExclusive(instance)) {
       this.#past.change({ ...change, name: instance, isRunning: active });
@@ -182,6 +186,8 @@ export class TruthChecker extends Observer {
 
   override onNodeEffect(host: number, effect: NodeEffect): void {
     if (effect.kind === 'operate') this.#operated(this.#simulation().host(host), effect.operation);
+    if (effect.kind === 'watch' && effect.on)
+      this.#unwatched.delete(`${effect.instance} ${this.#simulation().host(host).id}`);
     if (effect.kind !== 'note') return;
     const { note } = effect;
     const known = this.#members.get(host);
@@ -194,6 +200,7 @@ export class TruthChecker extends Observer {
   }
 
   #operated({ id, quality }: Host, { action, instance, meta }: Operation): void {
+    if (action === 'start') this.#unwatched.add(`${instance} ${id}`);
     if (action === 'start' && quality.lie > 0)
       this.#past.mayBeFaked(instance, id, MONITOR_EVERY_MS);
     // A probe follows a new membership, and cannot tell when the resource has ended in the former one.
