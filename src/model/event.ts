@@ -54,7 +54,13 @@ export type LocalHappening = { readonly node: NodeId } & (
       readonly downMs: number;
     }
   /** Of two nodes, the one without a vote runs what may overlap. `hasBooted`: it was no member. */
-  | { readonly kind: 'alone-begun'; readonly peer: NodeId; readonly hasBooted: boolean }
+  | {
+      readonly kind: 'alone-begun';
+      readonly peer: NodeId;
+      readonly hasBooted: boolean;
+      /** Exclusive instances that ran here already, and continue. Older programs do not report them. */
+      readonly kept?: readonly InstanceId[];
+    }
   | { readonly kind: 'alone-ended'; readonly stopped: readonly InstanceId[] }
   | {
       readonly kind: 'alone-started';

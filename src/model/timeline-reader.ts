@@ -107,14 +107,8 @@ export class TimelineReader {
         return this.#contactLost(what, atMs, number === UNREPORTED);
       case 'lease-ended':
         return this.#leaseEnded(what, atMs);
-      case 'alone-begun': {
-        this.#aloneAhead.get(what.node)?.shift();
-        const isOver =
-          this.#aloneAhead.get(what.node)?.[0] === 'alone-ended' ||
-          atMs <= (this.#lastJoinMs.get(what.node) ?? 0);
-        const isStillAlone = number === UNREPORTED && !isOver;
-        return what.hasBooted ? this.#bootedAlone(what, isStillAlone) : undefined;
-      }
+      case 'alone-begun':
+        return this.#aloneBegun(what, atMs, number === UNREPORTED);
       case 'alone-ended':
         return this.#aloneEnded(what, atMs);
       default:
@@ -179,6 +173,18 @@ export class TimelineReader {
     this.#undone.set(node, { end, starts });
     for (const instance of stopped.filter(this.#isAsked)) this.#end({ instance, node }, end);
     for (const instance of demoted) this.places.demote({ instance, node }, end);
+  }
+
+  #aloneBegun(what: Of<'alone-begun'>, atMs: number, isUnreported: boolean): void {
+    const { node, hasBooted, kept = [] } = what;
+    const ahead = this.#aloneAhead.get(node);
+    ahead?.shift();
+    const isOver = ahead?.[0] === 'alone-ended' || atMs <= (this.#lastJoinMs.get(node) ?? 0);
+    if (hasBooted) return this.#bootedAlone(what, isUnreported && !isOver);
+    this.#signs.worked(node, atMs);
+    for (const instance of kept.filter(this.#isAsked)) {
+      this.#begin({ instance, node, isAlone: true }, atMs, undefined);
+    }
   }
 
   #aloneEnded({ node, stopped }: Of<'alone-ended'>, atMs: number): void {

@@ -1,5 +1,5 @@
 import type { Happening, LocalHappening } from '../../model/event.ts';
-import type { InstanceId, NodeId } from '../../model/ids.ts';
+import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
@@ -16,10 +16,26 @@ export class InterimEvents {
     this.#record = record;
   }
 
-  /** The assumed state is a copy of the present one. */
-  begin(peer: NodeId, hasBooted: boolean, { self: node, state }: NodeContext): void {
+  /** The assumed state is a copy of the present one. `running`: what this node runs in it. */
+  begin(
+    peer: NodeId,
+    hasBooted: boolean,
+    running: readonly InstanceId[],
+    { self: node, state }: NodeContext,
+  ): void {
     this.#read = state.lastEvent;
-    this.#record({ kind: 'alone-begun', node, peer, hasBooted });
+    // An order may have been carried out without the log showing it.
+    const ordered = [...state.orders()]
+      .filter((order) => order.node === node)
+      .map(({ instance }) => instance);
+    const kept = hasBooted ? [] : running.filter((id) => isExclusive(id) && !ordered.includes(id));
+    this.#record({
+      kind: 'alone-begun',
+      node,
+      peer,
+      hasBooted,
+      ...(kept.length === 0 ? {} : { kept }),
+    });
   }
 
   follow(assumed: ClusterState, { self }: NodeContext): void {

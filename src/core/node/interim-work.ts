@@ -259,7 +259,7 @@ export class InterimWork implements NodePart {
     this.#expected = undefined;
     this.#hasAll = false;
     if (this.#interim.isOutside) membership.beAlone();
-    this.#events.begin(peer, this.#interim.isOutside, context);
+    this.#events.begin(peer, this.#interim.isOutside, this.#running(context, works), context);
     context.emit({ kind: 'note', note: { kind: 'interim', peer } });
     context.changed();
   }

@@ -344,6 +344,16 @@ describe('the history of two nodes without a witness', () => {
     night.expectTrueEverywhere(site, 0);
   });
 
+  it.each(seeds)('shows both also if the node without a vote ran it (seed %i)', (seed) => {
+    const { night, voter, other } = Night.pair(seed, true);
+    night.moveTo(other);
+    const heal = night.cluster.faults.partition([0]);
+    night.cluster.run(10_000);
+    heal();
+    night.untilMorning();
+    expect(night.places(voter, 'web', 3)).toEqual([other.id, `${other.id} ${voter.id}`, voter.id]);
+  });
+
   it.each(seeds)('does not date a reboot of the voter back to an earlier cut (seed %i)', (seed) => {
     const { night, voter, other } = Night.pair(seed);
     const { cluster } = night;
