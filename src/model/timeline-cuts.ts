@@ -28,10 +28,7 @@ export function mayBeCut(
     if (isSince && what.kind === 'contact-lost' && what.node === peer.node) return true;
     if (isSince && what.kind === 'leader-elected') isSameLeader = false;
     if (isSameLeader && follows === undefined && event.atMs > atMs) return true;
-    if (what.kind === 'node-lost' && what.node === reporter) {
-      // A leader that has never heard the reporter may have booted since.
-      isReporterLost ||= !isSince || typeof what.silentMs === 'number';
-    }
+    if (what.kind === 'node-lost' && what.node === reporter) isReporterLost = true;
     if (!isSince && what.kind === 'node-joined' && what.node === reporter) isReporterLost = false;
   }
   return isReporterLost;

@@ -96,14 +96,14 @@ describe('a timeline', () => {
     test('dates its end if nothing shows that it continued', () => {
       const exact = [[1000, 91_000, undefined]];
       expect(awayWith()).toEqual(exact);
-      const unheard = { ...bravoLost, silentMs: 'unknown' } as const;
-      expect(awayWith([85_000, elected], [89_000, unheard])).toEqual(exact);
       const booted = { ...alone, node: alpha, peer: bravo, hasBooted: true };
       expect(awayWith([80_000, booted], [81_000, silence(alpha, bravo)])).toEqual(exact);
     });
 
     test('is only a bound if it was the reporter that was lost, or both saw the cut', () => {
       expect(awayWith([2100, bravoLost])).toEqual([[1000, 91_000, true]]);
+      const unheard = { ...bravoLost, silentMs: 'unknown' } as const;
+      expect(awayWith([2500, elected], [4000, unheard])).toEqual([[1000, 91_000, true]]);
       expect(awayWith([2100, silence(alpha, bravo)])).toEqual([[1000, 91_000, true]]);
     });
 

@@ -16,6 +16,7 @@ function verdictAfter(between: (stints: Stints) => void, silentMs: number | 'unk
   const started: Happening = { ...start, instance: db, node: alpha, durationMs: 5 };
   const list: [number, Happening][] = [
     [0, started],
+    [11_000, { kind: 'node-lost', node: nodeId('bravo'), incarnation: 4, silentMs: 1000 }],
     [32_000, { kind: 'node-lost', node: alpha, incarnation: 3, silentMs }],
     [33_000, started],
   ];

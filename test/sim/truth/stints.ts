@@ -45,7 +45,7 @@ export class Stints {
 
   /**
    * The first downtime after the loss of a node in which the instance ran, as the end of a sentence. One that is shown as "at
-   * most" may. `aheadMs`: the wall clock minus the time of the simulation.
+   * most" may, and so may one in which the cluster could not record any loss. `aheadMs`: the wall clock minus the time of the simulation.
    */
   inventedDowntime(events: readonly ClusterEvent[], aheadMs: number): string | undefined {
     const spans = timelineOf(events, (id) => this.#closed.some(({ instance }) => instance === id));
@@ -54,7 +54,9 @@ export class Stints {
       for (const stint of this.#closed.filter((other) => other.instance === instance)) {
         const ranMs =
           Math.min(untilMs - aheadMs, stint.untilMs) - Math.max(fromMs - aheadMs, stint.fromMs);
-        if (ranMs <= this.#limitMs) continue;
+        const isRecorded = ({ what, atMs }: ClusterEvent): boolean =>
+          what.kind === 'node-lost' && atMs > fromMs && atMs - aheadMs < stint.untilMs;
+        if (ranMs <= this.#limitMs || !events.some(isRecorded)) continue;
         return `timeline ${instance}: down for ${Math.round(untilMs - fromMs)} ms (${why}), but it ran on ${stint.node} for ${Math.round(ranMs)} ms of them`;
       }
     }
