@@ -118,6 +118,8 @@ export class InterimWork implements NodePart {
   #hasLease = false;
   #lookAt: Instant | undefined;
   #leftovers: readonly InstanceId[] = [];
+  /** What it has started alone and left to the ordinary executor, and when by the wall clock. */
+  #handedBack: { readonly instances: readonly InstanceId[]; readonly atMs: number } | undefined;
   /** The settings of each resource, because they are asked for in every step. */
   readonly #settings = new WeakMap<ClusterConfig, ReadonlyMap<ResourceId, Settings>>();
 
@@ -145,6 +147,16 @@ export class InterimWork implements NodePart {
   /** Instances whose stop has outlasted the time alone. It would undo what the ordinary executor does with them meanwhile. */
   get stillStopping(): readonly InstanceId[] {
     return this.#interim === undefined ? this.#executor.stopping : [];
+  }
+
+  /** Whether it has restarted the instance since this failure. The log does not learn of that. */
+  hasRepaired({ instance, failed }: InstanceStatus): boolean {
+    const back = this.#handedBack;
+    return (
+      failed !== undefined &&
+      back?.instances.includes(instance) === true &&
+      failed.atMs <= back.atMs
+    );
   }
 
   report(context: NodeContext): InterimReport | undefined {
@@ -404,6 +416,13 @@ export class InterimWork implements NodePart {
     const running = isStopped ? this.#running(context, isAlive) : [];
     this.#events.end(running.filter(isExclusive), context);
     this.#leftovers = running;
+    const firstOrder = this.#interim?.firstOrder ?? 0;
+    const isNew = (status: InstanceStatus): boolean =>
+      works(status) && (status.assignment ?? 0) >= firstOrder;
+    this.#handedBack = {
+      instances: isStopped ? [] : this.#running(context, isNew),
+      atMs: context.wallMs,
+    };
     const own = isStopped ? [] : (this.#interim?.state.instancesOn(context.self) ?? []);
     for (const { instance, blocked } of own) {
       if (blocked !== undefined && this.takes(instance, context))

@@ -19,7 +19,7 @@ const LATE_MS = 1000;
 /** The parts of a node that know more about its resources than the log. */
 export interface OwnSources {
   readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot' | 'isClosing'>;
-  readonly interim: Pick<InterimWork, 'state' | 'takes' | 'leftovers'>;
+  readonly interim: Pick<InterimWork, 'state' | 'takes' | 'leftovers' | 'hasRepaired'>;
   readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
   readonly requests: Pick<Requests, 'reports'>;
@@ -68,10 +68,14 @@ export function ownReport(
   const isInterim = ({ instance }: { readonly instance: InstanceId }): boolean =>
     interim.takes(instance, context) && !isUnprobed(instance);
   const usual = partOf(state, self, (item) => !isInterim(item) && !left.includes(item.instance));
+  const repaired = (item: InstanceStatus): InstanceStatus =>
+    interim.hasRepaired(item) && !work.runs.isStopped(item.instance)
+      ? { ...item, failed: undefined }
+      : item;
   const alone = partOf(interim.state, self, ({ instance }) => interim.takes(instance, context));
   return {
     instances: [
-      ...usual.instances.map((item) => after(endOf(item.instance), item)),
+      ...usual.instances.map((item) => after(endOf(item.instance), repaired(item))),
       ...alone.instances,
       ...others.map((instance) => plain(instance, self, 'started')),
     ],

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import { nodesInReach, sightsOf } from '../../../src/api/seen-status.ts';
 import { defaultNode } from '../../../src/model/config.ts';
-import { resourceId } from '../../../src/model/ids.ts';
+import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
 import { resourceViews } from '../../../src/screen/resource-view.ts';
 import { withAllFeatures } from '../all-features.ts';
@@ -389,6 +389,35 @@ describe('the status', () => {
     expect(problemsOf({ ...status, peers })).toContainEqual(
       expect.objectContaining({ severity: 'warning', code: 'node-lost', about: host.id }),
     );
+  });
+
+  it('does not call failed what the node has restarted while it was alone', () => {
+    const cluster = new Cluster({
+      nodes: 2,
+      resources: [frontGroup({ overlap: 'allowed' })],
+    }).start();
+    const voter = cluster.leader();
+    const host = cluster.otherThan(voter);
+    const move = { kind: 'move', resource: resourceId('front'), to: host.id, by: 'test' } as const;
+    cluster.askAndWait(voter.index, move, 2000);
+    cluster.run(2000);
+    cluster.faults.cutOneWay(host.index, voter.index);
+    voter.breakAgent(60_000); // So it does not declare the other node lost.
+    cluster.run(2000);
+    cluster.simulation.world.kill(host.index, instanceId('web'), true);
+    cluster.run(1500);
+    const state = () =>
+      resourceViews(statusOf(cluster, host)).find(({ name }) => name === 'web')?.state;
+    expect(state()).toBe('failed');
+    const hear = cluster.faults.deafen(host.index);
+    cluster.run(3000);
+    hear();
+    cluster.run(2000);
+    expect([statusOf(cluster, host).interim, cluster.ownerOf('web')]).toEqual([undefined, host]);
+    expect(state()).toBe('running');
+    cluster.simulation.world.kill(host.index, instanceId('web'), true);
+    cluster.run(1500);
+    expect(state()).toBe('failed');
   });
 
   it('does not trust the log about a node that is back and still runs something alone', () => {
