@@ -126,6 +126,14 @@ export class Streams<Message> {
     return this.#ofHost[host]?.filter(({ up }) => up).length ?? 0;
   }
 
+  /** Whether a message of this host needs more than this time from now on, because its packets were lost. */
+  isHeldUp(host: number, ms: number): boolean {
+    const byMs = this.#queue.now + ms;
+    const isLate = ({ up, a, arrival }: Connection): boolean =>
+      up && arrival[a === host ? 1 : 0] > byMs;
+    return this.#ofHost[host]?.some(isLate) ?? false;
+  }
+
   isUp(a: number, b: number): boolean {
     return this.#between(a, b)?.up ?? false;
   }

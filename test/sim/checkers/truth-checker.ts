@@ -37,6 +37,8 @@ const MONITOR_MS = 8000;
 const MONITOR_EVERY_MS = 5000;
 /** The longest delay on a poor path. */
 const LATE_PACKET_MS = 1200;
+/** TCP needs this long only after a packet was lost three times. */
+const HELD_UP_MS = 1000;
 /** With a longer `detect.min`, slow or late heartbeats often delay a loss up to `detect.max`. */
 const WIDE_AREA_MS = 3500;
 /** A lease outlasts `detect.max` by less than this. */
@@ -300,7 +302,7 @@ export class TruthChecker extends Observer {
 
   /** Returns the nodes that cannot notice or report the end of a resource at present. */
   #lookAtHosts(): readonly string[] {
-    const { now, hosts, network, devices } = this.#simulation();
+    const { now, hosts, network, streams, devices } = this.#simulation();
     const reality = this.#reality;
     const late: string[] = [];
     for (const { id, index, powered, agent, heart, quality } of hosts) {
@@ -308,7 +310,7 @@ export class TruthChecker extends Observer {
       const isBlind = agent === undefined || agent.stalled || heart?.stalled === true;
       if (isBlind) this.#disturbed(now);
       if (!powered) continue;
-      const isPoor = network.isPoor(index);
+      const isPoor = network.isPoor(index) || streams.isHeldUp(index, HELD_UP_MS);
       const isTakenForOff = devices.wasLiedAbout(index) && this.#withoutLease.has(index);
       if (isPoor || isTakenForOff) reality.delay(id, now);
       if (isBlind) reality.hide(id, now);
