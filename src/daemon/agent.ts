@@ -123,7 +123,8 @@ export class Agent {
         if (message.kind === 'no-grant') return this.#fenceDevices.heartSays(message);
         if (message.kind === 'view') {
           for (const { node: peer, links } of message.view.peers) {
-            for (const { link, up, rttMs } of links) this.#streams.linkState(peer, link, up, rttMs);
+            for (const { link, up, rttMs, lossPercent } of links)
+              this.#streams.linkState(peer, link, up, rttMs, lossPercent);
           }
         }
         this.#driver.feed({ kind: 'heart', message });

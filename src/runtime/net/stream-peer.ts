@@ -1,5 +1,6 @@
 import { compareText } from '../../base/order.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
+import { betterLink, type LinkCandidate, linksToTry } from './link-choice.ts';
 import { counts } from './peer-certificate.ts';
 import { type Calls, callsOf } from './stream-calls.ts';
 import type { StreamConnection } from './stream-connection.ts';
@@ -22,17 +23,6 @@ export interface StreamPeerCallbacks {
   readonly onDown: (end: StreamEnd) => void;
 }
 
-/** The state of one link to a peer, in the order in which links are preferred. */
-interface LinkCandidate {
-  readonly link: LinkId;
-  /** The state from the heart; undefined: no report yet. */
-  readonly up: boolean | undefined;
-  readonly rttMs: number | undefined;
-}
-
-/** Round trips closer than this count as equal: the order of the configuration decides. */
-const rttFactor = 1.5;
-const rttSlackMs = 1;
 /** The heart watches the links between a voter and a worker, and a voter has many: their streams are pinged less often. */
 const workerPatience = 5;
 /** Number of messages that may wait for a stream on demand. */
@@ -57,7 +47,7 @@ export class StreamPeer {
   /** Messages for a stream on demand that is not there yet. */
   #waiting: unknown[] = [];
   #usedAtMs = 0;
-  readonly #links = new Map<LinkId, { up: boolean | undefined; rttMs: number | undefined }>();
+  readonly #links = new Map<LinkId, LinkCandidate>();
   /** All whose end was not reported yet, the active one too. */
   readonly #connections = new Set<StreamConnection>();
   #active: StreamConnection | undefined;
@@ -158,9 +148,9 @@ export class StreamPeer {
   }
 
   /** The state of a link to this peer, from the heart. */
-  linkState(link: LinkId, up: boolean, rttMs: number | undefined): void {
+  linkState(link: LinkId, up: boolean, rttMs: number | undefined, lossPercent: number): void {
     const before = this.#links.get(link)?.up;
-    this.#links.set(link, { up, rttMs });
+    this.#links.set(link, { link, up, rttMs, lossPercent });
     if (up === before) return;
     if (up) this.#cameUp();
     else this.#wentDown(link);
@@ -338,46 +328,8 @@ export class StreamPeer {
   }
 
   #candidates(): readonly LinkCandidate[] {
-    return this.#member.addresses.map(({ link }) => {
-      const { up, rttMs } = this.#links.get(link) ?? {};
-      return { link, up, rttMs };
-    });
+    return this.#member.addresses.map(
+      ({ link }) => this.#links.get(link) ?? { link, up: undefined, rttMs: undefined },
+    );
   }
-}
-
-/** The links to try, best first: those that are up; if none is, those not known to be down; else all. */
-export function linksToTry(candidates: readonly LinkCandidate[]): readonly LinkId[] {
-  const up = candidates.filter(({ up }) => up === true);
-  const unknown = candidates.filter(({ up }) => up === undefined);
-  const pool = [up, unknown, candidates].find((list) => list.length > 0) ?? [];
-  const rest = [...pool];
-  const order: LinkId[] = [];
-  for (let best = bestOf(rest); best !== undefined; best = bestOf(rest)) {
-    order.push(best.link);
-    rest.splice(rest.indexOf(best), 1);
-  }
-  return order;
-}
-
-/** The link that a stream on `current` should rather use, if another one that is up is clearly better. */
-export function betterLink(
-  current: LinkId,
-  candidates: readonly LinkCandidate[],
-): LinkId | undefined {
-  const best = bestOf(candidates.filter(({ up }) => up === true));
-  return best === undefined || best.link === current ? undefined : best.link;
-}
-
-/** The first that no later one clearly beats. */
-function bestOf(candidates: readonly LinkCandidate[]): LinkCandidate | undefined {
-  let best: LinkCandidate | undefined;
-  for (const candidate of candidates) {
-    if (best === undefined || clearlyFaster(candidate, best)) best = candidate;
-  }
-  return best;
-}
-
-function clearlyFaster(a: LinkCandidate, b: LinkCandidate): boolean {
-  if (a.rttMs === undefined || b.rttMs === undefined) return false;
-  return a.rttMs * rttFactor + rttSlackMs < b.rttMs;
 }

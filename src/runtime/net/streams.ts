@@ -131,8 +131,14 @@ export class Streams {
   }
 
   /** The state of a link, from the heart: a stream leaves a link immediately when it is down. */
-  linkState(peer: NodeId, link: LinkId, up: boolean, rttMs: number | undefined): void {
-    this.#peers.get(peer)?.linkState(link, up, rttMs);
+  linkState(
+    peer: NodeId,
+    link: LinkId,
+    up: boolean,
+    rttMs: number | undefined,
+    lossPercent = 0,
+  ): void {
+    this.#peers.get(peer)?.linkState(link, up, rttMs, lossPercent);
   }
 
   /** Queues a message to a peer, as it is if it is a `Uint8Array` and otherwise as JSON; false where there is no stream to it at present, or it is too large. */

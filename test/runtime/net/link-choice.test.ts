@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { linkId } from '../../../src/model/ids.ts';
-import { betterLink, linksToTry } from '../../../src/runtime/net/stream-peer.ts';
+import { betterLink, linksToTry } from '../../../src/runtime/net/link-choice.ts';
 
 const net0 = linkId('net0');
 const net1 = linkId('net1');
@@ -40,6 +40,24 @@ describe('a better link', () => {
   it('is a later one only when it is clearly faster', () => {
     expect(betterLink(net0, [up(net0, 2), up(net1, 1)])).toBeUndefined();
     expect(betterLink(net0, [up(net0, 9), up(net1, 1)])).toBe(net1);
+  });
+
+  it('is a clean one instead of one that loses packets, however slow', () => {
+    const lossy = { ...up(net0, 0.2), lossPercent: 30 };
+    expect(betterLink(net0, [lossy, up(net1, 9)])).toBe(net1);
+    expect(betterLink(net1, [lossy, up(net1, 9)])).toBeUndefined();
+    expect(linksToTry([lossy, up(net1, 9)])).toEqual([net1, net0]);
+  });
+
+  it('is not chosen for a single lost packet, nor if it loses packets as well', () => {
+    const [first, second] = [up(net0, 0.2), up(net1, 0.2)];
+    expect(betterLink(net0, [{ ...first, lossPercent: 2 }, second])).toBeUndefined();
+    expect(
+      betterLink(net0, [
+        { ...first, lossPercent: 30 },
+        { ...second, lossPercent: 20 },
+      ]),
+    ).toBeUndefined();
   });
 
   it('is never one that is down or unknown', () => {

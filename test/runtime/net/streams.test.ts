@@ -267,6 +267,14 @@ describe('streams and links', () => {
     expect(a.events.slice(1)).toEqual(['down beta link-down', 'up beta net1', 'up beta net0']);
   });
 
+  it('leave a link that keeps losing packets, without a break', async () => {
+    const { a, b } = await pair();
+    a.streams.linkState(beta, net1, true, 0.2, 0);
+    a.streams.linkState(beta, net0, true, 0.2, 30);
+    await until(() => a.streams.linkOf(beta) === net1 && b.streams.linkOf(alpha) === net1);
+    expect(a.events).toEqual(['up beta net0', 'up beta net1']);
+  });
+
   it('move to the new address of a peer before the former one goes, and lose nothing', async () => {
     const { a, b } = await pair();
     const moved = { link: net0, host: '127.0.2.1', port: await freeTcpPort('127.0.2.1') };
