@@ -43,6 +43,29 @@ describe('addresses that change while the cluster lives', { timeout: 300_000 }, 
     return kinds.filter((kind) => /lost|down|failed|forced|fence|ordered|joined/.test(kind));
   }
 
+  it('moves the streams of a node away from a path that loses packets', async () => {
+    const host = cluster.host('alpha');
+    const streamsOn = async (link: number): Promise<number> => {
+      const sockets = await host.execOrThrow([
+        'ss',
+        '-Htn',
+        'state',
+        'established',
+        'src',
+        host.address(link),
+      ]);
+      return cluster.hosts.filter(
+        (peer) => peer !== host && sockets.includes(`${peer.address(link)}:`),
+      ).length;
+    };
+    await expect.poll(() => streamsOn(0)).toBe(2);
+    const before = await cluster.lastEvent();
+    await cluster.lab.loss(host.name, 0, 20);
+    await expect.poll(() => streamsOn(1)).toBe(2);
+    await cluster.lab.loss(host.name, 0, 0);
+    expect(await mishaps(before)).toEqual([]);
+  });
+
   it('takes a further path, one node after the other, and touches no service', async () => {
     const before = await cluster.lastEvent();
     for (const host of cluster.lab.hosts) {
