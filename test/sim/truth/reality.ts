@@ -34,7 +34,12 @@ export class Reality {
   }
 
   power(node: string, isOn: boolean, atMs: number): void {
+    if (isOn === this.#was(node, true, Number.POSITIVE_INFINITY)) return;
     this.#set(node, isOn, atMs);
+    // News that is still late at a power-off never comes, so the others must first notice the silence.
+    const lateMs = this.#lateUntilMs.get(node) ?? Number.NEGATIVE_INFINITY;
+    if (isOn) this.#lateUntilMs.set(node, Math.min(lateMs, atMs));
+    else if (lateMs >= atMs - ANSWER_AGE_MS) this.#lateUntilMs.set(node, lateMs + this.#detectMs);
   }
 
   resource(node: string, resource: string, isRunning: boolean, atMs: number): void {
