@@ -133,6 +133,25 @@ export const screenBugs: readonly Bug[] = [
     ],
   },
   {
+    ...common,
+    name: 'downtime-invented',
+    firstSeed: 6,
+    what: 'a downtime begins half a minute before its node was lost',
+    nodes: 3,
+    protection: 'none',
+    kinds: ['power-off', 'isolated'],
+    screensEveryMs: 60_000,
+    methods: () => [
+      changeEvents((events) =>
+        events.map((event) =>
+          event.what.kind === 'node-lost' && typeof event.what.silentMs === 'number'
+            ? { ...event, what: { ...event.what, silentMs: event.what.silentMs + 30_000 } }
+            : event,
+        ),
+      ),
+    ],
+  },
+  {
     ...allFeatures,
     name: 'first-primary-for-ever',
     what: 'the copy that was promoted first is shown as promoted whenever it runs',
