@@ -25,7 +25,7 @@ export interface OwnReport {
 /** A node that is silent for this long is normally lost; the voters wait longer after their start or late heartbeats. */
 export const SILENT_MS = 2000;
 /** Even slow heartbeats name a new incarnation within this time. */
-const JOIN_HEARD_MS = 4000;
+export const JOIN_HEARD_MS = 4000;
 
 /** The status with the asked node's own knowledge in place of what the log says about that node. */
 export function seenStatus(status: StatusReport): StatusReport {
@@ -144,13 +144,19 @@ export function nodesInReach(status: StatusReport): readonly MemberStatus[] {
 }
 
 /** Peers whose lease ends seconds before the voters can declare them lost. */
-function withoutMajority({ peers, facts, raft: { voters } }: StatusReport): readonly NodeId[] {
+function withoutMajority({
+  peers,
+  facts,
+  self,
+  raft: { voters },
+}: StatusReport): readonly NodeId[] {
   if (facts.members.length <= 2 || voters.length % 2 === 1) return [];
-  const heard = peers.filter((peer) => peer.heard);
-  const others = heard.filter(({ node }) => voters.includes(node));
-  return heard
-    .filter(({ node, hears }) => {
+  const others = peers.filter(({ node, heard }) => heard && voters.includes(node));
+  return peers
+    .filter(({ heard, forMs }) => heard || forMs >= SILENT_MS)
+    .filter(({ node, hears, heard }) => {
       const deaf = others.filter((voter) => !voter.hears.includes(node)).map((voter) => voter.node);
+      if (!heard) deaf.push(self);
       return hearsHalf({ node, hears: hears.filter((voter) => !deaf.includes(voter)) }, voters);
     })
     .map(({ node }) => node);

@@ -5,7 +5,7 @@ import {
   type PeerReport,
   type StatusReport,
 } from '../../api/requests.ts';
-import { SILENT_MS } from '../../api/seen-status.ts';
+import { JOIN_HEARD_MS, SILENT_MS } from '../../api/seen-status.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { isAloneBy } from '../../model/event-order.ts';
 import { canFence, mayLookAt, noFencing } from '../../model/fencing.ts';
@@ -145,16 +145,26 @@ function peerReports(
     const both = [context.self, node];
     return both.some((one) => isWitness(context, one)) || !both.some((one) => voters.includes(one));
   };
+  // A new heart may hear a peer by its acks, seconds before its first slow heartbeat.
+  const isUntold = ({ node, heard, forMs, agent, incarnation, hears }: PeerView): boolean =>
+    heard &&
+    !agent &&
+    incarnation === 0 &&
+    hears.length === 0 &&
+    forMs <= JOIN_HEARD_MS &&
+    isSlow(node);
   return (context.view?.peers ?? []).map((peer) => ({
     ...aheadOf(context, peer.node),
     node: peer.node,
     ...hearing(peer),
-    agent: peer.agent,
+    agent: peer.agent || isUntold(peer),
     hears: peer.hears,
     ...(isSlow(peer.node) ? {} : { hearsForMs: Math.round(hearsForMs(peer.node)) }),
     grantMs: peer.grantMs,
     ...(isReturning(context, peer) ? { isReturning: true as const } : {}),
-    ...(peer.heard && peer.incarnation === 0 ? { isOutside: true as const } : {}),
+    ...(peer.heard && peer.incarnation === 0 && !isUntold(peer)
+      ? { isOutside: true as const }
+      : {}),
   }));
 }
 

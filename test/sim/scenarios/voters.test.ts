@@ -72,6 +72,36 @@ describe('voters', () => {
     expect([sights.get(leader.id), sights.get(voter.id)]).toEqual(['unknown', 'unknown']);
   });
 
+  it('one of two voters does not know what a node runs that only the other one hears', () => {
+    const cluster = new Cluster({ seed: 24, nodes: 3 }).start();
+    const leader = cluster.leader();
+    const third = cluster.otherThan(leader);
+    const voter = cluster.otherThan(leader, third);
+    expect(setRole(cluster, leader, third, 'learner')).toBe('done');
+    cluster.run(3000);
+    cluster.faults.cutOneWay(third.index, voter.index);
+    cluster.run(3000);
+    expect(statusOf(cluster, third).lease.standing).toBe(false);
+    expect(sightsOf(statusOf(cluster, voter)).get(third.id)).toBe('unknown');
+  });
+
+  it('a learner whose heart has restarted does not doubt another one before its first slow heartbeat', () => {
+    const cluster = new Cluster({ seed: 24, nodes: 3 }).start();
+    const leader = cluster.leader();
+    const one = cluster.otherThan(leader);
+    const other = cluster.otherThan(leader, one);
+    for (const host of [one, other]) expect(setRole(cluster, leader, host, 'learner')).toBe('done');
+    cluster.run(10_000);
+    const isDoubted = (): boolean => {
+      const peer = cluster.status(one.index)?.peers.find(({ node }) => node === other.id);
+      return peer?.heard === true && (!peer.agent || peer.isOutside === true);
+    };
+    for (let round = 0; round < 3; round += 1) {
+      one.killHeart(50);
+      expect(cluster.simulation.waitFor(9000, isDoubted, 50)).toBe(false);
+    }
+  });
+
   it('a node that hears only one of two voters is declared lost, because it cannot have a lease', () => {
     const cluster = new Cluster({ seed: 24, nodes: 3 }).start();
     const node = cluster.ownerOf('db');
