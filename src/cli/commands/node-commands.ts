@@ -2,7 +2,8 @@ import { string } from '@oclif/core/args';
 import type { StatusReport } from '../../api/requests.ts';
 import { defined } from '../../base/assert.ts';
 import type { ControlClient } from '../../client/control-client.ts';
-import { nodeId } from '../../model/ids.ts';
+import { type NodeId, nodeId } from '../../model/ids.ts';
+import { isVoteNeeded } from '../../model/needed-vote.ts';
 import { listText } from '../../model/reason-text.ts';
 import { type NodeView, nodeViews } from '../../screen/node-view.ts';
 import { nodeLines } from '../../screen/status-screen.ts';
@@ -320,6 +321,7 @@ class NodeRemove extends NodeCommand {
           await feature.releaseNode?.(this.client, status, node, report);
         }
         await powerNode(this.client, { node, action: 'leave', waitMs, report });
+        await waitUntil(this.client, waitMs, (now) => !stillNeeds(now, nodeId(node)));
       }
       const done = await this.client.removeNode(node);
       if (flags['keep-config']) return done;
@@ -331,6 +333,12 @@ class NodeRemove extends NodeCommand {
     };
     return this.report(await makeChange(this.client, write, options), `${node} is removed`);
   }
+}
+
+function stillNeeds({ raft, peers, self }: StatusReport, node: NodeId): boolean {
+  const isHeard = (voter: NodeId): boolean =>
+    voter === self || peers.some((peer) => peer.node === voter && peer.heard);
+  return isVoteNeeded(node, raft.voters, isHeard);
 }
 
 /** One that has left already may go, whatever else is wrong. */

@@ -6,6 +6,7 @@ import { DRBD_LEVEL } from '../../model/drbd.ts';
 import { levelsFor, noFencing } from '../../model/fencing.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { linkAddressText, sameAddress } from '../../model/member-links.ts';
+import { isVoteNeeded } from '../../model/needed-vote.ts';
 import { resourceById } from '../../model/resources.ts';
 import { SHARED_WITNESS_LEVEL } from '../../model/shared-witness.ts';
 import type { MemberAddress, MemberStatus } from '../../model/status.ts';
@@ -112,12 +113,7 @@ export function plannedCommand(
       });
     }
     case 'remove-node':
-      return append({
-        kind: 'remove-node',
-        node: request.node,
-        newDatagramSecret: request.newDatagramSecret,
-        by: request.by,
-      });
+      return removeCommand(request, context);
     case 'fence':
       return fenceCommand(request, context);
     case 'fence-confirm':
@@ -356,4 +352,22 @@ function takenAddress(config: ClusterConfig, members: readonly MemberStatus[]): 
     }
   }
   return undefined;
+}
+
+function removeCommand(
+  { node, newDatagramSecret, by }: Of<'remove-node'>,
+  context: NodeContext,
+): Next {
+  const { voters } = context.raft.configurationStatus().configuration;
+  // The store refuses a working member, with better advice.
+  const isWorking = context.state.member(node)?.presence === 'joined';
+  if (!isWorking && isVoteNeeded(node, voters, (voter) => isHeard(context, voter))) {
+    const text = `${node} still has a vote without which the cluster would lose its quorum`;
+    return refuse(
+      'unavailable',
+      text,
+      'try again when "holdfast quorum status" shows that it no longer votes',
+    );
+  }
+  return append({ kind: 'remove-node', node, newDatagramSecret, by });
 }

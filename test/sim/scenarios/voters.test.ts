@@ -59,6 +59,34 @@ describe('voters', () => {
     cluster.untilWhole(15_000);
   });
 
+  it('a node that has left is not removed while the others need its vote', () => {
+    const cluster = new Cluster({ seed: 24, nodes: 3 }).start();
+    const leader = cluster.leader();
+    const leaver = cluster.otherThan(leader);
+    const third = cluster.otherThan(leader, leaver);
+    const voters = (): readonly string[] => statusOf(cluster, leader).raft.voters;
+    // The next change of the voters has to wait until the grants of this one have ended.
+    expect(setRole(cluster, leader, third, 'learner')).toBe('done');
+    expect(cluster.simulation.waitFor(8000, () => voters().length === 2, 1)).toBe(true);
+    cluster.ask(leaver.index, { kind: 'leave', by: 'test' });
+    const hasLeft = (): boolean =>
+      statusOf(cluster, leader).facts.members.some(({ presence }) => presence === 'left');
+    expect(cluster.simulation.waitFor(5000, hasLeft, 1)).toBe(true);
+    expect(voters()).toContain(leaver.id);
+    const removal = {
+      kind: 'remove-node',
+      node: leaver.id,
+      newDatagramSecret: undefined,
+      by: 'test',
+    } as const;
+    const early = cluster.askAndWait(leader.index, removal, 2000);
+    cluster.run(10_000);
+    expect(statusOf(cluster, leader).raft.quorate).toBe(true);
+    expect(early).toMatchObject({ kind: 'error', code: 'unavailable' });
+    expect(cluster.askAndWait(leader.index, removal, 2000)?.kind).toBe('done');
+    cluster.calmly(() => cluster.run(10_000));
+  });
+
   it('a third node does not know what two voters run of which one does not hear the other', () => {
     const cluster = new Cluster({ seed: 24, nodes: 3 }).start();
     const leader = cluster.leader();
