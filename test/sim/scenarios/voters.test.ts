@@ -17,6 +17,17 @@ function setRole(
   return cluster.configure(change, by)?.kind;
 }
 
+/** Three nodes of which one has just lost its vote. */
+function twoVoters(): { cluster: Cluster; leader: Host; voter: Host; third: Host } {
+  const cluster = new Cluster({ seed: 24, nodes: 3 }).start();
+  const leader = cluster.leader();
+  const third = cluster.otherThan(leader);
+  const voter = cluster.otherThan(leader, third);
+  expect(setRole(cluster, leader, third, 'learner')).toBe('done');
+  cluster.run(3000);
+  return { cluster, leader, voter, third };
+}
+
 describe('voters', () => {
   it('a voter that becomes a learner and a voter again touches no service', () => {
     const cluster = new Cluster({ seed: 21 }).start();
@@ -88,12 +99,7 @@ describe('voters', () => {
   });
 
   it('a third node does not know what two voters run of which one does not hear the other', () => {
-    const cluster = new Cluster({ seed: 24, nodes: 3 }).start();
-    const leader = cluster.leader();
-    const third = cluster.otherThan(leader);
-    const voter = cluster.otherThan(leader, third);
-    expect(setRole(cluster, leader, third, 'learner')).toBe('done');
-    cluster.run(3000);
+    const { cluster, leader, voter, third } = twoVoters();
     cluster.faults.cutOneWay(voter.index, leader.index);
     cluster.run(600);
     const sights = sightsOf(statusOf(cluster, third));
@@ -101,12 +107,7 @@ describe('voters', () => {
   });
 
   it('one of two voters does not know what a node runs that only the other one hears', () => {
-    const cluster = new Cluster({ seed: 24, nodes: 3 }).start();
-    const leader = cluster.leader();
-    const third = cluster.otherThan(leader);
-    const voter = cluster.otherThan(leader, third);
-    expect(setRole(cluster, leader, third, 'learner')).toBe('done');
-    cluster.run(3000);
+    const { cluster, voter, third } = twoVoters();
     cluster.faults.cutOneWay(third.index, voter.index);
     cluster.run(3000);
     expect(statusOf(cluster, third).lease.standing).toBe(false);
