@@ -1,7 +1,7 @@
 import type { NodeId } from './ids.ts';
 
 /**
- * Whether the other voters have no majority without this one. A node that is removed loses its keys at once, so it could not
+ * Whether the other voters have no majority without this one. A node that is removed loses its keys immediately, so it could not
  * even vote for the change that takes its vote.
  */
 export function isVoteNeeded(
