@@ -1,15 +1,18 @@
 import type { ApiResponse } from '../../api/requests.ts';
 import { addMs, earliest, type Instant, latest, msBetween } from '../../base/instant.ts';
 import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
+import type { MonitorConfig } from '../../model/config.ts';
 import { type ClusterEvent, type LocalHappening, UNREPORTED } from '../../model/event.ts';
 import { isAloneBy } from '../../model/event-order.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { monitorsOf } from '../../model/monitors.ts';
 import { knownEvents } from '../../model/timeline.ts';
 import type { ExecutorEffect } from '../executor/executor-io.ts';
 import type { HeartToAgent, ShutGate } from '../membership/heart-protocol.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { hasReport } from '../store/event-log.ts';
 import { later, type NodeContext, type Unstamped } from './context.ts';
+import { workOf } from './duties.ts';
 import type { HeardPeers } from './heard-peers.ts';
 import { endedWithIncarnation, endedWithLease, inGate } from './lease-ends.ts';
 import type { NodeStart } from './node-io.ts';
@@ -28,6 +31,8 @@ const SAME_TIME_MS = 1000;
 const PROPOSE_AFTER_MS = 1000;
 /** Within this time a new agent has checked all its instances. */
 const FIRST_MONITOR_MS = 60_000;
+/** Within this time a new agent watches all its instances. */
+const FIRST_WATCH_MS = 2000;
 const PROPOSAL = 'local events';
 
 type Failure = ExecutorEffect & { readonly kind: 'failure' };
@@ -148,13 +153,25 @@ export class LocalHistory implements NodePart {
 
   /** The executor has never seen the instance work. The one before it has, at the latest one monitor before its end. */
   #lastFormerCheck(failure: Failure, context: NodeContext): Instant | undefined {
-    const { monitor } = failure;
+    const monitor = failure.monitor ?? this.#formerMonitor(failure, context);
     const { now } = context;
     if (monitor === undefined) return undefined;
     const start = this.#start;
     const isFirst = start !== undefined && msBetween(start.at, now) < FIRST_MONITOR_MS;
     const since = isFirst ? start.unwatchedSince : now;
     return latest(addMs(since, -monitor.intervalMs), startOf(failure, context));
+  }
+
+  /** A new agent that begins to watch an instance gets its end immediately, however long ago that was. */
+  #formerMonitor(failure: Failure, context: NodeContext): MonitorConfig | undefined {
+    const { state, self, now } = context;
+    const startAt = this.#start?.at;
+    if (startAt === undefined || msBetween(startAt, now) >= FIRST_WATCH_MS) return undefined;
+    if (failure.action !== 'exit' || startOf(failure, context) >= startAt) return undefined;
+    const work = workOf(state, failure.instance, self);
+    const role =
+      state.instance(failure.instance, self)?.role === 'promoted' ? 'promoted' : 'started';
+    return work && monitorsOf(work.primitive, work.shape, role)[0];
   }
 
   viewChanged(context: NodeContext): void {

@@ -387,6 +387,23 @@ describe('the history of two nodes without a witness', () => {
 });
 
 describe('the history of a node without an agent', () => {
+  it('has the time for which a process was dead before the next agent found that', () => {
+    const night = new Night({ nodes: 3 });
+    const { cluster } = night;
+    const owner = cluster.ownerOf('db');
+    cluster.run(10_000);
+    owner.quality = { ...goodAgents, slowness: 8 }; // So the watch reports it before the first monitor.
+    owner.breakAgent(3000);
+    cluster.simulation.world.kill(owner.index, instanceId('db'), true);
+    cluster.untilActive(['db'], 10_000);
+    night.untilMorning();
+    const [seenMs = 0] = night.client.gapsMs(['db']);
+    const [shown] = downtimesOf(knownEvents(night.answer(owner)), (id) => id === 'db');
+    expect(seenMs).toBeGreaterThan(2000);
+    expect((shown?.untilMs ?? 0) - (shown?.fromMs ?? 0)).toBeGreaterThan(seenMs);
+    expect(shown?.isAtMost).toBe(true);
+  });
+
   it.each(seeds)('has the moment at which the heart stopped its resources (seed %i)', (seed) => {
     const night = new Night({ seed, nodes: 1 });
     const host = night.cluster.host(0);
