@@ -43,7 +43,7 @@ describe('addresses that change while the cluster lives', { timeout: 300_000 }, 
     return kinds.filter((kind) => /lost|down|failed|forced|fence|ordered|joined/.test(kind));
   }
 
-  it('moves the streams of a node away from a path that loses packets', async () => {
+  it('moves the streams of a node away from a path while it loses packets', async () => {
     const host = cluster.host('alpha');
     const streamsOn = async (link: number): Promise<number> => {
       const sockets = await host.execOrThrow([
@@ -63,6 +63,7 @@ describe('addresses that change while the cluster lives', { timeout: 300_000 }, 
     await cluster.lab.loss(host.name, 0, 20);
     await expect.poll(() => streamsOn(1)).toBe(2);
     await cluster.lab.loss(host.name, 0, 0);
+    await expect.poll(() => streamsOn(0)).toBe(2);
     expect(await mishaps(before)).toEqual([]);
   });
 
