@@ -371,8 +371,8 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
     round.resendAt = addMs(now, resendMs + this.#distanceMs);
     const message = { ...named(round), kind: 'promise-request' } as const;
     for (const voter of this.#voters) {
-      // No node makes a statement about itself (R4).
-      if (voter === round.node || round.promised.has(voter) || round.refused.has(voter)) continue;
+      // No node makes a statement about itself (R4). A voter that has refused may have heard the node for the last time then.
+      if (voter === round.node || round.promised.has(voter)) continue;
       this.#effects.push({ kind: 'send', to: voter, message });
     }
   }

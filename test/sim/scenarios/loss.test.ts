@@ -6,6 +6,28 @@ import { Cluster, services } from '../support/cluster.ts';
 const seeds = [1, 2, 3];
 
 describe('loss', () => {
+  it.each([100, 500, 1000])(
+    'takes over in time from a node that stops hearing the leader %i ms before the other voter',
+    (gapMs) => {
+      const cluster = new Cluster({ nodes: 3 }).start();
+      const leader = cluster.leader();
+      const owner = cluster.otherThan(leader);
+      const move = {
+        kind: 'move',
+        resource: resourceId('front'),
+        to: owner.id,
+        by: 'test',
+      } as const;
+      cluster.askAndWait(leader.index, move, 2000);
+      cluster.run(3000);
+      cluster.faults.cutOneWay(leader.index, owner.index);
+      cluster.run(gapMs);
+      cluster.faults.deafen(owner.index);
+      cluster.run(TAKEOVER_LIMIT_MS);
+      expect(cluster.ownerOf('web')).not.toBe(owner);
+    },
+  );
+
   it.each(seeds)(
     'leader power-off, its services are back within the stated time (seed %i)',
     (seed) => {
