@@ -130,7 +130,8 @@ export class AgentDialogue {
     const leaseMs = leaseUntil === undefined ? undefined : msBetween(now, leaseUntil);
     const { configuration, voters } = guard.lease;
     const peers = this.#parts.peers.view(now, timing);
-    const view = { leaseMs, peers, newest: { configuration, voters } };
+    const over = guard.lost ? { over: guard.lease.incarnation } : {};
+    const view = { leaseMs, peers, newest: { configuration, voters }, ...over };
     out.toAgent({ kind: 'view', view });
   }
 

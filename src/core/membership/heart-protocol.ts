@@ -198,6 +198,8 @@ export type HeartToAgent =
 /** What this node's heart observes: its own view, not a fact of the cluster. */
 export interface HeartView {
   readonly leaseMs: number | undefined;
+  /** This incarnation is over, so the heart also stops what needs no lease. The applied log may not show that yet. */
+  readonly over?: Incarnation;
   /** On a node without a vote in a large cluster: only the voters. */
   readonly peers: readonly PeerView[];
   /** The newest voter set that the heart knows, also from other nodes (R14). Absent: a heart of an older version. */

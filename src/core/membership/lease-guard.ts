@@ -189,10 +189,11 @@ export class LeaseGuard {
     return true;
   }
 
-  /** R9: a voter has applied that this incarnation is over. Its answer may come long before the log does. */
-  refused(incarnation: Incarnation, now: Instant): void {
-    if (incarnation === 0 || incarnation !== this.lease.incarnation || this.#lost) return;
+  /** R9: a voter has applied that this incarnation is over. Its answer may come long before the log does. Returns whether that is new. */
+  refused(incarnation: Incarnation, now: Instant): boolean {
+    if (incarnation === 0 || incarnation !== this.lease.incarnation || this.#lost) return false;
     this.#isOver(incarnation, now);
+    return true;
   }
 
   /** Permanently: neither a later run of the heart nor an agent whose log lags behind may continue this incarnation. */

@@ -168,7 +168,7 @@ export class PacketIntake {
     if (ack.grantMs > 0) {
       guard.lease.acked(peer.node, ack.incarnation, ack.sequence, sentAt, ack.grantMs);
     } else if (ack.refusal?.kind === 'lost') {
-      guard.refused(ack.incarnation, now);
+      if (guard.refused(ack.incarnation, now)) views.changed();
     } else if (ack.refusal?.kind === 'newer-configuration') {
       this.#parts.adopt(ack.refusal.configuration, ack.refusal.voters, now);
     }

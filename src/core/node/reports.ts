@@ -78,7 +78,7 @@ export class Reports {
     );
   }
 
-  /** An instance failed under an assignment; reported once for each assignment. */
+  /** An instance failed under an assignment; reported once for each assignment, unless the heart has ended it with its incarnation. */
   failure(
     failure: ExecutorEffect & { readonly kind: 'failure' } & Fences,
     incarnation: number,
@@ -86,6 +86,8 @@ export class Reports {
   ): void {
     const { self: node, wallMs: atMs, now } = context;
     const { instance, assignment, action, exitCode, reason, byLease, workedAt, fences } = failure;
+    const isOver = context.view?.over === incarnation;
+    if (isOver && workOf(context.state, instance, node)?.isKept === true) return;
     const what = { instance, assignment, action, exitCode, reason, ...checkOf(failure, context) };
     const cause = { ...(byLease && { byLease }), ...(fences && { fences }) };
     const isTimed = workedAt !== undefined && context.state.level >= HISTORY_LEVEL;

@@ -72,6 +72,15 @@ class Night {
     expect([cluster.ownerOf('web'), cluster.ownerOf('db')]).toEqual([host, host]);
   }
 
+  /** Two nodes have no contact for a while. */
+  cutApartWithAllOn(owner: Host): void {
+    this.moveTo(owner);
+    const heal = this.cluster.faults.partition([0]);
+    this.cluster.run(10_000);
+    heal();
+    this.untilMorning();
+  }
+
   untilMorning(): void {
     this.cluster.untilWhole(30_000);
     this.cluster.run(4000);
@@ -333,24 +342,25 @@ describe('the history of two nodes without a witness', () => {
     },
   );
 
+  it.each([1, 2, 3, 4, 5, 6])(
+    'calls no stop at the end of a time alone a failure (seed %i)',
+    (seed) => {
+      const { night, voter, other } = Night.pair(seed);
+      night.cutApartWithAllOn(other);
+      expect(night.texts(voter).filter((text) => /died|failed/.test(text))).toEqual([]);
+    },
+  );
+
   it.each(seeds)('shows both nodes while they were cut off from each other (seed %i)', (seed) => {
     const { night, voter, other } = Night.pair(seed);
-    night.moveTo(voter);
-    const heal = night.cluster.faults.partition([0]);
-    night.cluster.run(10_000);
-    heal();
-    night.untilMorning();
+    night.cutApartWithAllOn(voter);
     expect(night.places(voter, 'web', 3)).toEqual([voter.id, `${voter.id} ${other.id}`, voter.id]);
     night.expectTrueEverywhere(site, 0);
   });
 
   it.each(seeds)('shows both also if the node without a vote ran it (seed %i)', (seed) => {
     const { night, voter, other } = Night.pair(seed, true);
-    night.moveTo(other);
-    const heal = night.cluster.faults.partition([0]);
-    night.cluster.run(10_000);
-    heal();
-    night.untilMorning();
+    night.cutApartWithAllOn(other);
     expect(night.places(voter, 'web', 3)).toEqual([other.id, `${other.id} ${voter.id}`, voter.id]);
   });
 
