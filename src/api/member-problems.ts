@@ -4,7 +4,7 @@ import type { MemberStatus } from '../model/status.ts';
 import { downProblem } from './down-problem.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
-import { isJoinAwaited } from './seen-status.ts';
+import { isJoinAwaited, isOutdated } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
 /** After a start the voters wait for `detect.max` before they declare a node lost, and then need this long at most. */
@@ -69,6 +69,11 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
   if (peer.agent && isJoinAwaited(status, member)) {
     const text = `${node} has restarted, and has not joined again yet: its resources may have stopped`;
     return [problem('warning', 'node-lost', node, text, `on ${node}: systemctl status holdfast`)];
+  }
+  // If the log itself stands still, the problem about that names the cause.
+  if (peer.agent && peer.reportsLate && !isOutdated(status)) {
+    const text = `the reports of ${node} do not reach the log, so its resources are unknown`;
+    return [problem('warning', 'reports-late', node, text, 'holdfast link status')];
   }
   if (peer.agent) return [];
   const text = `the agent of ${node} does not answer; its resources keep running`;

@@ -359,6 +359,8 @@ export interface PeerReport {
   readonly isOutside?: true;
   /** It is back after a time alone, and may still run resources that the facts lack. */
   readonly isReturning?: true;
+  /** Its heartbeats say that its reports have waited for over 2 s, so the facts about its resources are old. */
+  readonly reportsLate?: true;
   /** How far its wall clock is ahead of that of the answering node; absent: not known. */
   readonly clockAheadMs?: number;
 }

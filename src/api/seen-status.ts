@@ -71,6 +71,7 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
     ...silentForAll(status),
     ...withoutMajority(status),
     ...cutFromLeader(status),
+    ...status.peers.filter(({ reportsLate }) => reportsLate).map(({ node }) => node),
   ]);
   const outside = new Map(
     status.peers.filter(({ isOutside }) => isOutside).map((peer) => [peer.node, peer]),

@@ -35,6 +35,7 @@ export type CoreProblemCode =
   | 'node-lost'
   | 'disk-trouble'
   | 'node-silent'
+  | 'reports-late'
   | 'resource-blocked'
   | 'resource-failed'
   | 'resource-started-outside'

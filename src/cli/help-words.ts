@@ -83,6 +83,7 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'node-lost': 'a node is lost or down, or has restarted and not joined again.',
   'disk-trouble': 'a node cannot write to its disk, so it does not vote.',
   'node-silent': 'this node receives no heartbeats from another one.',
+  'reports-late': 'the reports of a node do not reach the log, so its resources are unknown.',
   'resource-blocked': 'a resource could not be stopped and may still be running.',
   'resource-failed': 'a resource failed and is being recovered.',
   'resource-started-outside':

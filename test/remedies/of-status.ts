@@ -39,6 +39,15 @@ export function loseOften(scene: Scene): void {
   }
 }
 
+async function holdUpReport(scene: Scene): Promise<void> {
+  const { cluster } = scene;
+  const owner = cluster.otherThan(cluster.leader(), scene.host('alpha'));
+  await scene.type(`resource move db ${owner.id}`);
+  cluster.simulation.streams.holdUp(owner.index, cluster.leader().index, 8000);
+  cluster.simulation.world.kill(owner.index, instanceId('db'), true);
+  scene.wait(3000);
+}
+
 function refuseFencing(scene: Scene, node: string): void {
   scene.cluster.simulation.devices.setMode(`power-${node}`, 'refuses');
   scene.host(node).powerOff();
@@ -199,6 +208,13 @@ export const ofStatus: readonly RemedyCase[] = [
     cause: ({ cluster }) => cluster.faults.cutPair(0, cluster.leader().index === 2 ? 1 : 2),
     proposes: 'holdfast link status',
     shows: /down/,
+  },
+  {
+    status: 'reports-late',
+    cause: holdUpReport,
+    isBrief: true,
+    proposes: 'holdfast link status',
+    shows: /charlie/,
   },
   {
     status: 'link-down',

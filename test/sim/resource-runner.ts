@@ -292,6 +292,9 @@ export class ResourceRunner {
     const running = this.#running.get(id);
     if (running === undefined || !this.#alive) return;
     this.#running.delete(id);
+    const { action, instance } = running.operation;
+    // Like the real runtime, which does not wait for the log.
+    if (action === 'start' && status === 'done' && exitCode === 0) this.#watched.add(instance);
     const durationMs = Math.round(this.#now() - running.startedMs);
     this.#outlets.done(id, { status, exitCode, reason, stdout: '', stderr: '', durationMs });
   }

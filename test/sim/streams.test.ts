@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import { EventQueue } from './event-queue.ts';
-import { calmPath, Network } from './network.ts';
+import { Network } from './network.ts';
 import { Streams } from './streams.ts';
 
 class Setup {
@@ -82,13 +82,4 @@ describe('streams', () => {
     setup.open(1);
     expect(setup.run(1000)).toEqual(['0 down 1', '0 up 1', '1 up 0']);
   });
-});
-
-it('a stream is held up only for the host whose message is late', () => {
-  const { network, streams, queue } = connected();
-  network.worsen(0, 1, 0, { ...calmPath, delayMs: 1500 });
-  streams.send(0, 1, 7);
-  expect([streams.isHeldUp(0, 1000), streams.isHeldUp(1, 1000)]).toEqual([true, false]);
-  queue.runUntil(queue.now + 1000, () => false);
-  expect(streams.isHeldUp(0, 1000)).toBe(false);
 });

@@ -126,12 +126,11 @@ export class Streams<Message> {
     return this.#ofHost[host]?.filter(({ up }) => up).length ?? 0;
   }
 
-  /** Whether a message of this host needs more than this time from now on, because its packets were lost. */
-  isHeldUp(host: number, ms: number): boolean {
-    const byMs = this.#queue.now + ms;
-    const isLate = ({ up, a, arrival }: Connection): boolean =>
-      up && arrival[a === host ? 1 : 0] > byMs;
-    return this.#ofHost[host]?.some(isLate) ?? false;
+  /** No further message arrives in this direction for this time, as if one packet was lost again and again. */
+  holdUp(from: number, to: number, ms: number): void {
+    const connection = this.#between(from, to);
+    if (connection !== undefined)
+      connection.arrival[to === connection.a ? 0 : 1] = this.#queue.now + ms;
   }
 
   isUp(a: number, b: number): boolean {

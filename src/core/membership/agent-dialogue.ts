@@ -64,6 +64,7 @@ export class AgentDialogue {
         agent.leaves();
         break;
       case 'pong':
+        agent.reportsLate = message.reportsLate === true;
         break;
       default:
         unreachable(message);

@@ -33,6 +33,8 @@ type State =
  * crash in a row, so that a broken agent does not use up the host.
  */
 export class AgentWatch {
+  /** The agent has said that its reports wait too long for the log. */
+  reportsLate = false;
   #state: State;
   /** Since when no agent works; undefined while one does. */
   #idleSince: Instant | undefined;
@@ -77,6 +79,7 @@ export class AgentWatch {
     this.#pingedAt = now;
     this.#pingAt = never;
     this.#leaving = false;
+    this.reportsLate = false;
   }
 
   /** The process has ended or its channel is closed. */

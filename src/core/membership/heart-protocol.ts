@@ -136,7 +136,11 @@ export type AgentToHeart =
   | { readonly kind: 'put-down' }
   /** The agent is about to end as planned (upgrade, restart): start it again immediately, and do not count a crash. */
   | { readonly kind: 'bye' }
-  | { readonly kind: 'pong'; readonly ping: number };
+  /**
+   * `reportsLate`: reports of the agent have waited too long for the log. When that changes, the last answer is repeated: an
+   * older heart would end at a new kind of message.
+   */
+  | { readonly kind: 'pong'; readonly ping: number; readonly reportsLate?: true };
 
 export interface ShutGate {
   readonly incarnation: Incarnation;
@@ -225,6 +229,8 @@ export interface PeerView {
   /** Set if it would be silent by now without a stall of this node, or its own late heartbeats: the time since its last packet, in ms. */
   readonly overdueMs?: number;
   readonly agent: boolean;
+  /** Its reports have waited too long for the log. */
+  readonly reportsLate?: true;
   readonly incarnation: Incarnation;
   readonly hears: readonly NodeId[];
   /** The D that this node grants it at present, in ms. */

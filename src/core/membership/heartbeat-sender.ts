@@ -18,6 +18,7 @@ export interface Round {
   readonly incarnation: Incarnation;
   readonly sequence: number;
   readonly agent: boolean;
+  readonly reportsLate: boolean;
   readonly isWitness: boolean;
   /** A restart or an outage is announced: every copy is sent, and is to be answered. */
   readonly isAnnounced: boolean;
@@ -113,6 +114,7 @@ export class HeartbeatSender {
     // A restarted agent may report an older feature level for a moment.
     if (round.takesTurns || watch.skipped > 0) packet.skipped = watch.skipped;
     if (round.isWitness) packet.witness = true;
+    if (round.reportsLate) packet.reportsLate = true;
     if (this.#lease.isLearner) packet.learner = true;
     if (peer.isSpared) packet.pauseMs = peer.ownPauseMs;
     return packet;

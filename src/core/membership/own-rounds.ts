@@ -16,6 +16,8 @@ export class OwnRounds {
   /** There was no working agent for too long: this node asks for no lease. */
   #givenUp = false;
   #hasNewRuns = false;
+  /** What the last round said about the reports of the agent. */
+  #reportsLate = false;
 
   constructor(parts: HeartParts, departure: Departure) {
     this.#parts = parts;
@@ -49,6 +51,7 @@ export class OwnRounds {
     const isOut = guard.lost || this.#givenUp;
     const incarnation = isOut ? 0 : lease.incarnation;
     pace.choose(peers, lease, timing, isAnnounced || isOut, now);
+    this.#followReports();
     const isWorker = (peer: PeerWatch): boolean => pace.isWorker(peer, lease);
     const receivers = peers.list.filter((peer) => now >= peer.sendAt && !isWorker(peer));
     if (receivers.length === 0 && peers.list.length > 0 && configure.isLarge !== true) {
@@ -60,6 +63,7 @@ export class OwnRounds {
       incarnation,
       sequence: sends.sent(now),
       agent: agent.working,
+      reportsLate: this.#reportsLate,
       isWitness: pace.isWitness,
       isAnnounced,
       asksForLongest: isAnnounced || configure.wantsLongLease === true,
@@ -71,11 +75,25 @@ export class OwnRounds {
     this.#sender.send(round, receivers, workers, now);
   }
 
-  #dueWorkers({ incarnation, agent, timing }: Round, now: Instant): readonly PeerWatch[] {
+  /** A slow heartbeat would bring the change seconds later. A witness runs nothing. */
+  #followReports(): void {
+    const { agent, pace, peers, guard } = this.#parts;
+    const areLate = agent.reportsLate && !pace.isWitness;
+    if (areLate === this.#reportsLate) return;
+    this.#reportsLate = areLate;
+    for (const peer of peers.list) {
+      if (!pace.isWorker(peer, guard.lease)) peer.sendSoon();
+    }
+  }
+
+  #dueWorkers(
+    { incarnation, agent, reportsLate, timing }: Round,
+    now: Instant,
+  ): readonly PeerWatch[] {
     const { peers, guard, pace } = this.#parts;
     const { lease } = guard;
     const workers = peers.list.filter((peer) => pace.isWorker(peer, lease));
-    const news = [incarnation, agent, ...peers.heardOf(lease.voters)].join();
+    const news = [incarnation, agent, reportsLate, ...peers.heardOf(lease.voters)].join();
     return this.#workers.receivers(workers, news, timing, now);
   }
 

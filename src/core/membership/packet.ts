@@ -29,6 +29,8 @@ export interface HeartbeatPacket {
   readonly hears: readonly NodeId[];
   /** Whether the sender's agent works: without one a node stays a member only for a limited time. */
   readonly agent: boolean;
+  /** Reports of the sender's agent have waited too long for the log. Only the screens depend on it. */
+  readonly reportsLate?: true;
   /** Round-trip time to the receiver on this link as last measured, in ms; undefined before the first. */
   readonly rttMs: number | undefined;
   /** Whether one answer to this round is enough: then copies that arrive later need none. */

@@ -63,6 +63,7 @@ export class PeerWatch {
   /** Since when its heartbeats say that it hears only half of the voters. */
   #halfSince: Instant | undefined;
   #agent = false;
+  #reportsLate = false;
   #incarnation: Incarnation = 0;
   /** The peer's newest incarnation. Unlike the one above, it is kept while the peer is no member. */
   #admission: Incarnation = 0;
@@ -239,9 +240,11 @@ export class PeerWatch {
     const same =
       !isProof &&
       this.#agent === packet.agent &&
+      this.#reportsLate === (packet.reportsLate === true) &&
       this.#incarnation === packet.incarnation &&
       sameNodes(this.#hears, packet.hears);
     this.#agent = packet.agent;
+    this.#reportsLate = packet.reportsLate === true;
     this.#incarnation = packet.incarnation;
     this.#hears = packet.hears;
     return this.#hear(now) ? 'heard' : same ? 'nothing' : 'figures';
@@ -320,6 +323,7 @@ export class PeerWatch {
       ...(this.#heard && this.#isLate ? { late: true } : {}),
       ...this.#overdue(now, bounds),
       agent: this.#agent,
+      ...(this.#reportsLate ? { reportsLate: true } : {}),
       incarnation: this.#incarnation,
       hears: this.#hears,
       grantMs: this.grant.grantMs(bounds),

@@ -17,6 +17,7 @@ import { GateWatch } from './gate-watch.ts';
 import { HeardPeers } from './heard-peers.ts';
 import { HeartLink } from './heart-link.ts';
 import { InterimWork } from './interim-work.ts';
+import { LateReports } from './late-reports.ts';
 import { Leadership } from './leadership.ts';
 import { LocalHistory } from './local-history.ts';
 import { LogRelay } from './log-relay.ts';
@@ -56,6 +57,7 @@ export class NodeAssembly {
   readonly load: OwnLoad = new OwnLoad(this.attributes);
   readonly readiness: OwnReadiness = new OwnReadiness(this.attributes);
   readonly requests: Requests;
+  readonly lateReports: LateReports;
   readonly lookUps: LookUps;
   readonly currentReads: CurrentReads;
   readonly links: OwnLinks;
@@ -94,6 +96,7 @@ export class NodeAssembly {
     const firstId = prng.uint32() * FORWARDS_PER_PROCESS;
     this.sections = new SectionController(start.firstOperation);
     this.requests = new Requests(firstId, this.sections);
+    this.lateReports = new LateReports(this.proposals, this.requests.reports, this.gates);
     this.currentReads = new CurrentReads(firstId);
     this.lookUps = new LookUps(this.requests);
     this.peers = new PeerBook(start);
@@ -170,6 +173,7 @@ export class NodeAssembly {
       this.relay,
       this.source,
       this.requests,
+      this.lateReports,
       this.heartLink,
       this.log,
     ];

@@ -54,8 +54,15 @@ export function ownReport(
     (id) => !work.runs.isStopped(id),
   );
   const isLate = state !== context.state || hasLateNews({ proposals, requests }, context);
+  // The failure of such an instance is reported only when the log has its start.
+  const isStartLate = (instance: InstanceId): boolean => {
+    const late = state.instance(instance, self);
+    const logged = context.state.instance(instance, self);
+    return late !== undefined && works(late) && late.assignment !== logged?.assignment;
+  };
   const endOf = (instance: InstanceId): End => {
-    if (incarnation === 0 && work.runs.isStopped(instance)) return 'stopped';
+    if (work.runs.isStopped(instance) && (incarnation === 0 || isStartLate(instance)))
+      return 'stopped';
     const wasShut =
       stopped === 'nothing' && !gates.isClosing && work.runs.isUnseenSinceShut(instance);
     return endBy(wasShut ? 'gate' : stopped, instance, state, self);

@@ -161,6 +161,7 @@ function peerReports(
     hears: peer.hears,
     ...(isSlow(peer.node) ? {} : { hearsForMs: Math.round(hearsForMs(peer.node)) }),
     grantMs: peer.grantMs,
+    ...(peer.reportsLate ? { reportsLate: true as const } : {}),
     ...(isReturning(context, peer) ? { isReturning: true as const } : {}),
     ...(peer.heard && peer.incarnation === 0 && !isUntold(peer)
       ? { isOutside: true as const }

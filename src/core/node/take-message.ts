@@ -114,8 +114,7 @@ export function takeHeartMessage(
       parts.membership.allDown(message.retired, context);
       break;
     case 'ping':
-      context.emit({ kind: 'heart', message: { kind: 'pong', ping: message.ping } });
-      return;
+      return parts.lateReports.pinged(message.ping, context);
     default:
       return unreachable(message);
   }

@@ -20,9 +20,10 @@ import type { NodeNumbers } from './node-numbers.ts';
  * Two flags of a heartbeat exist from feature level 12 on. With one, `skipped 6` follows the count. With the other, the list
  * names the nodes that the sender does not hear: so it is nearly empty in a large cluster, and never has more than half of them.
  *
- * Node numbers from 0xff00 on are marks of their own; older versions ignore them, as they do unknown nodes:
+ * Node numbers from 0xfeff on are marks of their own; older versions ignore them, as they do unknown nodes:
  *
  *   0xffff: the sender is a witness | 0xff00: it has no vote | 0xff00 + n: a slow heartbeat, the next one within n × 100 ms
+ *   0xfeff: its reports are late, which a witness never says
  *
  * The voters of a newer set are sent by name: the receiver may not know their numbers yet.
  */
@@ -43,6 +44,7 @@ const ackBytes = 33;
 const marksFrom = 0xff00;
 const witnessMark = 0xffff;
 const learnerMark = marksFrom;
+const lateMark = marksFrom - 1;
 const pauseUnitMs = 100;
 const marksMax = 3;
 const uint32Max = 0xffff_ffff;
@@ -127,9 +129,10 @@ function encodeHeartbeat(
   return at;
 }
 
-function marksOf({ witness, learner, pauseMs }: HeartbeatPacket): readonly number[] {
+function marksOf({ witness, learner, reportsLate, pauseMs }: HeartbeatPacket): readonly number[] {
   const marks = [
     ...(witness === true ? [witnessMark] : []),
+    ...(reportsLate === true && witness !== true ? [lateMark] : []),
     ...(learner === true ? [learnerMark] : []),
   ];
   if (pauseMs === undefined) return marks;
@@ -218,6 +221,7 @@ function decodeHeartbeat(plain: Buffer, numbers: NodeNumbers): HeartbeatPacket |
       listed.push(node); // An unknown one joined just now: not an error.
     else if (number === witnessMark) packet.witness = true;
     else if (number === learnerMark) packet.learner = true;
+    else if (number === lateMark) packet.reportsLate = true;
     else if (number > marksFrom) packet.pauseMs = (number - marksFrom) * pauseUnitMs;
   }
   if ((flags & missesFlag) !== 0) packet.hears = numbers.allExcept(listed);

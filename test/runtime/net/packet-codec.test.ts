@@ -31,7 +31,7 @@ const heartbeats: fc.Arbitrary<Packet> = fc.record({
   calm: fc.boolean(),
 });
 
-/** With the marks of a witness, of a node without a vote, and of a slow heartbeat, or without. */
+/** With the marks of a witness, of a node without a vote, of late reports and of a slow heartbeat, or without. */
 const markedHeartbeats: fc.Arbitrary<Packet> = fc
   .tuple(
     heartbeats,
@@ -39,11 +39,13 @@ const markedHeartbeats: fc.Arbitrary<Packet> = fc
     fc.boolean(),
     fc.integer({ min: 0, max: 254 }),
     fc.option(uint48),
+    fc.boolean(),
   )
-  .map(([packet, isWitness, isLearner, units, skipped]) => ({
+  .map(([packet, isWitness, isLearner, units, skipped, isLate]) => ({
     ...packet,
     ...(skipped === null ? {} : { skipped }),
     ...(isWitness ? { witness: true } : {}),
+    ...(isLate && !isWitness ? { reportsLate: true } : {}),
     ...(isLearner ? { learner: true } : {}),
     ...(units > 0 ? { pauseMs: units * 100 } : {}),
   }));

@@ -37,8 +37,6 @@ const MONITOR_MS = 8000;
 const MONITOR_EVERY_MS = 5000;
 /** The longest delay on a poor path. */
 const LATE_PACKET_MS = 1200;
-/** TCP needs this long only after a packet was lost three times. */
-const HELD_UP_MS = 1000;
 /** With a longer `detect.min`, slow or late heartbeats often delay a loss up to `detect.max`. */
 const WIDE_AREA_MS = 3500;
 /** A lease outlasts `detect.max` by less than this. */
@@ -70,8 +68,6 @@ export class TruthChecker extends Observer {
   readonly #past = new Past();
   readonly #stints: Stints;
   readonly #members = new Map<number, Membership>();
-  /** An agent watches an instance from the time at which the log has its start. By instance and node. */
-  readonly #unwatched = new Set<string>();
   readonly #withoutLease = new Set<number>();
   #term = 0;
   #disturbedUntilMs = 0;
@@ -156,8 +152,7 @@ export class TruthChecker extends Observer {
     const simulation = this.#simulation();
     const { id: node } = simulation.host(host);
     if (isTaskRun(instance)) return this.#reality.resource(node, instance, active, atMs);
-    const isUnnoticed =
-      why === 'died unnoticed' || (why === 'died' && this.#unwatched.has(`${instance} ${node}`));
+    const isUnnoticed = why === 'died unnoticed';
     this.#disturbed(isUnnoticed ? atMs + MONITOR_MS : atMs);
     const resource = primitiveOf(instance);
     const { things, addresses } = simulation.world.kernel(host);
@@ -188,8 +183,6 @@ export class TruthChecker extends Observer {
 
   override onNodeEffect(host: number, effect: NodeEffect): void {
     if (effect.kind === 'operate') this.#operated(this.#simulation().host(host), effect.operation);
-    if (effect.kind === 'watch' && effect.on)
-      this.#unwatched.delete(`${effect.instance} ${this.#simulation().host(host).id}`);
     if (effect.kind !== 'note') return;
     const { note } = effect;
     const known = this.#members.get(host);
@@ -202,7 +195,6 @@ export class TruthChecker extends Observer {
   }
 
   #operated({ id, quality }: Host, { action, instance, meta }: Operation): void {
-    if (action === 'start') this.#unwatched.add(`${instance} ${id}`);
     if (action === 'start' && quality.lie > 0)
       this.#past.mayBeFaked(instance, id, MONITOR_EVERY_MS);
     // A probe follows a new membership, and cannot tell when the resource has ended in the former one.
@@ -302,7 +294,7 @@ export class TruthChecker extends Observer {
 
   /** Returns the nodes that cannot notice or report the end of a resource at present. */
   #lookAtHosts(): readonly string[] {
-    const { now, hosts, network, streams, devices } = this.#simulation();
+    const { now, hosts, network, devices } = this.#simulation();
     const reality = this.#reality;
     const late: string[] = [];
     for (const { id, index, powered, agent, heart, quality } of hosts) {
@@ -310,9 +302,8 @@ export class TruthChecker extends Observer {
       const isBlind = agent === undefined || agent.stalled || heart?.stalled === true;
       if (isBlind) this.#disturbed(now);
       if (!powered) continue;
-      const isPoor = network.isPoor(index) || streams.isHeldUp(index, HELD_UP_MS);
       const isTakenForOff = devices.wasLiedAbout(index) && this.#withoutLease.has(index);
-      if (isPoor || isTakenForOff) reality.delay(id, now);
+      if (network.isPoor(index) || isTakenForOff) reality.delay(id, now);
       if (isBlind) reality.hide(id, now);
       if (isBlind || this.#withoutLease.has(index)) this.#stints.doubt(id, now);
       if (quality !== goodAgents) reality.hide(id, now + MONITOR_MS);

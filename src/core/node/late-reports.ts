@@ -1,0 +1,70 @@
+import { SILENT_MS } from '../../api/seen-status.ts';
+import { addMs, type Instant, msBetween } from '../../base/instant.ts';
+import type { Command } from '../../model/command.ts';
+import type { NodeContext } from './context.ts';
+import type { GateWatch } from './gate-watch.ts';
+import type { NodePart } from './node-part.ts';
+import type { PendingProposals } from './pending-proposals.ts';
+import type { ReplaceableReports } from './replaceable-reports.ts';
+
+/** The commands that say what runs on this node. */
+const newsKinds: readonly Command['kind'][] = ['result', 'failure', 'section'];
+
+/**
+ * Tells the heart while reports of this node wait too long for the log, for example behind lost packets of a stream. The
+ * end of its lease counts as such a report. The heartbeats pass that on, so that other nodes do not show the log as the present.
+ */
+export class LateReports implements NodePart {
+  readonly #proposals: Pick<PendingProposals, 'waiting'>;
+  readonly #reports: Pick<ReplaceableReports, 'waitMs'>;
+  readonly #gates: Pick<GateWatch, 'isShut'>;
+  #shutSince: Instant | undefined;
+  #areLate = false;
+  #lastPing = 0;
+
+  constructor(
+    proposals: Pick<PendingProposals, 'waiting'>,
+    reports: Pick<ReplaceableReports, 'waitMs'>,
+    gates: Pick<GateWatch, 'isShut'>,
+  ) {
+    this.#proposals = proposals;
+    this.#reports = reports;
+    this.#gates = gates;
+  }
+
+  pinged(ping: number, context: NodeContext): void {
+    this.#lastPing = ping;
+    this.#pong(context);
+  }
+
+  deadline({ now }: NodeContext): Instant | undefined {
+    const waitMs = this.#waitMs(now);
+    return this.#areLate || waitMs === undefined ? undefined : addMs(now, SILENT_MS - waitMs);
+  }
+
+  advance(context: NodeContext): void {
+    const isShut = this.#gates.isShut(context.incarnation);
+    this.#shutSince = isShut ? (this.#shutSince ?? context.now) : undefined;
+    // Less one millisecond, because the deadline is rounded.
+    const areLate = (this.#waitMs(context.now) ?? 0) > SILENT_MS - 1;
+    if (areLate === this.#areLate) return;
+    this.#areLate = areLate;
+    this.#pong(context);
+  }
+
+  /** How long the oldest report has waited; undefined: none waits. */
+  #waitMs(now: Instant): number | undefined {
+    let longestMs = this.#reports.waitMs(now) || undefined;
+    if (this.#shutSince !== undefined)
+      longestMs = Math.max(longestMs ?? 0, msBetween(this.#shutSince, now));
+    for (const { command, forMs } of this.#proposals.waiting(now)) {
+      if (newsKinds.includes(command.kind)) longestMs = Math.max(longestMs ?? 0, forMs);
+    }
+    return longestMs;
+  }
+
+  #pong(context: NodeContext): void {
+    const late = this.#areLate ? { reportsLate: true as const } : {};
+    context.toHeart({ kind: 'pong', ping: this.#lastPing, ...late });
+  }
+}

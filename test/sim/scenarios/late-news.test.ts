@@ -1,0 +1,100 @@
+import { describe, expect, it } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
+import { sightsOf } from '../../../src/api/seen-status.ts';
+import { instanceId, resourceId } from '../../../src/model/ids.ts';
+import { nodeViews } from '../../../src/screen/node-view.ts';
+import type { Host } from '../host.ts';
+import { goodAgents } from '../operation-script.ts';
+import { primitive } from '../sample-cluster.ts';
+import { Cluster, statusOf } from '../support/cluster.ts';
+
+const db = instanceId('db');
+
+function moveTo(cluster: Cluster, { id }: Host): void {
+  const move = { kind: 'move', resource: resourceId(db), to: id, by: 'test' } as const;
+  cluster.askAndWait(cluster.leader().index, move, 2000);
+  cluster.run(10_000);
+}
+
+/** A cluster whose only resource runs on a follower. */
+function withFollower(nodes: number): { cluster: Cluster; leader: Host; owner: Host } {
+  const cluster = new Cluster({ nodes, resources: [primitive(db, { kind: 'process' })] }).start();
+  const leader = cluster.leader();
+  const owner = cluster.otherThan(leader);
+  moveTo(cluster, owner);
+  return { cluster, leader, owner };
+}
+
+function sightsOn(cluster: Cluster, { id }: Host): ReadonlySet<string | undefined> {
+  const others = cluster.simulation.hosts.filter((host) => host.id !== id);
+  return new Set(others.map((asked) => sightsOf(statusOf(cluster, asked)).get(id)));
+}
+
+describe('a node whose reports are held up while its heartbeats arrive', () => {
+  it.each([2, 3, 8])('has unknown resources until the log has them (%i nodes)', (nodes) => {
+    const { cluster, leader, owner } = withFollower(nodes);
+    const { streams, world } = cluster.simulation;
+    streams.holdUp(owner.index, leader.index, 4000);
+    world.kill(owner.index, db, true);
+    cluster.run(1500);
+    expect(sightsOn(cluster, owner)).toEqual(new Set(['known']));
+    cluster.run(1400);
+    expect(sightsOn(cluster, owner)).toEqual(new Set(['unknown']));
+    expect(problemsOf(statusOf(cluster, leader))).toContainEqual(
+      expect.objectContaining({ code: 'reports-late', about: owner.id }),
+    );
+    cluster.run(1600);
+    expect(sightsOn(cluster, owner)).toEqual(new Set(['known']));
+  });
+
+  it('is believed as long as it has nothing to report', () => {
+    const { cluster, leader, owner } = withFollower(3);
+    cluster.simulation.streams.holdUp(owner.index, leader.index, 4000);
+    cluster.run(3000);
+    expect(sightsOn(cluster, owner)).toEqual(new Set(['known']));
+  });
+
+  it('is believed again if its next agent has nothing to report', () => {
+    const { cluster, leader, owner } = withFollower(3);
+    cluster.simulation.streams.holdUp(owner.index, leader.index, 4000);
+    cluster.simulation.world.kill(owner.index, db, true);
+    cluster.run(2900);
+    owner.killAgent();
+    cluster.run(3000);
+    expect(sightsOn(cluster, owner)).toEqual(new Set(['known']));
+  });
+
+  it('does not show a process that has died before the log has its start', () => {
+    const { cluster, leader, owner } = withFollower(3);
+    const { simulation } = cluster;
+    const runs = (): unknown => nodeViews(statusOf(cluster, owner)).find(({ self }) => self)?.runs;
+    simulation.world.kill(owner.index, db, true);
+    simulation.waitFor(3000, () => simulation.world.isActive(owner.index, db), 0.5);
+    simulation.streams.holdUp(owner.index, leader.index, 6000);
+    cluster.run(1500);
+    expect(runs()).toEqual([db]);
+    simulation.world.kill(owner.index, db, true);
+    cluster.run(100);
+    expect(runs()).toEqual([]);
+  });
+});
+
+describe('a node that hears no other one', () => {
+  it('has unknown resources on the witness, which hears it for seconds after its lease', () => {
+    const resources = [primitive(db, { kind: 'process' })];
+    const options = { detectMinMs: 2000 };
+    const cluster = new Cluster({ nodes: 3, witness: true, resources, options }).start();
+    const [leader, witness] = [cluster.leader(), cluster.host(2)];
+    const owner = cluster.otherThan(leader, witness);
+    moveTo(cluster, owner);
+    // Neither an event nor a monitor finds the failure in time.
+    owner.quality = { ...goodAgents, slowness: 100 };
+    cluster.simulation.world.listen(owner.index, { ended: () => {}, gateShut: () => {} });
+    cluster.faults.deafen(owner.index);
+    // The leader cannot write that it is lost.
+    leader.disk.quality = { syncMinMs: 8000, syncMaxMs: 8000 };
+    cluster.simulation.waitFor(3000, () => cluster.ownersOf(db).length === 0);
+    cluster.run(2900);
+    expect(sightsOf(statusOf(cluster, witness)).get(owner.id)).toBe('unknown');
+  });
+});
