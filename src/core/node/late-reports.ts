@@ -11,7 +11,7 @@ import type { ReplaceableReports } from './replaceable-reports.ts';
 const newsKinds: readonly Command['kind'][] = ['result', 'failure', 'section'];
 
 /**
- * Tells the heart while reports of this node wait too long for the log, for example behind lost packets of a stream. The
+ * Notifies the heart while reports of this node wait too long for the log, for example behind lost packets of a stream. The
  * end of its lease counts as such a report. The heartbeats pass that on, so that other nodes do not show the log as the present.
  */
 export class LateReports implements NodePart {
