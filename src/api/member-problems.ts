@@ -73,7 +73,7 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
   // If the log itself stands still, the problem about that names the cause.
   if (peer.agent && peer.reportsLate && !isOutdated(status)) {
     const text = `the reports of ${node} do not reach the log, so its resources are unknown`;
-    return [problem('warning', 'reports-late', node, text, 'holdfast link status')];
+    return [problem('warning', 'reports-late', node, text, 'holdfast doctor')];
   }
   if (peer.agent) return [];
   const text = `the agent of ${node} does not answer; its resources keep running`;

@@ -213,8 +213,10 @@ export const ofStatus: readonly RemedyCase[] = [
     status: 'reports-late',
     cause: holdUpReport,
     isBrief: true,
-    proposes: 'holdfast link status',
-    shows: /charlie/,
+    proposes: 'holdfast doctor',
+    // That it finds a closed port needs hosts: `test/e2e/late-reports.test.ts`.
+    shows: /do not reach the log/,
+    repair: (scene) => scene.wait(6000),
   },
   {
     status: 'link-down',

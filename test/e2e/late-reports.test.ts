@@ -1,0 +1,37 @@
+/** A firewall that lets the heartbeats of a node pass, but not its streams. */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { placeSite } from '../bench/bench-cluster.ts';
+import type { Host } from '../lab/host.ts';
+import { projectRoot } from '../lab/project.ts';
+import { TestCluster, webConfig } from './cluster.ts';
+
+const firewall = `table ip wall {
+  chain in { type filter hook input priority 0; tcp dport 7400 drop; tcp sport 7400 drop; }
+  chain out { type filter hook output priority 0; tcp dport 7400 drop; tcp sport 7400 drop; }
+}`;
+
+let cluster: TestCluster;
+
+beforeAll(async () => {
+  cluster = await TestCluster.up({ name: 'late-reports', config: webConfig('default') });
+});
+afterAll(() => cluster?.down());
+
+async function holdfast(host: Host, ...argv: readonly string[]): Promise<string> {
+  return (await host.exec([`${projectRoot}/bin/holdfast`, ...argv])).stdout;
+}
+
+it('shows a dead service as unknown until its node can report, and doctor finds the cause', async () => {
+  await placeSite(cluster, false);
+  await cluster.untilCalm();
+  const [leader, active] = [await cluster.leader(), await cluster.activeHost()];
+  await active.execOrThrow(['nft', firewall]);
+  await active.execOrThrow(['pkill', '-KILL', 'nginx']);
+  await expect.poll(() => holdfast(leader, 'status')).toMatch(/ web +unknown /);
+  expect(await holdfast(leader, 'status')).toContain(`the reports of ${active.name} do not reach`);
+  expect(await holdfast(leader, 'doctor')).toMatch(
+    new RegExp(`${active.name} on net0 .* does not answer on TCP port 7400`),
+  );
+  await active.execOrThrow(['nft', 'delete table ip wall']);
+  await expect.poll(() => holdfast(leader, 'status')).toMatch(/ web +running /);
+});
