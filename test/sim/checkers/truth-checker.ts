@@ -29,6 +29,7 @@ import {
   whyStatements,
 } from '../truth/statements.ts';
 import { Stints } from '../truth/stints.ts';
+import { UnsavedEvents } from '../truth/unsaved-events.ts';
 import type { Activation } from '../world.ts';
 import { exclusiveInstances } from './recovery-checker.ts';
 
@@ -68,6 +69,7 @@ export class TruthChecker extends Observer {
   readonly #past = new Past();
   readonly #stints: Stints;
   readonly #members = new Map<number, Membership>();
+  readonly #unsaved: readonly UnsavedEvents[];
   readonly #withoutLease = new Set<number>();
   #term = 0;
   #disturbedUntilMs = 0;
@@ -84,6 +86,7 @@ export class TruthChecker extends Observer {
     const isWideArea = config.options.detectMinMs > defaultOptions.detectMinMs;
     this.#reality = new Reality(names, isWideArea ? WIDE_AREA_MS : 0);
     this.#stints = new Stints(config.options.detectMaxMs + LEASE_MARGIN_MS);
+    this.#unsaved = names.map(() => new UnsavedEvents());
     this.#prng = forkPrng(seed, 'truth');
   }
 
@@ -183,6 +186,8 @@ export class TruthChecker extends Observer {
 
   override onNodeEffect(host: number, effect: NodeEffect): void {
     if (effect.kind === 'operate') this.#operated(this.#simulation().host(host), effect.operation);
+    if (effect.kind === 'persist' && effect.write.unreported !== undefined)
+      this.#unsaved[host]?.written(effect.write.unreported, this.#simulation().now);
     if (effect.kind !== 'note') return;
     const { note } = effect;
     const known = this.#members.get(host);
@@ -203,6 +208,10 @@ export class TruthChecker extends Observer {
   }
 
   override onPowerOff(host: number): void {
+    const simulation = this.#simulation();
+    const { id, disk } = simulation.host(host);
+    const lostMs = this.#unsaved[host]?.poweredOff(disk.image.unreported ?? [], simulation.now);
+    this.#past.excuse([id], lostMs ?? 0);
     const membership = this.#members.get(host);
     if (membership !== undefined) this.#past.poweredOff(membership);
     this.#members.delete(host);
