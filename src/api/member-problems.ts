@@ -70,8 +70,8 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
     const text = `${node} has restarted, and has not joined again yet: its resources may have stopped`;
     return [problem('warning', 'node-lost', node, text, `on ${node}: systemctl status holdfast`)];
   }
-  // If the log itself stands still, the problem about that names the cause.
-  if (peer.agent && peer.reportsLate && !isOutdated(status)) {
+  // No path is to blame if the log itself stands still, or for a node that is just back.
+  if (peer.agent && peer.reportsLate && !peer.isReturning && !isOutdated(status)) {
     const text = `the reports of ${node} do not reach the log, so its resources are unknown`;
     return [problem('warning', 'reports-late', node, text, 'holdfast doctor')];
   }

@@ -2,7 +2,6 @@ import { SILENT_MS } from '../../api/seen-status.ts';
 import { addMs, type Instant, msBetween } from '../../base/instant.ts';
 import type { Command } from '../../model/command.ts';
 import type { NodeContext } from './context.ts';
-import type { GateWatch } from './gate-watch.ts';
 import type { NodePart } from './node-part.ts';
 import type { PendingProposals } from './pending-proposals.ts';
 import type { ReplaceableReports } from './replaceable-reports.ts';
@@ -12,24 +11,25 @@ const newsKinds: readonly Command['kind'][] = ['result', 'failure', 'section'];
 
 /**
  * Notifies the heart while reports of this node wait too long for the log, for example behind lost packets of a stream. The
- * end of its lease counts as such a report. The heartbeats pass that on, so that other nodes do not show the log as the present.
+ * heartbeats pass that on, so that other nodes do not show the log as the present.
  */
 export class LateReports implements NodePart {
   readonly #proposals: Pick<PendingProposals, 'waiting'>;
   readonly #reports: Pick<ReplaceableReports, 'waitMs'>;
-  readonly #gates: Pick<GateWatch, 'isShut'>;
-  #shutSince: Instant | undefined;
+  readonly #isOnItsOwn: (context: NodeContext) => boolean;
+  #ownSince: Instant | undefined;
   #areLate = false;
   #lastPing = 0;
 
+  /** `isOnItsOwn`: the node starts or stops resources without the log. That counts as a report that waits. */
   constructor(
     proposals: Pick<PendingProposals, 'waiting'>,
     reports: Pick<ReplaceableReports, 'waitMs'>,
-    gates: Pick<GateWatch, 'isShut'>,
+    isOnItsOwn: (context: NodeContext) => boolean,
   ) {
     this.#proposals = proposals;
     this.#reports = reports;
-    this.#gates = gates;
+    this.#isOnItsOwn = isOnItsOwn;
   }
 
   pinged(ping: number, context: NodeContext): void {
@@ -43,8 +43,7 @@ export class LateReports implements NodePart {
   }
 
   advance(context: NodeContext): void {
-    const isShut = this.#gates.isShut(context.incarnation);
-    this.#shutSince = isShut ? (this.#shutSince ?? context.now) : undefined;
+    this.#ownSince = this.#isOnItsOwn(context) ? (this.#ownSince ?? context.now) : undefined;
     // Less one millisecond, because the deadline is rounded.
     const areLate = (this.#waitMs(context.now) ?? 0) > SILENT_MS - 1;
     if (areLate === this.#areLate) return;
@@ -55,8 +54,8 @@ export class LateReports implements NodePart {
   /** How long the oldest report has waited; undefined: none waits. */
   #waitMs(now: Instant): number | undefined {
     let longestMs = this.#reports.waitMs(now) || undefined;
-    if (this.#shutSince !== undefined)
-      longestMs = Math.max(longestMs ?? 0, msBetween(this.#shutSince, now));
+    if (this.#ownSince !== undefined)
+      longestMs = Math.max(longestMs ?? 0, msBetween(this.#ownSince, now));
     for (const { command, forMs } of this.#proposals.waiting(now)) {
       if (newsKinds.includes(command.kind)) longestMs = Math.max(longestMs ?? 0, forMs);
     }

@@ -96,7 +96,11 @@ export class NodeAssembly {
     const firstId = prng.uint32() * FORWARDS_PER_PROCESS;
     this.sections = new SectionController(start.firstOperation);
     this.requests = new Requests(firstId, this.sections);
-    this.lateReports = new LateReports(this.proposals, this.requests.reports, this.gates);
+    this.lateReports = new LateReports(
+      this.proposals,
+      this.requests.reports,
+      ({ incarnation }) => this.gates.isShut(incarnation) || this.interim.state !== undefined,
+    );
     this.currentReads = new CurrentReads(firstId);
     this.lookUps = new LookUps(this.requests);
     this.peers = new PeerBook(start);

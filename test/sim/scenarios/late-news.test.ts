@@ -5,13 +5,14 @@ import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
 import type { Host } from '../host.ts';
 import { goodAgents } from '../operation-script.ts';
-import { primitive } from '../sample-cluster.ts';
+import { frontGroup, primitive } from '../sample-cluster.ts';
 import { Cluster, statusOf } from '../support/cluster.ts';
 
 const db = instanceId('db');
+const web = instanceId('web');
 
-function moveTo(cluster: Cluster, { id }: Host): void {
-  const move = { kind: 'move', resource: resourceId(db), to: id, by: 'test' } as const;
+function moveTo(cluster: Cluster, { id }: Host, name: string = db): void {
+  const move = { kind: 'move', resource: resourceId(name), to: id, by: 'test' } as const;
   cluster.askAndWait(cluster.leader().index, move, 2000);
   cluster.run(10_000);
 }
@@ -96,5 +97,28 @@ describe('a node that hears no other one', () => {
     cluster.simulation.waitFor(3000, () => cluster.ownersOf(db).length === 0);
     cluster.run(2900);
     expect(sightsOf(statusOf(cluster, witness)).get(owner.id)).toBe('unknown');
+  });
+});
+
+describe('the node without a vote that was alone while the voter was frozen', () => {
+  it('has unknown resources on the voter until the log has what it has started', () => {
+    const members = [db, web].map((id) => primitive(id, { kind: 'process' }));
+    const resources = [{ ...frontGroup({ overlap: 'allowed' }), members }];
+    const cluster = new Cluster({ nodes: 2, resources }).start();
+    const { simulation } = cluster;
+    const voter = cluster.leader();
+    const owner = cluster.otherThan(voter);
+    moveTo(cluster, owner, 'front');
+    simulation.world.kill(owner.index, db, true);
+    // The log has the stop of the second member, and not yet that of the first one.
+    simulation.waitFor(1000, () => !simulation.world.isActive(owner.index, web), 0.1);
+    simulation.streams.holdUp(voter.index, owner.index, 1500);
+    cluster.run(150);
+    voter.freeze();
+    cluster.run(2000);
+    voter.thaw();
+    cluster.run(3000);
+    expect(statusOf(cluster, owner).interim?.resources).toEqual([db, web]);
+    expect(sightsOn(cluster, owner)).toEqual(new Set(['unknown']));
   });
 });
