@@ -105,7 +105,7 @@ export function unseenPlaces(status: StatusReport, id: ResourceId): readonly Nod
       (item) => item.node === node && primitiveOf(item.instance) === id && item.role !== 'stopped',
     );
   const mayHaveBooted = (node: NodeId): boolean =>
-    halt === undefined && status.peers.some((peer) => peer.node === node && !peer.heard);
+    halt === undefined && status.peers.some((peer) => peer.node === node && mayStillBeAlone(peer));
   return members
     .filter((member) => {
       const { node, outlasting, keeps } = member;
@@ -119,6 +119,11 @@ export function unseenPlaces(status: StatusReport, id: ResourceId): readonly Nod
       );
     })
     .map(({ node }) => node);
+}
+
+/** A node that has booted alone stops its resources only when it has found a leader. */
+function mayStillBeAlone({ heard, forMs, isOutside, reportsLate }: PeerReport): boolean {
+  return !heard || reportsLate === true || (isOutside === true && forMs < SILENT_MS);
 }
 
 /** Whether a member has restarted, and the log does not know that yet. */

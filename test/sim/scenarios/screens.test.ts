@@ -61,7 +61,7 @@ describe('the status', () => {
     cluster.configure(({ nodes }) => ({
       nodes: { ...nodes, [voter.id]: { ...defaultNode, standby: true } },
     }));
-    cluster.faults.isolate(host.index);
+    const heal = cluster.faults.isolate(host.index);
     host.powerOn();
     cluster.run(8000);
     expect(cluster.ownerOf('web')).toBe(host);
@@ -69,6 +69,11 @@ describe('the status', () => {
     expect(resourceViews(status).find(({ name }) => name === 'web')?.state).toBe('unknown');
     const problem = problemsOf(status).find(({ code }) => code === 'resource-not-running');
     expect(problem?.text).toMatch(/has started again and is cut off, it may run vip alone$/);
+    heal();
+    cluster.simulation.waitFor(2000, () => statusOf(cluster, voter).peers[0]?.heard === true, 0.1);
+    expect(cluster.ownerOf('web')).toBe(host);
+    const views = resourceViews(statusOf(cluster, voter));
+    expect(views.find(({ name }) => name === 'web')?.state).toBe('unknown');
   });
 
   it('does not call stopped what the voter may run, on a node that is alone and on standby', () => {
