@@ -34,6 +34,24 @@ export function mayBeCut(
   return isReporterLost;
 }
 
+/**
+ * The losses whose leader had itself been declared lost since it last heard the node. Its silence then began with the cut of
+ * that leader, and says nothing about the node. `events`: in the order of time.
+ */
+export function lossesAfterOwnCut(events: readonly ClusterEvent[]): ReadonlySet<Happening> {
+  const found = new Set<Happening>();
+  const lostAtMs = new Map<NodeId | undefined, number>();
+  let leader: NodeId | undefined;
+  for (const { what, atMs } of events) {
+    if (what.kind === 'leader-elected') leader = what.node;
+    if (what.kind !== 'node-lost') continue;
+    const heardMs = typeof what.silentMs === 'number' ? atMs - what.silentMs : atMs;
+    if ((lostAtMs.get(leader) ?? heardMs) > heardMs) found.add(what);
+    lostAtMs.set(what.node, atMs);
+  }
+  return found;
+}
+
 function endsIncarnation(what: Happening, { node, incarnation }: SilentPeer): boolean {
   if (what.kind === 'node-joined') return what.node === node && what.incarnation > incarnation;
   return what.kind === 'node-lost' && what.node === node && what.incarnation === incarnation;

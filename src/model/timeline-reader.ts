@@ -3,7 +3,7 @@ import { type InstanceId, isExclusive, type NodeId } from './ids.ts';
 import type { Reason } from './reason.ts';
 import { reasonText } from './reason-text.ts';
 import { shownFailure } from './stored-texts.ts';
-import { mayBeCut } from './timeline-cuts.ts';
+import { lossesAfterOwnCut, mayBeCut } from './timeline-cuts.ts';
 import { type Place, Places, type RunningPlace } from './timeline-places.ts';
 import { SignsOfLife } from './timeline-signs.ts';
 import type { End } from './timeline-track.ts';
@@ -51,12 +51,13 @@ export class TimelineReader {
     this.#events = events;
     this.#isAsked = isAsked;
     this.#cutAtMs = events.some(({ number }) => number === 1) ? undefined : events[0]?.atMs;
-    for (const event of events) this.#lookAhead(event);
+    const doubtful = lossesAfterOwnCut(events);
+    for (const event of events) this.#lookAhead(event, doubtful.has(event.what));
     for (const { what } of events) this.#followOrders(what);
     for (const event of events) this.#read(event);
   }
 
-  #lookAhead({ atMs, what }: ClusterEvent): void {
+  #lookAhead({ atMs, what }: ClusterEvent, isDoubtful: boolean): void {
     if (what.kind === 'node-joined') this.#lastJoinMs.set(what.node, atMs);
     if (what.kind === 'node-joined' && what.unnoticed !== undefined) {
       this.#unwitnessed.add(keyOf({ node: what.node, incarnation: what.unnoticed }));
@@ -65,7 +66,7 @@ export class TimelineReader {
       this.#aloneAhead.set(what.node, [...(this.#aloneAhead.get(what.node) ?? []), what.kind]);
     }
     if (what.kind !== 'node-lost' || what.silentMs === undefined) return;
-    if (what.silentMs === 'unknown') this.#unwitnessed.add(keyOf(what));
+    if (what.silentMs === 'unknown' || isDoubtful) this.#unwitnessed.add(keyOf(what));
     else this.#lastHeard.set(keyOf(what), atMs - what.silentMs);
   }
 
@@ -119,7 +120,8 @@ export class TimelineReader {
   #lost(what: Of<'node-lost'>, atMs: number): void {
     const why = `${what.node} is lost`;
     const fromMs = this.#lastHeard.get(keyOf(what)) ?? atMs;
-    const end = what.silentMs === 'unknown' ? this.#unseenEnd(what.node, why) : { fromMs, why };
+    const isUnseen = what.silentMs !== undefined && !this.#lastHeard.has(keyOf(what));
+    const end = isUnseen ? this.#unseenEnd(what.node, why) : { fromMs, why };
     this.#endOn(what.node, end, ({ isAlone }) => !isAlone);
   }
 

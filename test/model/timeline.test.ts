@@ -49,6 +49,17 @@ describe('a timeline', () => {
       isAtMost,
     ]);
 
+  test('a leader that was lost itself is no witness of the time of a loss', () => {
+    const list = events(
+      [10, { kind: 'leader-elected', node: alpha, term: 1 }],
+      [2000, { kind: 'node-lost', node: bravo, incarnation: 2, silentMs: 1000 }],
+      [3000, done('start', 'started')],
+      [30_000, { kind: 'leader-elected', node: bravo, term: 2 }],
+      [31_000, { kind: 'node-lost', node: alpha, incarnation: 3, silentMs: 30_000 }],
+    );
+    expect(away(list)).toEqual([[3000, undefined, true]]);
+  });
+
   const alone = {
     kind: 'alone-begun',
     node: bravo,
