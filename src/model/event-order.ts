@@ -7,11 +7,12 @@ import type { NodeId } from './ids.ts';
  */
 export function inOrderOfTime(events: readonly ClusterEvent[]): readonly ClusterEvent[] {
   const ordered: ClusterEvent[] = [];
-  /** Late events that stand behind a later one. Their places say nothing about the time. */
-  const heldBack = new Set<ClusterEvent>();
+  /** Late events that stand behind a later one count with the time of that one. */
+  const heldBackMs = new Map<ClusterEvent, number>();
+  const timeOf = (event: ClusterEvent): number => heldBackMs.get(event) ?? event.atMs;
   for (const event of events) {
     const { follows, atMs } = event;
-    const isEarlier = (other: ClusterEvent): boolean => other.atMs <= atMs && !heldBack.has(other);
+    const isEarlier = (other: ClusterEvent): boolean => timeOf(other) <= atMs;
     const before = ordered.findLastIndex(
       (other) =>
         follows === undefined ||
@@ -21,7 +22,7 @@ export function inOrderOfTime(events: readonly ClusterEvent[]): readonly Cluster
     );
     const previous = ordered[before];
     if (follows !== undefined && previous !== undefined && !isEarlier(previous))
-      heldBack.add(event);
+      heldBackMs.set(event, timeOf(previous));
     ordered.splice(before + 1, 0, event);
   }
   return ordered;

@@ -24,3 +24,7 @@ test('only a late event moves, and not before the one that it follows', () => {
 test('a late event that could not move does not hold back another one', () => {
   expect(orderOf([100], [300], [150, 2], [200, 1])).toEqual([1, 4, 2, 3]);
 });
+
+test('a late event that could not move stays before one that happened after both', () => {
+  expect(orderOf([100], [300], [299, 2], [900, 1])).toEqual([1, 2, 3, 4]);
+});
