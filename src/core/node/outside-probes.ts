@@ -1,5 +1,6 @@
 import type { Instant } from '../../base/instant.ts';
 import { isBound } from '../../model/clone-shape.ts';
+import type { Command } from '../../model/command.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation } from '../../model/operation.ts';
 import { probeOperation } from '../executor/operations.ts';
@@ -14,17 +15,21 @@ const PAUSE_MS = 2000;
 const FIRST_ID = 2 ** 41;
 
 /**
- * Copies of plain clones keep running while their node is no member, and the log orders no monitors then. So that the
- * screens of the node stay true, it probes them itself, one after the other. Nothing else depends on the results.
+ * The applied log orders no monitors for two kinds of instances that may be running: copies of plain clones while their node is
+ * no member, and those that a former agent may have started by entries that this one cannot apply yet. So that the screens of
+ * the node stay true, it probes them itself, one after the other. Nothing else depends on the results.
  */
 export class OutsideProbes {
   readonly #runs: Pick<OwnRuns, 'isStopped'>;
   #nextId: number;
   #left: InstanceId[] = [];
   #running: number | undefined;
-  /** When the next round begins; undefined: the node is a member, or a round is under way. */
+  /** When the next round begins; undefined: none is needed, or one is under way. */
   #roundAt: Instant | undefined;
-  #isOutside = false;
+  #isNeeded = false;
+  /** The end of the log at the start of this agent. The commit index on the disk may be lower than what the former one has applied. */
+  #inheritedUpTo: number | undefined;
+  #unapplied: readonly InstanceId[] = [];
 
   constructor(firstOperation: number, runs: Pick<OwnRuns, 'isStopped'>) {
     this.#nextId = FIRST_ID + firstOperation;
@@ -35,23 +40,35 @@ export class OutsideProbes {
     return this.#roundAt;
   }
 
+  /** The instances that entries after the applied log start on this node, as of the last round. */
+  get unapplied(): readonly InstanceId[] {
+    return this.#unapplied;
+  }
+
   ended(operation: number): void {
     if (operation === this.#running) this.#running = undefined;
   }
 
   /** The probe to begin now, if any. `isWatched`: another part monitors that instance. */
   next(isWatched: (instance: InstanceId) => boolean, context: NodeContext): Operation | undefined {
-    const { state, self, incarnation, now } = context;
-    if ((incarnation === 0) !== this.#isOutside) {
-      this.#isOutside = incarnation === 0;
-      this.#roundAt = this.#isOutside ? later(context, FIRST_MS) : undefined;
+    const { state, self, incarnation, now, raft } = context;
+    this.#inheritedUpTo ??= raft.configurationStatus().lastIndex;
+    const isBehind = state.index < this.#inheritedUpTo;
+    if (!isBehind) this.#unapplied = [];
+    if ((incarnation === 0 || isBehind) !== this.#isNeeded) {
+      this.#isNeeded = !this.#isNeeded;
+      this.#roundAt = this.#isNeeded ? later(context, FIRST_MS) : undefined;
       this.#left = [];
     }
     if (this.#roundAt !== undefined && now >= this.#roundAt) {
       this.#roundAt = undefined;
-      this.#left = this.#copies(context).filter((instance) => !isWatched(instance));
+      if (isBehind) this.#unapplied = unappliedStarts(context);
+      const copies = incarnation === 0 ? plainCopies(context) : [];
+      this.#left = [...new Set([...copies, ...this.#unapplied])].filter(
+        (id) => !isWatched(id) && !this.#runs.isStopped(id) && hasMonitors(id, context),
+      );
     }
-    if (!this.#isOutside || this.#running !== undefined || this.#roundAt !== undefined)
+    if (!this.#isNeeded || this.#running !== undefined || this.#roundAt !== undefined)
       return undefined;
     const instance = this.#left.pop();
     const work = instance && workOf(state, instance, self);
@@ -62,17 +79,29 @@ export class OutsideProbes {
     this.#running = this.#nextId++;
     return probeOperation(this.#running, { instance, incarnation }, work);
   }
+}
 
-  /** Those that may be running, and that have monitors. */
-  #copies({ state, self }: NodeContext): InstanceId[] {
-    const started = state.instancesOn(self).filter(({ role }) => role !== 'stopped');
-    const unprobed = state.unprobedCopies().filter(({ node }) => node === self);
-    return [...started, ...unprobed]
-      .map(({ instance }) => instance)
-      .filter((instance) => {
-        const work = this.#runs.isStopped(instance) ? undefined : workOf(state, instance, self);
-        if (work === undefined || isBound(instance, work.shape)) return false;
-        return work.primitive.operations.monitors.length > 0;
-      });
-  }
+/** Those that may be running without a membership. */
+function plainCopies({ state, self }: NodeContext): readonly InstanceId[] {
+  const started = state.instancesOn(self).filter(({ role }) => role !== 'stopped');
+  const unprobed = state.unprobedCopies().filter(({ node }) => node === self);
+  return [...started, ...unprobed]
+    .map(({ instance }) => instance)
+    .filter((instance) => {
+      const work = workOf(state, instance, self);
+      return work !== undefined && !isBound(instance, work.shape);
+    });
+}
+
+function unappliedStarts({ state, self, raft }: NodeContext): readonly InstanceId[] {
+  return raft
+    .entriesAfter(state.index)
+    .flatMap((entry) => (entry.kind === 'command' ? [entry.command as Command] : []))
+    .flatMap((command) => (command.kind === 'order' ? command.orders : []))
+    .filter(({ node, action }) => node === self && action === 'start')
+    .map(({ instance }) => instance);
+}
+
+function hasMonitors(instance: InstanceId, { state, self }: NodeContext): boolean {
+  return (workOf(state, instance, self)?.primitive.operations.monitors.length ?? 0) > 0;
 }

@@ -23,7 +23,7 @@ export interface OwnSources {
   readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
   readonly requests: Pick<Requests, 'reports'>;
-  readonly work: Pick<OwnWork, 'runs'>;
+  readonly work: Pick<OwnWork, 'runs' | 'startedAhead'>;
 }
 
 /**
@@ -50,7 +50,13 @@ export function ownReport(
     !isExclusive(instance) && interim.state?.instance(instance, self) === undefined;
   const left = interim.leftovers.filter((id) => interim.state === undefined || isUnprobed(id));
   const ending = membership.isPuttingDown ? forgottenByLog(work.runs.seenRunning, context) : [];
-  const others = [...new Set([...unprobed, ...left, ...ending])].filter(
+  const ahead = work.startedAhead.filter(
+    (id) =>
+      (state.instance(id, self)?.role ?? 'stopped') === 'stopped' &&
+      !interim.takes(id, context) &&
+      endBy(stopped, id, state, self) !== 'stopped',
+  );
+  const others = [...new Set([...unprobed, ...left, ...ending, ...ahead])].filter(
     (id) => !work.runs.isStopped(id),
   );
   const isLate = state !== context.state || hasLateNews({ proposals, requests }, context);
@@ -74,7 +80,11 @@ export function ownReport(
   }
   const isInterim = ({ instance }: { readonly instance: InstanceId }): boolean =>
     interim.takes(instance, context) && !isUnprobed(instance);
-  const usual = partOf(state, self, (item) => !isInterim(item) && !left.includes(item.instance));
+  const usual = partOf(
+    state,
+    self,
+    (item) => !isInterim(item) && ![...left, ...ahead].includes(item.instance),
+  );
   const repaired = (item: InstanceStatus): InstanceStatus =>
     interim.hasRepaired(item) && !work.runs.isStopped(item.instance)
       ? { ...item, failed: undefined }

@@ -61,6 +61,14 @@ export class OwnWork implements NodePart {
     this.#vetoers = parts.filter((part) => part.vetoes !== undefined);
   }
 
+  /** The instances that a former agent has started by orders that the applied log does not show. */
+  get startedAhead(): readonly InstanceId[] {
+    const { unapplied } = this.#outside;
+    return unapplied.length === 0
+      ? []
+      : this.runs.seenRunning.filter((id) => unapplied.includes(id));
+  }
+
   assertInvariants(): void {
     this.#executor.assertInvariants();
   }

@@ -80,6 +80,30 @@ describe('a node whose reports are held up while its heartbeats arrive', () => {
   });
 });
 
+describe('an agent that starts without a leader, and cannot apply the last order of the former one', () => {
+  it.each([true, false])('shows what that order has started (carried out: %s)', (isCarriedOut) => {
+    const resources = [primitive(db, { kind: 'process' })];
+    const cluster = new Cluster({ nodes: 2, resources, options: { onLeaseLost: 'keep' } }).start();
+    const { simulation } = cluster;
+    const voter = cluster.leader();
+    const owner = cluster.otherThan(voter);
+    const runs = (): unknown => nodeViews(statusOf(cluster, owner)).find(({ self }) => self)?.runs;
+    moveTo(cluster, owner);
+    simulation.world.kill(owner.index, db, true);
+    simulation.waitFor(3000, () => simulation.world.isActive(owner.index, db), 0.1);
+    voter.powerOff();
+    cluster.run(100);
+    if (!isCarriedOut) simulation.world.kill(owner.index, db, false);
+    owner.killAgent();
+    cluster.run(3000);
+    expect(simulation.world.isActive(owner.index, db)).toBe(isCarriedOut);
+    expect(runs()).toEqual(isCarriedOut ? [db] : []);
+    simulation.world.kill(owner.index, db, false);
+    cluster.run(2900);
+    expect(runs()).toEqual([]);
+  });
+});
+
 describe('a node that hears no other one', () => {
   it('has unknown resources on the witness, which hears it for seconds after its lease', () => {
     const resources = [primitive(db, { kind: 'process' })];
