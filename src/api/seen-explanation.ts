@@ -74,7 +74,7 @@ export function seenExplanation(
     .filter((node) => logged.some((item) => item.node === node && isPlace(item)));
   if (silent.length === 0)
     return planned.state === 'stopped' ? doubted(status, parts, planned) : planned;
-  const text = `${resource} last ran on ${listText(silent)}, which is silent or being fenced; ${fact}`;
+  const text = `${resource} last ran on ${listText(silent)}, and ${self} has no current reports from there; ${fact}`;
   return say('unknown', text, 'holdfast status');
 }
 

@@ -158,6 +158,15 @@ test('three nodes have nothing to add to their status', () => {
   expect(screenOf(calm())).not.toMatch(/may fail/);
 });
 
+test('promises nothing while the reports of a voter do not reach the log', () => {
+  const status = calm();
+  const peers = status.peers.map((item, at) =>
+    at === 0 ? { ...item, reportsLate: true as const } : item,
+  );
+  expect(presentSurvival(status)).toBeDefined();
+  expect(presentSurvival({ ...status, peers })).toBeUndefined();
+});
+
 test('a single node is a single point of failure', () => {
   const { facts, raft } = two();
   const status = two(site, {

@@ -29,9 +29,12 @@ it('shows a dead service as unknown until its node can report, and doctor finds 
   await active.execOrThrow(['pkill', '-KILL', 'nginx']);
   await expect.poll(() => holdfast(leader, 'status')).toMatch(/ web +unknown /);
   expect(await holdfast(leader, 'status')).toContain(`the reports of ${active.name} do not reach`);
-  expect(await holdfast(leader, 'doctor')).toMatch(
+  expect(await holdfast(leader, 'why', 'web')).toContain('has no current reports from there');
+  const findings = await holdfast(leader, 'doctor');
+  expect(findings).toMatch(
     new RegExp(`${active.name} on net0 .* does not answer on TCP port 7400`),
   );
+  expect(findings).not.toMatch(/any one node may fail|holdfast doctor/);
   await active.execOrThrow(['nft', 'delete table ip wall']);
   await expect.poll(() => holdfast(leader, 'status')).toMatch(/ web +running /);
 });

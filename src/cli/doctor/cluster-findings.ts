@@ -9,6 +9,8 @@ import type { Examination, ExaminedHost, Finding } from './finding.ts';
 import { siteFindings } from './site-findings.ts';
 
 const CLOCK_WARNING_MS = 500;
+/** In place of the advice to run this very command. */
+const IF_NO_CAUSE = 'if no other finding names the cause: holdfast link status';
 /** A failover has fewer places to go to, or none, whatever the reason. */
 const weakFailover: ReadonlySet<ProblemCode> = new Set([
   'single-node',
@@ -44,7 +46,8 @@ function statusFindings({ status, missing, trouble }: Examination): readonly Fin
     .filter(({ severity, code }) => severity !== 'note' || weakFailover.has(code))
     .map(({ severity, text, next = 'holdfast status', remedies }): Finding => {
       const rank = severity === 'critical' ? 'fault' : severity;
-      return { severity: rank, topic: 'cluster', node: undefined, text, fix: next, remedies };
+      const fix = next === 'holdfast doctor' ? IF_NO_CAUSE : next;
+      return { severity: rank, topic: 'cluster', node: undefined, text, fix, remedies };
     });
   const away = new Set<string>(
     status.facts.members.filter(({ presence }) => presence !== 'joined').map(({ node }) => node),
