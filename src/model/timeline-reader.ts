@@ -46,6 +46,8 @@ export class TimelineReader {
   readonly #unanswered = new Map<Of<'ordered'>, string>();
   /** For each node, the beginnings and ends of its times alone that have not been read yet. */
   readonly #aloneAhead = new Map<NodeId, ('alone-begun' | 'alone-ended')[]>();
+  /** Nodes whose last time alone has had no end so far. */
+  readonly #alone = new Set<NodeId>();
 
   constructor(events: readonly ClusterEvent[], isAsked: (instance: InstanceId) => boolean) {
     this.#events = events;
@@ -133,6 +135,7 @@ export class TimelineReader {
     if (this.#aloneAhead.get(node)?.[0] !== 'alone-ended') {
       const unseen = this.#unseenEnd(node, `${node} has failed while it was alone`);
       for (const place of this.places.on(node)) if (place.isAlone) this.places.end(place, unseen);
+      this.#alone.delete(node);
     }
     const end = { fromMs: atMs, why: `${node} joins again` };
     const undone = this.#undone.get(node);
@@ -181,6 +184,7 @@ export class TimelineReader {
     const { node, hasBooted, kept = [] } = what;
     const ahead = this.#aloneAhead.get(node);
     ahead?.shift();
+    this.#alone.add(node);
     const isOver = ahead?.[0] === 'alone-ended' || atMs <= (this.#lastJoinMs.get(node) ?? 0);
     if (hasBooted) return this.#bootedAlone(what, isUnreported && !isOver);
     this.#signs.worked(node, atMs);
@@ -191,6 +195,7 @@ export class TimelineReader {
 
   #aloneEnded({ node, stopped }: Of<'alone-ended'>, atMs: number): void {
     this.#aloneAhead.get(node)?.shift();
+    this.#alone.delete(node);
     const end = { fromMs: atMs, why: `${node} joins again` };
     this.#endOn(node, end, ({ instance }) => stopped.includes(instance));
     if (this.#signs.isOut(node)) {
@@ -198,6 +203,12 @@ export class TimelineReader {
       this.#endOn(node, { ...end, isAtMost: true }, ({ instance }) => isExclusive(instance));
     }
     this.places.adopt(node);
+  }
+
+  /** Otherwise its own report of a start is only the copy of a result that waited for the log. */
+  #isAlone(node: NodeId): boolean {
+    const isEndNext = this.#aloneAhead.get(node)?.[0] === 'alone-ended';
+    return this.#alone.has(node) || isEndNext || this.#signs.isOut(node);
   }
 
   /** The peer may have been running all the time: the log shows later whether its incarnation has ended. */
@@ -226,7 +237,7 @@ export class TimelineReader {
       case 'resumed':
         return this.#resumed(what, atMs);
       case 'alone-started':
-        return this.#begin({ ...what, isAlone: true }, atMs, what.reason);
+        return this.#begin({ ...what, isAlone: this.#isAlone(what.node) }, atMs, what.reason);
       case 'alone-stopped':
         return this.#end(what, {
           fromMs: atMs,

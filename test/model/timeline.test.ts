@@ -75,6 +75,16 @@ describe('a timeline', () => {
     report: 2,
   } as const;
 
+  test('a start that waited for the log ends with the loss of its node, unless that was alone or lost before', () => {
+    const lost = { kind: 'node-lost', node: bravo, incarnation: 2, silentMs: 1000 } as const;
+    const isOnBravo = (list: readonly ClusterEvent[]): boolean =>
+      brief(list).some(([, untilMs, node]) => untilMs === undefined && node === bravo);
+    expect(isOnBravo(events([100, startedAlone], [5000, lost]))).toBe(false);
+    expect(isOnBravo(events([50, alone], [100, startedAlone], [5000, lost]))).toBe(true);
+    const late = events([5000, lost], [6000, done('start', 'started')], [7000, startedAlone]);
+    expect(timelineOf(late, () => true).at(-1)).toMatchObject({ node: alpha, also: [bravo] });
+  });
+
   test('a late report of silence does not end what a later incarnation runs', () => {
     const peers = [{ node: alpha, incarnation: 3, silentMs: 3000 }];
     const list = events(
