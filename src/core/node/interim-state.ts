@@ -1,5 +1,5 @@
 import type { Command } from '../../model/command.ts';
-import type { InstanceId, NodeId } from '../../model/ids.ts';
+import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
 import { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext, Unstamped } from './context.ts';
 
@@ -71,4 +71,10 @@ export function ownerAfter(
       of === instance && action === 'start' && counts(node, id),
   );
   return owner?.node ?? starting?.node;
+}
+
+/** Whether the log gives an exclusive instance to another node, whatever has become of that since. */
+export function isOwnedElsewhere(instance: InstanceId, context: NodeContext): boolean {
+  const owner = isExclusive(instance) ? ownerAfter(instance, 0, context) : undefined;
+  return owner !== undefined && owner !== context.self;
 }

@@ -1,6 +1,7 @@
 import { unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/instant.ts';
 import type { InstanceId } from '../../model/ids.ts';
+import type { Order } from '../../model/status.ts';
 import { Executor } from '../executor/executor.ts';
 import type { Duties, ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
 import type { NodeContext } from './context.ts';
@@ -8,6 +9,7 @@ import { dutiesOf } from './duties.ts';
 import { FencingFailures, type Finding } from './fencing-failures.ts';
 import type { GateWatch } from './gate-watch.ts';
 import type { HeartLink } from './heart-link.ts';
+import { isOwnedElsewhere } from './interim-state.ts';
 import type { InterimWork } from './interim-work.ts';
 import type { LocalHistory } from './local-history.ts';
 import type { NodeStart } from './node-io.ts';
@@ -120,14 +122,19 @@ export class OwnWork implements NodePart {
     this.take({ kind: 'duties', duties: own }, context);
   }
 
-  /** The duties without the instances for which the interim part is responsible at present. The log may still ask what runs. */
+  /**
+   * The duties without the instances for which the interim part is responsible at present. The log may still ask what runs. But
+   * the answer makes this node the owner, so it waits while the log has another one.
+   */
   #withoutInterim(duties: Duties, context: NodeContext): Duties {
     if (this.#interim.state === undefined) return duties;
     const isOwn = ({ instance }: { readonly instance: InstanceId }): boolean =>
       !this.#interim.takes(instance, context);
+    const mayAsk = ({ action, instance }: Order): boolean =>
+      action === 'probe' && !isOwnedElsewhere(instance, context);
     return {
       ...duties,
-      orders: duties.orders.filter(({ order }) => order.action === 'probe' || isOwn(order)),
+      orders: duties.orders.filter(({ order }) => isOwn(order) || mayAsk(order)),
       owned: duties.owned.filter(isOwn),
       absent: duties.absent.filter(isOwn),
     };

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
-import type { StatusReport } from '../../../src/api/requests.ts';
 import { healthAnswer } from '../../../src/cli/exporter/exporter.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
@@ -13,7 +12,7 @@ import { goodAgents } from '../operation-script.ts';
 import { realMachines } from '../real-machines.ts';
 import { runSeed } from '../run-seed.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
-import { Cluster } from '../support/cluster.ts';
+import { Cluster, statusOf } from '../support/cluster.ts';
 
 const seeds = [1, 2, 3];
 /** The rest of the lease, a plan, and the starts. */
@@ -209,12 +208,6 @@ describe('one of two nodes without a witness', () => {
 describe('the screens of the node that continues alone', () => {
   const screen = { width: 200, paint: plainPaint };
 
-  function statusOf(cluster: Cluster, host: Host): StatusReport {
-    const status = cluster.status(host.index);
-    if (status === undefined) throw new Error(`${host.id} does not answer`);
-    return status;
-  }
-
   function why(cluster: Cluster, host: Host, resource: string): string | undefined {
     const answer = cluster.ask(host.index, { kind: 'why', resource: resourceId(resource) });
     return answer?.kind === 'why' ? answer.explanation?.statement : undefined;
@@ -323,6 +316,31 @@ describe('a node whose time alone ends in the middle of a start', () => {
     other.healAgents();
     voter.powerOff();
     cluster.untilActive(['vip', 'web'], 2000);
+  });
+});
+
+describe('a probe that finds what a node has started alone', () => {
+  it.each(seeds)('makes it no second owner beside the voter (seed %i)', (seed) => {
+    const { cluster, voter, other } = pair(seed);
+    const { simulation } = cluster;
+    moveTo(cluster, voter);
+    const unmute = cluster.faults.mute(voter.index);
+    const resource = resourceId('vip');
+    void cluster.ask(voter.index, { kind: 'refresh', resource, node: other.id, by: 'test' });
+    simulation.waitFor(1000, () => cluster.ownersOf('web').length === 2);
+    other.quality = { ...goodAgents, slowness: 10 };
+    unmute();
+    const isOwnedTwice = (): boolean =>
+      statusOf(cluster, voter).facts.instances.some(
+        ({ instance, node, assignment }) =>
+          instance === instanceId('vip') && node === other.id && assignment !== undefined,
+      );
+    for (let waitedMs = 0; waitedMs < 4000; waitedMs += 10) {
+      runServing(cluster, 10);
+      expect(isOwnedTwice()).toBe(false);
+    }
+    expect(cluster.ownerOf('vip')).toBe(voter);
+    expect(statusOf(cluster, voter).facts.orders).toEqual([]);
   });
 });
 
