@@ -7,6 +7,7 @@ import type { NodeContext } from './context.ts';
 import { isLookUp } from './look-ups.ts';
 import type { NodeAssembly } from './node-assembly.ts';
 import type { PeerMessage } from './peer-message.ts';
+import { arrivalFrom } from './transit-times.ts';
 
 export function takePeerMessage(
   from: NodeId,
@@ -25,7 +26,7 @@ export function takePeerMessage(
       return parts.pair.receive(from, message.message, context);
     case 'propose':
       return parts.batch.take(
-        parts.transit.arrived(from, message.command, message.sent, context),
+        parts.transit.arrived(from, message.command, message.sent, arrivalFrom(from, context)),
         context,
       );
     case 'feed-request':
@@ -47,7 +48,7 @@ export function takePeerMessage(
     case 'distances':
       return parts.distances.receive(from, message, context);
     case 'clock':
-      parts.transit.delayOf(from, message.sent, context);
+      parts.transit.delayOf(from, message.sent, arrivalFrom(from, context));
       return parts.clock.receive(from, message, context);
     default:
       message satisfies never; // From a newer program: unknown messages are ignored.

@@ -2,7 +2,7 @@ import { type Instant, msBetween } from '../../base/instant.ts';
 import type { Command } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { CLOCK_STEP_MS } from './cluster-clock.ts';
-import type { NodeContext } from './context.ts';
+import { type NodeContext, peerView } from './context.ts';
 import { aged } from './pending-proposals.ts';
 
 /** The feature level from which on messages say when they were sent. */
@@ -12,6 +12,8 @@ export const TRANSIT_LEVEL = 12;
 const DRIFT = 0.002;
 /** Shorter delays are usual, and not worth a place in the log. */
 const NOTABLE_MS = 20;
+/** So many messages that were equally quick had no delay. TCP sends again after fixed times, so late ones may agree too. */
+const ALIKE_NEEDED = { clean: 2, lossy: 4 } as const;
 
 /** When a message was sent, by the monotonic clock of its sender. `clock` is another one after each boot. */
 export interface Sent {
@@ -22,7 +24,17 @@ export interface Sent {
 }
 
 /** When a message has arrived. */
-type Arrival = Pick<NodeContext, 'now' | 'wallMs'>;
+interface Arrival extends Pick<NodeContext, 'now' | 'wallMs'> {
+  /** No path to its sender was free of loss. */
+  readonly isLossy: boolean;
+}
+
+/** That of a message from this node in the present step. */
+export function arrivalFrom(node: NodeId, context: NodeContext): Arrival {
+  const links = peerView(context, node)?.links ?? [];
+  const isLossy = links.length > 0 && links.every(({ lossPercent }) => lossPercent > 0);
+  return { now: context.now, wallMs: context.wallMs, isLossy };
+}
 
 interface Quickest {
   readonly clock: number;
@@ -31,7 +43,9 @@ interface Quickest {
   readonly at: Instant;
   /** When the last message was sent. */
   readonly sentAt: Instant;
-  /** Another message was as quick. Delays vary, so these two had none. */
+  /** The number of messages that were that quick. */
+  readonly alike: number;
+  /** That number was high enough. */
   readonly isConfirmed: boolean;
 }
 
@@ -39,13 +53,13 @@ interface Quickest {
  * How much longer a message has taken than the quickest recent one of its sender: in a stream that loses packets, or
  * waiting for a stalled agent. Without this, the history would date a report by its arrival.
  *
- * After a start all messages so far may have been slow. Until two agree, the wall clocks show the delay.
+ * After a start all messages so far may have been slow. Until some agree, the wall clocks show the delay.
  */
 export class TransitTimes {
   readonly #quickest = new Map<NodeId, Quickest>();
 
   /** Takes note of a message, and returns its delay in ms. */
-  delayOf(from: NodeId, sent: Sent | undefined, { now, wallMs }: Arrival): number {
+  delayOf(from: NodeId, sent: Sent | undefined, { now, wallMs, isLossy }: Arrival): number {
     if (sent === undefined) return 0;
     const seenMs = msBetween(sent.at, now);
     const known = this.#quickest.get(from);
@@ -56,14 +70,17 @@ export class TransitTimes {
     const offsetMs = Math.min(seenMs, formerMs);
     // Messages that are sent together have the same delay.
     const isApart = isKnown && sent.at !== known.sentAt;
-    const isConfirmed =
-      (Math.abs(seenMs - formerMs) < NOTABLE_MS && (isApart || known?.isConfirmed === true)) ||
-      (isKnown && known.isConfirmed && seenMs > formerMs);
+    const isAlike = isApart && Math.abs(seenMs - formerMs) < NOTABLE_MS;
+    const isQuicker = !isKnown || seenMs <= formerMs - NOTABLE_MS;
+    const alike = isQuicker ? 1 : known.alike + (isAlike ? 1 : 0);
+    const isEnough = isAlike && alike >= ALIKE_NEEDED[isLossy ? 'lossy' : 'clean'];
+    const isConfirmed = !isQuicker && (known.isConfirmed || isEnough);
     this.#quickest.set(from, {
       clock: sent.clock,
       offsetMs,
       at: now,
       sentAt: sent.at,
+      alike,
       isConfirmed,
     });
     const byWallMs = isConfirmed ? 0 : wallMs - (sent.wallMs ?? wallMs);

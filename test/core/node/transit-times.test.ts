@@ -6,12 +6,12 @@ import { beta } from '../store/store-world.ts';
 const WALL_MS = 1_700_000_000_000;
 
 /** The delays that are found for messages, one every second, of a sender whose wall clock is behind by this time. */
-function found(delaysMs: readonly number[], behindMs: number): readonly number[] {
+function found(delaysMs: readonly number[], behindMs: number, isLossy = false): readonly number[] {
   const times = new TransitTimes();
   return delaysMs.map((delayMs, count) => {
     const atMs = 1000 * count;
     const sent = { clock: 1, at: instant(atMs + 77_000), wallMs: WALL_MS + atMs - behindMs };
-    const arrival = { now: instant(atMs + delayMs), wallMs: WALL_MS + atMs + delayMs };
+    const arrival = { now: instant(atMs + delayMs), wallMs: WALL_MS + atMs + delayMs, isLossy };
     return times.delayOf(beta, sent, arrival);
   });
 }
@@ -24,6 +24,11 @@ it('needs no wall clocks after two messages that were equally quick', () => {
   expect(found([0, 0, 0, 300], 4000).slice(1)).toEqual([0, 0, 297]);
 });
 
+it('needs four of them on paths that lose packets', () => {
+  expect(found([610, 600, 710], 0, true)).toEqual([610, 600, 710]);
+  expect(found([0, 0, 0, 0, 300], 4000, true).slice(2)).toEqual([4000, 0, 297]);
+});
+
 it('does not take a wall clock that is far off for a delay', () => {
   expect(found([0, 300], 3_600_000)).toEqual([0, 297]);
   expect(found([0, 300], -4000)).toEqual([0, 297]);
@@ -32,6 +37,6 @@ it('does not take a wall clock that is far off for a delay', () => {
 it('does not take two messages that were sent together for a sign that they were quick', () => {
   const times = new TransitTimes();
   const sent = { clock: 1, at: instant(77_000), wallMs: WALL_MS };
-  const arrival = { now: instant(200), wallMs: WALL_MS + 200 };
+  const arrival = { now: instant(200), wallMs: WALL_MS + 200, isLossy: false };
   expect([1, 2].map(() => times.delayOf(beta, sent, arrival))).toEqual([200, 200]);
 });
