@@ -36,17 +36,20 @@ describe('the comparison of a statement with reality', () => {
     expect(judge(afterFailover(), claim, 20_000, true)).toContain('all is quiet');
   });
 
-  it('gives the time to notice a silence also for news that was late at a power-off', () => {
-    const reality = new Reality(['alpha', 'bravo'], 3500);
-    reality.power('alpha', true, 0);
-    reality.resource('alpha', 'web', true, 0);
-    reality.resource('alpha', 'web', false, 1000);
-    reality.delay('alpha', 10_000);
-    reality.power('alpha', false, 10_000);
-    const claim = { kind: 'runs', resource: 'web', node: 'alpha' } as const;
-    expect(judge(reality, claim, 16_500)).toBeUndefined();
-    expect(judge(reality, claim, 16_501)).toBeDefined();
-  });
+  it.each(['delay', 'hide'] as const)(
+    'gives the time to notice a silence also for news that was late at a power-off (%s)',
+    (how) => {
+      const reality = new Reality(['alpha', 'bravo'], 3500);
+      reality.power('alpha', true, 0);
+      reality.resource('alpha', 'web', true, 0);
+      reality.resource('alpha', 'web', false, 1000);
+      reality[how]('alpha', 10_000);
+      reality.power('alpha', false, 10_000);
+      const claim = { kind: 'runs', resource: 'web', node: 'alpha' } as const;
+      expect(judge(reality, claim, 16_500)).toBeUndefined();
+      expect(judge(reality, claim, 16_501)).toBeDefined();
+    },
+  );
 
   it('excuses a poor network for statements about other nodes only', () => {
     const reality = afterFailover();

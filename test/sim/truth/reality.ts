@@ -38,8 +38,9 @@ export class Reality {
     this.#set(node, isOn, atMs);
     // News that is still late at a power-off never comes, so the others must first notice the silence.
     const lateMs = this.#lateUntilMs.get(node) ?? Number.NEGATIVE_INFINITY;
+    const heldMs = Math.max(lateMs, Math.min(this.#hiddenUntilMs.get(node) ?? lateMs, atMs));
     if (isOn) this.#lateUntilMs.set(node, Math.min(lateMs, atMs));
-    else if (lateMs >= atMs - ANSWER_AGE_MS) this.#lateUntilMs.set(node, lateMs + this.#detectMs);
+    else if (heldMs >= atMs - ANSWER_AGE_MS) this.#lateUntilMs.set(node, heldMs + this.#detectMs);
   }
 
   resource(node: string, resource: string, isRunning: boolean, atMs: number): void {
