@@ -12,7 +12,7 @@ export const TRANSIT_LEVEL = 12;
 const DRIFT = 0.002;
 /** Shorter delays are usual, and not worth a place in the log. */
 const NOTABLE_MS = 20;
-/** So many messages that were equally quick had no delay. TCP sends again after fixed times, so late ones may agree too. */
+/** The number of equally quick messages that shows that they had no delay. TCP sends again after fixed times, so late ones may agree too. */
 const ALIKE_NEEDED = { clean: 2, lossy: 4 } as const;
 
 /** When a message was sent, by the monotonic clock of its sender. `clock` is another one after each boot. */
