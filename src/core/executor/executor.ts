@@ -101,10 +101,10 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
     }
   }
 
-  /** The instances whose stop is under way, in any of its steps. */
-  get stopping(): readonly InstanceId[] {
+  /** The stops that are under way, also those of a former incarnation. */
+  get stops(): readonly Order[] {
     if (this.#queues.size === 0) return [];
-    return [...this.#queues].filter(([, queue]) => queue.isStopping).map(([instance]) => instance);
+    return [...this.#queues.values()].flatMap(({ stop }) => stop ?? []);
   }
 
   /** The next duties come from another state, whose orders may have the ids of former ones. */

@@ -164,8 +164,10 @@ export class InstanceQueue {
     return task?.isAbandoned ? undefined : task?.order.id;
   }
 
-  get isStopping(): boolean {
-    return (this.#running?.task ?? this.#next)?.order.action === 'stop';
+  /** The stop that is under way, in any of its steps. */
+  get stop(): Order | undefined {
+    const order = (this.#running?.task ?? this.#next)?.order;
+    return order?.action === 'stop' ? order : undefined;
   }
 
   /** Forgets all ids of orders. What has begun is finished, but its result is not reported. */

@@ -146,7 +146,7 @@ export class InterimWork implements NodePart {
 
   /** Instances whose stop has outlasted the time alone. It would undo what the ordinary executor does with them meanwhile. */
   get stillStopping(): readonly InstanceId[] {
-    return this.#interim === undefined ? this.#executor.stopping : [];
+    return this.#interim === undefined ? this.#executor.stops.map(({ instance }) => instance) : [];
   }
 
   /** Whether it has restarted the instance since this failure. The log does not learn of that. */

@@ -23,7 +23,7 @@ export interface OwnSources {
   readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
   readonly requests: Pick<Requests, 'reports'>;
-  readonly work: Pick<OwnWork, 'runs' | 'startedAhead'>;
+  readonly work: Pick<OwnWork, 'runs' | 'startedAhead' | 'stops'>;
 }
 
 /**
@@ -96,7 +96,12 @@ export function ownReport(
       ...alone.instances,
       ...others.map((instance) => plain(instance, self, 'started')),
     ],
-    orders: [...usual.orders.filter(({ instance }) => endOf(instance) === 'none'), ...alone.orders],
+    orders: [
+      ...usual.orders.filter(({ instance }) => endOf(instance) === 'none'),
+      ...alone.orders,
+      // The log has forgotten the orders of a former incarnation.
+      ...work.stops.filter(({ instance }) => others.includes(instance)),
+    ],
   };
 }
 

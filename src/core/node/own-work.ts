@@ -71,6 +71,10 @@ export class OwnWork implements NodePart {
       : this.runs.seenRunning.filter((id) => unapplied.includes(id));
   }
 
+  get stops(): readonly Order[] {
+    return this.#executor.stops;
+  }
+
   assertInvariants(): void {
     this.#executor.assertInvariants();
   }

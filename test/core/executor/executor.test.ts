@@ -149,9 +149,9 @@ describe('abandoned orders', () => {
     give({});
     executor.abandonOrders();
     const kill = begun(done(stop, result(1)));
-    expect(executor.stopping).toEqual([web]);
+    expect(executor.stops).toMatchObject([{ instance: web }]);
     expect(done(begun(done(kill, result(0))), result(0))).toEqual([]);
-    expect(executor.stopping).toEqual([]);
+    expect(executor.stops).toEqual([]);
   });
 
   it('get no answer, and a new order with the same id begins after them', () => {

@@ -2,16 +2,18 @@ import { describe, expect, it } from 'vitest';
 import {
   type CloneConfig,
   defaultMeta,
+  defaultNode,
   type PrimitiveConfig,
   type Rule,
 } from '../../../src/model/config.ts';
 import { eventText } from '../../../src/model/event-text.ts';
 import { primitiveOf, resourceId } from '../../../src/model/ids.ts';
+import { resourceViews } from '../../../src/screen/resource-view.ts';
 import type { Host } from '../host.ts';
 import { Observer } from '../observer.ts';
 import { goodAgents } from '../operation-script.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
-import { Cluster, type ClusterShape } from '../support/cluster.ts';
+import { Cluster, type ClusterShape, statusOf } from '../support/cluster.ts';
 import type { Activation } from '../world.ts';
 
 const byProcess = primitive('broker', { kind: 'process' });
@@ -158,4 +160,23 @@ it.each([4, 5])('restarts a warm standby whose stop outlasts the next join (seed
   healAgain();
   cluster.run(2500);
   expect(simulation.world.running(host.index).map(primitiveOf)).toContain('web');
+});
+
+describe('a copy whose stop hangs until after the next join of its node', () => {
+  it('is shown there as stopping', () => {
+    const slow = { ...byProcess, operations: { ...byProcess.operations, stopTimeoutMs: 60_000 } };
+    const { cluster, host } = trial({ resources: [brokers(slow)] });
+    host.quality = { ...goodAgents, hang: 1 };
+    const standby = { ...defaultNode, standby: true };
+    cluster.configure(({ nodes }) => ({ nodes: { ...nodes, [host.id]: standby } }));
+    cluster.run(200);
+    host.quality = goodAgents;
+    const heal = cluster.faults.isolate(host.index);
+    cluster.run(5000);
+    heal();
+    cluster.run(4000);
+    const status = statusOf(cluster, host);
+    expect(status.facts.orders).toMatchObject([{ action: 'probe', node: host.id }]);
+    expect(resourceViews(status).find(({ name }) => name === 'broker')?.state).toBe('stopping');
+  });
 });
