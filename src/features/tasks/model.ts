@@ -56,6 +56,15 @@ export interface TaskDue {
   readonly parts?: { readonly count: number; readonly only: PartSet };
 }
 
+/** No pause takes more than an hour, and a clock that is up to an hour behind is waited for. */
+const PAUSE_LEFT_MAX_MS = 2 * 3_600_000;
+
+/** How long a due time still waits. An end in the far future was set by a leader with a wrong clock, and is ignored. */
+export function pauseLeftMs({ notBeforeMs = 0 }: TaskDue, wallMs: number): number {
+  const leftMs = notBeforeMs - wallMs;
+  return leftMs > 0 && leftMs <= PAUSE_LEFT_MAX_MS ? leftMs : 0;
+}
+
 interface Run extends TaskDue {
   readonly task: ResourceId;
   /** Grows with each run of the cluster: targets can refuse an older one (a fencing token). */

@@ -187,9 +187,10 @@ describe('the wall clock', () => {
     const cluster = hourly();
     cluster.wallMs += 24 * HOUR_MS;
     cluster.settle();
-    cluster.end();
     cluster.wallMs -= 24 * HOUR_MS;
     cluster.settle();
+    // The run for the due time that seemed to be missed.
+    cluster.end();
     cluster.until(noon);
     expect(cluster.status().run?.dueMs).toBe(noon);
   });
@@ -198,11 +199,33 @@ describe('the wall clock', () => {
     const cluster = hourly();
     cluster.wallMs += 70 * 365 * 24 * HOUR_MS;
     cluster.settle();
-    cluster.end();
     cluster.wallMs = noon + MINUTE_MS;
     cluster.settle();
+    cluster.end();
     cluster.until(noon + HOUR_MS);
     expect(cluster.status().run?.dueMs).toBe(noon + HOUR_MS);
+  });
+
+  test('of a leader that was a year ahead does not delay a missed due time under the next one', () => {
+    const cluster = hourly(', missed: all');
+    cluster.off(365 * 24 * HOUR_MS);
+    expect(cluster.status().waiting?.notBeforeMs).toBeGreaterThan(cluster.wallMs);
+    cluster.off(-365 * 24 * HOUR_MS);
+    cluster.end();
+    cluster.until(noon);
+    expect(cluster.status().run?.dueMs).toBe(noon);
+  });
+
+  test('of a leader that was a year ahead does not delay a retry under the next one', () => {
+    const cluster = new TaskCluster(
+      '  job: { run: "true", retries: 1 }',
+      noon + 365 * 24 * HOUR_MS,
+    );
+    cluster.apply({ kind: 'run', task, by: 'ann' });
+    cluster.settle();
+    cluster.end({ outcome: 'failed' });
+    cluster.off(-365 * 24 * HOUR_MS);
+    expect(cluster.status().run?.attempt).toBe(2);
   });
 });
 

@@ -5,7 +5,14 @@ import type { NodeId } from '../../../model/ids.ts';
 import { utcText } from '../../../model/utc-time.ts';
 import type { Screen } from '../../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../../screen/table.ts';
-import type { ArrayRun, TaskConfig, TaskEnd, TaskRun, TaskStatus } from '../model.ts';
+import {
+  type ArrayRun,
+  pauseLeftMs,
+  type TaskConfig,
+  type TaskEnd,
+  type TaskRun,
+  type TaskStatus,
+} from '../model.ts';
 import { countParts, countsText } from './part-lines.ts';
 
 /** A configured task with what the cluster knows of it. */
@@ -55,10 +62,10 @@ function stateCell({ status }: TaskView, wallMs: number, sights: ReadonlyMap<Nod
     return { text, mood: 'good' };
   }
   if (waiting === undefined) return '-';
-  const { notBeforeMs = 0, attempt } = waiting;
-  if (notBeforeMs > wallMs) {
-    const what = attempt === 1 ? 'missed, begins' : `attempt ${attempt}`;
-    return { text: `${what} in ${spanText(notBeforeMs - wallMs)}`, mood: 'warn' };
+  const pauseMs = pauseLeftMs(waiting, wallMs);
+  if (pauseMs > 0) {
+    const what = waiting.attempt === 1 ? 'missed, begins' : `attempt ${waiting.attempt}`;
+    return { text: `${what} in ${spanText(pauseMs)}`, mood: 'warn' };
   }
   return { text: 'waits for a node', mood: 'warn' };
 }
@@ -147,12 +154,13 @@ export function taskSentence({ task, status, nextMs }: TaskView, wallMs: number)
     return `${id} has been running on ${placeText(run)} for ${spanText(wallMs - run.sinceMs)} (run ${run.number}, ${why})${what}`;
   }
   if (waiting !== undefined) {
-    const { notBeforeMs = 0, attempt, dueMs } = waiting;
-    if (notBeforeMs > wallMs && attempt === 1) {
-      return `${id} missed its due time ${utcText(dueMs)} and begins in ${spanText(notBeforeMs - wallMs)}, because missed tasks begin one after the other; to begin now: holdfast task run ${id}`;
+    const { attempt, dueMs } = waiting;
+    const pauseMs = pauseLeftMs(waiting, wallMs);
+    if (pauseMs > 0 && attempt === 1) {
+      return `${id} missed its due time ${utcText(dueMs)} and begins in ${spanText(pauseMs)}, because missed tasks begin one after the other; to begin now: holdfast task run ${id}`;
     }
-    if (notBeforeMs > wallMs) {
-      return `${id} failed, and is tried again in ${spanText(notBeforeMs - wallMs)} (attempt ${attempt})`;
+    if (pauseMs > 0) {
+      return `${id} failed, and is tried again in ${spanText(pauseMs)} (attempt ${attempt})`;
     }
     return `${id} has been due for ${spanText(wallMs - dueMs)} and has not begun`;
   }

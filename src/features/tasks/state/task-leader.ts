@@ -8,6 +8,7 @@ import {
   CRON_LEVEL,
   type DueAnswer,
   type DueQuestion,
+  pauseLeftMs,
   type TaskConfig,
   type TaskStatus,
   tasksById,
@@ -273,7 +274,7 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
   }
 
   #isReady({ task, waiting }: TaskStatus, { wallMs, now, changed }: LeaderAround): boolean {
-    if (waiting === undefined || (waiting.notBeforeMs ?? 0) > wallMs) return false;
+    if (waiting === undefined || pauseLeftMs(waiting, wallMs) > 0) return false;
     const last = this.#attempts.get(task);
     if (last !== undefined && last.changed === changed && now < last.again) return false;
     const usesCapacity = tasksById(this.#config).get(task)?.uses !== undefined;
@@ -296,7 +297,7 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
     for (const { task, waiting, run } of book.active()) {
       if (run?.spread !== undefined) first = earliest(first, this.#spreads.get(task)?.again);
       if (waiting === undefined || run !== undefined) continue;
-      const delayMs = (waiting.notBeforeMs ?? 0) - wallMs;
+      const delayMs = pauseLeftMs(waiting, wallMs);
       const again = delayMs > 0 ? addMs(now, delayMs) : this.#attempts.get(task)?.again;
       first = earliest(first, again);
     }
