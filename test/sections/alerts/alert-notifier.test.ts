@@ -233,6 +233,14 @@ describe('the notifier of alerts', () => {
     expect(world.sent).toEqual(['ops 1+2 failed', 'ops 1+2+3']);
   });
 
+  test('a letter does not wait for the time of an event that a wrong clock has dated a day ahead', () => {
+    const world = new World('  ops: { mail: [ops@example.org] }');
+    world.events.push({ number: 1, index: 1, atMs: world.wallMs + 86_400_000, what: lost() });
+    world.look();
+    world.pass(5000);
+    expect(world.running).toHaveLength(1);
+  });
+
   test('what is too old, or forgotten by the cluster, is given up and counted', () => {
     const world = new World(script(', give-up-after: 1min'));
     world.happen(lost(), failed('web'));

@@ -151,8 +151,8 @@ export class AlertNotifier implements SectionLeader<AlertStates, AlertProgress> 
     const [first] = events;
     const last = events.at(-1);
     if (first === undefined || last === undefined) return undefined;
-    if (alert.channel.kind === 'mail' && course.failures === 0) {
-      // The limit matters if the wall clock was set back.
+    if (alert.channel.kind === 'mail' && course.failures === 0 && dueAt === undefined) {
+      // It waits only once, and with a limit: the clock that has dated the event may have been ahead.
       const waitMs = Math.min(first.atMs + GATHER_MS - facts.wallMs, GATHER_MS);
       if (waitMs > 0) {
         course.dueAt = addMs(now, waitMs);
