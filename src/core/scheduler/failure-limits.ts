@@ -145,15 +145,21 @@ function judge(
     const counted = { failures: recent.length, ...times, last };
     const reason: Reason = { rule: 'too-many-failures', ...place, ...counted };
     const extra = Math.max(0, recent.length - restarts - 1);
-    const earlyMs = Math.min(untilMs, newest.atMs + LAST_RESORT_MS * 2 ** Math.min(extra, 10));
+    const waitMs = LAST_RESORT_MS * 2 ** Math.min(extra, 10);
+    const earlyMs = Math.min(untilMs, endOfWait(recent, waitMs, wallMs));
     return [{ primitive: id, node, kind: 'ban', untilMs, reason, earlyMs }];
   }
   const pauseMs = pauseAfter(recent.length);
-  // A failure in the future: the wall clock was set back, and waiting for that moment has no use.
-  if (pauseMs === 0 || newest.atMs > wallMs + pauseMs) return [];
-  const untilMs = newest.atMs + pauseMs;
+  if (pauseMs === 0) return [];
+  const untilMs = endOfWait(recent, pauseMs, wallMs);
   const reason: Reason = { rule: 'backs-off', ...place, failures: recent.length, untilMs, last };
   return [{ primitive: id, node, kind: 'pause', untilMs, reason, earlyMs: undefined }];
+}
+
+/** A failure in the future was dated by a leader whose clock was ahead: waiting for that moment has no use. */
+function endOfWait(recent: readonly Failure[], waitMs: number, wallMs: number): number {
+  const last = recent.find(({ atMs }) => atMs <= wallMs + waitMs);
+  return last === undefined ? wallMs : last.atMs + waitMs;
 }
 
 /** A total order, so that failures of the same millisecond give the same plan in whatever order they are listed. */
