@@ -170,7 +170,7 @@ function localText(what: LocalHappening): string {
       return `${node} has lost its lease${cause}: it ${[...stops, ...demotes].join(' and ')}`;
     }
     case 'resumed':
-      return `${what.instance} is ${what.action === 'start' ? 'started' : 'promoted'} on ${node}, which had lost its lease ${spanText(what.downMs)} before`;
+      return `${what.instance} ${what.action === 'start' ? 'runs' : 'is promoted'} on ${node}, which had lost its lease ${spanText(what.downMs)} before`;
     case 'alone-begun':
       return `${node} ${what.hasBooted ? 'starts' : 'continues'} without ${what.peer}, with the resources that may overlap`;
     case 'alone-ended':

@@ -45,7 +45,10 @@ export type LocalHappening = { readonly node: NodeId } & (
       /** The agent did not work at that moment: the heart acted alone. */
       readonly withoutAgent?: true;
     }
-  /** An order from before the end of the lease is carried out. The log may have the result of an earlier run instead. */
+  /**
+   * An order from before the end of the lease is carried out; the log may have the result of an earlier run instead. Or a
+   * monitor finds that the instance has survived that end.
+   */
   | {
       readonly kind: 'resumed';
       readonly instance: InstanceId;

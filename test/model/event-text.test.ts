@@ -38,7 +38,7 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
   ],
   resumed: [
     { kind: 'resumed', ...local, instance: web, action: 'start', downMs: 23_000 },
-    'web is started on alpha, which had lost its lease 23 s before',
+    'web runs on alpha, which had lost its lease 23 s before',
   ],
   'alone-stopped': [
     { kind: 'alone-stopped', ...local, instance: web },

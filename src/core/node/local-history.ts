@@ -6,6 +6,7 @@ import { type ClusterEvent, type LocalHappening, UNREPORTED } from '../../model/
 import { isAloneBy } from '../../model/event-order.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { monitorsOf } from '../../model/monitors.ts';
+import type { Operation, OperationResult } from '../../model/operation.ts';
 import { knownEvents } from '../../model/timeline.ts';
 import type { ExecutorEffect } from '../executor/executor-io.ts';
 import type { HeartToAgent, ShutGate } from '../membership/heart-protocol.ts';
@@ -19,6 +20,7 @@ import type { NodeStart } from './node-io.ts';
 import type { Applied, NodePart } from './node-part.ts';
 import { OwnStalls } from './own-stalls.ts';
 import type { PendingProposals } from './pending-proposals.ts';
+import { Survivors } from './survivors.ts';
 import { UnloggedRuns } from './unlogged-runs.ts';
 import { UnreportedEvents } from './unreported-events.ts';
 import { WaitingFailures } from './waiting-failures.ts';
@@ -51,6 +53,7 @@ export class LocalHistory implements NodePart {
   readonly #heard: Pick<HeardPeers, 'lastHeard' | 'lastSign'>;
   readonly #isSharedWitness: boolean;
   readonly #unlogged = new UnloggedRuns();
+  readonly #survivors = new Survivors();
   readonly #stalls = new OwnStalls();
   readonly #failures: WaitingFailures;
   readonly #starts: WaitingStarts;
@@ -102,6 +105,7 @@ export class LocalHistory implements NodePart {
       this.#isCutOff = !this.#hasLease && message.incarnation !== 0;
       this.#start ??= { at: context.now, unwatchedSince: message.unwatchedSince ?? context.now };
       this.#unlogged.heartHello(context);
+      this.#survivors.heartHello();
       // A heart that has restarted does not know of these.
       for (const { what, at } of this.#events.all) {
         if (what.kind === 'lease-ended') this.#unlogged.inherit({ ...what, at }, context);
@@ -112,7 +116,9 @@ export class LocalHistory implements NodePart {
       this.#leaseIs(message.standing, context);
       this.#isCutOff = !message.standing && message.incarnation === context.incarnation;
       this.#lookAtPeers(context);
-    } else if (message.kind === 'gate' && !message.open) {
+    } else if (message.kind === 'gate') {
+      this.#survivors.gate(message.open);
+      if (message.open) return;
       // Also of an incarnation that this node has just given up, because it is being fenced.
       this.#shut({ incarnation: message.incarnation, at: message.at ?? context.now }, context);
     }
@@ -126,6 +132,16 @@ export class LocalHistory implements NodePart {
 
   applied({ entry }: Applied, context: NodeContext): void {
     this.#unlogged.applied(entry.index, context);
+  }
+
+  operationBegan(operation: Operation): void {
+    this.#survivors.began(operation);
+  }
+
+  operationEnded(operation: number, result: OperationResult, context: NodeContext): void {
+    const history = (): readonly ClusterEvent[] => this.#known(context);
+    for (const what of this.#survivors.ended(operation, result, history, context))
+      this.add(what, context);
   }
 
   /** This node has carried out an order. */
@@ -238,12 +254,17 @@ export class LocalHistory implements NodePart {
   }
 
   #endInheritedAlone(context: NodeContext): void {
-    const { state, self: node } = context;
+    const { self: node } = context;
     this.#mayInheritAlone = false;
-    const events = state.eventsAfter(0, Number.MAX_SAFE_INTEGER);
-    const answer = this.completed({ kind: 'events', events, last: state.lastEvent }, context);
-    if (!isAloneBy(knownEvents(answer), node)) return;
+    if (!isAloneBy(this.#known(context), node)) return;
     this.add({ kind: 'alone-ended', node, stopped: [] }, context);
+  }
+
+  /** The events of the log, and those that only this node knows. */
+  #known(context: NodeContext): readonly ClusterEvent[] {
+    const { state } = context;
+    const events = state.eventsAfter(0, Number.MAX_SAFE_INTEGER);
+    return knownEvents(this.completed({ kind: 'events', events, last: state.lastEvent }, context));
   }
 
   /** A command of the leader that ends an incarnation, with the time since that was last heard. */

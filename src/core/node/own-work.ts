@@ -30,7 +30,10 @@ export class OwnWork implements NodePart {
   readonly #gates: GateWatch;
   readonly #reports: Reports;
   readonly #interim: InterimWork;
-  readonly #history: Pick<LocalHistory, 'carriedOut' | 'dated'>;
+  readonly #history: Pick<
+    LocalHistory,
+    'carriedOut' | 'dated' | 'operationBegan' | 'operationEnded'
+  >;
   readonly #fencing = new FencingFailures();
   readonly #returning = new ReturningCopies();
   readonly #outside: OutsideProbes;
@@ -45,7 +48,7 @@ export class OwnWork implements NodePart {
     gates: GateWatch,
     reports: Reports,
     interim: InterimWork,
-    history: Pick<LocalHistory, 'carriedOut' | 'dated'>,
+    history: Pick<LocalHistory, 'carriedOut' | 'dated' | 'operationBegan' | 'operationEnded'>,
   ) {
     this.#executor = new Executor(firstOperation);
     this.#outside = new OutsideProbes(firstOperation, this.runs);
@@ -149,6 +152,7 @@ export class OwnWork implements NodePart {
       this.#fencing.ended(input.operation, input.result);
       this.runs.ended(input.operation, input.result);
       this.#outside.ended(input.operation);
+      this.#history.operationEnded(input.operation, input.result, context);
     }
     if (input.kind === 'ended' && input.certain) this.runs.exited(input.instance);
     for (const effect of this.#executor.step(input, context.now)) this.#perform(effect, context);
@@ -159,6 +163,7 @@ export class OwnWork implements NodePart {
       case 'operate':
         this.#fencing.began(effect.operation);
         this.runs.began(effect.operation);
+        this.#history.operationBegan(effect.operation);
         return context.emit(effect);
       case 'prepare':
       case 'cancel':

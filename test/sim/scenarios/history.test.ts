@@ -506,6 +506,33 @@ describe('the history with a second fault', () => {
     night.expectTrueEverywhere(['db']);
   });
 
+  it('has a process again that has survived the end of the lease, because the heart was killed', () => {
+    const night = new Night({ nodes: 3, options: { selfStopMs: 2000 } });
+    const { cluster } = night;
+    const owner = cluster.leader();
+    night.moveTo(owner);
+    const { things } = cluster.simulation.world.kernel(owner.index);
+    const db = things.get(instanceId('db')) ?? expect.fail('db does not run');
+    things.set(instanceId('db'), { ...db, stubborn: true });
+    const others = cluster.simulation.hosts.filter((host) => host !== owner);
+    for (const host of others) host.stallAgent(3000);
+    const heal = cluster.faults.isolate(owner.index);
+    const hasLease = (): boolean => cluster.status(owner.index)?.lease?.standing === true;
+    expect(cluster.simulation.waitFor(3000, () => !hasLease(), 1)).toBe(true);
+    // The agent notes the end of the lease, and checks nothing. The lease is back before the heart would kill.
+    cluster.run(10);
+    owner.stallAgent(1000);
+    heal();
+    cluster.run(700);
+    owner.killHeart(20);
+    night.untilMorning();
+    expect(night.client.gapsMs(['db'])).toEqual([]);
+    for (const host of cluster.simulation.hosts) {
+      expect(night.places(host, 'db', 3)).toEqual([owner.id, 'away', owner.id]);
+      expect(night.places(host, 'web', 3)).toEqual([owner.id, 'away', owner.id]);
+    }
+  });
+
   it('dates a report that has waited for a stalled leader', () => {
     const night = new Night({ nodes: 3 });
     const { cluster } = night;
