@@ -306,7 +306,7 @@ export class TruthChecker extends Observer {
     const { now, hosts, network, devices } = this.#simulation();
     const reality = this.#reality;
     const late: string[] = [];
-    for (const { id, index, powered, agent, heart, quality } of hosts) {
+    for (const { id, index, powered, frozen, agent, heart, quality } of hosts) {
       reality.power(id, powered, now);
       const isBlind = agent === undefined || agent.stalled || heart?.stalled === true;
       if (isBlind) this.#disturbed(now);
@@ -314,6 +314,7 @@ export class TruthChecker extends Observer {
       const isTakenForOff = devices.wasLiedAbout(index) && this.#withoutLease.has(index);
       if (network.isPoor(index) || isTakenForOff) reality.delay(id, now);
       if (isBlind) reality.hide(id, now);
+      if (frozen) reality.frozen(id, now);
       if (isBlind || this.#withoutLease.has(index)) this.#stints.doubt(id, now);
       if (quality !== goodAgents) reality.hide(id, now + MONITOR_MS);
       if (isBlind || quality !== goodAgents) late.push(id);

@@ -36,6 +36,22 @@ describe('the comparison of a statement with reality', () => {
     expect(judge(afterFailover(), claim, 20_000, true)).toContain('all is quiet');
   });
 
+  it('lets a balancer call a frozen back end down, for as long as its news may take', () => {
+    const reality = new Reality(['alpha', 'bravo'], 3500);
+    reality.resource('alpha', 'web', true, 0);
+    reality.frozen('alpha', 10_000);
+    const claim = { kind: 'absent', resource: 'web', node: 'alpha' } as const;
+    const ofBalancer = (atMs: number): string | undefined =>
+      reality.firstFalse([{ said: 'farm status', claim, via: 'bravo' }], {
+        node: 'bravo',
+        atMs,
+        isQuiet: false,
+      });
+    expect(ofBalancer(16_500)).toBeUndefined();
+    expect(ofBalancer(16_501)).toContain('web runs on alpha');
+    expect(judge(reality, claim, 13_001)).toContain('web runs on alpha');
+  });
+
   it.each(['delay', 'hide'] as const)(
     'gives the time to notice a silence also for news that was late at a power-off (%s)',
     (how) => {

@@ -26,6 +26,7 @@ export class Reality {
   readonly #facts = new Map<string, Fact>();
   readonly #lateUntilMs = new Map<string, number>();
   readonly #hiddenUntilMs = new Map<string, number>();
+  readonly #frozenAtMs = new Map<string, number>();
 
   /** `detectMs`: how much later than by default the cluster notices a silent node. */
   constructor(nodes: readonly string[], detectMs = 0) {
@@ -51,6 +52,11 @@ export class Reality {
   hide(node: string, untilMs: number, resource?: string): void {
     const key = resource === undefined ? node : `${node} ${resource}`;
     this.#hiddenUntilMs.set(key, Math.max(untilMs, this.#hiddenUntilMs.get(key) ?? untilMs));
+  }
+
+  /** The host is frozen at that time: a balancer is right to call its back ends down. */
+  frozen(node: string, atMs: number): void {
+    this.#frozenAtMs.set(node, atMs);
   }
 
   /** News between this host and the others may be late until that time. */
@@ -88,12 +94,14 @@ export class Reality {
       lasts(this.#hiddenUntilMs.get(`${node} ${resource}`)) ||
       isLate(node) ||
       isUnreported;
+    const didNotAnswer = (node: string): boolean =>
+      via !== undefined && (this.#frozenAtMs.get(node) ?? Number.NaN) >= oldestMs(node);
     switch (claim.kind) {
       case 'runs':
         if (may(true, claim.node, claim.resource)) return undefined;
         return `${claim.resource} does not run on ${claim.node}`;
       case 'absent':
-        if (may(false, claim.node, claim.resource)) return undefined;
+        if (may(false, claim.node, claim.resource) || didNotAnswer(claim.node)) return undefined;
         return `${claim.resource} runs on ${claim.node}`;
       case 'somewhere':
         if (this.#nodes.some((node) => may(true, node, claim.resource))) return undefined;
