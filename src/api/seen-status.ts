@@ -181,7 +181,7 @@ function cutFromLeader({ peers, self, raft: { leader } }: StatusReport): readonl
     .map(({ node }) => node);
 }
 
-function silentForAll({ peers }: StatusReport): ReadonlySet<NodeId> {
+function silentForAll({ peers, options }: StatusReport): ReadonlySet<NodeId> {
   // Without any heartbeat since the start of this node, the silence may be much older.
   const silent = peers.filter(
     ({ heard, forMs, hears }) => !heard && (forMs >= SILENT_MS || hears.length === 0),
@@ -189,6 +189,12 @@ function silentForAll({ peers }: StatusReport): ReadonlySet<NodeId> {
   if (silent.length === 0) return new Set();
   // A peer that was silent a moment ago may have been stalled, and then still waits for nodes that are gone.
   const steady = peers.filter(({ heard, forMs }) => heard && forMs >= SILENT_MS);
-  const heardByOthers = new Set(steady.flatMap(({ hears }) => hears));
-  return new Set(silent.map(({ node }) => node)).difference(heardByOthers);
+  // So may a peer whose heartbeats were late, until its longest wait is over.
+  const punctual = steady.filter(({ grantMs }) => grantMs <= options.detectMinMs);
+  const heardBy = (some: readonly PeerReport[]): ReadonlySet<NodeId> =>
+    new Set(some.flatMap(({ hears }) => hears));
+  const [bySteady, byPunctual] = [heardBy(steady), heardBy(punctual)];
+  const isHeard = ({ node, forMs }: PeerReport): boolean =>
+    (forMs >= options.detectMaxMs + SILENT_MS ? bySteady : byPunctual).has(node);
+  return new Set(silent.filter((peer) => !isHeard(peer)).map(({ node }) => node));
 }

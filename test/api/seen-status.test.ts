@@ -1,0 +1,26 @@
+import { describe, expect, it } from 'vitest';
+import { type Sight, sightsOf } from '../../src/api/seen-status.ts';
+import { nodeId } from '../../src/model/ids.ts';
+import { calm, peer } from '../cli/support/status-fixture.ts';
+
+const { detectMinMs, detectMaxMs } = calm().options;
+
+/** alpha has not heard bravo for that time, and charlie says that it does. */
+function sightOfBravo(silentMs: number, grantMs: number): Sight | undefined {
+  const peers = [
+    peer('bravo', { heard: false, forMs: silentMs }),
+    peer('charlie', { grantMs, hears: [nodeId('alpha'), nodeId('bravo')] }),
+  ];
+  return sightsOf(calm({ peers })).get(nodeId('bravo'));
+}
+
+describe('a node that only another one hears', () => {
+  it('is known if the heartbeats of that one were punctual', () => {
+    expect(sightOfBravo(4000, detectMinMs)).toBe('known');
+  });
+
+  it('is unknown while that one may still wait for it after a stall', () => {
+    expect(sightOfBravo(4000, detectMinMs + 1000)).toBe('unknown');
+    expect(sightOfBravo(detectMaxMs + 2000, detectMinMs + 1000)).toBe('known');
+  });
+});
