@@ -2,6 +2,7 @@ import { sortedBy } from '../base/order.ts';
 import type { ClusterEvent } from './event.ts';
 import { inOrderOfTime } from './event-order.ts';
 import type { InstanceId, ResourceId } from './ids.ts';
+import { lostStarts, withLostStart } from './timeline-lost-starts.ts';
 import { TimelineReader } from './timeline-reader.ts';
 import type { Stretch } from './timeline-track.ts';
 
@@ -25,9 +26,15 @@ export function timelineOf(
   events: readonly ClusterEvent[],
   isAsked: (instance: InstanceId) => boolean,
 ): readonly TimelineSpan[] {
-  const { instances } = new TimelineReader(inOrderOfTime(events), isAsked).places;
-  return sortedBy(instances, ([instance]) => instance).flatMap(([instance, { stretches }]) =>
-    stretches.map((stretch) => ({ instance, ...stretch })),
+  const ordered = inOrderOfTime(events);
+  const { instances } = new TimelineReader(ordered, isAsked).places;
+  const lost = lostStarts(ordered).filter(({ instance }) => isAsked(instance));
+  const all = new Set([...instances.keys(), ...lost.map(({ instance }) => instance)]);
+  return sortedBy(all, (instance) => instance).flatMap((instance) =>
+    lost
+      .filter((start) => start.instance === instance)
+      .reduce(withLostStart, instances.get(instance)?.stretches ?? [])
+      .map((stretch) => ({ instance, ...stretch })),
   );
 }
 

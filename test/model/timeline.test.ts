@@ -426,6 +426,54 @@ describe('a timeline', () => {
     ]);
   });
 
+  describe('a start on a node that is lost before it has answered', () => {
+    const ran = [
+      [20, done('start', 'started')],
+      [100, ordered('stop')],
+      [110, done('stop', 'stopped')],
+    ] as const;
+    const start = [200, ordered('start', bravo)] as const;
+    const lost = [
+      5300,
+      { kind: 'node-lost', node: bravo, incarnation: 2, silentMs: 5000 },
+    ] as const;
+    const back = [6000, done('start', 'started')] as const;
+    const lines = (list: readonly ClusterEvent[]) =>
+      timelineOf(list, () => true).map(({ fromMs, untilMs, node, mayHaveRunOn }) => [
+        ...[fromMs, untilMs, node ?? 'away', mayHaveRunOn],
+      ]);
+
+    test('has a line of its own, and does not shorten the downtime', () => {
+      const list = events(...ran, start, lost, back);
+      expect(lines(list)).toEqual([
+        [20, 100, 'alpha', undefined],
+        [100, 200, 'away', undefined],
+        [200, 6000, 'away', 'bravo'],
+        [6000, undefined, 'alpha', undefined],
+      ]);
+      expect(brief(list)[2]?.[3]).toBe('its start on bravo got no answer: it may have run there');
+      expect(away(list)).toEqual([[100, 6000, undefined]]);
+    });
+
+    test('is shown if it was the first one, and if no node saw the loss', () => {
+      const joined = { kind: 'node-joined', node: bravo, incarnation: 9, unnoticed: 2 } as const;
+      expect(lines(events(start, lost))).toEqual([[200, undefined, 'away', 'bravo']]);
+      expect(lines(events(start, [5300, joined], back))).toEqual([
+        [200, 6000, 'away', 'bravo'],
+        [6000, undefined, 'alpha', undefined],
+      ]);
+    });
+
+    test('is not one that has failed, or that the node has reported itself', () => {
+      const how = { action: 'start', exitCode: 1, text: 'no' } as const;
+      const failed = { kind: 'failed', instance: web, node: bravo, ...how } as const;
+      for (const answer of [failed, startedAlone, done('start', 'started', bravo)]) {
+        const spans = timelineOf(events(...ran, start, [250, answer], lost, back), () => true);
+        expect(spans.filter(({ mayHaveRunOn }) => mayHaveRunOn !== undefined)).toEqual([]);
+      }
+    });
+  });
+
   test('copies are told one after the other', () => {
     const list = events(
       [10, done('start', 'started', alpha, instanceId('c:1'))],

@@ -140,7 +140,7 @@ export class Past {
   forgottenPlace(events: readonly ClusterEvent[], instance: InstanceId): string | undefined {
     const spans = timelineOf(events, (other) => other === instance);
     const shown = new Set<string | undefined>(
-      spans.flatMap(({ node, also = [] }) => [node, ...also]),
+      spans.flatMap(({ node, also = [], mayHaveRunOn }) => [node, ...also, mayHaveRunOn]),
     );
     const place = [...(this.#lives.get(instance)?.stays ?? [])].find((node) => !shown.has(node));
     return place && `timeline ${instance}: nothing of its time on ${place}`;
