@@ -332,11 +332,15 @@ export class PeerWatch {
   }
 
   #overdue(now: Instant, bounds: GrantBounds): Pick<PeerView, 'overdueMs'> {
-    // Just after slow heartbeats, a long pause is usual.
-    if (!this.#heard || this.#answerBy !== undefined) return {};
     const overdueMs = msBetween(this.#lastAt ?? this.#changedAt, now);
-    const usualMs = Math.max(silentIntervals * bounds.intervalMs, silentPauses * this.#bothPauseMs);
-    return overdueMs > usualMs ? { overdueMs } : {};
+    return this.#heard && overdueMs > this.#usualSilenceMs(bounds) ? { overdueMs } : {};
+  }
+
+  #usualSilenceMs({ intervalMs }: GrantBounds): number {
+    const fullRateMs = silentIntervals * intervalMs;
+    if (this.#answerBy === undefined) return Math.max(fullRateMs, silentPauses * this.#bothPauseMs);
+    // Just after slow heartbeats, a long pause is usual. Only a stall can have hidden that one of them is missing.
+    return this.#isUnproven ? this.#pauseMs + fullRateMs : Number.POSITIVE_INFINITY;
   }
 
   /** Its last packet may have been under way for a round trip. */

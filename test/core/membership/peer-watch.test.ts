@@ -111,6 +111,18 @@ describe('PeerWatch', () => {
     expect(watch.view(instant(5600), bounds)).toMatchObject({ heard: true, overdueMs: 2500 });
   });
 
+  it('reports after a stall that a slow heartbeat is missing, while it waits for the answer', () => {
+    const overdueAfterStall = (untilMs: number): number | undefined => {
+      const watch = peer();
+      watch.slowDown(1000);
+      watch.heartbeat(beat(1, { pauseMs: 1000 }), instant(100), bounds);
+      watch.stalled(instant(untilMs));
+      watch.speedUp(instant(untilMs), bounds, false);
+      return watch.view(instant(untilMs), bounds).overdueMs;
+    };
+    expect([overdueAfterStall(1300), overdueAfterStall(2200)]).toEqual([undefined, 2100]);
+  });
+
   it('a newer run begins its sequences again, an older one is refused', () => {
     const watch = peer();
     watch.heartbeat(beat(900), instant(100), bounds);
