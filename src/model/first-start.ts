@@ -18,8 +18,9 @@ export function firstStarts(
   history: () => readonly ClusterEvent[],
   wallMs: number,
 ): readonly ResourceId[] {
+  // A time far ahead comes from a leader with a wrong clock.
   const isRecent = ({ sinceMs }: { readonly sinceMs: number }): boolean =>
-    wallMs - sinceMs < FIRST_PROMOTION_MS;
+    Math.abs(wallMs - sinceMs) < FIRST_PROMOTION_MS;
   return resources.flatMap((clone) => {
     if (clone.kind !== 'clone' || clone.promotable === undefined) return [];
     const parts = primitivesOf(clone).map(({ id }) => id);

@@ -3,7 +3,7 @@ import type { NodeId } from './ids.ts';
 import { clusterSettings } from './settings/cluster.ts';
 import type { ClusterStatus, MemberStatus } from './status.ts';
 
-/** Older losses are ignored. */
+/** Older losses are ignored, and so are those that a wrong clock has dated further ahead. */
 export const LOSS_WINDOW_MS = 3_600_000;
 /** Number of losses kept for each node: the highest limit that can be configured. */
 export const LOSSES_KEPT: number = clusterSettings.lossLimit.integer[1];
@@ -42,7 +42,7 @@ function unsteady(
   limit: number,
   wallMs: number,
 ): Unsteady | undefined {
-  const recent = lossesMs.filter((atMs) => atMs > wallMs - LOSS_WINDOW_MS);
+  const recent = lossesMs.filter((atMs) => Math.abs(wallMs - atMs) < LOSS_WINDOW_MS);
   const first = recent.at(-limit);
   if (limit === 0 || recent.length < limit || first === undefined) return undefined;
   return { node, losses: recent.length, untilMs: first + LOSS_WINDOW_MS };

@@ -157,6 +157,11 @@ describe('a service without a primary', () => {
     expect(problemLines(reportFrom(state, startedMs + 30_000))[0]).toMatch(/^critical: database/);
   });
 
+  test('is critical if a leader with a wrong clock has dated the start far ahead', () => {
+    const state = database([never, never, never]);
+    expect(problemLines(reportFrom(state, startedMs - 200_000))[0]).toMatch(/^critical: database/);
+  });
+
   test('is no critical problem at any step of the first start', () => {
     const state = freshState(example, ['alpha', 'bravo', 'charlie']);
     const dryRun = new DryRun(state, startedMs);

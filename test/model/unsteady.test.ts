@@ -39,6 +39,11 @@ describe('a node that is lost again and again', () => {
     expect(barred([often, member(bravo)], { atMs: found?.untilMs ?? 0 })).toEqual([]);
   });
 
+  test('is not barred by losses that a leader with a wrong clock has dated far ahead', () => {
+    expect(barred([often, member(bravo)], { atMs: nowMs - 31 * minuteMs })).toEqual([alpha]);
+    expect(barred([often, member(bravo)], { atMs: nowMs - 95 * minuteMs })).toEqual([]);
+  });
+
   test('is not barred where no steady node is left to do its work', () => {
     expect(barred([often])).toEqual([]);
     expect(barred([often, { ...often, node: bravo }])).toEqual([]);
