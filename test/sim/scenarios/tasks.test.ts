@@ -5,6 +5,7 @@ import { defaultNode } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
 import { isTaskRun, taskInstance } from '../features/tasks.ts';
 import { hostNames, primitive, sampleTasks } from '../sample-cluster.ts';
+import { harmlessResource } from '../simulation.ts';
 import { Cluster } from '../support/cluster.ts';
 
 const tick = defined(sampleTasks[0], 'a task');
@@ -49,6 +50,37 @@ describe('a task of a whole cluster', () => {
     expect(simulation.waitFor(5000, () => began().length === 1, 1)).toBe(true);
     expect(simulation.now - failedAt).toBeLessThan(1500);
     expect(statusOf(cluster, host === 0 ? 1 : 0)?.run).toMatchObject({ attempt: 2 });
+  });
+
+  test.each([
+    ['a run', {}],
+    ['parts', { instances: 400, perNode: 4 }],
+  ])('with `takeover: fencing` keeps %s on a frozen node until that is off', (_, parts) => {
+    // Because of this resource the node is down as soon as its lease has ended.
+    const resources = [primitive(harmlessResource, { kind: 'process' })];
+    const tasks = [{ ...tick, schedule: undefined, ...parts }];
+    const cluster = new Cluster({ nodes: 3, protection: 'fencing', resources, tasks }).start();
+    const { simulation } = cluster;
+    cluster.run(10_000);
+    cluster.askAndWait(1, change('run'), 5000);
+    const busy = () =>
+      simulation.hosts.find(({ index }) => simulation.world.running(index).some(isTaskRun));
+    expect(simulation.waitFor(2000, () => busy() !== undefined, 1)).toBe(true);
+    const victim = defined(busy(), 'a host with a run');
+    const asked = cluster.otherThan(victim).index;
+    const isKept = (): boolean => {
+      const { run } = statusOf(cluster, asked) ?? {};
+      return (run?.spread?.nodes ?? [run]).some((item) => item?.node === victim.id);
+    };
+    simulation.devices.setMode(`power-${victim.id}`, 'refuses');
+    victim.freeze();
+    cluster.run(8000);
+    const { members = [] } = cluster.reports()[asked]?.facts ?? {};
+    expect(members[victim.index]).toMatchObject({ presence: 'down', proof: 'lease' });
+    expect(isKept()).toBe(true);
+    simulation.devices.heal();
+    expect(simulation.waitFor(20_000, () => !isKept(), 100)).toBe(true);
+    expect(simulation.failure).toBeUndefined();
   });
 
   test('runs its parts on all nodes, each once at a time, also if one of them fails', () => {

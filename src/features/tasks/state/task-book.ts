@@ -50,7 +50,7 @@ export class TaskBook {
     return news;
   }
 
-  /** Whether the incarnation that had the run is certainly over: nothing of it can act any more. */
+  /** Whether the incarnation that had the run is over, at least by the end of its lease. */
   isOver(
     { node, incarnation }: Pick<TaskRun, 'node' | 'incarnation'>,
     members: readonly MemberStatus[],

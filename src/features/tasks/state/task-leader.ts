@@ -3,6 +3,7 @@ import type { ClusterConfig } from '../../../model/config.ts';
 import type { ResourceId } from '../../../model/ids.ts';
 import type { PortAnswer } from '../../../model/port-protocol.ts';
 import type { LeaderAround, SectionEffect, SectionLeader } from '../../../sections/section.ts';
+import { awaitsFencing } from '../model/awaits-fencing.ts';
 import { taskProtocol } from '../model/protocol.ts';
 import {
   CRON_LEVEL,
@@ -10,6 +11,7 @@ import {
   type DueQuestion,
   pauseLeftMs,
   type TaskConfig,
+  type TaskRun,
   type TaskStatus,
   tasksById,
 } from '../model.ts';
@@ -235,6 +237,9 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
     const active = book.active();
     if (active.length === 0) return none;
     const members = around.members();
+    // Only the leader asks for the proof: entries of older leaders must have the same effect on every node.
+    const isOver = (run: Pick<TaskRun, 'task' | 'node' | 'incarnation'>): boolean =>
+      book.isOver(run, members) && !awaitsFencing(run, members, around.config.options);
     const effects: Effect[] = [];
     const runs = new Map<string, number>();
     const ready: TaskConfig[] = [];
@@ -252,12 +257,12 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
         if (hasParts) arrays.push(status);
         else ready.push(config);
       } else if (run.spread !== undefined) {
-        const lost = run.spread.nodes.filter((item) => book.isOver(item, members));
+        const lost = run.spread.nodes.filter((item) => isOver({ ...item, task }));
         for (const { node } of lost) {
           effects.push(append({ kind: 'lost', task, run: run.number, node }));
         }
         if (run.stop === undefined && this.#maySpread(task, around)) arrays.push(status);
-      } else if (book.isOver(run, members)) {
+      } else if (isOver(run)) {
         effects.push(append({ kind: 'lost', task, run: run.number }));
       } else runs.set(run.node, (runs.get(run.node) ?? 0) + 1);
     }
