@@ -1,11 +1,9 @@
+import { awaitingProof } from '../model/awaiting-proof.ts';
 import { spanText } from '../model/duration.ts';
 import { causeText } from '../model/event-text.ts';
 import { type FenceCheck, type FenceRequest, tryUnderWay } from '../model/fencing.ts';
-import { isExclusive, type NodeId, primitiveOf } from '../model/ids.ts';
-import { settingsOf } from '../model/resource-settings.ts';
-import { primitiveById } from '../model/resources.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { ClusterStatus } from '../model/status.ts';
-import { mayStillRun, waitsForProof } from '../model/takeover-needs.ts';
 import type { FencingReport } from './fencing-report.ts';
 import type { StatusReport } from './requests.ts';
 import type { StatusProblem } from './status-problem.ts';
@@ -52,21 +50,11 @@ function requestProblem(
 
 /** Resources that start nowhere before the node is proven off. */
 function waitingFor(node: NodeId, status: StatusReport): string {
-  const { facts, options, fencing } = status;
+  const { facts, fencing } = status;
   const member = facts.members.find((item) => item.node === node);
   if (member === undefined) return '';
   const canBeFenced = fencing?.unfenceable.includes(node) === false;
-  const names = facts.instances
-    .filter((item) => item.node === node && item.assignment !== undefined)
-    .map(({ instance }) => instance)
-    .filter((instance) => isExclusive(instance))
-    .filter((instance) => {
-      const resource = primitiveOf(instance);
-      const primitive = primitiveById(status, resource);
-      if (primitive === undefined) return false;
-      const part = { primitive, settings: settingsOf(status, resource) };
-      return waitsForProof(part, options, canBeFenced) && mayStillRun(member, resource, true);
-    });
+  const names = awaitingProof(member, facts.instances, status, canBeFenced);
   return names.length === 0 ? '' : `; not started elsewhere until then: ${names.join(', ')}`;
 }
 

@@ -6,7 +6,6 @@ import { DRBD_LEVEL } from '../../model/drbd.ts';
 import { levelsFor, noFencing } from '../../model/fencing.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { linkAddressText, sameAddress } from '../../model/member-links.ts';
-import { isVoteNeeded } from '../../model/needed-vote.ts';
 import { resourceById } from '../../model/resources.ts';
 import { SHARED_WITNESS_LEVEL } from '../../model/shared-witness.ts';
 import type { MemberAddress, MemberStatus } from '../../model/status.ts';
@@ -18,6 +17,7 @@ import type { ClusterState } from '../store/cluster-state.ts';
 import { isHeard, type NodeContext } from './context.ts';
 import { append, errorResponse, type Next, refuse, unchanged } from './next-command.ts';
 import { planNow, planWith, snapshotNow } from './planning.ts';
+import { removeCommand } from './remove-command.ts';
 
 /*
  * How the leader handles a request that changes the cluster. The result (`Next`) is one command for the log, or an
@@ -352,22 +352,4 @@ function takenAddress(config: ClusterConfig, members: readonly MemberStatus[]): 
     }
   }
   return undefined;
-}
-
-function removeCommand(
-  { node, newDatagramSecret, by }: Of<'remove-node'>,
-  context: NodeContext,
-): Next {
-  const { voters } = context.raft.configurationStatus().configuration;
-  // The store refuses a working member, with better advice.
-  const isWorking = context.state.member(node)?.presence === 'joined';
-  if (!isWorking && isVoteNeeded(node, voters, (voter) => isHeard(context, voter))) {
-    const text = `${node} still has a vote without which the cluster would lose its quorum`;
-    return refuse(
-      'unavailable',
-      text,
-      'try again when "holdfast quorum status" shows that it no longer votes',
-    );
-  }
-  return append({ kind: 'remove-node', node, newDatagramSecret, by });
 }

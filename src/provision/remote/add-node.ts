@@ -1,4 +1,5 @@
 import type { StatusReport } from '../../api/requests.ts';
+import { isProofAwaited } from '../../model/awaiting-proof.ts';
 import { nodeId } from '../../model/ids.ts';
 import { networkOf } from '../../model/networks.ts';
 import { managerOf } from '../../model/package-manager/managers.ts';
@@ -183,8 +184,17 @@ async function look(
       former.presence === 'joined' ? 'run "holdfast leave" on it' : 'wait, or fence it',
     );
   }
+  if (isNew && former !== undefined && awaitsFencing(former, status)) {
+    const text = `cannot replace ${former.node}, which is not confirmed to be off`;
+    say('name', text, `once it is off: holdfast fence confirm ${former.node}`);
+  }
   const reached = isNew ? await unreachable(host, members) : [];
   return { surveyed, plan, faults: [...known, ...faults, ...more, ...reached] };
+}
+
+function awaitsFencing(member: MemberStatus, status: StatusReport): boolean {
+  const canBeFenced = status.fencing?.unfenceable.includes(member.node) === false;
+  return isProofAwaited(member, status.facts.instances, status, canBeFenced);
 }
 
 /** Without flags, a new node gets the repository and the version of the node that is asked. */

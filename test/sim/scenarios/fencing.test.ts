@@ -7,7 +7,8 @@ import type { Operation } from '../../../src/model/operation.ts';
 import { simulatedDevices } from '../fence-devices.ts';
 import type { Host } from '../host.ts';
 import { goodAgents } from '../operation-script.ts';
-import { hostNames } from '../sample-cluster.ts';
+import { hostNames, primitive } from '../sample-cluster.ts';
+import { harmlessResource } from '../simulation.ts';
 import { Cluster, services } from '../support/cluster.ts';
 
 /** D, S and what devices, commits and starts may take. */
@@ -63,6 +64,30 @@ describe('fencing', () => {
     cluster.untilActive(services, 15_000);
     expect(['proven', 'over']).toContain(requestOf(cluster, owner)?.phase);
   });
+
+  it.each(['lease', 'fencing'] as const)(
+    'removing a node is no proof that it is off (takeover: %s)',
+    (protection) => {
+      const resources = [harmlessResource, 'db'].map((id) => primitive(id, { kind: 'process' }));
+      const cluster = settled(new Cluster({ seed: 32, protection, resources }));
+      const owner = cluster.ownerOf('db');
+      const ask = (request: ApiRequest) =>
+        cluster.askAndWait(cluster.otherThan(owner).index, request, 5000);
+      const node = { node: owner.id, by: 'ann' };
+      const removal = { kind: 'remove-node', ...node, newDatagramSecret: undefined } as const;
+      cluster.simulation.devices.setMode(`power-${owner.id}`, 'refuses');
+      owner.freeze();
+      cluster.run(20_000);
+      expect(ask(removal)).toMatchObject({
+        code: 'unsafe',
+        message: `node ${owner.id} is not confirmed to be off, and may still run db`,
+        hint: `once it is off: holdfast fence confirm ${owner.id}`,
+      });
+      owner.powerOff();
+      expect(ask({ kind: 'fence-confirm', ...node })?.kind).toBe('done');
+      expect(ask(removal)?.kind).toBe('done');
+    },
+  );
 
   it('a leader that dies while a device works is followed by one that goes on', () => {
     const cluster = settled(new Cluster({ seed: 33, protection: 'fencing' }));
