@@ -79,6 +79,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/services/virtual-machine.test.ts',
   'test/e2e/status-page.test.ts',
   'test/e2e/tickets.test.ts',
+  'test/e2e/unfenced-node.test.ts',
   'test/e2e/unfencing.test.ts',
   'test/e2e/votes.test.ts',
   'test/e2e/witness.test.ts',
