@@ -187,14 +187,15 @@ function silentForAll({ peers, options }: StatusReport): ReadonlySet<NodeId> {
     ({ heard, forMs, hears }) => !heard && (forMs >= SILENT_MS || hears.length === 0),
   );
   if (silent.length === 0) return new Set();
-  // A peer that was silent a moment ago may have been stalled, and then still waits for nodes that are gone.
-  const steady = peers.filter(({ heard, forMs }) => heard && forMs >= SILENT_MS);
-  // So may a peer whose heartbeats were late, until its longest wait is over.
+  // A stall begins each wait for a node again. A peer that was silent itself may have been stalled.
+  const waitMs = options.detectMaxMs;
+  const steady = peers.filter(({ heard, forMs }) => heard && forMs >= waitMs + SILENT_MS);
+  // So may a peer whose heartbeats were late, at any time of its first wait.
   const punctual = steady.filter(({ grantMs }) => grantMs <= options.detectMinMs);
   const heardBy = (some: readonly PeerReport[]): ReadonlySet<NodeId> =>
     new Set(some.flatMap(({ hears }) => hears));
   const [bySteady, byPunctual] = [heardBy(steady), heardBy(punctual)];
   const isHeard = ({ node, forMs }: PeerReport): boolean =>
-    (forMs >= options.detectMaxMs + SILENT_MS ? bySteady : byPunctual).has(node);
+    (forMs >= 2 * waitMs + SILENT_MS ? bySteady : byPunctual).has(node);
   return new Set(silent.filter((peer) => !isHeard(peer)).map(({ node }) => node));
 }

@@ -558,7 +558,7 @@ describe('a node that was frozen', () => {
         raft: { ...status.raft, leader: cluster.host(1).id },
       }).get(cluster.host(2).id);
     };
-    expect([200, 3000].map(sightOfCharlie)).toEqual(['unknown', 'known']);
+    expect([200, 3000, 7000].map(sightOfCharlie)).toEqual(['unknown', 'unknown', 'known']);
   });
 
   it('hears a peer that works with its next heartbeat', () => {
