@@ -6,6 +6,7 @@ import {
   type StatusReport,
 } from '../../api/requests.ts';
 import { JOIN_HEARD_MS, SILENT_MS } from '../../api/seen-status.ts';
+import { type Instant, msBetween } from '../../base/instant.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { isAloneBy } from '../../model/event-order.ts';
 import { canFence, mayLookAt, noFencing } from '../../model/fencing.ts';
@@ -156,7 +157,7 @@ function peerReports(
   return (context.view?.peers ?? []).map((peer) => ({
     ...aheadOf(context, peer.node),
     node: peer.node,
-    ...hearing(peer),
+    ...hearing(peer, context.now),
     agent: peer.agent || isUntold(peer),
     hears: peer.hears,
     ...(isSlow(peer.node) ? {} : { hearsForMs: Math.round(hearsForMs(peer.node)) }),
@@ -169,9 +170,17 @@ function peerReports(
   }));
 }
 
-/** After a stall of this node, or late heartbeats, its heart waits for peers that may have been gone for long. */
-function hearing({ heard, forMs, overdueMs = 0 }: PeerView): Pick<PeerReport, 'heard' | 'forMs'> {
-  return overdueMs >= SILENT_MS ? { heard: false, forMs: overdueMs } : { heard, forMs };
+/**
+ * After a stall of this node, or late heartbeats, its heart waits for peers that may have been gone for long. The silence
+ * that is shown includes the stall.
+ */
+function hearing(
+  { heard, forMs, overdueMs = 0, lastAt }: PeerView,
+  now: Instant,
+): Pick<PeerReport, 'heard' | 'forMs'> {
+  if (heard && overdueMs < SILENT_MS) return { heard, forMs };
+  const silentMs = lastAt === undefined ? 0 : msBetween(lastAt, now);
+  return { heard: false, forMs: Math.max(heard ? overdueMs : forMs, silentMs) };
 }
 
 /** The report of the end of its time alone may be lost, so the time is limited. */

@@ -545,6 +545,20 @@ describe('a node that was frozen', () => {
     expect(nodesInReach(statusOf(cluster, host)).map(({ node }) => node)).toEqual([host.id]);
   });
 
+  it('counts its freeze into the silence of such a peer, also when it has stopped waiting', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [unit] }).start();
+    const [host, peer] = [cluster.host(0), cluster.host(1)];
+    host.freeze();
+    peer.powerOff();
+    cluster.run(8000);
+    host.thaw();
+    for (let look = 0; look < 20; look += 1) {
+      cluster.run(100);
+      const report = statusOf(cluster, host).peers.find(({ node }) => node === peer.id);
+      expect([report?.heard, (report?.forMs ?? 0) >= 8000]).toEqual([false, true]);
+    }
+  });
+
   it('is not believed at first when it says that it hears a node', () => {
     const cluster = new Cluster({ nodes: 3, resources: [unit] }).start();
     const status = statusOf(cluster, cluster.host(0));
