@@ -5,7 +5,7 @@ import { primitiveById } from './resources.ts';
 import type { InstanceStatus, MemberStatus } from './status.ts';
 import { mayStillRun, waitsForProof } from './takeover-needs.ts';
 
-type Config = Pick<ClusterConfig, 'resources' | 'defaults' | 'options'>;
+type Config = Pick<ClusterConfig, 'resources' | 'defaults' | 'options' | 'nodes'>;
 
 /** The exclusive instances of a node that start nowhere else before it is proven to be off. */
 export function awaitingProof(
@@ -39,6 +39,7 @@ export function isProofAwaited(
   canBeFenced: boolean,
 ): boolean {
   if (member.presence !== 'down' || member.proof !== 'lease') return false;
+  if (config.nodes[member.node]?.role === 'witness') return false;
   return (
     config.options.takeover === 'fencing' ||
     awaitingProof(member, instances, config, canBeFenced).length > 0

@@ -89,6 +89,17 @@ describe('fencing', () => {
     },
   );
 
+  it('a lost witness can be removed without a proof, because it runs nothing', () => {
+    const resources = [primitive(harmlessResource, { kind: 'process' })];
+    const cluster = settled(new Cluster({ protection: 'fencing', resources, witness: true }));
+    const witness = cluster.host(4);
+    cluster.simulation.devices.setMode(`power-${witness.id}`, 'refuses');
+    witness.powerOff();
+    cluster.run(30_000);
+    const removal = { node: witness.id, newDatagramSecret: undefined, by: 'ann' };
+    expect(cluster.askAndWait(0, { kind: 'remove-node', ...removal }, 5000)?.kind).toBe('done');
+  });
+
   it('a leader that dies while a device works is followed by one that goes on', () => {
     const cluster = settled(new Cluster({ seed: 33, protection: 'fencing' }));
     const leader = cluster.leader();
