@@ -54,7 +54,7 @@ function waitingFor(node: NodeId, status: StatusReport): string {
   const member = facts.members.find((item) => item.node === node);
   if (member === undefined) return '';
   const canBeFenced = fencing?.unfenceable.includes(node) === false;
-  const names = awaitingProof(member, facts.instances, status, canBeFenced);
+  const names = awaitingProof(member, facts, status, canBeFenced);
   return names.length === 0 ? '' : `; not started elsewhere until then: ${names.join(', ')}`;
 }
 

@@ -1,5 +1,6 @@
 import { moveRefusal } from '../core/scheduler/move-refusal.ts';
 import { ClusterState } from '../core/store/cluster-state.ts';
+import { unprovenRemoval } from '../core/store/unproven-removal.ts';
 import type { Command } from '../model/command.ts';
 import { instanceId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import type { SavedState } from '../model/saved-state.ts';
@@ -11,7 +12,12 @@ import { QuestionError } from './question-error.ts';
 
 /** Whether a command of the log changes anything. Throws a `QuestionError` with the words in which the cluster would refuse it. */
 export function wouldChange(saved: SavedState, command: Unstamped<Command>): boolean {
-  const dryRun = new DryRun(ClusterState.fromImage(saved.image), saved.wallMs);
+  const state = ClusterState.fromImage(saved.image);
+  if (command.kind === 'remove-node') {
+    const unproven = unprovenRemoval(state, command.node);
+    if (unproven !== undefined) throw new QuestionError('unsafe', unproven.text, unproven.hint);
+  }
+  const dryRun = new DryRun(state, saved.wallMs);
   if (command.kind === 'wish' && command.wish.kind === 'move') {
     const refusal = moveRefusal(dryRun.input(), command.wish.resource, command.wish.to);
     if (refusal !== undefined) throw new QuestionError('unsafe', refusal);

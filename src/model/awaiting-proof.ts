@@ -2,15 +2,16 @@ import type { ClusterConfig } from './config.ts';
 import { type InstanceId, isExclusive, primitiveOf } from './ids.ts';
 import { settingsOf } from './resource-settings.ts';
 import { primitiveById } from './resources.ts';
-import type { InstanceStatus, MemberStatus } from './status.ts';
-import { mayStillRun, waitsForProof } from './takeover-needs.ts';
+import type { ClusterStatus, MemberStatus } from './status.ts';
+import { mayOverlap, mayStillRun, waitsForProof } from './takeover-needs.ts';
 
 type Config = Pick<ClusterConfig, 'resources' | 'defaults' | 'options' | 'nodes'>;
+type Facts = Pick<ClusterStatus, 'instances' | 'level'>;
 
 /** The exclusive instances of a node that start nowhere else before it is proven to be off. */
 export function awaitingProof(
   member: MemberStatus,
-  instances: readonly InstanceStatus[],
+  { instances, level }: Facts,
   config: Config,
   canBeFenced: boolean,
 ): readonly InstanceId[] {
@@ -22,6 +23,7 @@ export function awaitingProof(
       const primitive = primitiveById(config, resource);
       if (primitive === undefined || !isExclusive(instance)) return false;
       const part = { primitive, settings: settingsOf(config, resource) };
+      if (mayOverlap(part.settings, level)) return false;
       return (
         waitsForProof(part, config.options, canBeFenced) && mayStillRun(member, resource, true)
       );
@@ -34,7 +36,7 @@ export function awaitingProof(
  */
 export function isProofAwaited(
   member: MemberStatus,
-  instances: readonly InstanceStatus[],
+  facts: Facts,
   config: Config,
   canBeFenced: boolean,
 ): boolean {
@@ -42,6 +44,6 @@ export function isProofAwaited(
   if (config.nodes[member.node]?.role === 'witness') return false;
   return (
     config.options.takeover === 'fencing' ||
-    awaitingProof(member, instances, config, canBeFenced).length > 0
+    awaitingProof(member, facts, config, canBeFenced).length > 0
   );
 }
