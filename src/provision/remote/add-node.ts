@@ -1,5 +1,4 @@
 import type { StatusReport } from '../../api/requests.ts';
-import { isProofAwaited } from '../../model/awaiting-proof.ts';
 import { nodeId } from '../../model/ids.ts';
 import { networkOf } from '../../model/networks.ts';
 import { managerOf } from '../../model/package-manager/managers.ts';
@@ -19,6 +18,7 @@ import {
   planInstallation,
   type ServiceChoice,
 } from './installation-plan.ts';
+import { memberFaults } from './member-faults.ts';
 import { type PackageSource, sourceFor } from './package-source.ts';
 import { preflight, type SurveyedHost } from './preflight.ts';
 import { neededBy } from './probe-script.ts';
@@ -144,57 +144,12 @@ async function look(
   const { facts, clock } = await surveyHost(host, question);
   const { links, faults } = linksTo(host.host, facts, members);
   const surveyed = { host: host.host, node: host.node, facts, clock, links };
-  const { cluster, clusterId } = status;
+  const { cluster } = status;
   const plan = planInstallation(facts, await sourceOn(facts, status, options), options.installs);
   const known = preflight([surveyed], { cluster, port, planFor: () => plan, hasOthers: true });
-  const former = status.facts.members.find(({ node }) => node === (replaces ?? host.node));
-  const isNew = facts.member === undefined;
-  const more: Fault[] = [];
-  const say = (topic: Fault['topic'], text: string, fix: string): void => {
-    more.push({ host: host.host, severity: 'fault', topic, text, fix });
-  };
-  const isStranger = facts.member?.cluster === cluster && facts.member.clusterId !== clusterId;
-  if (isStranger) {
-    const text = `is node ${facts.member.node} of another cluster with the same name, ${cluster}`;
-    say('leftover', text, 'move /etc/holdfast and /var/lib/holdfast away there');
-  }
-  const { member } = facts;
-  if (
-    member?.clusterId === clusterId &&
-    !status.facts.members.some((it) => it.node === member.node)
-  ) {
-    const text = `was ${member.node} of this cluster, and was removed from it: its certificate is no longer accepted`;
-    say('leftover', text, 'move /etc/holdfast and /var/lib/holdfast away there');
-  }
-  const namesake = status.facts.members.find(({ node }) => node === host.node);
-  if (
-    isNew &&
-    namesake !== undefined &&
-    namesake.node !== replaces &&
-    namesake.presence !== 'absent'
-  ) {
-    const text = `cannot be called ${namesake.node}: the cluster has a node of that name`;
-    say('name', text, `holdfast node replace ${namesake.node} ${host.host}, or NAME=${host.host}`);
-  }
-  if (isNew && (former?.presence === 'joined' || former?.presence === 'lost')) {
-    const text = `cannot replace ${former.node}, which is ${former.presence === 'joined' ? 'running' : 'lost and not yet confirmed down'}`;
-    say(
-      'name',
-      text,
-      former.presence === 'joined' ? 'run "holdfast leave" on it' : 'wait, or fence it',
-    );
-  }
-  if (isNew && former !== undefined && awaitsFencing(former, status)) {
-    const text = `cannot replace ${former.node}, which is not confirmed to be off`;
-    say('name', text, `once it is off: holdfast fence confirm ${former.node}`);
-  }
-  const reached = isNew ? await unreachable(host, members) : [];
+  const more = memberFaults(surveyed, status, replaces);
+  const reached = facts.member === undefined ? await unreachable(host, members) : [];
   return { surveyed, plan, faults: [...known, ...faults, ...more, ...reached] };
-}
-
-function awaitsFencing(member: MemberStatus, status: StatusReport): boolean {
-  const canBeFenced = status.fencing?.unfenceable.includes(member.node) === false;
-  return isProofAwaited(member, status.facts.instances, status, canBeFenced);
 }
 
 /** Without flags, a new node gets the repository and the version of the node that is asked. */

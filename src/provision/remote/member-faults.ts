@@ -1,0 +1,62 @@
+import type { StatusReport } from '../../api/requests.ts';
+import { isProofAwaited } from '../../model/awaiting-proof.ts';
+import type { MemberStatus } from '../../model/status.ts';
+import type { Fault } from './fault.ts';
+import type { SurveyedHost } from './preflight.ts';
+
+/** Why the members of a cluster, present or former, keep a host from joining it. `replaces`: the member whose place it takes. */
+export function memberFaults(
+  host: Pick<SurveyedHost, 'host' | 'node' | 'facts'>,
+  status: StatusReport,
+  replaces: string | undefined,
+): readonly Fault[] {
+  const { facts } = host;
+  const { cluster, clusterId } = status;
+  const former = status.facts.members.find(({ node }) => node === (replaces ?? host.node));
+  const isNew = facts.member === undefined;
+  const faults: Fault[] = [];
+  const say = (topic: Fault['topic'], text: string, fix: string): void => {
+    faults.push({ host: host.host, severity: 'fault', topic, text, fix });
+  };
+  const isStranger = facts.member?.cluster === cluster && facts.member.clusterId !== clusterId;
+  if (isStranger) {
+    const text = `is node ${facts.member.node} of another cluster with the same name, ${cluster}`;
+    say('leftover', text, 'move /etc/holdfast and /var/lib/holdfast away there');
+  }
+  const { member } = facts;
+  if (
+    member?.clusterId === clusterId &&
+    !status.facts.members.some((it) => it.node === member.node)
+  ) {
+    const text = `was ${member.node} of this cluster, and was removed from it: its certificate is no longer accepted`;
+    say('leftover', text, 'move /etc/holdfast and /var/lib/holdfast away there');
+  }
+  const namesake = status.facts.members.find(({ node }) => node === host.node);
+  if (
+    isNew &&
+    namesake !== undefined &&
+    namesake.node !== replaces &&
+    namesake.presence !== 'absent'
+  ) {
+    const text = `cannot be called ${namesake.node}: the cluster has a node of that name`;
+    say('name', text, `holdfast node replace ${namesake.node} ${host.host}, or NAME=${host.host}`);
+  }
+  if (isNew && (former?.presence === 'joined' || former?.presence === 'lost')) {
+    const text = `cannot replace ${former.node}, which is ${former.presence === 'joined' ? 'running' : 'lost and not yet confirmed down'}`;
+    say(
+      'name',
+      text,
+      former.presence === 'joined' ? 'run "holdfast leave" on it' : 'wait, or fence it',
+    );
+  }
+  if (isNew && former !== undefined && awaitsFencing(former, status)) {
+    const text = `cannot replace ${former.node}, which is not confirmed to be off`;
+    say('name', text, `once it is off: holdfast fence confirm ${former.node}`);
+  }
+  return faults;
+}
+
+function awaitsFencing(member: MemberStatus, status: StatusReport): boolean {
+  const canBeFenced = status.fencing?.unfenceable.includes(member.node) === false;
+  return isProofAwaited(member, status.facts, status, canBeFenced);
+}
