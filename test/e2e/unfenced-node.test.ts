@@ -66,9 +66,13 @@ test('a frozen node whose device fails keeps its task and cannot be removed, unt
   const advice = 'once it is off: holdfast fence confirm gamma';
   expect(await said('task', 'list')).toContain('dump unknown: no news of gamma');
   expect(await said('why', 'dump')).toContain(advice);
+  const status = await said('status', '--all');
+  expect(status).toContain('task dump may still be running on gamma');
+  expect(status).toContain('1 task, 0 running');
   const removal = await holdfast('node', 'remove', 'gamma', '--yes');
   expect(removal.stderr).toContain('gamma is not confirmed to be off, and may still run db');
   expect(removal.stderr).toContain(advice);
+  expect((await holdfast('node', 'remove', 'gamma', '--dry-run')).stderr).toBe(removal.stderr);
 
   await power.switchOff('gamma');
   expect((await holdfast('fence', 'confirm', 'gamma', '--typed=gamma')).exitCode).toBe(0);

@@ -427,6 +427,18 @@ export const ofStatus: readonly RemedyCase[] = [
     shows: /shop/,
   },
   {
+    status: 'task-unfenced',
+    ...fenced,
+    config: `${byFencing}${allDevices}${backupTask}`,
+    cause: async (scene) => {
+      await scene.type('rule only backup charlie');
+      await scene.served.run('task', 'run', 'backup');
+      refuseFencing(scene, 'charlie');
+    },
+    proposes: 'once it is off: holdfast fence confirm charlie',
+    answer: 'charlie',
+  },
+  {
     status: 'task-late',
     config: `${backupTask}rules:\n  - only: { resource: backup, nodes: [charlie] }`,
     cause: ['node standby charlie', 'task run backup'],

@@ -32,9 +32,11 @@ export interface TaskReport {
   }[];
   /** These tasks are due, and no node can run them. */
   readonly late: readonly { readonly task: ResourceId; readonly dueMs: number }[];
+  /** Runs on lost nodes that are over only when the node is confirmed to be off. Absent from older agents. */
+  readonly unfenced?: readonly { readonly task: ResourceId; readonly node: NodeId }[];
 }
 
-type TaskProblemCode = 'task-failed' | 'task-late';
+type TaskProblemCode = 'task-failed' | 'task-late' | 'task-unfenced';
 
 export const featureStatus: FeatureStatus<TaskProblemCode> = {
   rank: 5,
@@ -42,13 +44,15 @@ export const featureStatus: FeatureStatus<TaskProblemCode> = {
   meanings: {
     'task-failed': 'the last due time of a task was not carried out.',
     'task-late': 'a task is due, and no node can run it.',
+    'task-unfenced': 'a task waits until the lost node on which it ran is confirmed to be off.',
   },
-  consequences: ['task-failed', 'task-late'],
+  consequences: ['task-failed', 'task-late', 'task-unfenced'],
   line: taskLine,
   names: { argument: 'task', inConfig: ({ tasks = [] }) => tasks.map(({ id }) => id) },
 };
 
-export function taskProblems({ tasks, wallMs }: StatusReport): readonly StatusProblem[] {
+export function taskProblems(status: StatusReport): readonly StatusProblem[] {
+  const { tasks, wallMs } = status;
   if (tasks === undefined) return [];
   const failed = tasks.failed.map(({ task, sinceMs, reason, node }) => {
     const where = node === undefined ? '' : ` on ${node}`;
@@ -60,7 +64,13 @@ export function taskProblems({ tasks, wallMs }: StatusReport): readonly StatusPr
     const text = `task ${task} has been due for ${spanText(wallMs - dueMs)} and has not begun`;
     return problem('warning', 'task-late', task, text, `holdfast why ${task}`);
   });
-  return [...failed, ...late];
+  // Without a quorum the node may have been fenced since.
+  const unfenced = (isOutdated(status) ? [] : (tasks.unfenced ?? [])).map(({ task, node }) => {
+    const text = `task ${task} may still be running on ${node}, and waits until that node is fenced`;
+    const next = `once it is off: holdfast fence confirm ${node}`;
+    return problem('warning', 'task-unfenced', task, text, next);
+  });
+  return [...failed, ...late, ...unfenced];
 }
 
 function taskLine(status: StatusReport): string | undefined {

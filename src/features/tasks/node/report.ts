@@ -1,13 +1,15 @@
 import type { StatusReport } from '../../../api/requests.ts';
 import type { NodeContext } from '../../../core/node/context.ts';
+import { awaitsFencing } from '../model/awaits-fencing.ts';
 import type { TaskEnd } from '../model.ts';
 import { LATE_MS } from '../state/task-leader.ts';
 import { tasks } from '../state.ts';
 
 /** The number of tasks, and those that need attention. */
 export function taskReport({ state, wallMs }: NodeContext): Pick<StatusReport, 'tasks'> {
-  const count = state.config?.tasks?.length ?? 0;
-  if (count === 0) return {};
+  const { config } = state;
+  const count = config?.tasks?.length ?? 0;
+  if (config === undefined || count === 0) return {};
   const book = state.sections.of(tasks);
   const failed = book.all().flatMap(({ task, failedSinceMs: sinceMs, ends }) => {
     if (sinceMs === undefined) return [];
@@ -18,8 +20,17 @@ export function taskReport({ state, wallMs }: NodeContext): Pick<StatusReport, '
     const dueMs = Math.max(waiting?.dueMs ?? wallMs, waiting?.notBeforeMs ?? 0);
     return run === undefined && wallMs - dueMs > LATE_MS ? [{ task, dueMs }] : [];
   });
-  const running = book.active().filter(({ run }) => run !== undefined).length;
-  return { tasks: { count, running, failed, late } };
+  const runs = book.active().flatMap(({ task, run }) => {
+    if (run === undefined) return [];
+    const places = run.spread === undefined ? [run] : run.spread.nodes;
+    const lost = places.filter(({ node, incarnation }) =>
+      awaitsFencing({ task, node, incarnation }, state.facts().members, config.options),
+    );
+    const isRunning = lost.length === 0 || lost.length < places.length;
+    return [{ isRunning, unfenced: lost.map(({ node }) => ({ task, node })) }];
+  });
+  const running = runs.filter(({ isRunning }) => isRunning).length;
+  return { tasks: { count, running, failed, late, unfenced: runs.flatMap((run) => run.unfenced) } };
 }
 
 function isFailure(outcome: TaskEnd['outcome']): boolean {
