@@ -30,7 +30,7 @@ export function changesBetween(
   before: InstancePlaces,
   after: InstancePlaces,
   steps: readonly ForecastStep[],
-  otherwise?: (place: Place) => Reason,
+  otherwise?: (place: Place, change: Change['change']) => Reason,
 ): readonly Change[] {
   const stepsOf = new Map<string, ForecastStep[]>();
   const fallen = new Map<string, Reason>();
@@ -49,10 +49,26 @@ export function changesBetween(
     if (change === undefined) return [];
     const instance = instanceId(name);
     const [place] = from;
-    const lost = place && (fallen.get(place.node) ?? otherwise?.(place));
+    const lost = place && (fallen.get(place.node) ?? otherwise?.(place, change));
     const reason = own[0]?.reason ?? lost;
     return [{ instance, resource: primitiveOf(instance), change, from, to, reason }];
   });
+}
+
+/** Adds what ends where it began, but is not among what lasts without a lease. */
+export function withRestarts(
+  changes: readonly Change[],
+  after: InstancePlaces,
+  lasting: InstancePlaces,
+): readonly Change[] {
+  const restarts = Object.entries(after).flatMap(([name, to]): readonly Change[] => {
+    const instance = instanceId(name);
+    const isKnown = changes.some((change) => change.instance === instance);
+    if (isKnown || placesIn(lasting, name).length > 0) return [];
+    const reason = { rule: 'no-quorum', policy: 'stop' } as const;
+    return [{ instance, resource: primitiveOf(instance), change: 'restart', from: to, to, reason }];
+  });
+  return [...changes, ...restarts];
 }
 
 function changeOf(

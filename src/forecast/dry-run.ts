@@ -1,7 +1,7 @@
 import { assert } from '../base/assert.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import { nextOrders } from '../core/transition/next-orders.ts';
-import type { Command } from '../model/command.ts';
+import type { Command, NewOrder } from '../model/command.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { Outcome } from '../model/outcome.ts';
 import type { Plan, Snapshot } from '../model/plan.ts';
@@ -16,8 +16,14 @@ export type Unstamped<C> = C extends unknown ? Omit<C, 'atMs'> : never;
 export class DryRun {
   readonly state: ClusterState;
   readonly wallMs: number;
+  readonly #mayOrder: (order: NewOrder) => boolean;
 
-  constructor(state: ClusterState, wallMs: number) {
+  constructor(
+    state: ClusterState,
+    wallMs: number,
+    mayOrder: (order: NewOrder) => boolean = () => true,
+  ) {
+    this.#mayOrder = mayOrder;
     this.state = state;
     this.wallMs = wallMs;
   }
@@ -43,7 +49,7 @@ export class DryRun {
       plan.wishesDone.length > 0 ||
       this.#provable().length > 0 ||
       !this.state.orders().next().done ||
-      nextOrders(plan, this.state.facts(), { perNodeMax: 1 }).length > 0
+      this.#orders(plan).length > 0
     );
   }
 
@@ -51,7 +57,7 @@ export class DryRun {
   doRound(plan: Plan, round: number, log: StepLog): void {
     const { state } = this;
     for (const order of [...state.orders()]) this.#finish(order, true, round, log);
-    const orders = nextOrders(plan, state.facts(), { perNodeMax: Number.POSITIVE_INFINITY });
+    const orders = this.#orders(plan);
     if (orders.length > 0) this.apply({ kind: 'order', decision: round, orders });
     for (const order of [...state.orders()]) this.#finish(order, false, round, log);
     for (const { id, fulfilled } of plan.wishesDone) {
@@ -82,6 +88,11 @@ export class DryRun {
       this.state.leaving,
       this.state.wishes.map(({ id }) => id),
     ]);
+  }
+
+  #orders(plan: Plan): readonly NewOrder[] {
+    const limits = { perNodeMax: Number.POSITIVE_INFINITY };
+    return nextOrders(plan, this.state.facts(), limits).filter(this.#mayOrder);
   }
 
   /** Lost nodes of which it will be proven that they are down. */

@@ -1,16 +1,17 @@
 import { schedule } from '../core/scheduler/schedule.ts';
 import { ClusterState } from '../core/store/cluster-state.ts';
-import { cloneShapeOf, isBound } from '../model/clone-shape.ts';
 import { type InstanceId, instanceId, type NodeId, primitiveOf } from '../model/ids.ts';
 import type { Plan } from '../model/plan.ts';
 import { lacksAbout, lacksOf, type NodeLack } from '../model/readiness/lacks.ts';
 import type { Reason } from '../model/reason.ts';
+import { mayRunAlone } from '../model/runs-alone.ts';
 import type { SavedState } from '../model/saved-state.ts';
-import { type Change, changesBetween } from './changes.ts';
+import { type Change, changesBetween, withRestarts } from './changes.ts';
 import { DryRun } from './dry-run.ts';
-import { type InstancePlaces, placesFrom, placesIn, placesOf } from './instance-places.ts';
+import { type InstancePlaces, placesIn, placesOf } from './instance-places.ts';
 import { askAll, type Question } from './question.ts';
 import { type ForecastStep, StepLog } from './steps.ts';
+import { afterTheLeaseEnds, quorumFate } from './without-quorum.ts';
 
 /** Version of the JSON form. */
 export const FORECAST_FORMAT = 1;
@@ -45,6 +46,8 @@ export type ForecastEnd =
       readonly kind: 'no-quorum';
       readonly voters: readonly NodeId[];
       readonly left: readonly NodeId[];
+      /** The node of a pair that continues with the resources that may overlap. */
+      readonly alone?: NodeId;
     };
 
 /** A restart comes through one situation twice before its wish is done; what comes again once more does not end. */
@@ -93,22 +96,31 @@ export function forecast(saved: SavedState, question: Question): Forecast {
   askAll(question, dryRun);
   const { wallMs } = dryRun;
   const base = { format: FORECAST_FORMAT, cluster: saved.cluster, wallMs, before } as const;
-  const left = votersLeft(saved, state);
-  if (question.fail.length > 0 && left.length * 2 <= saved.voters.length) {
-    const after = afterTheLeaseEnds(dryRun);
-    const changes = changesBetween(before, after, [], ({ node }) =>
+  const fate = question.fail.length > 0 ? quorumFate(saved.voters, dryRun) : undefined;
+  if (fate?.kind === 'lost') {
+    const { left, alone } = fate;
+    const steps = alone === undefined ? [] : continueAlone(alone, dryRun);
+    const after = afterTheLeaseEnds(dryRun, alone);
+    const changes = changesBetween(before, after, steps, ({ node }, change) =>
       question.fail.includes(node)
         ? { rule: 'node-lost', node }
-        : { rule: 'no-quorum', policy: 'stop' },
+        : { rule: 'no-quorum', policy: change === 'demote' ? 'demote' : 'stop' },
     );
-    const end: ForecastEnd = { kind: 'no-quorum', voters: saved.voters, left };
-    return { ...base, after, changes, steps: [], unfulfilled: [], end };
+    const end = { kind: 'no-quorum', voters: saved.voters, left, ...(alone && { alone }) } as const;
+    return { ...base, after, changes, steps, ...lacksFor(steps, state), unfulfilled: [], end };
   }
+  const lasting = fate?.kind === 'regained' ? afterTheLeaseEnds(dryRun) : undefined;
   const log = new StepLog();
   const { plan, end } = carryOut(dryRun, log);
   const after = placesOf(state);
   const steps = log.steps();
-  const changes = changesBetween(before, after, steps);
+  const planned = changesBetween(before, after, steps);
+  const changes = lasting === undefined ? planned : withRestarts(planned, after, lasting);
+  const unfulfilled = unfulfilledOf(plan, after);
+  return { ...base, after, changes, steps, unfulfilled, ...lacksFor(steps, state), end };
+}
+
+function lacksFor(steps: readonly ForecastStep[], state: ClusterState): Pick<Forecast, 'lacks'> {
   const lacks = lacksAbout(lacksOf(state.members()), (resource, node) =>
     steps.some(
       (step) =>
@@ -118,8 +130,22 @@ export function forecast(saved: SavedState, question: Question): Forecast {
         primitiveOf(step.instance) === resource,
     ),
   );
-  const unfulfilled = unfulfilledOf(plan, after);
-  return { ...base, after, changes, steps, unfulfilled, ...(lacks.length > 0 && { lacks }), end };
+  return lacks.length > 0 ? { lacks } : {};
+}
+
+/** Like the live node, it takes its peer for off, and carries out only what may overlap. */
+function continueAlone(alone: NodeId, { state, config, wallMs }: DryRun): readonly ForecastStep[] {
+  const dryRun = new DryRun(
+    state,
+    wallMs,
+    ({ node, instance }) => node === alone && mayRunAlone(instance, config, state.level),
+  );
+  for (const { node, incarnation } of state.members()) {
+    if (node !== alone) dryRun.apply({ kind: 'down', node, incarnation, proof: 'lease' });
+  }
+  const log = new StepLog();
+  carryOut(dryRun, log);
+  return log.steps();
 }
 
 /** Plans and carries out the allowed actions repeatedly, until there are none. */
@@ -140,24 +166,6 @@ function carryOut(
     seen.set(situation, times + 1);
     dryRun.doRound(plan, rounds + 1, log);
   }
-}
-
-function votersLeft(saved: SavedState, state: ClusterState): readonly NodeId[] {
-  return saved.voters.filter((voter) => state.member(voter)?.presence === 'joined');
-}
-
-/** Without a quorum nothing is started. Each node stops its exclusive resources, except those that may keep running. */
-function afterTheLeaseEnds(dryRun: DryRun): InstancePlaces {
-  const { config, state } = dryRun;
-  const keeps = config.options.onLeaseLost === 'keep';
-  const nodes = state.members().map(({ node }) => node);
-  const running = Object.entries(placesOf(state)).flatMap(([name, places]) => {
-    const instance = instanceId(name);
-    const isKept = keeps || !isBound(instance, cloneShapeOf(config, primitiveOf(instance), nodes));
-    const left = places.filter(({ node }) => isKept && state.member(node)?.presence === 'joined');
-    return left.length === 0 ? [] : ([[name, left]] as const);
-  });
-  return placesFrom(new Map(running));
 }
 
 /** What the last plan would still do, or has no place for. One line an instance. */

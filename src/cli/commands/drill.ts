@@ -187,10 +187,9 @@ function checkForecast(found: Forecast, node: string, flag: 'fail' | 'standby'):
     .filter(({ instance, to }) => to.length === 0 && isExclusive(instance))
     .map(({ instance }) => instance);
   if (names.length === 0 && found.end.kind === 'rest') return;
+  const end = found.end.kind === 'no-quorum' ? 'lose its quorum' : 'not settle';
   const why =
-    names.length > 0
-      ? `${names.join(', ')} would not run on any node`
-      : 'the cluster would not settle';
+    names.length > 0 ? `${names.join(', ')} would not run on any node` : `the cluster would ${end}`;
   const hint = `holdfast simulate --${flag} ${node}`;
   throw new UserError('unsafe', `no drill now: ${why}`, hint);
 }

@@ -111,6 +111,12 @@ function endText({ end }: Forecast): string {
     case 'endless':
       return 'THE CLUSTER WOULD NOT SETTLE: the same actions repeat forever.';
     case 'no-quorum': {
+      if (end.alone !== undefined) {
+        return `NO QUORUM: ${end.alone} continues alone with what may overlap; nothing else is started until ${end.voters[0]} is back.`;
+      }
+      if (end.voters.length === 1) {
+        return `NO QUORUM: only ${end.voters[0]} votes; nothing is started until it is back.`;
+      }
       const left = end.left.length === 0 ? 'none' : `only ${end.left.join(', ')}`;
       return `NO QUORUM: of ${end.voters.length} voters ${left} would be left; nothing is started until a majority is back.`;
     }

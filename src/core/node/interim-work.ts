@@ -13,9 +13,9 @@ import {
 import type { Operation } from '../../model/operation.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { allPrimitives } from '../../model/resources.ts';
+import { mayRunAlone } from '../../model/runs-alone.ts';
 import { type InstanceStatus, isAlive, works } from '../../model/status.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
-import { warmGroupOf } from '../../model/warm-standby.ts';
 import { Executor } from '../executor/executor.ts';
 import type { Duties, ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
 import { schedule } from '../scheduler/schedule.ts';
@@ -316,11 +316,8 @@ export class InterimWork implements NodePart {
   /** Whether this part may ever start an instance. */
   mayOverlap(instance: InstanceId, { config, level }: ClusterState): boolean {
     if (config === undefined) return false;
-    const id = primitiveOf(instance);
-    // An address of a warm standby is of no use without its servers.
-    if (!isExclusive(instance) && warmGroupOf(config, id) === undefined) return false;
-    const settings = this.#settingsIn(config).get(id);
-    return settings !== undefined && mayOverlap(settings, level);
+    const settings = this.#settingsIn(config).get(primitiveOf(instance));
+    return settings !== undefined && mayRunAlone(instance, config, level, settings);
   }
 
   #settingsIn(config: ClusterConfig): ReadonlyMap<ResourceId, Settings> {
