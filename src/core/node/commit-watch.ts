@@ -13,7 +13,7 @@ export class CommitWatch {
   #since: Instant | undefined;
   /** Since its start this node has once had a leader, and nothing that waited for its commit. */
   #wasCurrent = false;
-  /** A commit that this node knows of and has not applied, because its own disk is slow. `since`: when the wait for it began. */
+  /** A commit that this node knows of and has not applied, because its disk or its path is slow. `since`: when the wait for it began. */
   #behind: { readonly commit: number; readonly since: Instant } | undefined;
 
   /** The end of the last long wait. What the nodes could not report during it follows. */
@@ -22,9 +22,12 @@ export class CommitWatch {
   /** The last message of another node that led. A node on slow paths waits long before it gives that leader up. */
   #ledAt: Instant | undefined;
   #hasLeader = false;
+  /** What the leader last said to be committed. The own commit ends with the entries that have arrived. */
+  #announced = 0;
 
-  leaderHeard(now: Instant): void {
+  leaderHeard(now: Instant, commit: number = this.#announced): void {
     this.#ledAt = now;
+    this.#announced = commit;
   }
 
   /** Call it after every step. */
@@ -32,16 +35,20 @@ export class CommitWatch {
     const waitMs = this.#waitMs(now);
     if (waitMs >= OUTDATED_MS) this.#resumedAt = now;
     this.#hasLeader = raft.leader !== undefined;
-    if (raft.role === 'leader') this.#ledAt = undefined;
+    if (raft.role === 'leader') {
+      this.#ledAt = undefined;
+      this.#announced = 0;
+    }
     const { commit, applied, lastIndex } = raft.configurationStatus();
     const isWaiting = raft.leader === undefined || lastIndex > commit;
     if (!isWaiting) this.#since = undefined;
     else if (this.#since === undefined || commit !== this.#commit) this.#since = now;
     this.#commit = commit;
-    if (applied >= (this.#behind?.commit ?? 0)) {
-      this.#behind = applied < commit ? { commit, since: addMs(now, -waitMs) } : undefined;
+    const known = Math.max(commit, this.#announced);
+    if (applied >= Math.min(this.#behind?.commit ?? 0, known)) {
+      this.#behind = applied < known ? { commit: known, since: addMs(now, -waitMs) } : undefined;
     }
-    this.#wasCurrent ||= !isWaiting && applied >= commit;
+    this.#wasCurrent ||= !isWaiting && applied >= known;
   }
 
   /** Whether the applied state may lack what has happened some seconds ago. */

@@ -1,8 +1,10 @@
+import { beyondLease } from '../../model/beyond-lease.ts';
 import type { Happening, LocalHappening } from '../../model/event.ts';
 import { type InstanceId, isExclusive, type NodeId } from '../../model/ids.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
+import { workOf } from './duties.ts';
 
 /** Takes from the events of an assumed state those that really happen: the actions and failures on this node. */
 export class InterimEvents {
@@ -43,6 +45,19 @@ export class InterimEvents {
       if ('instance' in what && what.node === self) this.#take(what);
     }
     this.#read = assumed.lastEvent;
+  }
+
+  /** Copies, and what another daemon or the kernel runs, outlive the heart. */
+  putDown(
+    running: readonly InstanceId[],
+    assumed: ClusterState,
+    { self: node }: NodeContext,
+  ): void {
+    for (const instance of running.filter(isExclusive)) {
+      const work = workOf(assumed, instance, node);
+      if (work === undefined || beyondLease(work.primitive) !== undefined) continue;
+      this.#record({ kind: 'alone-stopped', node, instance });
+    }
   }
 
   end(stopped: readonly InstanceId[], { self: node }: NodeContext): void {

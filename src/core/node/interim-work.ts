@@ -18,6 +18,7 @@ import { type InstanceStatus, isAlive, works } from '../../model/status.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
 import { Executor } from '../executor/executor.ts';
 import type { Duties, ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
+import type { HeartToAgent } from '../membership/heart-protocol.ts';
 import { schedule } from '../scheduler/schedule.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { nextOrders } from '../transition/next-orders.ts';
@@ -199,6 +200,14 @@ export class InterimWork implements NodePart {
 
   leaseChanged(isStanding: boolean): void {
     this.#hasLease = isStanding;
+  }
+
+  /** If the peer is still silent, the heart has stopped everything because holdfast ends. No later process could say when. */
+  allDown(down: HeartToAgent & { readonly kind: 'all-down' }, context: NodeContext): void {
+    if (this.#interim === undefined || this.#interim.returnedAt !== undefined) return;
+    const { isOutside, incarnation, state } = this.#interim;
+    const isDown = isOutside ? down.incarnation === incarnation : down.retired >= incarnation;
+    if (isDown) this.#events.putDown(this.#running(context, isAlive), state, context);
   }
 
   viewChanged(context: NodeContext): void {

@@ -18,7 +18,7 @@ export function takePeerMessage(
   switch (message.kind) {
     case 'raft':
       context.raftStep({ kind: 'message', from, message: message.message });
-      if (from === context.raft.leader) parts.commits.leaderHeard(context.now);
+      if (from === context.raft.leader) parts.commits.leaderHeard(context.now, commitIn(message));
       return doubtLeader(from, parts, context);
     case 'loss':
       return parts.loss.receive(from, message.message, context);
@@ -111,6 +111,7 @@ export function takeHeartMessage(
       break; // For the address agent; the runtime passes it on.
     case 'all-down':
       parts.gates.allDown(message);
+      parts.interim.allDown(message, context);
       if (message.isUnused) parts.work.runs.booted();
       parts.membership.allDown(message.retired, context);
       break;
@@ -120,6 +121,11 @@ export function takeHeartMessage(
       return unreachable(message);
   }
   context.changed();
+}
+
+function commitIn({ message }: PeerMessage & { readonly kind: 'raft' }): number | undefined {
+  if (message.kind === 'append') return message.commit;
+  return message.kind === 'snapshot' ? message.index : undefined;
 }
 
 function takeView(view: HeartView, parts: NodeAssembly, context: NodeContext): void {

@@ -60,3 +60,17 @@ test('a node without a leader is outdated two seconds after the last message of 
   watch.look({ ...raft, leader: undefined }, instant(1900));
   expect([2000, 2100].map((atMs) => watch.isOutdated(instant(atMs)))).toEqual([false, true]);
 });
+
+test('a node that returns is outdated until it has all that its leader has committed', () => {
+  const watch = new CommitWatch();
+  const isOutdated = follower(watch);
+  watch.leaderHeard(instant(0), 394);
+  expect(isOutdated(0, 345, 345, 345)).toBe(true);
+  expect(isOutdated(1000, 394, 394, 394)).toBe(false);
+  watch.leaderHeard(instant(2000), 500);
+  expect(isOutdated(2000, 400, 400, 400)).toBe(false);
+  expect(isOutdated(4000, 450, 450, 450)).toBe(true);
+  // After an override of the quorum the log of the leader may be shorter.
+  watch.leaderHeard(instant(5000), 450);
+  expect(isOutdated(5000, 450, 450, 450)).toBe(false);
+});

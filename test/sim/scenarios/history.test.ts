@@ -276,6 +276,32 @@ describe('the history of two nodes without a witness', () => {
     ]);
   });
 
+  it.each([0, 1])('has the stop of holdfast on a node that is alone, after %i boots', (boots) => {
+    const { night, voter, other } = Night.pair(1, true);
+    const { cluster } = night;
+    night.moveTo(voter);
+    voter.powerOff();
+    if (boots > 0) {
+      other.powerOff();
+      other.powerOn();
+    }
+    cluster.run(60_000);
+    other.heart?.deliver({ kind: 'stop' });
+    expect(cluster.simulation.waitFor(1000, () => cluster.ownersOf('web').length === 0, 1)).toBe(
+      true,
+    );
+    cluster.run(100);
+    other.killHeart(2000);
+    cluster.run(15_000);
+    const [shown] = downtimesOf(knownEvents(night.answer(other)), (id) => site.includes(id)).slice(
+      -1,
+    );
+    const errorMs =
+      (shown?.untilMs ?? 0) - (shown?.fromMs ?? 0) - (night.client.gapsMs(site).at(-1) ?? 0);
+    expect(Math.abs(errorMs)).toBeLessThan(SELF_STOP_MS);
+    expect(shown?.isAtMost).toBeUndefined();
+  });
+
   it.each(seeds)('has the loss of the node without a vote (seed %i)', (seed) => {
     const { night, other } = Night.pair(seed);
     night.moveTo(other);
