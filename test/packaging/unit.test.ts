@@ -84,7 +84,7 @@ describe('the unit of a node, under a booted systemd', () => {
     machine.tryRun('systemctl', 'stop', 'holdfast');
     expect(calls()).toEqual(['leave']);
     expect(machine.tryRun('pgrep', '-x', 'sleep')).toBe(false);
-    expect(show('ActiveState')).not.toBe('active');
+    expect(show('ActiveState')).toBe('inactive');
   });
 
   test('a heart that was killed is there again immediately, and what runs goes on', async () => {
