@@ -1,5 +1,7 @@
 import { primitiveOf } from '../model/ids.ts';
+import { easiestNode } from '../model/next-step.ts';
 import { lackNotices, lacksAbout, lacksOf, type NodeLack } from '../model/readiness/lacks.ts';
+import type { Reason } from '../model/reason.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
@@ -8,6 +10,22 @@ export function readinessProblems(status: StatusReport): readonly StatusProblem[
   return lackNotices(lacksThatMatter(status)).map(({ resource, text, next }) =>
     problem('warning', 'node-not-ready', resource, text, next),
   );
+}
+
+/** The repair of the nodes that are barred for what they lack. A cleanup does not help before it, and is not needed after it. */
+export function repairOf(causes: readonly Reason[], status: StatusReport): string | undefined {
+  const [cause] = causes;
+  const first =
+    cause?.rule === 'no-node' ? easiestNode(cause.refusals, cause.resource)?.causes[0] : cause;
+  if (
+    first?.rule !== 'unusable' &&
+    first?.rule !== 'too-many-failures' &&
+    first?.rule !== 'backs-off'
+  )
+    return undefined;
+  const lacks = lacksAbout(lacksThatMatter(status), (id) => id === first.resource);
+  const own = lacks.find(({ node }) => node === first.node);
+  return lackNotices(lacks.filter(({ text }) => text === own?.text))[0]?.next;
 }
 
 /** The lacks, without resources that are stopped on purpose, and without those that have started on that node after all. */

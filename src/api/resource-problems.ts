@@ -19,6 +19,7 @@ import { unboundServers } from '../model/warm-standby.ts';
 import { banProblems } from './ban-problems.ts';
 import { copyProblems } from './copy-problems.ts';
 import { awaitsPromotion } from './primary-problems.ts';
+import { repairOf } from './readiness-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { isOutdated, unseenPlaces } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
@@ -174,7 +175,7 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
     }
     const { statement, command, causes } =
       found.length < EXPLAINED_MAX ? explainInstance(input, assignment) : brief(assignment);
-    const next = command ?? `holdfast why ${resource}`;
+    const next = repairOf(causes, status) ?? command ?? `holdfast why ${resource}`;
     if (causes.length > 0 && causes.every((cause) => awaitsFirstPrimary(status, cause))) {
       found.push(problem('note', 'resource-not-running', instance, statement, next));
     } else if (ticket !== undefined) {

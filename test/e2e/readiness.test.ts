@@ -85,6 +85,23 @@ describe('a node that could not run a resource', { timeout: 240_000 }, () => {
     await expect.poll(problems, soon).toEqual([]);
   });
 
+  test('is to be repaired, and not cleaned up, also if all nodes lack the same', async () => {
+    const other = '  other: { agent: process, with: { command: /var/other } }\nrules:';
+    await cluster.configure(config.replace('rules:', other));
+    await cluster.until('all are barred', ({ bans = [] }) => bans.length === 3);
+    await expect.poll(problems, soon).toEqual([expect.stringContaining('alpha, beta and gamma')]);
+    const status = (await cluster.status(cluster.host('gamma'))) ?? expect.fail('no status');
+    const remedy = 'on alpha, beta and gamma: install /var/other';
+    expect(problemsOf(status)[0]).toMatchObject({
+      code: 'resource-not-running',
+      next: expect.stringContaining(remedy),
+    });
+    const why = await on('gamma', 'why', 'other');
+    expect([why.split(remedy).length - 1, why.includes('cleanup')]).toEqual([1, false]);
+    await cluster.configure(config);
+    await cluster.untilCalm();
+  });
+
   test('because its port is taken does not get it in a failover', async () => {
     const [alpha, beta] = [cluster.host('alpha'), cluster.host('beta')];
     await on('gamma', 'resource', 'move', 'app', 'alpha', '--wait');
@@ -96,6 +113,6 @@ describe('a node that could not run a resource', { timeout: 240_000 }, () => {
     const { facts } = await cluster.until('gamma runs it', (status) =>
       status.facts.instances.some(({ node, role }) => node === 'gamma' && role === 'started'),
     );
-    expect(facts.failures).toEqual([]);
+    expect(facts.failures.filter(({ instance }) => instance === 'app')).toEqual([]);
   });
 });

@@ -48,7 +48,7 @@ class QuorumRecover extends ClusterCommand {
     if (flags['dry-run']) return planned;
     const names = lost.join(',');
     await confirm(
-      `${names} must be off now, and must never be started again with their present disks`,
+      `${names} must be off now, and must never be started again with the present disks`,
       names,
       flags.yes,
     );

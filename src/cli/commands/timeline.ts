@@ -53,7 +53,7 @@ function timelineLines(
   nowMs: number,
   { width, paint }: Screen,
 ): readonly string[] {
-  if (spans.length === 0) return ['no events about it are kept'];
+  if (spans.length === 0) return ['it has not run in the events that are kept'];
   const areSeveral = new Set(spans.map(({ instance }) => instance)).size > 1;
   const rows = spans.map((span): Row => {
     const { instance, fromMs, untilMs, why, isAtMost } = span;

@@ -1,9 +1,10 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
-import { lacksThatMatter } from '../../api/readiness-problems.ts';
+import { lacksThatMatter, repairOf } from '../../api/readiness-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import type { WhyAnswer } from '../../client/control-client.ts';
 import { INFINITY_SCORE, type ResourceConfig } from '../../model/config.ts';
+import { explained } from '../../model/explain.ts';
 import { explainNodes, type NodeVerdict } from '../../model/explain-nodes.ts';
 import { resourceId } from '../../model/ids.ts';
 import type { Candidate, Placement } from '../../model/plan.ts';
@@ -51,7 +52,7 @@ export default class Why extends ClusterCommand {
     const other = isResource ? undefined : await this.#whyOther(args.resource, status);
     if (other !== undefined) return other;
     checkKnown('resource', args.resource, resourceNames(resources));
-    const answer = await this.client.ask('why', { resource: args.resource });
+    const answer = withRepair(await this.client.ask('why', { resource: args.resource }), status);
     const found = resourceById(status, resourceId(args.resource));
     const parts = found === undefined ? [] : primitivesOf(found).map(({ id }) => id);
     const lacks = lacksAbout(lacksThatMatter(status), (id) => parts.includes(id));
@@ -77,6 +78,14 @@ export default class Why extends ClusterCommand {
   }
 }
 
+function withRepair(answer: WhyAnswer, status: StatusReport): WhyAnswer {
+  if (answer.explanation === undefined) return answer;
+  const { state, reason, statement, causes } = answer.explanation;
+  const repair = repairOf(causes, status);
+  if (repair === undefined) return answer;
+  return { ...answer, explanation: { ...explained(state, reason, statement, repair), causes } };
+}
+
 /** The sentence, its command on the next line, and the nodes or scores if they were requested. */
 export function whyLines(
   answer: WhyAnswer,
@@ -86,13 +95,11 @@ export function whyLines(
   const { explanation, placements, resource } = answer;
   if (explanation === undefined) return [`no decision about ${resource} yet`];
   const { statement, command } = explanation;
+  const notices = lackNotices(lacks).filter(({ next }) => next !== command);
   return [
     ...wrap(safeText(statement), width),
     ...(command === undefined ? [] : [`  ${safeText(command)}`]),
-    ...lackNotices(lacks).flatMap(({ text, next }) => [
-      ...wrap(safeText(text), width),
-      `  ${safeText(next)}`,
-    ]),
+    ...notices.flatMap(({ text, next }) => [...wrap(safeText(text), width), `  ${safeText(next)}`]),
     ...(allNodes ? titled(placements, (placement) => nodeLines(placement, resources, lacks)) : []),
     ...(scores ? titled(placements, scoreLines) : []),
   ];
