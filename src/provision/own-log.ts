@@ -67,7 +67,10 @@ export function replayed(disk: StoredState): Replayed {
     if (entry.index <= lastIndex) continue;
     if (entry.kind === 'command') state.apply(entry.command as Command, entry.index);
     else state.skip(entry.index);
-    if (entry.kind === 'configuration') configuration = entry.configuration;
+    if (entry.kind === 'configuration') {
+      configuration = entry.configuration;
+      state.votersChanged(configuration.voters, entry.configuration.atMs);
+    }
     [lastIndex, lastTerm] = [entry.index, entry.term];
   }
   return { state, configuration, term: Math.max(disk.term, lastTerm), lastIndex, lastTerm };

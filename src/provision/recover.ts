@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { RaftSnapshot } from '../core/raft/entry.ts';
-import type { Command } from '../model/command.ts';
+import { type Command, HISTORY_LEVEL } from '../model/command.ts';
 import { type NodeId, nodeId } from '../model/ids.ts';
 import { loadNodeFile, logDirectory } from '../runtime/identity/node-file.ts';
 import { explained } from './local-trouble.ts';
@@ -108,9 +108,12 @@ function recovered(
     index += 1;
     state.apply(command, index);
   };
+  const silence = state.level >= HISTORY_LEVEL ? { silentMs: 'unknown' as const } : {};
   for (const node of lost) {
     const incarnation = state.member(node)?.incarnation ?? 0;
-    if (state.member(node)?.presence === 'joined') apply({ kind: 'lost', node, incarnation, atMs });
+    if (state.member(node)?.presence === 'joined') {
+      apply({ kind: 'lost', node, incarnation, atMs, ...silence });
+    }
     if (state.member(node)?.presence === 'lost') {
       apply({ kind: 'down', node, incarnation, proof: 'confirmed', by, atMs });
     }

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { AppliedLog } from '../../src/core/node/applied-log.ts';
 import type { EntryContent } from '../../src/core/raft/entry.ts';
 import { ClusterState } from '../../src/core/store/cluster-state.ts';
 import type { Command } from '../../src/model/command.ts';
@@ -82,6 +83,10 @@ async function stored() {
   return state;
 }
 
+async function recoveredEvents() {
+  return ClusterState.restore((await stored()).snapshot?.data ?? '').eventsAfter(0, 1000);
+}
+
 describe('a majority that is gone for good', () => {
   it('is judged by what is on the disk, where the agent has ended after a failed sync', async () => {
     const { run } = options.directories;
@@ -106,6 +111,24 @@ describe('a majority that is gone for good', () => {
     expect(state.secrets.datagramKeys[0]?.secretBase64).not.toBe(former);
     const told = state.eventsAfter(0, 1000).map(({ what }) => what.kind);
     expect(told).toContain('node-removed');
+  });
+
+  it('keeps the numbers of events, to which the history of a node that was alone refers', async () => {
+    const before = await stored();
+    const applied = new AppliedLog(before.snapshot);
+    for (const entry of before.entries) applied.apply(entry);
+    const known = applied.state.eventsAfter(0, 1000);
+    await recoverQuorum(options);
+    expect((await recoveredEvents()).slice(0, known.length)).toEqual(known);
+  });
+
+  it('does not date the loss of a node by the time of the recovery', async () => {
+    await recoverQuorum(options);
+    const losses = (await recoveredEvents()).filter(({ what }) => what.kind === 'node-lost');
+    expect(losses.map(({ what }) => what)).toMatchObject([
+      { node: bravo, silentMs: 'unknown' },
+      { node: charlie, silentMs: 'unknown' },
+    ]);
   });
 
   it('is only shown where no node is named, and in a dry run', async () => {
