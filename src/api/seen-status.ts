@@ -169,10 +169,15 @@ function withoutMajority({
 }
 
 /** Peers whose reports do not reach the log. They may have a lease by the other voters. */
-function cutFromLeader({ peers, self, raft: { leader } }: StatusReport): readonly NodeId[] {
+function cutFromLeader(status: StatusReport): readonly NodeId[] {
+  const { peers, self, options } = status;
+  const { leader } = status.raft;
   if (leader === undefined) return [];
+  // A peer has waited for some time itself before it says that it does not hear a node.
+  const isSteady = ({ hearsForMs }: PeerReport): boolean =>
+    hearsForMs !== undefined && hearsForMs + options.detectMinMs >= SILENT_MS;
   const misses = (peer: PeerReport | undefined, other: NodeId): boolean =>
-    peer?.heard === true && (peer.hearsForMs ?? 0) >= SILENT_MS && !peer.hears.includes(other);
+    peer?.heard === true && isSteady(peer) && !peer.hears.includes(other);
   const ofLeader = peers.find(({ node }) => node === leader);
   const isMissed = ({ node, heard, forMs }: PeerReport): boolean =>
     leader === self ? !heard && forMs >= SILENT_MS : misses(ofLeader, node);

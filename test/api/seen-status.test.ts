@@ -31,3 +31,15 @@ describe('a node that only another one hears', () => {
     expect(sightOfBravo(60_000, detectMinMs, detectMaxMs + 2000)).toBe('known');
   });
 });
+
+describe('a node that no longer hears the leader', () => {
+  const sightAfter = (hearsForMs: number): Sight | undefined =>
+    sightsOf(calm({ peers: [peer('bravo'), peer('charlie', { hears: [], hearsForMs })] })).get(
+      nodeId('charlie'),
+    );
+
+  it('is unknown after two seconds, of which it has waited a part itself', () => {
+    expect(sightAfter(2000 - detectMinMs - 1)).toBe('known');
+    expect(sightAfter(2000 - detectMinMs)).toBe('unknown');
+  });
+});
