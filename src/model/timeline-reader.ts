@@ -32,6 +32,8 @@ export class TimelineReader {
   readonly #reasons = new Map<InstanceId, Reason>();
   /** Starts without a result so far, by instance and node. */
   readonly #starting = new Set<string>();
+  /** The same for stops. */
+  readonly #stopping = new Set<string>();
   /** For each node: its last end of a lease, with the starts that were under way. Their results may have come later. */
   readonly #undone = new Map<
     NodeId,
@@ -196,6 +198,7 @@ export class TimelineReader {
   #aloneEnded({ node, stopped }: Of<'alone-ended'>, atMs: number): void {
     this.#aloneAhead.get(node)?.shift();
     this.#alone.delete(node);
+    if (stopped.length > 0) this.#signs.worked(node, atMs);
     const end = { fromMs: atMs, why: `${node} joins again` };
     this.#endOn(node, end, ({ instance }) => stopped.includes(instance));
     if (this.#signs.isOut(node)) {
@@ -257,6 +260,8 @@ export class TimelineReader {
     // The node has continued in its incarnation.
     if (this.#undone.get(node)?.starts.includes(instance)) this.#undone.delete(node);
     if (action === 'start') this.#reasons.set(instance, reason);
+    if (action === 'stop') this.#stopping.add(`${instance} ${node}`);
+    else this.#stopping.delete(`${instance} ${node}`);
     if (action === 'stop') this.#end(what, this.#orderedEnd(what, atMs));
     if (action === 'demote') this.places.demote(what, this.#orderedEnd(what, atMs));
   }
@@ -275,6 +280,7 @@ export class TimelineReader {
   #done(what: Of<'done'>, atMs: number): void {
     const { instance, node, action, outcome } = what;
     this.#starting.delete(`${instance} ${node}`);
+    this.#stopping.delete(`${instance} ${node}`);
     if (outcome === 'stopped') return this.places.end(what, { fromMs: atMs, why: undefined });
     const isFirstWord = !this.places.instances.has(instance);
     if (['start', 'probe', 'migrate-from', 'promote'].includes(action) || isFirstWord) {
@@ -299,7 +305,9 @@ export class TimelineReader {
     const doubt = uncheckedMs > EXACT_MS ? { isAtMost: true as const } : {};
     const end = { fromMs: atMs - uncheckedMs, why: `${how}: ${shownFailure(text)}`, ...doubt };
     if (action === 'start') return this.places.end(what, end);
-    this.places.endEarlier(what, end, atMs);
+    // The order to stop has ended the stay, but it had not been executed yet.
+    const isBeforeStop = this.#stopping.has(`${what.instance} ${what.node}`);
+    this.places.endEarlier(what, end, isBeforeStop ? end.fromMs : atMs);
     this.#end(what, end);
   }
 

@@ -65,10 +65,11 @@ export function downtimesIn(stretches: readonly Stretch[]): readonly Downtime[] 
   const downtimes: Downtime[] = [];
   for (const { fromMs, untilMs, why, isAtMost } of away) {
     const last = downtimes.at(-1);
+    const doubt = isAtMost === undefined ? {} : { isAtMost };
     if (last === undefined || (last.untilMs !== undefined && last.untilMs < fromMs)) {
-      downtimes.push({ fromMs, untilMs, why, ...(isAtMost === undefined ? {} : { isAtMost }) });
+      downtimes.push({ fromMs, untilMs, why, ...doubt });
     } else if (last.untilMs !== undefined && (untilMs === undefined || untilMs > last.untilMs)) {
-      downtimes.splice(-1, 1, { ...last, untilMs });
+      downtimes.splice(-1, 1, { ...last, untilMs, ...doubt });
     }
   }
   return downtimes;

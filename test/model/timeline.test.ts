@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { type ClusterEvent, type Happening, UNREPORTED } from '../../src/model/event.ts';
 import { instanceId, type NodeId, nodeId, resourceId } from '../../src/model/ids.ts';
-import { downtimesOf, timelineOf } from '../../src/model/timeline.ts';
+import { downtimesIn, downtimesOf, timelineOf } from '../../src/model/timeline.ts';
 
 const [alpha, bravo] = [nodeId('alpha'), nodeId('bravo')];
 const web = instanceId('web');
@@ -472,6 +472,39 @@ describe('a timeline', () => {
         expect(spans.filter(({ mayHaveRunOn }) => mayHaveRunOn !== undefined)).toEqual([]);
       }
     });
+  });
+
+  test('a failed check counts from the last good one, also behind an order to stop that still waits', () => {
+    const how = { action: 'monitor', exitCode: 7, text: 'gone', uncheckedMs: 5000 } as const;
+    const failed = { kind: 'failed', instance: web, node: alpha, ...how } as const;
+    const stop = [[20, done('start', 'started')] as const, [9000, ordered('stop')] as const];
+    const stopped = [11_000, done('stop', 'stopped')] as const;
+    const back = [12_000, done('start', 'started')] as const;
+    expect(away(events(...stop, [10_000, failed], stopped, back))).toEqual([[5000, 12_000, true]]);
+    expect(away(events(...stop, stopped, [11_500, failed], back))).toEqual([
+      [9000, 12_000, undefined],
+    ]);
+  });
+
+  test('a node that stops something when its peer is back has worked until then', () => {
+    const copy = instanceId('web:1');
+    const list = events(
+      [10, { kind: 'node-joined', node: bravo, incarnation: 2 }],
+      [100, { ...alone, hasBooted: true }],
+      [200, { ...startedAlone, instance: copy }],
+      [60_000, { kind: 'alone-ended', node: bravo, stopped: [web], report: 3 }],
+      [60_100, { kind: 'node-joined', node: bravo, incarnation: 9, unnoticed: 2 }],
+      [60_300, done('start', 'started', bravo, copy)],
+    );
+    expect(away(list)).toEqual([[60_000, 60_300, true]]);
+  });
+
+  test('a downtime is only a bound if a bound prolongs it', () => {
+    const gap = { node: undefined, why: undefined };
+    const exact = { ...gap, fromMs: 10, untilMs: 50 };
+    const isBound = (untilMs: number): boolean =>
+      downtimesIn([exact, { ...gap, fromMs: 20, untilMs, isAtMost: true }])[0]?.isAtMost === true;
+    expect([isBound(40), isBound(90)]).toEqual([false, true]);
   });
 
   test('copies are told one after the other', () => {
