@@ -101,6 +101,12 @@ export class Leadership {
     this.#watchDisk(now);
   }
 
+  /** A follower has given up waiting for this leader: it gets all heartbeats until it asks to be spared again. */
+  missedBy(peer: NodeId): void {
+    const progress = this.#replication.progressOf(peer);
+    if (progress !== undefined) progress.patienceMs = 0;
+  }
+
   /** This node was stalled for this long, in milliseconds: it does not judge others by that time. */
   forgive(stalledMs: number, now: Instant): void {
     this.#heartbeatAt = now;

@@ -366,6 +366,7 @@ export class Raft<Data extends SnapshotData = string>
     }
     this.#noteRefusal(from, refusal);
     outbox.send(from, { kind: 'pre-vote-reply', term, granted: false });
+    if (this.#role.kind === 'leader') this.#role.leadership.missedBy(from);
     // Both have lost the leader, and only this one of them can win.
     if (refusal === 'log-behind' && this.#role.kind === 'follower') this.#watch.hurry(now);
   }
