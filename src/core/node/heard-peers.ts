@@ -80,6 +80,9 @@ export class HeardPeers {
     if (peer.overdueMs !== undefined && peer.lastAt !== undefined) return peer.lastAt;
     // The heart's last report may be old, but it would have reported a silence of a lease time.
     const earliestAt = addMs(now, -peer.grantMs);
+    // That is not so for slow heartbeats; then a newer report shows the silence.
+    const isReportNew = this.#viewAt !== undefined && this.#viewAt > earliestAt;
+    if (isReportNew && peer.lastAt !== undefined) return peer.lastAt;
     return latest(earliestAt, peer.lastAt ?? earliestAt);
   }
 

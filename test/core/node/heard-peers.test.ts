@@ -52,3 +52,11 @@ it('a peer that is deaf to this node counts as silent, and one that is not repor
   expect(peers.isSilent(beta)).toBe(true);
   expect(peers.isSilent(gamma)).toBe(false);
 });
+
+it('does not date the last sign of a peer with slow heartbeats later than the heart does', () => {
+  const peers = new HeardPeers(alpha);
+  const slow = { node: beta, heard: true, hears: [alpha], incarnation: 7, grantMs: 2000 };
+  const peer = { ...slow, lastAt: instant(1000) } as unknown as PeerView;
+  peers.changed({ leaseMs: undefined, peers: [peer] }, instant(4000));
+  expect(peers.lastSign(beta, 7, instant(4500))).toBe(1000);
+});
