@@ -71,6 +71,7 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
     ...silentForAll(status),
     ...withoutMajority(status),
     ...cutFromLeader(status),
+    ...backWithoutNews(status),
     ...status.peers.filter(({ reportsLate }) => reportsLate).map(({ node }) => node),
   ]);
   const outside = new Map(
@@ -143,7 +144,9 @@ function hasRestarted(peer: PeerReport | undefined, joinedForMs: number): boolea
 /** Members that take part now, without those that the log lists only because it cannot record their loss. */
 export function nodesInReach(status: StatusReport): readonly MemberStatus[] {
   const sights = sightsOf(status);
-  const heard = new Set(status.peers.filter((peer) => peer.heard).map(({ node }) => node));
+  const heard = new Set(
+    status.peers.filter((peer) => !isSilent(status, peer)).map(({ node }) => node),
+  );
   return presentNodes(status).filter(
     ({ node }) => sights.get(node) === 'known' || node === status.self || heard.has(node),
   );
@@ -168,21 +171,39 @@ function withoutMajority({
     .map(({ node }) => node);
 }
 
+/** Whether a peer is not heard. The leader notices that long before a node that gets only slow heartbeats of it. */
+export function isSilent(status: StatusReport, { node, heard, hearsForMs }: PeerReport): boolean {
+  if (!heard || hearsForMs !== undefined) return !heard;
+  const ofLeader = status.peers.find((peer) => peer.node === status.raft.leader);
+  return ofLeader?.node !== node && misses(status, ofLeader, node);
+}
+
+/** A peer has waited for some time itself before it says that it does not hear a node. */
+function misses({ options }: StatusReport, peer: PeerReport | undefined, other: NodeId): boolean {
+  if (peer?.heard !== true || peer.hearsForMs === undefined) return false;
+  return peer.hearsForMs + options.detectMinMs >= SILENT_MS && !peer.hears.includes(other);
+}
+
 /** Peers whose reports do not reach the log. They may have a lease by the other voters. */
 function cutFromLeader(status: StatusReport): readonly NodeId[] {
-  const { peers, self, options } = status;
+  const { peers, self } = status;
   const { leader } = status.raft;
   if (leader === undefined) return [];
-  // A peer has waited for some time itself before it says that it does not hear a node.
-  const isSteady = ({ hearsForMs }: PeerReport): boolean =>
-    hearsForMs !== undefined && hearsForMs + options.detectMinMs >= SILENT_MS;
-  const misses = (peer: PeerReport | undefined, other: NodeId): boolean =>
-    peer?.heard === true && isSteady(peer) && !peer.hears.includes(other);
   const ofLeader = peers.find(({ node }) => node === leader);
   const isMissed = ({ node, heard, forMs }: PeerReport): boolean =>
-    leader === self ? !heard && forMs >= SILENT_MS : misses(ofLeader, node);
+    leader === self ? !heard && forMs >= SILENT_MS : misses(status, ofLeader, node);
   return peers
-    .filter((peer) => peer !== ofLeader && (misses(peer, leader) || isMissed(peer)))
+    .filter((peer) => peer !== ofLeader && (misses(status, peer, leader) || isMissed(peer)))
+    .map(({ node }) => node);
+}
+
+/** Peers that are heard after a silence, but whose first heartbeat has not come yet: they may have booted. */
+function backWithoutNews({ peers }: StatusReport): readonly NodeId[] {
+  const heard = peers.filter((peer) => peer.heard);
+  const longestMs = Math.max(...heard.map(({ forMs }) => forMs));
+  return heard
+    .filter(({ hears, hearsForMs }) => hears.length === 0 && hearsForMs === undefined)
+    .filter(({ forMs }) => longestMs - forMs >= SILENT_MS)
     .map(({ node }) => node);
 }
 
@@ -200,7 +221,9 @@ function silentForAll({ peers, options }: StatusReport): ReadonlySet<NodeId> {
   const heardBy = (some: readonly PeerReport[]): ReadonlySet<NodeId> =>
     new Set(some.flatMap(({ hears }) => hears));
   const [bySteady, byPunctual] = [heardBy(steady), heardBy(punctual)];
+  // Each of them waits longer for a node whose heartbeats were late.
   const isHeard = ({ node, forMs }: PeerReport): boolean =>
+    forMs >= waitMs + SILENT_MS &&
     (forMs >= 2 * waitMs + SILENT_MS ? bySteady : byPunctual).has(node);
   return new Set(silent.filter((peer) => !isHeard(peer)).map(({ node }) => node));
 }

@@ -1,5 +1,5 @@
 import type { StatusReport } from '../api/requests.ts';
-import { type Sight, seenStatus, sightsOf } from '../api/seen-status.ts';
+import { isSilent, type Sight, seenStatus, sightsOf } from '../api/seen-status.ts';
 import { isUnwatched } from '../api/unwatched-nodes.ts';
 import { sortedBy, sortedTexts } from '../base/order.ts';
 import { primitiveOf } from '../model/ids.ts';
@@ -90,7 +90,7 @@ function stateOf(
 ): NodeState {
   if (presence !== 'joined') return presence;
   const peer = status.peers.find((item) => item.node === node);
-  if (peer !== undefined && !peer.heard) return 'silent';
+  if (peer !== undefined && isSilent(status, peer)) return 'silent';
   if (sight === 'unknown' && peer === undefined && node !== status.self) return 'silent';
   const config = Object.hasOwn(status.nodes, node) ? status.nodes[node] : undefined;
   if (status.leaving?.includes(node)) return 'leaving';

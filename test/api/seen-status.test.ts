@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Sight, sightsOf } from '../../src/api/seen-status.ts';
-import { nodeId } from '../../src/model/ids.ts';
+import { nodesInReach, type Sight, sightsOf } from '../../src/api/seen-status.ts';
+import { type NodeId, nodeId } from '../../src/model/ids.ts';
 import { calm, peer } from '../cli/support/status-fixture.ts';
 
 const { detectMinMs, detectMaxMs } = calm().options;
@@ -15,8 +15,9 @@ function sightOfBravo(silentMs: number, grantMs: number, forMs = 60_000): Sight 
 }
 
 describe('a node that only another one hears', () => {
-  it('is known if the heartbeats of that one were punctual', () => {
-    expect(sightOfBravo(4000, detectMinMs)).toBe('known');
+  it('is unknown while that one may still wait for it, because its heartbeats were late', () => {
+    expect(sightOfBravo(detectMaxMs + 1999, detectMinMs)).toBe('unknown');
+    expect(sightOfBravo(detectMaxMs + 2000, detectMinMs)).toBe('known');
   });
 
   it('is unknown while that one may still wait for it after a stall', () => {
@@ -41,5 +42,29 @@ describe('a node that no longer hears the leader', () => {
   it('is unknown after two seconds, of which it has waited a part itself', () => {
     expect(sightAfter(2000 - detectMinMs - 1)).toBe('known');
     expect(sightAfter(2000 - detectMinMs)).toBe('unknown');
+  });
+});
+
+describe('a node with slow heartbeats', () => {
+  const charlie = nodeId('charlie');
+  const { hearsForMs: _, ...slow } = peer('charlie');
+
+  it('is not counted once the leader has missed it, although it is not silent here yet', () => {
+    const isCounted = (hears: readonly NodeId[]): boolean =>
+      nodesInReach(calm({ peers: [peer('bravo', { hears, hearsForMs: 5000 }), slow] })).some(
+        ({ node }) => node === charlie,
+      );
+    expect(isCounted([nodeId('alpha'), charlie])).toBe(true);
+    expect(isCounted([nodeId('alpha')])).toBe(false);
+  });
+
+  it('is unknown after a silence until its first heartbeat, because it may have booted', () => {
+    const sightWith = (forMs: number): Sight | undefined =>
+      sightsOf(calm({ peers: [peer('bravo', { forMs }), { ...slow, hears: [], forMs: 60 }] })).get(
+        charlie,
+      );
+    // This node has just started itself.
+    expect(sightWith(100)).toBe('known');
+    expect(sightWith(3000)).toBe('unknown');
   });
 });
