@@ -78,7 +78,10 @@ describe('holdfast as a process', () => {
   ])('both draw for a terminal of %i columns that is %s', async (columns, terminal) => {
     const onTerminal = async (words: string): Promise<string> => {
       const line = `stty cols ${columns}; ${quotedWord(program)} ${words}`;
-      const { out } = await run('script', ['-qec', line, '/dev/null'], { TERM: terminal });
+      const { out } = await run('script', ['-qec', line, '/dev/null'], {
+        TERM: terminal,
+        NO_COLOR: '',
+      });
       return out;
     };
     const drawn = await onTerminal('status');
