@@ -78,12 +78,14 @@ function checkSameStates(
 }
 
 function problemOf(report: StatusReport): string | undefined {
-  const { raft, lease, facts } = report;
+  const { raft, lease, facts, leaving = [] } = report;
   if (raft.leader === undefined || !raft.quorate) return 'no leader';
   if (!lease.standing) return 'no lease';
   if (report.trouble.length > 0) return report.trouble.join('; ');
   const absent = facts.members.filter((member) => member.presence !== 'joined');
   if (absent.length > 0) return `${absent.map((m) => `${m.node} is ${m.presence}`).join(', ')}`;
+  // Its resources may have moved already, while it waits for the end of a task.
+  if (leaving.length > 0) return `leaving: ${leaving.join(', ')}`;
   const stuck = facts.instances.find((item) => item.failed ?? item.blocked);
   if (stuck !== undefined) return `${stuck.instance} on ${stuck.node} failed or is blocked`;
   if (!report.settled) {
