@@ -16,8 +16,9 @@ const FIRST_ID = 2 ** 41;
 
 /**
  * The applied log orders no monitors for two kinds of instances that may be running: copies of plain clones while their node is
- * no member, and those that a former agent may have started by entries that this one cannot apply yet. So that the screens of
- * the node stay true, it probes them itself, one after the other. Nothing else depends on the results.
+ * no member or has lost its leader before their probes, and those that a former agent may have started by entries that this one
+ * cannot apply yet. So that the screens of the node stay true, it probes them itself, one after the other. Nothing else depends
+ * on the results.
  */
 export class OutsideProbes {
   readonly #runs: Pick<OwnRuns, 'isStopped'>;
@@ -55,7 +56,8 @@ export class OutsideProbes {
     this.#inheritedUpTo ??= raft.configurationStatus().lastIndex;
     const isBehind = state.index < this.#inheritedUpTo;
     if (!isBehind) this.#unapplied = [];
-    if ((incarnation === 0 || isBehind) !== this.#isNeeded) {
+    const copies = unorderedCopies(context);
+    if ((incarnation === 0 || isBehind || copies.length > 0) !== this.#isNeeded) {
       this.#isNeeded = !this.#isNeeded;
       this.#roundAt = this.#isNeeded ? later(context, FIRST_MS) : undefined;
       this.#left = [];
@@ -63,8 +65,8 @@ export class OutsideProbes {
     if (this.#roundAt !== undefined && now >= this.#roundAt) {
       this.#roundAt = undefined;
       if (isBehind) this.#unapplied = unappliedStarts(context);
-      const copies = incarnation === 0 ? plainCopies(context) : [];
-      this.#left = [...new Set([...copies, ...this.#unapplied])].filter(
+      const plain = incarnation === 0 ? plainCopies(context) : copies;
+      this.#left = [...new Set([...plain, ...this.#unapplied])].filter(
         (id) => !isWatched(id) && !this.#runs.isStopped(id) && hasMonitors(id, context),
       );
     }
@@ -82,15 +84,29 @@ export class OutsideProbes {
 }
 
 /** Those that may be running without a membership. */
-function plainCopies({ state, self }: NodeContext): readonly InstanceId[] {
-  const started = state.instancesOn(self).filter(({ role }) => role !== 'stopped');
-  const unprobed = state.unprobedCopies().filter(({ node }) => node === self);
-  return [...started, ...unprobed]
-    .map(({ instance }) => instance)
-    .filter((instance) => {
-      const work = workOf(state, instance, self);
-      return work !== undefined && !isBound(instance, work.shape);
-    });
+function plainCopies(context: NodeContext): readonly InstanceId[] {
+  const started = context.state.instancesOn(context.self).filter(({ role }) => role !== 'stopped');
+  return [...started.map(({ instance }) => instance), ...unprobedCopies(context)].filter((id) =>
+    isPlain(id, context),
+  );
+}
+
+/** Those of a member without a leader, whose probes nobody has ordered. */
+function unorderedCopies(context: NodeContext): readonly InstanceId[] {
+  const { state, self, incarnation, raft } = context;
+  if (incarnation === 0 || raft.leader !== undefined) return [];
+  const isOrdered = (id: InstanceId): boolean =>
+    [...state.orders()].some(({ instance, node }) => instance === id && node === self);
+  return unprobedCopies(context).filter((id) => isPlain(id, context) && !isOrdered(id));
+}
+
+function unprobedCopies({ state, self }: NodeContext): readonly InstanceId[] {
+  return state.unprobedCopies().flatMap(({ instance, node }) => (node === self ? [instance] : []));
+}
+
+function isPlain(instance: InstanceId, { state, self }: NodeContext): boolean {
+  const work = workOf(state, instance, self);
+  return work !== undefined && !isBound(instance, work.shape);
 }
 
 function unappliedStarts({ state, self, raft }: NodeContext): readonly InstanceId[] {

@@ -8,6 +8,7 @@ import {
 } from '../../../src/model/config.ts';
 import { eventText } from '../../../src/model/event-text.ts';
 import { primitiveOf, resourceId } from '../../../src/model/ids.ts';
+import { nodeViews } from '../../../src/screen/node-view.ts';
 import { resourceViews } from '../../../src/screen/resource-view.ts';
 import type { Host } from '../host.ts';
 import { Observer } from '../observer.ts';
@@ -178,5 +179,29 @@ describe('a copy whose stop hangs until after the next join of its node', () => 
     const status = statusOf(cluster, host);
     expect(status.facts.orders).toMatchObject([{ action: 'probe', node: host.id }]);
     expect(resourceViews(status).find(({ name }) => name === 'broker')?.state).toBe('stopping');
+  });
+});
+
+describe('a node that is cut off between its join and its probes, and whose agent restarts', () => {
+  it.each([true, false])('shows its copy only if that runs (after a boot: %s)', (hasBooted) => {
+    const { cluster, host } = trial({ resources: [brokers(byProcess)] });
+    const { simulation, faults } = cluster;
+    const heal = faults.isolate(host.index);
+    if (hasBooted) host.powerOff();
+    cluster.run(5000);
+    heal();
+    host.powerOn();
+    const former = cluster.status(host.index)?.lease.incarnation ?? 0;
+    const hasJoined = (): boolean => (cluster.status(host.index)?.lease.incarnation ?? 0) > former;
+    expect(simulation.waitFor(10_000, hasJoined, 0.02)).toBe(true);
+    faults.isolate(host.index);
+    cluster.run(500);
+    host.killAgent();
+    cluster.run(3000);
+    const status = statusOf(cluster, host);
+    expect(status.facts.instances.filter(({ node }) => node === host.id)).toEqual([]);
+    const runs = hasBooted ? [] : ['broker'];
+    expect(simulation.world.running(host.index).map(primitiveOf)).toEqual(runs);
+    expect(nodeViews(status).find(({ self }) => self)?.runs).toEqual(runs);
   });
 });
