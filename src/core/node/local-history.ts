@@ -218,7 +218,7 @@ export class LocalHistory implements NodePart {
   }
 
   deadline(context: NodeContext): Instant | undefined {
-    const failureAt = this.#isCutOff ? undefined : this.#failures.deadline(context.now);
+    const failureAt = this.#isCutOff ? undefined : this.#failures.deadline(context);
     return earliest(this.#proposeAt, failureAt, this.#starts.deadline(this.#isCutOff, context));
   }
 
@@ -289,7 +289,7 @@ export class LocalHistory implements NodePart {
       .reports(now)
       .filter(({ what, report }) => !hasReport(known, what.node, report))
       .map(({ agoMs, follows, what, report }) => event(agoMs, follows, { ...what, report }));
-    const failures = (this.#hasLease ? [] : this.#failures.others(now)).map(({ what, at }) =>
+    const failures = (this.#hasLease ? [] : this.#failures.others(context)).map(({ what, at }) =>
       event(Math.round(msBetween(at, now)), state.lastEvent, what),
     );
     const unreported = [...local, ...failures];

@@ -37,8 +37,8 @@ export class WaitingFailures {
   }
 
   /** The time at which the next waiting failure needs a local event. */
-  deadline(now: Instant): Instant | undefined {
-    return earliest(...this.#withoutCopy(now).map(({ at }) => addMs(at, WAIT_MS)));
+  deadline(context: NodeContext): Instant | undefined {
+    return earliest(...this.#withoutCopy(context).map(({ at }) => addMs(at, WAIT_MS)));
   }
 
   /** Whether the original of a local event may still reach the log. */
@@ -50,12 +50,11 @@ export class WaitingFailures {
 
   /** The local events that are still to be made. */
   newCopies(isCutOff: boolean, context: NodeContext): readonly Waiting<LocalHappening>[] {
-    return this.#withoutCopy(context.now).flatMap(({ what: command, at }) => {
-      const { instance, node, uncheckedMs } = command;
-      const isPromoted = context.state.instance(instance, node)?.role === 'promoted';
+    return this.#withoutCopy(context).flatMap(({ what: command, at }) => {
+      const { uncheckedMs } = command;
       const keepsAll = context.state.config?.options.onLeaseLost === 'keep';
       const isDue = isCutOff
-        ? keepsAll || !needsLease(instance, isPromoted, context)
+        ? keepsAll || outlastsLease(command, context)
         : msBetween(at, context.now) > WAIT_MS - 1;
       if (!isDue) return [];
       const gap = uncheckedMs === undefined ? {} : { uncheckedMs };
@@ -67,8 +66,8 @@ export class WaitingFailures {
   }
 
   /** Those that are in no local event. */
-  others(now: Instant): readonly Waiting<Failed>[] {
-    return this.#withoutCopy(now).map(({ what, at }) => ({ what: failedOf(what), at }));
+  others(context: NodeContext): readonly Waiting<Failed>[] {
+    return this.#withoutCopy(context).map(({ what, at }) => ({ what: failedOf(what), at }));
   }
 
   /** Whether a local event is the copy of a failure that has reached the log after all. */
@@ -95,7 +94,8 @@ export class WaitingFailures {
    * Whether a failure has ended with an earlier agent, and this one finds nothing wrong: nothing has stopped the instance
    * or started it again.
    */
-  isRefuted(event: Kept, all: readonly Kept[], { state, now }: NodeContext): boolean {
+  isRefuted(event: Kept, all: readonly Kept[], context: NodeContext): boolean {
+    const { state } = context;
     const { what, follows } = event;
     if (what.kind !== 'alone-failed' || what.action !== 'monitor') return false;
     const status = state.instance(what.instance, what.node);
@@ -109,16 +109,24 @@ export class WaitingFailures {
       ...all.slice(all.indexOf(event) + 1),
       ...state.eventsAfter(follows, Number.MAX_SAFE_INTEGER),
     ];
-    const isWaiting = this.others(now).some(isAbout);
+    const isWaiting = this.others(context).some(isAbout);
     return status !== undefined && works(status) && !isWaiting && !later.some(isAbout);
   }
 
-  #withoutCopy(now: Instant): readonly Waiting<FailureCommand>[] {
+  #withoutCopy(context: NodeContext): readonly Waiting<FailureCommand>[] {
+    const { now } = context;
     return this.#proposals.waiting(now).flatMap(({ command, forMs }) => {
-      if (command.kind !== 'failure' || command.byLease === true) return [];
+      if (command.kind !== 'failure') return [];
+      // The executor marks each failure behind a shut gate, but the event of the lease names only what that has stopped.
+      if (command.byLease === true && !outlastsLease(command, context)) return [];
       return this.#copied.has(command) ? [] : [{ what: command, at: addMs(now, -forMs) }];
     });
   }
+}
+
+function outlastsLease({ instance, node }: FailureCommand, context: NodeContext): boolean {
+  const isPromoted = context.state.instance(instance, node)?.role === 'promoted';
+  return !needsLease(instance, isPromoted, context);
 }
 
 function failedOf({ instance, node, action, exitCode, reason: text }: FailureCommand): Failed {

@@ -627,6 +627,24 @@ describe('the history with a second fault', () => {
     },
   );
 
+  it('has a failure of what outlasts the lease, although the agent ends before it has a quorum', () => {
+    const db = primitive('db', { kind: 'process' });
+    const kept = { ...db, meta: { ...db.meta, onLeaseLost: 'keep' } } as const;
+    const night = new Night({ nodes: 3, resources: [frontGroup(), kept] });
+    const { cluster } = night;
+    const owner = cluster.otherThan(cluster.leader());
+    night.moveTo(owner);
+    const mends = [cluster.faults.cutLink(0), cluster.faults.cutLink(1)];
+    cluster.run(4000);
+    cluster.simulation.world.kill(owner.index, instanceId('db'), true);
+    cluster.run(15_000);
+    owner.killAgent();
+    cluster.run(2000);
+    for (const mend of mends) mend();
+    night.untilMorning();
+    night.expectTrueEverywhere(['db']);
+  });
+
   it('counts from before the end of the former agent if the new one finds a failure', () => {
     const night = new Night({ nodes: 3 });
     const { cluster } = night;
