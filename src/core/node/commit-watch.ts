@@ -3,6 +3,8 @@ import type { Raft } from '../raft/raft.ts';
 
 /** An election, or a write to a busy disk, takes less. */
 const OUTDATED_MS = 2000;
+/** A stream that loses packets delivers old entries in small steps. The limit is for a busy cluster, where some always wait. */
+const CATCH_UP_MS = 10_000;
 
 /**
  * Notices that nothing is committed although something waits for it: a majority of the voters may be reachable and
@@ -18,6 +20,8 @@ export class CommitWatch {
 
   /** The end of the last long wait. What the nodes could not report during it follows. */
   #resumedAt: Instant | undefined;
+  /** Since then something has waited at every moment. */
+  #isCatchingUp = false;
 
   /** The last message of another node that led. A node on slow paths waits long before it gives that leader up. */
   #ledAt: Instant | undefined;
@@ -48,13 +52,16 @@ export class CommitWatch {
     if (applied >= Math.min(this.#behind?.commit ?? 0, known)) {
       this.#behind = applied < known ? { commit: known, since: addMs(now, -waitMs) } : undefined;
     }
-    this.#wasCurrent ||= !isWaiting && applied >= known;
+    const isCurrent = !isWaiting && applied >= known;
+    this.#wasCurrent ||= isCurrent;
+    this.#isCatchingUp = !isCurrent && (this.#isCatchingUp || waitMs >= OUTDATED_MS);
   }
 
   /** Whether the applied state may lack what has happened some seconds ago. */
   isOutdated(now: Instant): boolean {
     const behindMs = msBetween(this.#behind?.since ?? now, now);
-    const isRecent = this.#resumedAt !== undefined && msBetween(this.#resumedAt, now) < OUTDATED_MS;
+    const recentMs = this.#isCatchingUp ? CATCH_UP_MS : OUTDATED_MS;
+    const isRecent = this.#resumedAt !== undefined && msBetween(this.#resumedAt, now) < recentMs;
     if (isRecent && (this.#since !== undefined || this.#behind !== undefined)) return true;
     return !this.#wasCurrent || Math.max(this.#waitMs(now), behindMs) >= OUTDATED_MS;
   }
