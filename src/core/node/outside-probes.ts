@@ -91,7 +91,7 @@ function plainCopies(context: NodeContext): readonly InstanceId[] {
   );
 }
 
-/** Those of a member without a leader, whose probes nobody has ordered. */
+/** Those of a member without a leader, whose probes the log does not order. */
 function unorderedCopies(context: NodeContext): readonly InstanceId[] {
   const { state, self, incarnation, raft } = context;
   if (incarnation === 0 || raft.leader !== undefined) return [];
