@@ -14,6 +14,10 @@ const DRIFT = 0.002;
 const NOTABLE_MS = 20;
 /** The number of equally quick messages that shows that they had no delay. TCP sends again after fixed times, so late ones may agree too. */
 const ALIKE_NEEDED = { clean: 2, lossy: 4 } as const;
+/** The heartbeats of a path that has been up for a shorter time may all have arrived by chance. */
+const NEW_PATH_MS = 5000;
+/** TCP waits at least this long before it sends a packet again. */
+const RESEND_MS = 200;
 
 /** When a message was sent, by the monotonic clock of its sender. `clock` is another one after each boot. */
 export interface Sent {
@@ -27,13 +31,16 @@ export interface Sent {
 interface Arrival extends Pick<NodeContext, 'now' | 'wallMs'> {
   /** No path to its sender was free of loss. */
   readonly isLossy: boolean;
+  /** No path has been up for long enough to show its loss. */
+  readonly isNew: boolean;
 }
 
 /** That of a message from this node in the present step. */
 export function arrivalFrom(node: NodeId, context: NodeContext): Arrival {
   const links = peerView(context, node)?.links ?? [];
   const isLossy = links.length > 0 && links.every(({ lossPercent }) => lossPercent > 0);
-  return { now: context.now, wallMs: context.wallMs, isLossy };
+  const isNew = links.every(({ up, forMs }) => !up || forMs < NEW_PATH_MS);
+  return { now: context.now, wallMs: context.wallMs, isLossy, isNew };
 }
 
 interface Quickest {
@@ -59,7 +66,7 @@ export class TransitTimes {
   readonly #quickest = new Map<NodeId, Quickest>();
 
   /** Takes note of a message, and returns its delay in ms. */
-  delayOf(from: NodeId, sent: Sent | undefined, { now, wallMs, isLossy }: Arrival): number {
+  delayOf(from: NodeId, sent: Sent | undefined, { now, wallMs, isLossy, isNew }: Arrival): number {
     if (sent === undefined) return 0;
     const seenMs = msBetween(sent.at, now);
     const known = this.#quickest.get(from);
@@ -73,8 +80,9 @@ export class TransitTimes {
     const isAlike = isApart && Math.abs(seenMs - formerMs) < NOTABLE_MS;
     const isQuicker = !isKnown || seenMs <= formerMs - NOTABLE_MS;
     const alike = isQuicker ? 1 : known.alike + (isAlike ? 1 : 0);
-    const isEnough = isAlike && alike >= ALIKE_NEEDED[isLossy ? 'lossy' : 'clean'];
-    const isConfirmed = !isQuicker && (known.isConfirmed || isEnough);
+    const wasSentAgain = isNew && seenMs - offsetMs >= RESEND_MS;
+    const isEnough = alike >= ALIKE_NEEDED[isLossy || wasSentAgain ? 'lossy' : 'clean'];
+    const isConfirmed = !isQuicker && isEnough && (known.isConfirmed || isAlike);
     this.#quickest.set(from, {
       clock: sent.clock,
       offsetMs,
