@@ -1,10 +1,13 @@
 import type { ClusterEvent, Happening } from './event.ts';
+import { shownFailure } from './stored-texts.ts';
 import type { Place } from './timeline-places.ts';
 import type { Stretch } from './timeline-track.ts';
 
-/** The order of a start whose node was lost before it answered. */
+/** The order of a start that has failed, or whose node was lost before it answered. Its program may have run. */
 export interface LostStart extends Place {
   readonly atMs: number;
+  /** Undefined: there was no answer. */
+  readonly failure?: string;
 }
 
 const answers: readonly Happening['kind'][] = ['done', 'failed', 'alone-started', 'alone-failed'];
@@ -19,7 +22,13 @@ export function lostStarts(events: readonly ClusterEvent[]): readonly LostStart[
     if (what.kind === 'ordered' && what.action === 'start') {
       open = [...open, { instance: what.instance, node: what.node, atMs }];
     } else if ('instance' in what && answers.includes(what.kind)) {
-      open = open.filter(({ instance, node }) => instance !== what.instance || node !== what.node);
+      const isAnswered = ({ instance, node }: Place): boolean =>
+        instance === what.instance && node === what.node;
+      const start = open.findLast(isAnswered);
+      if (start !== undefined && what.kind === 'failed' && what.action === 'start') {
+        lost.push({ ...start, failure: shownFailure(what.text) });
+      }
+      open = open.filter((other) => !isAnswered(other));
     } else if (endsOfMember.includes(what.kind)) {
       lost.push(...open.filter(({ node }) => node === what.node));
       open = open.filter(({ node }) => node !== what.node);
@@ -31,9 +40,10 @@ export function lostStarts(events: readonly ClusterEvent[]): readonly LostStart[
 /** Divides the time away at the order. It stays a time away: nothing shows that clients were served. */
 export function withLostStart(
   stretches: readonly Stretch[],
-  { node, atMs }: LostStart,
+  { node, atMs, failure }: LostStart,
 ): readonly Stretch[] {
-  const why = `its start on ${node} got no answer: it may have run there`;
+  const how = failure === undefined ? 'got no answer: it may have run there' : `failed: ${failure}`;
+  const why = `its start on ${node} ${how}`;
   const start = { fromMs: atMs, node: undefined, why, mayHaveRunOn: node };
   const at = stretches.findLastIndex(({ fromMs }) => fromMs <= atMs);
   const divided = stretches[at];

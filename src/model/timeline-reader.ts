@@ -6,6 +6,7 @@ import { shownFailure } from './stored-texts.ts';
 import { lossesAfterOwnCut, mayBeCut } from './timeline-cuts.ts';
 import { type Place, Places, type RunningPlace } from './timeline-places.ts';
 import { SignsOfLife } from './timeline-signs.ts';
+import { SweptOperations } from './timeline-swept.ts';
 import type { End } from './timeline-track.ts';
 
 type Of<K extends Happening['kind']> = Extract<Happening, { readonly kind: K }>;
@@ -42,6 +43,7 @@ export class TimelineReader {
   /** Time of the first event, if earlier ones are no longer kept. */
   readonly #cutAtMs: number | undefined;
   readonly #signs = new SignsOfLife();
+  readonly #swept = new SweptOperations();
   /** Orders that their node has not answered so far. */
   #openOrders: readonly Of<'ordered'>[] = [];
   /** Orders that their node never answered, with the key of the incarnation that ended. */
@@ -132,6 +134,7 @@ export class TimelineReader {
   /** Only copies of clones outlive an incarnation, unless the host was off. */
   #joined({ node, incarnation, unnoticed }: Of<'node-joined'>, atMs: number): void {
     this.#incarnations.set(node, incarnation);
+    this.#swept.joined(node, this.places);
     if (unnoticed !== undefined) this.#endOn(node, this.#unseenEnd(node, `${node} was off`));
     // A node reports the end of its time alone, unless it has failed before. The join may seem to be the earlier one.
     if (this.#aloneAhead.get(node)?.[0] !== 'alone-ended') {
@@ -178,6 +181,7 @@ export class TimelineReader {
     const end = { fromMs: Math.min(heardMs, atMs), why };
     const starts = stopped.filter((instance) => this.#starting.has(`${instance} ${node}`));
     this.#undone.set(node, { end, starts });
+    this.#swept.leaseEnded(what, atMs, end);
     for (const instance of stopped.filter(this.#isAsked)) this.#end({ instance, node }, end);
     for (const instance of demoted) this.places.demote({ instance, node }, end);
   }
@@ -232,6 +236,7 @@ export class TimelineReader {
   }
 
   #readOfInstance(what: OfInstance, atMs: number): void {
+    this.#swept.read(what, atMs);
     switch (what.kind) {
       case 'ordered':
         return this.#ordered(what, atMs);

@@ -15,7 +15,7 @@ export interface Stretch {
   readonly isAtMost?: true;
   /** The asked node has no contact with the node that ran it: it may be running. */
   readonly isUnknown?: true;
-  /** This node got the order to start it at `fromMs`, and was lost before it answered. */
+  /** This node got the order to start it at `fromMs`, and the start failed or the node was lost before it answered. */
   readonly mayHaveRunOn?: NodeId;
 }
 

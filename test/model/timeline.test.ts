@@ -193,6 +193,40 @@ describe('a timeline', () => {
     expect(away(list)).toEqual([[105, 9100, undefined]]);
   });
 
+  describe('an operation that ends just after the lease, on a node that later boots unnoticed', () => {
+    const own = { node: alpha, report: 1 };
+    const ended = { kind: 'lease-ended', ...own, incarnation: 3 } as const;
+    const promotion = (lists: Record<'stopped' | 'demoted', readonly (typeof web)[]>) =>
+      [
+        [20, done('start', 'started')],
+        [100, ordered('promote')],
+        [107, { ...ended, ...lists }],
+        [110, done('promote', 'promoted')],
+      ] as const;
+    const back = [
+      [8000, { kind: 'leader-elected', node: alpha, term: 3 }],
+      [8500, done('probe', 'stopped', alpha, instanceId('other'))],
+      [9000, { kind: 'node-joined', node: alpha, incarnation: 9, unnoticed: 3 }],
+      [9100, done('promote', 'promoted')],
+    ] as const;
+    const downtimes = (list: readonly ClusterEvent[]) =>
+      downtimesOf(list, (instance) => instance === web).map(({ fromMs }) => fromMs);
+
+    test.each([
+      { stopped: [web], demoted: [] },
+      { stopped: [], demoted: [web] },
+    ])('does not hide the downtime (%j)', (lists) => {
+      expect(downtimes(events(...promotion(lists), ...back))).toEqual([107]);
+    });
+
+    test('counts again once it is repeated', () => {
+      const resumed = { kind: 'resumed', ...own, instance: web, action: 'promote' } as const;
+      const first = promotion({ stopped: [], demoted: [web] });
+      const list = events(...first, [900, { ...resumed, downMs: 790 }], ...back);
+      expect(downtimes(list)).toEqual([110, 8500]);
+    });
+  });
+
   test('counts from a death that reaches the log after the order of a stop', () => {
     const died = {
       kind: 'failed',
@@ -426,7 +460,7 @@ describe('a timeline', () => {
     ]);
   });
 
-  describe('a start on a node that is lost before it has answered', () => {
+  describe('a start that has no good answer before the loss of its node', () => {
     const ran = [
       [20, done('start', 'started')],
       [100, ordered('stop')],
@@ -464,10 +498,20 @@ describe('a timeline', () => {
       ]);
     });
 
-    test('is not one that has failed, or that the node has reported itself', () => {
-      const how = { action: 'start', exitCode: 1, text: 'no' } as const;
+    test('shows the cause instead if the start has failed before the loss', () => {
+      const how = { action: 'start', exitCode: 1, text: 'timed out' } as const;
       const failed = { kind: 'failed', instance: web, node: bravo, ...how } as const;
-      for (const answer of [failed, startedAlone, done('start', 'started', bravo)]) {
+      const list = events(...ran, start, [5200, failed], lost, back);
+      expect(lines(list).slice(1, -1)).toEqual([
+        [100, 200, 'away', undefined],
+        [200, 6000, 'away', 'bravo'],
+      ]);
+      expect(brief(list)[2]?.[3]).toBe('its start on bravo failed: timed out');
+      expect(away(list)).toEqual([[100, 6000, undefined]]);
+    });
+
+    test('is not one that the node has reported itself', () => {
+      for (const answer of [startedAlone, done('start', 'started', bravo)]) {
         const spans = timelineOf(events(...ran, start, [250, answer], lost, back), () => true);
         expect(spans.filter(({ mayHaveRunOn }) => mayHaveRunOn !== undefined)).toEqual([]);
       }
