@@ -313,6 +313,8 @@ export interface StatusReport {
   readonly failover: { readonly detectMs: number; readonly takeoverMs: number };
   readonly links: readonly LinkReport[];
   readonly peers: readonly PeerReport[];
+  /** The regular report of the heart is this late, so `peers` is old; absent: it is in time. */
+  readonly peersLateMs?: number;
   readonly options: ClusterConfig['options'];
   readonly nodes: ClusterConfig['nodes'];
   readonly resources: ClusterConfig['resources'];
@@ -357,6 +359,8 @@ export interface PeerReport {
   readonly grantMs: number;
   /** Its heartbeats name no incarnation: it has booted or given its incarnation up, or is only just joining. */
   readonly isOutside?: true;
+  /** Its heartbeats name a later incarnation than the facts do, so the facts about its resources are old. */
+  readonly hasRejoined?: true;
   /** It is back after a time alone, and may still run resources that the facts lack. */
   readonly isReturning?: true;
   /** Its heartbeats say that its reports have waited for over 2 s, so the facts about its resources are old. */

@@ -5,7 +5,7 @@
  */
 
 import { beyondLease } from '../model/beyond-lease.ts';
-import { isBeingFenced } from '../model/fencing.ts';
+import { mayHaveMadeWay } from '../model/fencing.ts';
 import { hearsHalf } from '../model/half-of-voters.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { settingsOf } from '../model/resource-settings.ts';
@@ -72,7 +72,7 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
     ...withoutMajority(status),
     ...cutFromLeader(status),
     ...backWithoutNews(status),
-    ...status.peers.filter(({ reportsLate }) => reportsLate).map(({ node }) => node),
+    ...status.peers.filter((peer) => peer.reportsLate || peer.hasRejoined).map(({ node }) => node),
   ]);
   const outside = new Map(
     status.peers.filter(({ isOutside }) => isOutside).map((peer) => [peer.node, peer]),
@@ -82,9 +82,8 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
     if (node === status.self && (status.own !== undefined || presence === 'joined')) return 'known';
     if (presence === 'lost') return 'unknown';
     if (presence !== 'joined') return 'gone';
-    // A node stops its resources as soon as it learns that it is being fenced.
-    const { fencing } = status;
-    if (fencing !== undefined && isBeingFenced(fencing.status, node, incarnation)) return 'unknown';
+    const fencing = status.fencing?.status;
+    if (fencing !== undefined && mayHaveMadeWay(fencing, node, incarnation)) return 'unknown';
     if (hasRestarted(outside.get(node), status.wallMs - sinceMs)) return 'unknown';
     return isOld || unheard.has(node) || node === returning ? 'unknown' : 'known';
   };
@@ -207,7 +206,7 @@ function backWithoutNews({ peers }: StatusReport): readonly NodeId[] {
     .map(({ node }) => node);
 }
 
-function silentForAll({ peers, options }: StatusReport): ReadonlySet<NodeId> {
+function silentForAll({ peers, peersLateMs = 0, options }: StatusReport): ReadonlySet<NodeId> {
   // Without any heartbeat since the start of this node, the silence may be much older.
   const silent = peers.filter(
     ({ heard, forMs, hears }) => !heard && (forMs >= SILENT_MS || hears.length === 0),
@@ -222,8 +221,13 @@ function silentForAll({ peers, options }: StatusReport): ReadonlySet<NodeId> {
     new Set(some.flatMap(({ hears }) => hears));
   const [bySteady, byPunctual] = [heardBy(steady), heardBy(punctual)];
   // Each of them waits longer for a node whose heartbeats were late.
-  const isHeard = ({ node, forMs }: PeerReport): boolean =>
-    forMs >= waitMs + SILENT_MS &&
-    (forMs >= 2 * waitMs + SILENT_MS ? bySteady : byPunctual).has(node);
+  const isHeard = ({ node, forMs }: PeerReport): boolean => {
+    // While the own heart stalls, the silence grows and what the others hear stays as it was.
+    const silentMs = forMs - peersLateMs;
+    return (
+      silentMs >= waitMs + SILENT_MS &&
+      (silentMs >= 2 * waitMs + SILENT_MS ? bySteady : byPunctual).has(node)
+    );
+  };
   return new Set(silent.filter((peer) => !isHeard(peer)).map(({ node }) => node));
 }

@@ -78,6 +78,7 @@ export class ClientRequests {
       own: ownReport(this.#parts, context),
       isOutdated: commits.isOutdated(context.now),
       assumed: interim.state,
+      peersLateMs: heard.lateMs(context.now),
       hearsForMs: (node) => heard.hearsForMs(node, context.now),
     });
     const read = readAnswer(request, membership.incarnation, trouble(), modes, context);

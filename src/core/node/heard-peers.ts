@@ -1,8 +1,12 @@
 import { addMs, type Instant, latest, msBetween } from '../../base/instant.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { HeartView, PeerView } from '../membership/heart-protocol.ts';
+import { viewPeriodMs } from '../membership/view-schedule.ts';
 import type { RaftInput } from '../raft/contract.ts';
 import { peerView } from './context.ts';
+
+/** A busy host delays a report of the heart by less. */
+const LATE_MS = 500;
 
 /** The peers that the heart hears. Raft gets the changes, so that an election need not wait for its timeout. */
 export class HeardPeers {
@@ -50,6 +54,13 @@ export class HeardPeers {
   /** For how long the heartbeats of a peer have named the same nodes as heard, in ms. */
   hearsForMs(node: NodeId, now: Instant): number {
     return msBetween(this.#steadySince.get(node) ?? now, now);
+  }
+
+  /** How much later than usual the next report of a heart in another process is; undefined: it is in time. */
+  lateMs(now: Instant): number | undefined {
+    const periodMs = viewPeriodMs(this.#view?.peers.length ?? 0);
+    const lateMs = Math.round(msBetween(this.#viewAt ?? now, now) - periodMs);
+    return lateMs > LATE_MS ? lateMs : undefined;
   }
 
   /** A node that restarts quickly is never silent. */

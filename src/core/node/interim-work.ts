@@ -162,8 +162,13 @@ export class InterimWork implements NodePart {
 
   report(context: NodeContext): InterimReport | undefined {
     if (this.#interim === undefined) return undefined;
-    const resources = this.#running(context, works).map(primitiveOf);
-    return { sinceMs: this.#interim.sinceMs, resources };
+    const { sinceMs, state } = this.#interim;
+    // An order of the log may have been carried out seconds ago, without a leader to take its result.
+    const stops = [...state.orders()].filter(({ action }) => action === 'stop');
+    const stays = (item: InstanceStatus): boolean =>
+      works(item) &&
+      !stops.some(({ instance, node }) => instance === item.instance && node === item.node);
+    return { sinceMs, resources: this.#running(context, stays).map(primitiveOf) };
   }
 
   #running(

@@ -27,6 +27,7 @@ import { isWitness } from './witness-role.ts';
 /** What a node knows beside its applied state. */
 export interface OwnKnowledge extends Pick<StatusReport, 'twoNode' | 'interim' | 'own'> {
   readonly isOutdated: boolean;
+  readonly peersLateMs: number | undefined;
   /** The state by which it acts while it continues alone. */
   readonly assumed: ClusterState | undefined;
   readonly hearsForMs: (node: NodeId) => number;
@@ -37,7 +38,7 @@ export function statusReport(
   context: NodeContext,
   incarnation: number,
   trouble: readonly string[],
-  { twoNode, interim, own, isOutdated, hearsForMs }: OwnKnowledge,
+  { twoNode, interim, own, isOutdated, peersLateMs, hearsForMs }: OwnKnowledge,
 ): StatusReport {
   const { state, view } = context;
   const planned = planNow(context);
@@ -61,6 +62,8 @@ export function statusReport(
     failover: failoverTimes(context),
     links: linkReports(context),
     peers: peerReports(context, hearsForMs),
+    // The heart of a witness reports each change, but seldom without one.
+    ...(peersLateMs === undefined || isWitness(context, context.self) ? {} : { peersLateMs }),
     options,
     nodes: state.config?.nodes ?? {},
     resources: state.config?.resources ?? [],
@@ -163,6 +166,7 @@ function peerReports(
     ...(isSlow(peer.node) ? {} : { hearsForMs: Math.round(hearsForMs(peer.node)) }),
     grantMs: peer.grantMs,
     ...(peer.reportsLate ? { reportsLate: true as const } : {}),
+    ...(hasRejoined(context, peer) ? { hasRejoined: true as const } : {}),
     ...(isReturning(context, peer) ? { isReturning: true as const } : {}),
     ...(peer.heard && peer.incarnation === 0 && !isUntold(peer)
       ? { isOutside: true as const }
@@ -181,6 +185,10 @@ function hearing(
   if (heard && overdueMs < SILENT_MS) return { heard, forMs };
   const silentMs = lastAt === undefined ? 0 : msBetween(lastAt, now);
   return { heard: false, forMs: Math.max(heard ? overdueMs : forMs, silentMs) };
+}
+
+function hasRejoined({ state }: NodeContext, { node, incarnation }: PeerView): boolean {
+  return incarnation > (state.member(node)?.incarnation ?? incarnation);
 }
 
 /** The report of the end of its time alone may be lost, so the time is limited. */

@@ -3,10 +3,13 @@ import { farmRow, farmViews } from '../../../src/features/farms/cli/farm-lines.t
 import { ReportSchedule } from '../../../src/features/farms/core/report-schedule.ts';
 import { instanceRows } from '../../../src/features/services/cli/instance-rows.ts';
 import type { ServiceInstance } from '../../../src/features/services/model/catalog.ts';
+import { taskLines } from '../../../src/features/tasks/cli/task-lines.ts';
+import type { TaskStatus } from '../../../src/features/tasks/model.ts';
 import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
 import { farmName, withAllFeatures } from '../all-features.ts';
 import { Balancers } from '../balancers.ts';
 import type { Host } from '../host.ts';
+import { sampleTasks } from '../sample-cluster.ts';
 import { Cluster, statusOf } from '../support/cluster.ts';
 import { textsOf } from '../truth/statements.ts';
 
@@ -130,6 +133,29 @@ describe('the screens of features', () => {
     cluster.faults.isolate(owner.index);
     cluster.simulation.waitFor(6000, () => state()?.includes('primary') === true, 50);
     expect(state()).toBe('primary lost');
+  });
+
+  it('do not show a run of a task on a node that has joined again since its beginning', () => {
+    const task = sampleTasks[0] ?? expect.fail('no task');
+    const cluster = new Cluster({ nodes: 3, tasks: [task] }).start();
+    const list = { section: 'tasks', request: 'list', body: {}, after: undefined } as const;
+    let status: TaskStatus | undefined;
+    while (status?.run?.node === undefined) {
+      cluster.run(500);
+      const answer = cluster.askAndWait(0, { kind: 'read-section', ...list }, 1000);
+      if (answer?.kind !== 'section' || cluster.simulation.now > 60_000) expect.fail('no run');
+      [status] = answer.value as readonly TaskStatus[];
+    }
+    const { node } = status.run;
+    const owner = cluster.simulation.hosts.find(({ id }) => id === node) ?? expect.fail('no host');
+    const screen = { width: 200, paint: (_mood: string, text: string): string => text };
+    const line = (): string | undefined =>
+      taskLines([{ task, status, nextMs: undefined }], statusOf(cluster, owner), screen)[1];
+    expect(line()).toContain(`runs on ${node}`);
+    owner.powerOff();
+    owner.powerOn();
+    cluster.run(5000);
+    expect(line()).toContain(`interrupted on ${node}`);
   });
 
   it('call no instance of a service available on a node that is cut off', () => {

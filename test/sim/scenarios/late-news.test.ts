@@ -26,6 +26,17 @@ function withFollower(nodes: number): { cluster: Cluster; leader: Host; owner: H
   return { cluster, leader, owner };
 }
 
+/** Two nodes; the one without a vote runs a group that may overlap. */
+function pairWithGroup(): { cluster: Cluster; voter: Host; owner: Host } {
+  const members = [db, web].map((id) => primitive(id, { kind: 'process' }));
+  const resources = [{ ...frontGroup({ overlap: 'allowed' }), members }];
+  const cluster = new Cluster({ nodes: 2, resources }).start();
+  const voter = cluster.leader();
+  const owner = cluster.otherThan(voter);
+  moveTo(cluster, owner, 'front');
+  return { cluster, voter, owner };
+}
+
 function sightsOn(cluster: Cluster, { id }: Host): ReadonlySet<string | undefined> {
   const others = cluster.simulation.hosts.filter((host) => host.id !== id);
   return new Set(others.map((asked) => sightsOf(statusOf(cluster, asked)).get(id)));
@@ -80,6 +91,25 @@ describe('a node whose reports are held up while its heartbeats arrive', () => {
   });
 });
 
+describe('a node that has booted and joined again before the log of the asked node has that', () => {
+  it('has unknown resources there', () => {
+    const { cluster, leader, owner } = withFollower(3);
+    const asked = cluster.otherThan(leader, owner);
+    const incarnation = (): number => statusOf(cluster, owner).lease.incarnation;
+    const former = incarnation();
+    cluster.simulation.streams.holdUp(leader.index, asked.index, 6000);
+    owner.powerOff();
+    owner.powerOn();
+    const hasJoined = (): boolean =>
+      cluster.status(owner.index) !== undefined && incarnation() > former;
+    expect(cluster.simulation.waitFor(2500, hasJoined, 5)).toBe(true);
+    cluster.run(200);
+    expect(sightsOf(statusOf(cluster, asked)).get(owner.id)).toBe('unknown');
+    cluster.run(8000);
+    expect(sightsOn(cluster, owner)).toEqual(new Set(['known']));
+  });
+});
+
 describe('an agent that starts without a leader, and cannot apply the last order of the former one', () => {
   it.each([true, false])('shows what that order has started (carried out: %s)', (isCarriedOut) => {
     const resources = [primitive(db, { kind: 'process' })];
@@ -101,6 +131,37 @@ describe('an agent that starts without a leader, and cannot apply the last order
     simulation.world.kill(owner.index, db, false);
     cluster.run(2900);
     expect(runs()).toEqual([]);
+  });
+});
+
+describe('a node whose fencing has failed', () => {
+  it('has unknown resources until it has joined again, because it has stopped them', () => {
+    const cluster = new Cluster({ nodes: 3, protection: 'lease' }).start();
+    const { simulation } = cluster;
+    const leader = cluster.leader();
+    const owner = cluster.otherThan(leader);
+    moveTo(cluster, owner);
+    simulation.devices.setMode(`power-${owner.id}`, 'refuses');
+    cluster.ask(leader.index, { kind: 'fence', node: owner.id, action: 'off', by: 'test' });
+    const hasFailed = (): boolean =>
+      statusOf(cluster, leader).fencing?.status.requests[0]?.tries[0]?.end !== undefined;
+    expect(simulation.waitFor(5000, hasFailed, 0.1)).toBe(true);
+    expect(cluster.ownersOf(db)).toEqual([]);
+    expect(sightsOf(statusOf(cluster, leader)).get(owner.id)).toBe('unknown');
+    cluster.run(5000);
+    expect(sightsOn(cluster, owner)).toEqual(new Set(['known']));
+  });
+});
+
+describe('a node whose heart stalls', () => {
+  it('does not take what another node heard before the stall as a sign of life', () => {
+    const { cluster, leader, owner } = withFollower(3);
+    const asked = cluster.otherThan(leader, owner);
+    cluster.faults.cutPair(asked.index, owner.index);
+    cluster.run(5500);
+    asked.stallHeart(4000);
+    cluster.run(1900);
+    expect(sightsOf(statusOf(cluster, asked)).get(owner.id)).toBe('unknown');
   });
 });
 
@@ -126,13 +187,8 @@ describe('a node that hears no other one', () => {
 
 describe('the node without a vote that was alone while the voter was frozen', () => {
   it('has unknown resources on the voter until the log has what it has started', () => {
-    const members = [db, web].map((id) => primitive(id, { kind: 'process' }));
-    const resources = [{ ...frontGroup({ overlap: 'allowed' }), members }];
-    const cluster = new Cluster({ nodes: 2, resources }).start();
+    const { cluster, voter, owner } = pairWithGroup();
     const { simulation } = cluster;
-    const voter = cluster.leader();
-    const owner = cluster.otherThan(voter);
-    moveTo(cluster, owner, 'front');
     simulation.world.kill(owner.index, db, true);
     // The log has the stop of the second member, and not yet that of the first one.
     simulation.waitFor(1000, () => !simulation.world.isActive(owner.index, web), 0.1);
@@ -144,5 +200,20 @@ describe('the node without a vote that was alone while the voter was frozen', ()
     cluster.run(3000);
     expect(statusOf(cluster, owner).interim?.resources).toEqual([db, web]);
     expect(sightsOn(cluster, owner)).toEqual(new Set(['unknown']));
+  });
+});
+
+describe('the node without a vote that loses the voter while it stops a group', () => {
+  it('does not say that it runs the member whose stop the log lacks', () => {
+    const { cluster, voter, owner } = pairWithGroup();
+    const { simulation } = cluster;
+    const move = { kind: 'move', resource: resourceId('front'), to: voter.id, by: 'test' } as const;
+    cluster.ask(voter.index, move);
+    const isOrdered = (): boolean => statusOf(cluster, owner).facts.orders.length > 0;
+    expect(simulation.waitFor(1000, isOrdered, 0.05)).toBe(true);
+    voter.powerOff();
+    const said = (): unknown => statusOf(cluster, owner).interim?.resources;
+    expect(simulation.waitFor(5000, () => said() !== undefined, 0.1)).toBe(true);
+    expect([said(), simulation.world.running(owner.index)]).toEqual([[db], [db]]);
   });
 });

@@ -41,13 +41,26 @@ export function taskLines(
     const next = nextMs === undefined ? '-' : `in ${spanText(Math.max(0, nextMs - wallMs))}`;
     return [
       task.id,
-      stateCell(view, wallMs, sights),
+      interruptedCell(view, status) ?? stateCell(view, wallMs, sights),
       next,
       lastCell(view, wallMs),
       task.schedule ?? '-',
     ];
   });
   return tableLines(['TASK', 'STATE', 'NEXT', 'LAST RUN', 'SCHEDULE'], rows, width, paint);
+}
+
+/** The node whose run has ended with its former incarnation. The leader writes that end some time after the new join. */
+export function interruptedOn({ status }: TaskView, { facts }: StatusReport): NodeId | undefined {
+  const run = status?.run;
+  if (run === undefined || run.spread !== undefined) return undefined;
+  const member = facts.members.find(({ node }) => node === run.node);
+  return member !== undefined && member.incarnation > run.incarnation ? run.node : undefined;
+}
+
+function interruptedCell(view: TaskView, status: StatusReport): Cell | undefined {
+  const node = interruptedOn(view, status);
+  return node && { text: `interrupted on ${node}`, mood: 'warn' };
 }
 
 function stateCell({ status }: TaskView, wallMs: number, sights: ReadonlyMap<NodeId, Sight>): Cell {

@@ -4,7 +4,7 @@ import type { FeatureWhy } from '../../../cli/feature-commands.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import { awaitsFencing } from '../model/awaits-fencing.ts';
 import type { ArrayRun, TaskRun } from '../model.ts';
-import { taskSentence } from './task-lines.ts';
+import { interruptedOn, taskSentence } from './task-lines.ts';
 import { isTask, taskView } from './task-views.ts';
 
 /** The state of a task, and where it would run if it is waiting. Undefined: there is no task of that name. */
@@ -17,6 +17,10 @@ export async function whyTask(
   const { wallMs, facts } = status;
   const view = await taskView(client, name, wallMs, facts.level ?? 1);
   const answer = await client.ask('why', { resource: name });
+  const former = interruptedOn(view, status);
+  if (former !== undefined) {
+    return { answer, sentences: [`${name} was interrupted on ${former}, which has joined again`] };
+  }
   const { run } = view.status ?? {};
   const isWaiting = run?.spread?.nodes.every(({ taken }) => taken.length === 0) ?? !run;
   const place = isWaiting && answer.explanation !== undefined ? [answer.explanation.statement] : [];
