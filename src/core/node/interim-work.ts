@@ -26,6 +26,7 @@ import { isHeard, type NodeContext } from './context.ts';
 import { dutiesOf } from './duties.ts';
 import { InterimEvents } from './interim-events.ts';
 import { assume, onlyVoterOf, ownerAfter, stateWithout } from './interim-state.ts';
+import type { Failure } from './local-history.ts';
 import type { NodePart } from './node-part.ts';
 import type { OwnMembership } from './own-membership.ts';
 import { PendingProposals } from './pending-proposals.ts';
@@ -52,6 +53,8 @@ export interface InterimHost {
   readonly isConnected: () => boolean;
   /** Keeps an event for the history of the cluster. */
   readonly record: (what: LocalHappening) => void;
+  /** Adds when the instance was last known to work. */
+  readonly dated: (failure: Failure, assumed: NodeContext) => Failure;
   readonly began: (operation: Operation) => void;
   /** Has the cluster probe a resource on this node. */
   readonly appeared: (resource: ResourceId) => void;
@@ -474,10 +477,7 @@ export class InterimWork implements NodePart {
       case 'degraded':
         return this.#reports.degraded(effect, interim.incarnation, assumed);
       case 'failure': {
-        // Without a good monitor of its own, this executor counts from the last one of the other.
-        const { workedAt = effect.monitor && addMs(context.now, -effect.monitor.intervalMs) } =
-          effect;
-        const dated = workedAt === undefined ? effect : { ...effect, workedAt };
+        const dated = this.#host.dated(effect, assumed);
         return this.#reports.failure(dated, interim.incarnation, assumed);
       }
       default:

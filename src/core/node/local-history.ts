@@ -37,7 +37,7 @@ const FIRST_MONITOR_MS = 60_000;
 const FIRST_WATCH_MS = 2000;
 const PROPOSAL = 'local events';
 
-type Failure = ExecutorEffect & { readonly kind: 'failure' };
+export type Failure = ExecutorEffect & { readonly kind: 'failure' };
 type EventsAnswer = Extract<ApiResponse, { readonly kind: 'events' }>;
 
 /**
@@ -153,15 +153,23 @@ export class LocalHistory implements NodePart {
     if (what !== undefined) this.add(what, context);
   }
 
-  /**
-   * A failure that is found after the end of a lease counts from then, if no event says that the instance ended there. One
-   * that is found after a stall counts from its beginning.
-   */
+  /** A failure that is found after the end of a lease counts from then, if no event says that the instance ended there. */
   dated(failure: Failure, context: NodeContext): Failure {
     const workedAt =
       this.#unlogged.endOf(failure.instance, context) ??
       failure.workedAt ??
       this.#lastFormerCheck(failure, context);
+    return this.#beforeStall(failure, workedAt, context);
+  }
+
+  /** Without a good monitor of its own, the executor of a time alone counts from the last one of the ordinary executor. */
+  datedAlone(failure: Failure, assumed: NodeContext): Failure {
+    const { monitor, workedAt = monitor && addMs(assumed.now, -monitor.intervalMs) } = failure;
+    return this.#beforeStall(failure, workedAt, assumed);
+  }
+
+  /** A failure that is found after a stall counts from its beginning. */
+  #beforeStall(failure: Failure, workedAt: Instant | undefined, context: NodeContext): Failure {
     const stalledAt = this.#stalls.recent(context);
     const knownAt = earliest(workedAt, stalledAt && latest(stalledAt, startOf(failure, context)));
     return knownAt === undefined ? failure : { ...failure, workedAt: knownAt };

@@ -112,6 +112,7 @@ export class NodeAssembly {
     this.history = new LocalHistory(start, this.proposals, this.heard);
     this.interim = new InterimWork(start.firstOperation, {
       record: (what) => this.history.add(what, context()),
+      dated: (failure, assumed) => this.history.datedAlone(failure, assumed),
       appeared: (id) => this.reports.appeared(id, this.membership.incarnation, context()),
       began: (operation) => this.work.runs.began(operation),
       isGuarded: () => this.heartLink.isGuarded,

@@ -710,6 +710,23 @@ describe('the history with a second fault', () => {
     expect((shown?.untilMs ?? 0) - (shown?.fromMs ?? 0)).toBeGreaterThan(4000);
   });
 
+  it('counts from the freeze also on a node that continues alone', () => {
+    const { night, voter, other } = Night.pair(1, true);
+    const { cluster } = night;
+    night.moveTo(voter);
+    voter.powerOff();
+    cluster.run(3000);
+    other.freeze();
+    cluster.run(9000);
+    other.thaw();
+    cluster.run(3000);
+    const seenMs = night.client.gapsMs(['vip']).at(-1) ?? 0;
+    const shown = downtimesOf(knownEvents(night.answer(other)), (id) => id === 'vip').at(-1);
+    expect(seenMs).toBeGreaterThan(5000);
+    expect(shown?.isAtMost).toBe(true);
+    expect((shown?.untilMs ?? 0) - (shown?.fromMs ?? 0)).toBeGreaterThan(seenMs);
+  });
+
   it('counts from the last monitor if a node that continues alone finds a failure', () => {
     const { night, voter, other } = Night.pair(1);
     const { cluster } = night;
