@@ -1,11 +1,12 @@
 import type { Instant } from '../../base/instant.ts';
 import { isBound } from '../../model/clone-shape.ts';
 import type { Command } from '../../model/command.ts';
-import type { InstanceId } from '../../model/ids.ts';
+import { type InstanceId, isExclusive } from '../../model/ids.ts';
 import type { Operation } from '../../model/operation.ts';
 import { probeOperation } from '../executor/operations.ts';
 import { later, type NodeContext } from './context.ts';
 import { workOf } from './duties.ts';
+import type { NodeStart } from './node-io.ts';
 import type { OwnRuns } from './own-runs.ts';
 
 /** Most nodes have joined again by then, and the cluster has ordered its own probes. */
@@ -16,9 +17,9 @@ const FIRST_ID = 2 ** 41;
 
 /**
  * The applied log orders no monitors for two kinds of instances that may be running: copies of plain clones while their node is
- * no member or has lost its leader before their probes, and those that a former agent may have started by entries that this one
- * cannot apply yet. So that the screens of the node stay true, it probes them itself, one after the other. Nothing else depends
- * on the results.
+ * no member or has lost its leader before their probes, and those that a former agent may have started: alone, or by entries
+ * that this one cannot apply yet. So that the screens of the node stay true, it probes them itself, one after the other. Nothing
+ * else depends on the results.
  */
 export class OutsideProbes {
   readonly #runs: Pick<OwnRuns, 'isStopped'>;
@@ -31,8 +32,13 @@ export class OutsideProbes {
   /** The end of the log at the start of this agent. The commit index on the disk may be lower than what the former one has applied. */
   #inheritedUpTo: number | undefined;
   #unapplied: readonly InstanceId[] = [];
+  /** Copies that a former agent has started alone. The log learns of them only by the probes after the next join. */
+  #startedAlone: readonly InstanceId[];
 
-  constructor(firstOperation: number, runs: Pick<OwnRuns, 'isStopped'>) {
+  constructor({ firstOperation, disk }: NodeStart, runs: Pick<OwnRuns, 'isStopped'>) {
+    this.#startedAlone = (disk.unreported ?? []).flatMap(({ what }) =>
+      what.kind === 'alone-started' && !isExclusive(what.instance) ? [what.instance] : [],
+    );
     this.#nextId = FIRST_ID + firstOperation;
     this.#runs = runs;
   }
@@ -41,9 +47,9 @@ export class OutsideProbes {
     return this.#roundAt;
   }
 
-  /** The instances that entries after the applied log start on this node, as of the last round. */
-  get unapplied(): readonly InstanceId[] {
-    return this.#unapplied;
+  /** The instances that a former agent may have started, and the applied log does not show that. */
+  get inherited(): readonly InstanceId[] {
+    return [...this.#unapplied, ...this.#startedAlone];
   }
 
   ended(operation: number): void {
@@ -56,6 +62,8 @@ export class OutsideProbes {
     this.#inheritedUpTo ??= raft.configurationStatus().lastIndex;
     const isBehind = state.index < this.#inheritedUpTo;
     if (!isBehind) this.#unapplied = [];
+    if (incarnation !== 0)
+      this.#startedAlone = this.#startedAlone.filter((id) => !state.instance(id, self));
     const copies = unorderedCopies(context);
     if ((incarnation === 0 || isBehind || copies.length > 0) !== this.#isNeeded) {
       this.#isNeeded = !this.#isNeeded;
@@ -66,7 +74,7 @@ export class OutsideProbes {
       this.#roundAt = undefined;
       if (isBehind) this.#unapplied = unappliedStarts(context);
       const plain = incarnation === 0 ? plainCopies(context) : copies;
-      this.#left = [...new Set([...plain, ...this.#unapplied])].filter(
+      this.#left = [...new Set([...plain, ...this.inherited])].filter(
         (id) => !isWatched(id) && !this.#runs.isStopped(id) && hasMonitors(id, context),
       );
     }

@@ -36,6 +36,11 @@ export function ownReport(
 ): OwnReport | undefined {
   const { self, incarnation, view } = context;
   const stopped = gates.stopped(membership);
+  // A former agent may have started copies alone since the boot.
+  const stoppedOf = (id: InstanceId): Stopped =>
+    stopped === 'everything' && !isExclusive(id) && work.runs.seenRunning.includes(id)
+      ? 'incarnation'
+      : stopped;
   const state = withLateResults(proposals, context);
   const hasLease = incarnation !== 0 && view?.leaseMs !== undefined && !gates.isClosing;
   const isUsual = hasLease && stopped === 'nothing' && interim.state === undefined;
@@ -54,7 +59,7 @@ export function ownReport(
     (id) =>
       (state.instance(id, self)?.role ?? 'stopped') === 'stopped' &&
       !interim.takes(id, context) &&
-      endBy(stopped, id, state, self) !== 'stopped',
+      endBy(stoppedOf(id), id, state, self) !== 'stopped',
   );
   const others = [...new Set([...unprobed, ...left, ...ending, ...ahead])].filter(
     (id) => !work.runs.isStopped(id),
@@ -71,7 +76,7 @@ export function ownReport(
       return 'stopped';
     const wasShut =
       stopped === 'nothing' && !gates.isClosing && work.runs.isUnseenSinceShut(instance);
-    return endBy(wasShut ? 'gate' : stopped, instance, state, self);
+    return endBy(wasShut ? 'gate' : stoppedOf(instance), instance, state, self);
   };
   const hasEnded = (item: InstanceStatus): boolean =>
     works(item) && after(endOf(item.instance), item).role !== item.role;

@@ -42,7 +42,7 @@ export class OwnWork implements NodePart {
   #vetoers: readonly NodePart[] = [];
 
   constructor(
-    { firstOperation, processors }: NodeStart,
+    start: NodeStart,
     membership: OwnMembership,
     heartLink: HeartLink,
     gates: GateWatch,
@@ -50,9 +50,9 @@ export class OwnWork implements NodePart {
     interim: InterimWork,
     history: Pick<LocalHistory, 'carriedOut' | 'dated' | 'operationBegan' | 'operationEnded'>,
   ) {
-    this.#executor = new Executor(firstOperation);
-    this.#outside = new OutsideProbes(firstOperation, this.runs);
-    this.#processors = processors;
+    this.#executor = new Executor(start.firstOperation);
+    this.#outside = new OutsideProbes(start, this.runs);
+    this.#processors = start.processors;
     this.#membership = membership;
     this.#heartLink = heartLink;
     this.#gates = gates;
@@ -66,12 +66,12 @@ export class OwnWork implements NodePart {
     this.#vetoers = parts.filter((part) => part.vetoes !== undefined);
   }
 
-  /** The instances that a former agent has started by orders that the applied log does not show. */
+  /** The instances that a former agent has started, and the applied log does not show that. */
   get startedAhead(): readonly InstanceId[] {
-    const { unapplied } = this.#outside;
-    return unapplied.length === 0
+    const { inherited } = this.#outside;
+    return inherited.length === 0
       ? []
-      : this.runs.seenRunning.filter((id) => unapplied.includes(id));
+      : this.runs.seenRunning.filter((id) => inherited.includes(id));
   }
 
   get stops(): readonly Order[] {
