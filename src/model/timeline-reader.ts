@@ -31,15 +31,8 @@ export class TimelineReader {
   /** The last end of each node. */
   readonly #ends = new Map<NodeId, End>();
   readonly #reasons = new Map<InstanceId, Reason>();
-  /** Starts without a result so far, by instance and node. */
-  readonly #starting = new Set<string>();
-  /** The same for stops. */
+  /** Stops without a result so far, by instance and node. */
   readonly #stopping = new Set<string>();
-  /** For each node: its last end of a lease, with the starts that were under way. Their results may have come later. */
-  readonly #undone = new Map<
-    NodeId,
-    { readonly end: End; readonly starts: readonly InstanceId[] }
-  >();
   /** Time of the first event, if earlier ones are no longer kept. */
   readonly #cutAtMs: number | undefined;
   readonly #signs = new SignsOfLife();
@@ -143,11 +136,8 @@ export class TimelineReader {
       this.#alone.delete(node);
     }
     const end = { fromMs: atMs, why: `${node} joins again` };
-    const undone = this.#undone.get(node);
-    this.#undone.delete(node);
     for (const place of this.places.on(node)) {
-      if (!isExclusive(place.instance)) continue;
-      this.places.end(place, undone?.starts.includes(place.instance) ? undone.end : end);
+      if (isExclusive(place.instance)) this.places.end(place, end);
     }
   }
 
@@ -179,8 +169,6 @@ export class TimelineReader {
     const heardMs = this.#lastHeard.get(keyOf(what)) ?? atMs;
     const why = heardMs < atMs ? `${node} is lost` : `${node} has lost its lease`;
     const end = { fromMs: Math.min(heardMs, atMs), why };
-    const starts = stopped.filter((instance) => this.#starting.has(`${instance} ${node}`));
-    this.#undone.set(node, { end, starts });
     this.#swept.leaseEnded(what, atMs, end);
     for (const instance of stopped.filter(this.#isAsked)) this.#end({ instance, node }, end);
     for (const instance of demoted) this.places.demote({ instance, node }, end);
@@ -261,9 +249,6 @@ export class TimelineReader {
 
   #ordered(what: Of<'ordered'>, atMs: number): void {
     const { instance, node, action, reason } = what;
-    if (action === 'start') this.#starting.add(`${instance} ${node}`);
-    // The node has continued in its incarnation.
-    if (this.#undone.get(node)?.starts.includes(instance)) this.#undone.delete(node);
     if (action === 'start') this.#reasons.set(instance, reason);
     if (action === 'stop') this.#stopping.add(`${instance} ${node}`);
     else this.#stopping.delete(`${instance} ${node}`);
@@ -284,7 +269,6 @@ export class TimelineReader {
 
   #done(what: Of<'done'>, atMs: number): void {
     const { instance, node, action, outcome } = what;
-    this.#starting.delete(`${instance} ${node}`);
     this.#stopping.delete(`${instance} ${node}`);
     if (outcome === 'stopped') return this.places.end(what, { fromMs: atMs, why: undefined });
     const isFirstWord = !this.places.instances.has(instance);

@@ -1,5 +1,5 @@
 import type { Happening } from './event.ts';
-import type { InstanceId, NodeId } from './ids.ts';
+import { type InstanceId, isExclusive, type NodeId } from './ids.ts';
 import type { Places } from './timeline-places.ts';
 import type { End } from './timeline-track.ts';
 
@@ -10,6 +10,8 @@ interface Sweep extends Pick<Of<'lease-ended'>, 'stopped' | 'demoted'> {
   readonly end: End;
   /** Instances with an operation that began before the end of the lease, and reported its success after it. */
   readonly undone: Set<InstanceId>;
+  /** Exclusive instances whose ordered start had no result then. A result that has waited may be dated too late. */
+  readonly starts: Set<InstanceId>;
 }
 
 /**
@@ -18,19 +20,34 @@ interface Sweep extends Pick<Of<'lease-ended'>, 'stopped' | 'demoted'> {
  */
 export class SweptOperations {
   readonly #sweeps = new Map<NodeId, Sweep>();
+  /** Starts without a result so far, by instance and node. */
+  readonly #starting = new Set<string>();
 
   leaseEnded({ node, stopped, demoted }: Of<'lease-ended'>, atMs: number, end: End): void {
-    this.#sweeps.set(node, { stopped, demoted, atMs, end, undone: new Set() });
+    const starts = new Set(
+      stopped.filter((id) => isExclusive(id) && this.#starting.has(`${id} ${node}`)),
+    );
+    this.#sweeps.set(node, { stopped, demoted, atMs, end, undone: new Set(), starts });
   }
 
   /** Call it with each event about an instance. */
   read(what: Extract<Happening, { readonly instance: InstanceId }>, atMs: number): void {
-    const sweep = 'node' in what ? this.#sweeps.get(what.node) : undefined;
+    if (!('node' in what)) return;
+    const { instance, node } = what;
+    if (what.kind === 'ordered' && what.action === 'start')
+      this.#starting.add(`${instance} ${node}`);
+    if (what.kind === 'done') this.#starting.delete(`${instance} ${node}`);
+    const sweep = this.#sweeps.get(node);
     if (sweep === undefined) return;
-    if (what.kind === 'done' && atMs - what.durationMs <= sweep.atMs) {
-      sweep.undone.add(what.instance);
-    } else if (what.kind === 'done' || what.kind === 'resumed' || what.kind === 'alone-started') {
-      sweep.undone.delete(what.instance);
+    // The node has continued in its incarnation.
+    if (what.kind === 'ordered' && sweep.starts.has(instance)) sweep.starts.clear();
+    if (what.kind === 'resumed' || what.kind === 'alone-started') {
+      sweep.undone.delete(instance);
+      sweep.starts.delete(instance);
+    } else if (what.kind === 'done' && atMs - what.durationMs <= sweep.atMs) {
+      sweep.undone.add(instance);
+    } else if (what.kind === 'done') {
+      sweep.undone.delete(instance);
     }
   }
 
@@ -38,7 +55,7 @@ export class SweptOperations {
     const sweep = this.#sweeps.get(node);
     if (sweep === undefined) return;
     this.#sweeps.delete(node);
-    for (const instance of sweep.undone) {
+    for (const instance of new Set([...sweep.undone, ...sweep.starts])) {
       if (sweep.stopped.includes(instance)) places.end({ instance, node }, sweep.end);
       if (sweep.demoted.includes(instance)) places.demote({ instance, node }, sweep.end);
     }
