@@ -4,6 +4,7 @@ import { ReportSchedule } from '../../../src/features/farms/core/report-schedule
 import { instanceRows } from '../../../src/features/services/cli/instance-rows.ts';
 import type { ServiceInstance } from '../../../src/features/services/model/catalog.ts';
 import { taskLines } from '../../../src/features/tasks/cli/task-lines.ts';
+import { whySentences } from '../../../src/features/tasks/cli/why-task.ts';
 import type { TaskStatus } from '../../../src/features/tasks/model.ts';
 import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
 import { farmName, withAllFeatures } from '../all-features.ts';
@@ -149,13 +150,16 @@ describe('the screens of features', () => {
     const { node } = status.run;
     const owner = cluster.simulation.hosts.find(({ id }) => id === node) ?? expect.fail('no host');
     const screen = { width: 200, paint: (_mood: string, text: string): string => text };
-    const line = (): string | undefined =>
-      taskLines([{ task, status, nextMs: undefined }], statusOf(cluster, owner), screen)[1];
+    const view = { task, status, nextMs: undefined };
+    const line = (): string | undefined => taskLines([view], statusOf(cluster, owner), screen)[1];
     expect(line()).toContain(`runs on ${node}`);
     owner.powerOff();
     owner.powerOn();
     cluster.run(5000);
     expect(line()).toContain(`interrupted on ${node}`);
+    expect(whySentences(view, statusOf(cluster, owner), undefined)).toEqual([
+      `${task.id} was interrupted on ${node}, which has joined again`,
+    ]);
   });
 
   it('call no instance of a service available on a node that is cut off', () => {

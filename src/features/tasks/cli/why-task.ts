@@ -4,7 +4,7 @@ import type { FeatureWhy } from '../../../cli/feature-commands.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import { awaitsFencing } from '../model/awaits-fencing.ts';
 import type { ArrayRun, TaskRun } from '../model.ts';
-import { interruptedOn, taskSentence } from './task-lines.ts';
+import { interruptedOn, type TaskView, taskSentence } from './task-lines.ts';
 import { isTask, taskView } from './task-views.ts';
 
 /** The state of a task, and where it would run if it is waiting. Undefined: there is no task of that name. */
@@ -17,17 +17,26 @@ export async function whyTask(
   const { wallMs, facts } = status;
   const view = await taskView(client, name, wallMs, facts.level ?? 1);
   const answer = await client.ask('why', { resource: name });
+  return { answer, sentences: whySentences(view, status, answer.explanation?.statement) };
+}
+
+/** `placement`: what the scheduler says about the next run. */
+export function whySentences(
+  view: TaskView,
+  status: StatusReport,
+  placement: string | undefined,
+): readonly string[] {
   const former = interruptedOn(view, status);
   if (former !== undefined) {
-    return { answer, sentences: [`${name} was interrupted on ${former}, which has joined again`] };
+    return [`${view.task.id} was interrupted on ${former}, which has joined again`];
   }
   const { run } = view.status ?? {};
   const isWaiting = run?.spread?.nodes.every(({ taken }) => taken.length === 0) ?? !run;
-  const place = isWaiting && answer.explanation !== undefined ? [answer.explanation.statement] : [];
+  const place = isWaiting && placement !== undefined ? [placement] : [];
   const unseen = run === undefined ? [] : unseenRunSentences(run, status);
   const isUnknown = run?.spread === undefined && unseen.length > 0;
-  const state = isUnknown ? [] : [taskSentence(view, wallMs)];
-  return { answer, sentences: [...state, ...unseen, ...place] };
+  const state = isUnknown ? [] : [taskSentence(view, status.wallMs)];
+  return [...state, ...unseen, ...place];
 }
 
 /** One for each node that has the run, or parts of it, and of which there is no news. */
