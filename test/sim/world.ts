@@ -205,7 +205,12 @@ export class World implements WorldView {
     const { kernel } = this.#host(host);
     if (kernel.gates.get(gate) !== false) this.#host(host).listener?.gateShut(gate);
     kernel.gates.set(gate, false);
-    for (const instance of addresses) this.#command(host, () => this.#dropAddress(host, instance));
+    // The agent's watch sees the removal as any other, and the heart refuses to restore the address.
+    for (const instance of addresses) {
+      this.#command(host, () => {
+        if (!this.deleteAddress(host, instance)) this.#dropAddress(host, instance);
+      });
+    }
     for (const thing of kernel.reached(gate, controlGroups)) {
       if (signal === 'term' && thing.stubborn) continue;
       const delayMs = signal === 'kill' ? between(this.#prng, 1, 15) : between(this.#prng, 2, 150);

@@ -155,6 +155,23 @@ describe('the status', () => {
     expect(ownRow(cluster, owner)).toEqual([]);
   });
 
+  it('shows no address that the end of a lease has removed, while a process does not end', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [frontGroup()] }).start();
+    const { simulation } = cluster;
+    const owner = cluster.ownerOf('vip');
+    const others = simulation.hosts.filter((host) => host !== owner);
+    simulation.world.setUnkillable(owner.index, true);
+    for (const host of others) host.freeze();
+    expect(simulation.waitFor(2000, () => cluster.ownersOf('vip').length === 0, 1)).toBe(true);
+    for (const host of others) host.thaw();
+    cluster.run(1500);
+    expect(simulation.world.running(owner.index)).toEqual(['web']);
+    for (const asked of simulation.hosts) {
+      const row = nodeViews(statusOf(cluster, asked)).find(({ node }) => node === owner.id);
+      expect(row?.runs).not.toContain('vip');
+    }
+  });
+
   it('shows what may overlap on a node that learns that it is down, until its process has ended', () => {
     const resources = [frontGroup({ overlap: 'allowed' })];
     const cluster = new Cluster({ nodes: 2, resources }).start();
