@@ -205,7 +205,7 @@ export class World implements WorldView {
     const { kernel } = this.#host(host);
     if (kernel.gates.get(gate) !== false) this.#host(host).listener?.gateShut(gate);
     kernel.gates.set(gate, false);
-    // The agent's watch sees the removal as any other, and the heart refuses to restore the address.
+    // The agent's watch sees this removal too, and the heart refuses to restore the address.
     for (const instance of addresses) {
       this.#command(host, () => {
         if (!this.deleteAddress(host, instance)) this.#dropAddress(host, instance);
