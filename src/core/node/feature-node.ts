@@ -2,6 +2,7 @@ import type { Topic } from '../../api/declared/declaration.ts';
 import type { ApiResponse, StatusReport } from '../../api/requests.ts';
 import { inRankOrder, type Ranked } from '../../base/ranked.ts';
 import * as features from '../../features/node-parts.ts';
+import type { Command } from '../../model/command.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import type { Snapshot } from '../../model/plan.ts';
 import type { Order } from '../../model/status.ts';
@@ -21,6 +22,8 @@ export interface FeatureNode extends Ranked {
   readonly watched?: Watched;
   /** Whether the log has given a node work of this feature. The node leaves the cluster only when that is over. */
   hasWork?(state: ClusterState, node: NodeId): boolean;
+  /** Whether a command gives a node work that screens show as running as soon as the log has it. */
+  givesWork?(command: Command, node: NodeId): boolean;
   /** How long each order for a node waits before it begins, in ms; undefined: none waits. */
   delays?(state: ClusterState, node: NodeId): ((order: Order) => number) | undefined;
   /** The answer of `why` for a name of this feature; undefined for other names. */

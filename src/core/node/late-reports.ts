@@ -2,6 +2,7 @@ import { SILENT_MS } from '../../api/seen-status.ts';
 import { addMs, type Instant, msBetween } from '../../base/instant.ts';
 import type { Command } from '../../model/command.ts';
 import type { NodeContext } from './context.ts';
+import { featureNodes } from './feature-node.ts';
 import type { NodePart } from './node-part.ts';
 import type { PendingProposals } from './pending-proposals.ts';
 import type { ReplaceableReports } from './replaceable-reports.ts';
@@ -17,6 +18,7 @@ export class LateReports implements NodePart {
   readonly #proposals: Pick<PendingProposals, 'waiting'>;
   readonly #reports: Pick<ReplaceableReports, 'waitMs'>;
   readonly #isOnItsOwn: (context: NodeContext) => boolean;
+  /** Since when the log has not shown what this node does. */
   #ownSince: Instant | undefined;
   #areLate = false;
   #lastPing = 0;
@@ -43,7 +45,8 @@ export class LateReports implements NodePart {
   }
 
   advance(context: NodeContext): void {
-    this.#ownSince = this.#isOnItsOwn(context) ? (this.#ownSince ?? context.now) : undefined;
+    const differs = this.#isOnItsOwn(context) || hasUnappliedWork(context);
+    this.#ownSince = differs ? (this.#ownSince ?? context.now) : undefined;
     // Less one millisecond, because the deadline is rounded.
     const areLate = (this.#waitMs(context.now) ?? 0) > SILENT_MS - 1;
     if (areLate === this.#areLate) return;
@@ -66,4 +69,15 @@ export class LateReports implements NodePart {
     const late = this.#areLate ? { reportsLate: true as const } : {};
     context.toHeart({ kind: 'pong', ping: this.#lastPing, ...late });
   }
+}
+
+/** A node applies an entry only when it is on its own disk. The other nodes may show that work as running long before. */
+function hasUnappliedWork({ raft, state, self }: NodeContext): boolean {
+  return raft
+    .entriesAfter(state.index)
+    .some(
+      (entry) =>
+        entry.kind === 'command' &&
+        featureNodes.some((feature) => feature.givesWork?.(entry.command as Command, self)),
+    );
 }

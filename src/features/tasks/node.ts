@@ -3,12 +3,14 @@ import type { NodeContext } from '../../core/node/context.ts';
 import type { FeatureNode, PartAround } from '../../core/node/feature-node.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { PendingProposals } from '../../core/node/pending-proposals.ts';
+import type { Command } from '../../model/command.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { taskProtocol } from './model/protocol.ts';
 import { type ArrayRun, type TaskOrder, type TaskRun, tasksById } from './model.ts';
 import { PartWork } from './node/part-work.ts';
 import { taskReport } from './node/report.ts';
 import { whyTask } from './node/why-task.ts';
+import type { TaskCommand } from './state/task-command.ts';
 import { tasks } from './state.ts';
 
 export const featureNode: FeatureNode = {
@@ -16,6 +18,7 @@ export const featureNode: FeatureNode = {
   part: (around) => new TaskWork(around),
   report: taskReport,
   hasWork: hasRuns,
+  givesWork: beginsRun,
   why: whyTask,
 };
 
@@ -125,6 +128,12 @@ class TaskWork implements NodePart {
       now,
     );
   }
+}
+
+function beginsRun(command: Command, node: NodeContext['self']): boolean {
+  if (command.kind !== 'section' || command.section !== tasks.name) return false;
+  const own = command.command as TaskCommand;
+  return own.kind === 'begin' && own.node === node;
 }
 
 /** Whether the log has given a node a run that is not over. */

@@ -6,6 +6,7 @@ import type { ServiceInstance } from '../../../src/features/services/model/catal
 import { taskLines } from '../../../src/features/tasks/cli/task-lines.ts';
 import { whySentences } from '../../../src/features/tasks/cli/why-task.ts';
 import type { TaskStatus } from '../../../src/features/tasks/model.ts';
+import { defaultNode } from '../../../src/model/config.ts';
 import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
 import { farmName, withAllFeatures } from '../all-features.ts';
 import { Balancers } from '../balancers.ts';
@@ -13,6 +14,20 @@ import type { Host } from '../host.ts';
 import { sampleTasks } from '../sample-cluster.ts';
 import { Cluster, statusOf } from '../support/cluster.ts';
 import { textsOf } from '../truth/statements.ts';
+
+const screen = { width: 200, paint: (_mood: string, text: string): string => text };
+
+/** Waits until the log of the host gives a run of the only task to a node. */
+function firstRun(cluster: Cluster, host: Host): TaskStatus {
+  const list = { section: 'tasks', request: 'list', body: {}, after: undefined } as const;
+  for (;;) {
+    cluster.run(100);
+    const answer = cluster.askAndWait(host.index, { kind: 'read-section', ...list }, 1000);
+    if (answer?.kind !== 'section' || cluster.simulation.now > 60_000) expect.fail('no run');
+    const [status] = answer.value as readonly TaskStatus[];
+    if (status?.run?.node !== undefined) return status;
+  }
+}
 
 describe('the screens of features', () => {
   function started(): Cluster {
@@ -139,17 +154,9 @@ describe('the screens of features', () => {
   it('do not show a run of a task on a node that has joined again since its beginning', () => {
     const task = sampleTasks[0] ?? expect.fail('no task');
     const cluster = new Cluster({ nodes: 3, tasks: [task] }).start();
-    const list = { section: 'tasks', request: 'list', body: {}, after: undefined } as const;
-    let status: TaskStatus | undefined;
-    while (status?.run?.node === undefined) {
-      cluster.run(500);
-      const answer = cluster.askAndWait(0, { kind: 'read-section', ...list }, 1000);
-      if (answer?.kind !== 'section' || cluster.simulation.now > 60_000) expect.fail('no run');
-      [status] = answer.value as readonly TaskStatus[];
-    }
-    const { node } = status.run;
+    const status = firstRun(cluster, cluster.host(0));
+    const node = status.run?.node;
     const owner = cluster.simulation.hosts.find(({ id }) => id === node) ?? expect.fail('no host');
-    const screen = { width: 200, paint: (_mood: string, text: string): string => text };
     const view = { task, status, nextMs: undefined };
     const line = (): string | undefined => taskLines([view], statusOf(cluster, owner), screen)[1];
     expect(line()).toContain(`runs on ${node}`);
@@ -160,6 +167,22 @@ describe('the screens of features', () => {
     expect(whySentences(view, statusOf(cluster, owner), undefined)).toEqual([
       `${task.id} was interrupted on ${node}, which has joined again`,
     ]);
+  });
+
+  it('do not show a run of a task that waits for the disk of its node', () => {
+    const task = sampleTasks[1] ?? expect.fail('no task');
+    const cluster = new Cluster({ nodes: 3, resources: [], tasks: [task] }).start();
+    const leader = cluster.leader();
+    const owner = cluster.otherThan(leader);
+    const standby = { ...defaultNode, standby: true };
+    const others = cluster.simulation.hosts.filter((host) => host !== owner);
+    cluster.configure(() => ({ nodes: Object.fromEntries(others.map(({ id }) => [id, standby])) }));
+    owner.disk.quality = { syncMinMs: 40_000, syncMaxMs: 40_000 };
+    const status = firstRun(cluster, leader);
+    cluster.run(2900);
+    expect(cluster.simulation.world.running(owner.index)).toEqual([]);
+    const view = { task, status, nextMs: undefined };
+    expect(taskLines([view], statusOf(cluster, leader), screen)[1]).toContain('unknown');
   });
 
   it('call no instance of a service available on a node that is cut off', () => {
