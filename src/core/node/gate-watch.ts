@@ -48,6 +48,8 @@ export class GateWatch {
     isPuttingDown,
   }: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>): Stopped {
     if (this.#isClosing) return 'nothing';
+    // A voter's answer may have ended the incarnation long before the log says so.
+    if (incarnation !== 0 && incarnation === this.#retired) return 'incarnation';
     const isOver = incarnation === 0 && !isPuttingDown && this.#retired !== undefined;
     if (!isOver) return this.#open === 0 ? 'gate' : 'nothing';
     return this.#retired === 0 ? 'everything' : 'incarnation';

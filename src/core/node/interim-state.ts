@@ -17,6 +17,11 @@ export function onlyVoterOf({ raft, self, state }: NodeContext): NodeId | undefi
   return voters.length === 1 && voter !== self && state.members().length === 2 ? voter : undefined;
 }
 
+/** The heart has heard from a voter that the incarnation of this member is over. The applied log may not show that yet. */
+export function isLost({ view, incarnation }: NodeContext): boolean {
+  return incarnation !== 0 && view?.over === incarnation;
+}
+
 /** A copy of the applied state in which the peer is off. If this node is no member, it has joined again there. */
 export function stateWithout(peer: NodeId, context: NodeContext): ClusterState {
   const { self, incarnation } = context;

@@ -25,7 +25,7 @@ import { nextOrders } from '../transition/next-orders.ts';
 import { isHeard, type NodeContext } from './context.ts';
 import { dutiesOf } from './duties.ts';
 import { InterimEvents } from './interim-events.ts';
-import { assume, onlyVoterOf, ownerAfter, stateWithout } from './interim-state.ts';
+import { assume, isLost, onlyVoterOf, ownerAfter, stateWithout } from './interim-state.ts';
 import type { Failure } from './local-history.ts';
 import type { NodePart } from './node-part.ts';
 import type { OwnMembership } from './own-membership.ts';
@@ -99,6 +99,7 @@ interface Interim {
  *   (docs/dev/adr/0033), so the heart stops them as soon as this incarnation is known to be over.
  *   A node that has booted alone does the same in an incarnation that exists only in the assumed state, and in a gate of
  *   that number. It stops everything when it can join again.
+ *   So does a node that has learned from a voter that it is lost, if that voter fails before the log has arrived.
  * - **returning**: nothing new starts. What the log now gives to this node continues under its order; what it has given
  *   to the other node is stopped here, and so is everything about which nothing is decided in time.
  *
@@ -170,6 +171,7 @@ export class InterimWork implements NodePart {
     const stops = [...state.orders()].filter(({ action }) => action === 'stop');
     const stays = (item: InstanceStatus): boolean =>
       works(item) &&
+      !(isExclusive(item.instance) && isLost(context)) &&
       !stops.some(({ instance, node }) => instance === item.instance && node === item.node);
     return { sinceMs, resources: this.#running(context, stays).map(primitiveOf) };
   }
@@ -247,6 +249,8 @@ export class InterimWork implements NodePart {
     // A node that has to join waits until there is a leader that can admit it.
     const isBack = isHere && !(interim.isOutside && context.raft.leader === undefined);
     if (interim.isOutside && isBack) return this.#makeWay(context);
+    if (!isBack && isLost(context) && this.#host.membership.rejoin(interim.incarnation, context))
+      return;
     interim.returnedAt = isBack ? (interim.returnedAt ?? context.now) : undefined;
     if (interim.returnedAt === undefined) this.#schedule(interim, context);
     else if (this.#isDecided(interim, interim.returnedAt, context)) return this.#end(context);
@@ -279,8 +283,8 @@ export class InterimWork implements NodePart {
       return;
     }
     const { membership, wasOpen } = this.#host;
-    // Only the first lease opens the gates of a member. Without one it continues as a node that has not joined.
-    if (membership.hasJoinedItself && !wasOpen(context.incarnation)) {
+    // Only a lease opens the gates of a member, and none once it is lost. It then continues as a node that has not joined.
+    if (isLost(context) || (membership.hasJoinedItself && !wasOpen(context.incarnation))) {
       membership.rejoin(context.incarnation, context);
       return;
     }

@@ -95,10 +95,12 @@ export function ownReport(
       ? { ...item, failed: undefined }
       : item;
   const alone = partOf(interim.state, self, ({ instance }) => interim.takes(instance, context));
+  const endAlone = (instance: InstanceId): End =>
+    incarnation !== 0 && stopped === 'incarnation' ? endOf(instance) : 'none';
   return {
     instances: [
       ...usual.instances.map((item) => after(endOf(item.instance), repaired(item))),
-      ...alone.instances,
+      ...alone.instances.map((item) => after(endAlone(item.instance), item)),
       ...others.map((instance) => plain(instance, self, 'started')),
     ],
     orders: [

@@ -4,6 +4,7 @@ import { healthAnswer } from '../../../src/cli/exporter/exporter.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
+import { nodeViews } from '../../../src/screen/node-view.ts';
 import { plainPaint } from '../../../src/screen/paint.ts';
 import { checkedCluster } from '../../../src/screen/plugin-result.ts';
 import { statusScreen } from '../../../src/screen/status-screen.ts';
@@ -423,5 +424,35 @@ describe('a start that fails on a node that is alone', () => {
       cluster.status(other.index)?.interim?.resources.some((id) => id === 'web') === true;
     expect(cluster.simulation.waitFor(2000, namesWeb, 2)).toBe(false);
     expect(cluster.status(other.index)?.interim).toBeDefined();
+  });
+});
+
+describe('a node that learns from a heartbeat that it is lost, and does not get the log', () => {
+  function lostWithoutLog(wasOwner: boolean): ReturnType<typeof pair> {
+    const { cluster, voter, other } = pair(1);
+    const { simulation } = cluster;
+    moveTo(cluster, wasOwner ? other : voter);
+    const heal = cluster.faults.isolate(other.index);
+    cluster.run(5000);
+    voter.agent?.stall();
+    heal();
+    const hasStopped = (): boolean => simulation.world.running(other.index).length === 0;
+    expect(simulation.waitFor(3000, hasStopped, 5)).toBe(true);
+    return { cluster, voter, other };
+  }
+
+  it.each([true, false])('shows nothing that its heart has stopped (owner: %s)', (wasOwner) => {
+    const { cluster, other } = lostWithoutLog(wasOwner);
+    cluster.run(1000);
+    const status = statusOf(cluster, other);
+    expect(nodeViews(status).find(({ self }) => self)?.runs).toEqual([]);
+    expect(status.interim?.resources ?? []).toEqual([]);
+  });
+
+  it.each([true, false])('continues alone again if the voter fails (owner: %s)', (wasOwner) => {
+    const { cluster, voter, other } = lostWithoutLog(wasOwner);
+    voter.powerOff();
+    cluster.untilActive(['vip', 'web'], BOOT_LIMIT_MS);
+    expect(cluster.ownerOf('web')).toBe(other);
   });
 });
