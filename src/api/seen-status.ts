@@ -66,7 +66,7 @@ export function isOutdated(status: StatusReport): boolean {
 export type Sight = 'known' | 'unknown' | 'gone';
 
 export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
-  const isOld = isOutdated(status);
+  const isOld = isOutdated(status) || isBlind(status);
   const unheard = new Set([
     ...silentForAll(status),
     ...withoutMajority(status),
@@ -170,8 +170,16 @@ function withoutMajority({
     .map(({ node }) => node);
 }
 
+/** The heart of the asked node stalls, and no other node leads whose log would show a loss. */
+function isBlind(status: StatusReport): boolean {
+  // The next report was due one second after the last one.
+  const isStalled = (status.peersLateMs ?? 0) >= SILENT_MS / 2;
+  return isStalled && (isOutdated(status) || status.raft.leader === status.self);
+}
+
 /** Whether a peer is not heard. The leader notices that long before a node that gets only slow heartbeats of it. */
 export function isSilent(status: StatusReport, { node, heard, hearsForMs }: PeerReport): boolean {
+  if (isBlind(status)) return true;
   if (!heard || hearsForMs !== undefined) return !heard;
   const ofLeader = status.peers.find((peer) => peer.node === status.raft.leader);
   return ofLeader?.node !== node && misses(status, ofLeader, node);

@@ -11,6 +11,7 @@ const LATE_MS = 500;
 /** The peers that the heart hears. Raft gets the changes, so that an election need not wait for its timeout. */
 export class HeardPeers {
   readonly #self: NodeId;
+  readonly #isHeartEmbedded: boolean;
   #view: HeartView | undefined;
   #viewAt: Instant | undefined;
   /** The last incarnation of each peer that its heartbeats no longer name. */
@@ -18,8 +19,9 @@ export class HeardPeers {
   /** Since when each peer has been heard with the same list of nodes that it hears. */
   readonly #steadySince = new Map<NodeId, Instant>();
 
-  constructor(self: NodeId) {
+  constructor(self: NodeId, isHeartEmbedded = false) {
     this.#self = self;
+    this.#isHeartEmbedded = isHeartEmbedded;
   }
 
   /** The heart's last report; undefined before the first one. */
@@ -58,6 +60,7 @@ export class HeardPeers {
 
   /** How much later than usual the next report of a heart in another process is; undefined: it is in time. */
   lateMs(now: Instant): number | undefined {
+    if (this.#isHeartEmbedded) return undefined;
     const periodMs = viewPeriodMs(this.#view?.peers.length ?? 0);
     const lateMs = Math.round(msBetween(this.#viewAt ?? now, now) - periodMs);
     return lateMs > LATE_MS ? lateMs : undefined;

@@ -104,7 +104,7 @@ export class NodeAssembly {
     this.currentReads = new CurrentReads(firstId);
     this.lookUps = new LookUps(this.requests);
     this.peers = new PeerBook(start);
-    this.heard = new HeardPeers(self);
+    this.heard = new HeardPeers(self, start.isHeartEmbedded);
     this.links = new OwnLinks(start.addresses, start.linksAt ?? 0);
     const formerJoins = new FormerJoins(this.currentReads, start);
     this.membership = new OwnMembership(this.links, this.proposals, formerJoins, start);

@@ -186,6 +186,8 @@ export interface NodeStart {
   readonly watchdogMs?: number | undefined;
   /** This program is a shared witness: it cannot run resources. */
   readonly isSharedWitness?: boolean;
+  /** The heart runs in this process, as on a witness. It reports each change, but seldom without one. */
+  readonly isHeartEmbedded?: boolean;
   readonly logLimits?: LogLimits;
 }
 

@@ -62,8 +62,7 @@ export function statusReport(
     failover: failoverTimes(context),
     links: linkReports(context),
     peers: peerReports(context, hearsForMs),
-    // The heart of a witness reports each change, but seldom without one.
-    ...(peersLateMs === undefined || isWitness(context, context.self) ? {} : { peersLateMs }),
+    ...(peersLateMs === undefined ? {} : { peersLateMs }),
     options,
     nodes: state.config?.nodes ?? {},
     resources: state.config?.resources ?? [],

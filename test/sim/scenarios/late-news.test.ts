@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
-import { sightsOf } from '../../../src/api/seen-status.ts';
+import { nodesInReach, sightsOf } from '../../../src/api/seen-status.ts';
+import { defaultNode } from '../../../src/model/config.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
 import type { Host } from '../host.ts';
@@ -162,6 +163,28 @@ describe('a node whose heart stalls', () => {
     asked.stallHeart(4000);
     cluster.run(1900);
     expect(sightsOf(statusOf(cluster, asked)).get(owner.id)).toBe('unknown');
+  });
+
+  it.each(['auto', 'witness'] as const)('counts no nodes by its last report (role: %s)', (role) => {
+    const { cluster, leader, owner } = withFollower(3);
+    const asked = cluster.otherThan(leader, owner);
+    cluster.configure(({ nodes }) => ({
+      nodes: { ...nodes, [asked.id]: { ...defaultNode, role } },
+    }));
+    cluster.run(5000);
+    asked.stallHeart(9000);
+    for (const host of [leader, owner]) host.powerOff();
+    cluster.run(7000);
+    expect(nodesInReach(statusOf(cluster, asked)).map(({ node }) => node)).toEqual([asked.id]);
+  });
+
+  it('does not show the other one of two nodes as online, although it leads', () => {
+    const { cluster, voter, owner } = pairWithGroup();
+    voter.stallHeart(9000);
+    owner.powerOff();
+    cluster.run(3000);
+    const row = nodeViews(statusOf(cluster, voter)).find(({ node }) => node === owner.id);
+    expect(row).toMatchObject({ state: 'silent', runs: [], runsUnknown: true });
   });
 });
 

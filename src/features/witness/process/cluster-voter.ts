@@ -172,6 +172,7 @@ export class ClusterVoter {
       wallOffsetMs: this.#wall.offsetMs,
       firstOperation: Math.floor(now),
       isSharedWitness: options.isSharedWitness,
+      isHeartEmbedded: true,
       logLimits,
     });
     this.#snapshots = new SnapshotFetcher({
