@@ -1,6 +1,6 @@
 import type { InterimReport } from '../../api/requests.ts';
 import { unreachable } from '../../base/assert.ts';
-import { addMs, earliest, type Instant, latest, msBetween } from '../../base/instant.ts';
+import { addMs, earliest, type Instant, latest } from '../../base/instant.ts';
 import type { ClusterConfig, Settings } from '../../model/config.ts';
 import type { LocalHappening } from '../../model/event.ts';
 import {
@@ -19,13 +19,12 @@ import { mayOverlap } from '../../model/takeover-needs.ts';
 import { Executor } from '../executor/executor.ts';
 import type { Duties, ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
 import type { HeartToAgent } from '../membership/heart-protocol.ts';
-import { schedule } from '../scheduler/schedule.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
-import { nextOrders } from '../transition/next-orders.ts';
 import { isHeard, type NodeContext } from './context.ts';
 import { dutiesOf } from './duties.ts';
 import { InterimEvents } from './interim-events.ts';
-import { assume, isLost, onlyVoterOf, ownerAfter, stateWithout } from './interim-state.ts';
+import { InterimPlan } from './interim-plan.ts';
+import { isLost, onlyVoterOf } from './interim-state.ts';
 import type { Failure } from './local-history.ts';
 import type { NodePart } from './node-part.ts';
 import type { OwnMembership } from './own-membership.ts';
@@ -36,8 +35,6 @@ import { Reports } from './reports.ts';
 const BOOT_MS = 3000;
 /** While clients cannot reach this node, it checks that again after this time. */
 const LOOK_AGAIN_MS = 500;
-/** How long after its return the cluster may take to decide about the resources that run here. */
-export const RETURN_MS = 10_000;
 /** Ids of operations differ from those of the ordinary executor. */
 const FIRST_ID = 2 ** 40;
 
@@ -70,24 +67,6 @@ export interface InterimHost {
   >;
 }
 
-/** The assumed state of the cluster while this node continues without a quorum. */
-interface Interim {
-  /** Index of the log after which the assumption was made. */
-  readonly basis: number;
-  readonly state: ClusterState;
-  /** The incarnation of this node in the assumed state. */
-  readonly incarnation: number;
-  /** This node was no member when it began. */
-  readonly isOutside: boolean;
-  /** Orders of the log from this one on are newer than the assumption. */
-  readonly firstOrder: number;
-  readonly sinceMs: number;
-  /** The other node is heard again since then. */
-  returnedAt: Instant | undefined;
-  plannedAt: number;
-  planAgain: Instant | undefined;
-}
-
 /**
  * Of two nodes without a witness and without two-node mode, one votes. If that one is silent, the other one has no
  * quorum. It still runs the resources that may overlap (`overlap: allowed`), from the last state that it knows:
@@ -111,9 +90,9 @@ export class InterimWork implements NodePart {
   readonly #reports = new Reports(this.#proposals);
   readonly #host: InterimHost;
   readonly #events: InterimEvents;
-  #interim: Interim | undefined;
+  #interim: InterimPlan | undefined;
   /** Made while the peer is late: a copy and a plan take longer than all else before the first start. */
-  #expected: Interim | undefined;
+  #expected: InterimPlan | undefined;
   /** The ordinary executor has given up the instances that this one takes over. */
   #hasAll = false;
   #silentSince: Instant | undefined;
@@ -195,7 +174,7 @@ export class InterimWork implements NodePart {
 
   deadline(context: NodeContext): Instant | undefined {
     const interim = this.#interim;
-    const own = interim === undefined ? this.#beginAt(context) : interimDeadline(interim, context);
+    const own = interim === undefined ? this.#beginAt(context) : interim.deadline(context);
     return earliest(own, this.#executor.deadline());
   }
 
@@ -252,8 +231,8 @@ export class InterimWork implements NodePart {
     if (!isBack && isLost(context) && this.#host.membership.rejoin(interim.incarnation, context))
       return;
     interim.returnedAt = isBack ? (interim.returnedAt ?? context.now) : undefined;
-    if (interim.returnedAt === undefined) this.#schedule(interim, context);
-    else if (this.#isDecided(interim, interim.returnedAt, context)) return this.#end(context);
+    if (interim.returnedAt === undefined) interim.schedule(context);
+    else if (interim.handBack(interim.returnedAt, context)) return this.#end(context);
     this.#follow(interim, context);
   }
 
@@ -263,7 +242,7 @@ export class InterimWork implements NodePart {
     return !isProbed && this.mayOverlap(instance, state);
   }
 
-  #isOver({ isOutside, incarnation }: Interim, context: NodeContext): boolean {
+  #isOver({ isOutside, incarnation }: InterimPlan, context: NodeContext): boolean {
     return isOutside ? !this.#host.membership.isAlone : context.incarnation !== incarnation;
   }
 
@@ -298,19 +277,9 @@ export class InterimWork implements NodePart {
   }
 
   /** The state without the peer, with the orders for this node. What was made in advance is used if nothing has changed. */
-  #assume(peer: NodeId, context: NodeContext): Interim {
-    const { self, wallMs } = context;
-    const basis = context.state.index;
-    const isOutside = context.incarnation === 0;
-    const known = this.#expected;
-    if (known?.basis === basis && known.isOutside === isOutside) return known;
-    const state = stateWithout(peer, context);
-    const incarnation = state.member(self)?.incarnation ?? 0;
-    const firstOrder = context.state.nextOrder;
-    const plan = { returnedAt: undefined, plannedAt: -1, planAgain: undefined };
-    const interim = { basis, state, incarnation, isOutside, firstOrder, sinceMs: wallMs, ...plan };
-    this.#schedule(interim, context);
-    return interim;
+  #assume(peer: NodeId, context: NodeContext): InterimPlan {
+    if (this.#expected?.isCurrent(context)) return this.#expected;
+    return new InterimPlan(peer, (instance, state) => this.mayOverlap(instance, state), context);
   }
 
   /** When to begin; undefined: the peer is heard, or nothing may overlap. */
@@ -349,67 +318,7 @@ export class InterimWork implements NodePart {
     return settings;
   }
 
-  /** Orders on the assumed state what may overlap, and nothing else. */
-  #schedule(interim: Interim, context: NodeContext): void {
-    const { state } = interim;
-    const isDue = interim.planAgain !== undefined && context.now >= interim.planAgain;
-    if (state.changed === interim.plannedAt && !isDue) return;
-    const input = state.schedulerInput(context.wallMs);
-    if (input === undefined) return;
-    const plan = schedule(input);
-    const orders = nextOrders(plan, state.facts()).filter(
-      ({ node, instance }) => node === context.self && this.mayOverlap(instance, state),
-    );
-    if (orders.length > 0) {
-      assume(state, { kind: 'order', decision: state.index + 1, orders }, context);
-    }
-    interim.plannedAt = state.changed;
-    const againMs = (plan.recheckAtMs ?? Number.POSITIVE_INFINITY) - context.wallMs;
-    interim.planAgain = Number.isFinite(againMs)
-      ? addMs(context.now, Math.max(againMs, 10))
-      : undefined;
-  }
-
-  /**
-   * Whether nothing is left to do here: each instance that runs here is ordered for this node in the log, or stopped
-   * because the log has given it to the other one. One that cannot be stopped is left to the cluster.
-   */
-  #isDecided(interim: Interim, returnedAt: Instant, context: NodeContext): boolean {
-    const { state, firstOrder } = interim;
-    const { self } = context;
-    const isLate = msBetween(returnedAt, context.now) >= RETURN_MS;
-    const { instances, orders } = state.facts();
-    const isOpen = (instance: InstanceId): boolean =>
-      orders.some((order) => order.node === self && order.instance === instance);
-    // What is being started runs in a moment.
-    let isDecided = !orders.some(
-      ({ instance }) => isOpen(instance) && this.takes(instance, context),
-    );
-    for (const status of instances) {
-      const { instance, node, assignment, role, blocked } = status;
-      if (node !== self || !this.mayOverlap(instance, state)) continue;
-      if (blocked !== undefined || (assignment === undefined && role === 'stopped')) continue;
-      const owner = ownerAfter(instance, firstOrder, context);
-      if (owner === self) continue;
-      isDecided = false;
-      if (owner === undefined && !isLate) continue;
-      if (isOpen(instance)) continue;
-      const { incarnation } = interim;
-      const reason = { rule: 'removed', resource: primitiveOf(instance) } as const;
-      const order = {
-        instance,
-        node,
-        incarnation,
-        action: 'stop',
-        takeover: false,
-        reason,
-      } as const;
-      assume(state, { kind: 'order', decision: state.index + 1, orders: [order] }, context);
-    }
-    return isDecided;
-  }
-
-  #follow({ state, incarnation, isOutside }: Interim, context: NodeContext): void {
+  #follow({ state, incarnation, isOutside }: InterimPlan, context: NodeContext): void {
     const isOpen = !isOutside || this.#host.isOpen(incarnation);
     const gate = { gateOpen: isOpen && this.#host.isGuarded(), gateShut: false };
     const duties = dutiesOf(state, context.self, incarnation, gate);
@@ -500,13 +409,4 @@ export class InterimWork implements NodePart {
     this.#proposals.settle(state);
     this.#events.follow(state, context);
   }
-}
-
-function interimDeadline(
-  { returnedAt, planAgain }: Interim,
-  { now }: NodeContext,
-): Instant | undefined {
-  if (returnedAt === undefined) return planAgain;
-  const lateAt = addMs(returnedAt, RETURN_MS);
-  return lateAt > now ? lateAt : undefined; // After that it waits only for results.
 }

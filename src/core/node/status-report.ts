@@ -18,7 +18,7 @@ import type { PeerView } from '../membership/heart-protocol.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
 import { featureNodes } from './feature-node.ts';
-import { RETURN_MS } from './interim-work.ts';
+import { RETURN_MS } from './interim-plan.ts';
 import { mayStop } from './leave-check.ts';
 import { planNow } from './planning.ts';
 import { lastVoters } from './voters-reached.ts';
