@@ -22,6 +22,11 @@ export interface Snapshot {
    * probed in spite of these settings.
    */
   readonly unconfirmed?: readonly { readonly instance: InstanceId; readonly node: NodeId }[];
+  /**
+   * Copies without a status that may be running, for example since before the last join of their node. Each is probed under
+   * its name, also if the node would now get another one, or none.
+   */
+  readonly unprobed?: readonly { readonly instance: InstanceId; readonly node: NodeId }[];
 }
 
 /** Gone as soon as it is fulfilled or cannot be. */

@@ -1,7 +1,7 @@
 import { compareText } from '../../base/order.ts';
 import type { InstanceId, ResourceId } from '../../model/ids.ts';
 import { primitiveOf } from '../../model/ids.ts';
-import { type Facts, isActive, type Local } from './facts.ts';
+import { type Facts, isActive, isUnprobed, type Local } from './facts.ts';
 import type { NodeView } from './nodes.ts';
 
 /** All known copies of clones, by their primitive. */
@@ -53,7 +53,7 @@ export function numberCopies(
     held[node.index] = (held[node.index] ?? 0) + 1;
   };
   const copies = primitives.flatMap((primitive) => known.get(primitive) ?? []);
-  for (const counts of [countsFirst, isMentioned]) {
+  for (const counts of [countsFirst, isUnprobed, isMentioned]) {
     for (const node of nodes) {
       if (node.presence !== 'joined' && node.presence !== 'lost') continue;
       for (const copy of copies) {

@@ -1,6 +1,7 @@
 import type { InstanceId, NodeId } from '../../model/ids.ts';
+import type { Snapshot } from '../../model/plan.ts';
 import type { Reason } from '../../model/reason.ts';
-import type { ClusterStatus, Failure, InstanceStatus, Order } from '../../model/status.ts';
+import type { Failure, InstanceStatus, Order } from '../../model/status.ts';
 import type { NodeView } from './nodes.ts';
 
 /** What is known of one instance on one node. */
@@ -44,7 +45,7 @@ const unknown: Local = {
 };
 export const stopped: Local = { ...unknown, state: 'stopped' };
 
-export function readFacts(status: ClusterStatus, nodes: readonly NodeView[]): Facts {
+export function readFacts({ status, unprobed = [] }: Snapshot, nodes: readonly NodeView[]): Facts {
   const nodeOf = new Map<NodeId, NodeView>(nodes.map((node) => [node.id, node]));
   const facts = new Map<InstanceId, Local[]>();
   const row = (instance: InstanceId): Local[] => {
@@ -62,6 +63,12 @@ export function readFacts(status: ClusterStatus, nodes: readonly NodeView[]): Fa
     if (node === undefined || node.incarnation !== order.incarnation) continue;
     const local = row(order.instance);
     local[node.index] = { ...(local[node.index] ?? unknown), order };
+  }
+  for (const copy of unprobed) {
+    const node = nodeOf.get(copy.node);
+    if (node?.presence !== 'joined') continue;
+    const locals = row(copy.instance);
+    locals[node.index] = { ...localAt(locals, node.index), lookAgain: true };
   }
   return facts;
 }
@@ -82,6 +89,11 @@ export function localAt(locals: readonly Local[], node: number): Local {
 /** The instance runs, or has failed and must be stopped before it counts as stopped. */
 export function isActive(local: Local): boolean {
   return local.state === 'started' || local.state === 'failed';
+}
+
+/** A copy that may have continued since before the last join of its node. */
+export function isUnprobed({ state, lookAgain }: Local): boolean {
+  return state === 'unknown' && lookAgain;
 }
 
 /** The instance runs without a failure, and no order is in progress. */

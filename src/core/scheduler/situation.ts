@@ -25,7 +25,7 @@ import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../.
 import type { Snapshot, Wish } from '../../model/plan.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { ClusterStatus, Failure, Interrupted, ShutdownLock } from '../../model/status.ts';
-import { type Facts, isActive, type Local, readFacts } from './facts.ts';
+import { type Facts, isActive, isUnprobed, type Local, readFacts } from './facts.ts';
 import type { FailureFacts, FailureLimit } from './failure-limits.ts';
 import { limitsOf } from './failures.ts';
 import { type LastingFailures, lastingFailures } from './lasting-failures.ts';
@@ -68,7 +68,7 @@ export interface Orphan {
 export function readSituation(snapshot: Snapshot): Situation {
   const lasting = lastingFailures(snapshot.config, snapshot.status.failures);
   const nodes = readNodes(snapshot, lasting.standby);
-  const facts = readFacts(snapshot.status, nodes);
+  const facts = readFacts(snapshot, nodes);
   const assumeStopped = skippedProbes(snapshot, nodes);
   const units = readUnits(snapshot.config, nodes, facts, lasting, snapshot.wallMs, assumeStopped);
   const situation: Situation = {
@@ -127,7 +127,9 @@ function findOrphans(units: Units, nodes: readonly NodeView[], facts: Facts): re
       const local = locals[node.index];
       if (local === undefined || known?.home === node.index) continue;
       const mayRunHere = isActive(local) || local.arrivingFrom !== undefined;
-      const matters = mayRunHere || local.state === 'blocked' || local.order !== undefined;
+      const isSought = isUnprobed(local) && units.spans.has(primitive);
+      const matters =
+        mayRunHere || isSought || local.state === 'blocked' || local.order !== undefined;
       if (!matters || node.presence === 'left' || node.presence === 'absent') continue;
       const reason = orphanReason(units, primitive, instance);
       orphans.push({ instance, primitive, node, local, reason });

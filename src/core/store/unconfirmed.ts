@@ -4,7 +4,7 @@
  * Any other instance without a status may count as stopped (`scheduler/skipped-probes.ts`).
  */
 
-import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
+import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
 import type { Snapshot } from '../../model/plan.ts';
 import { allPrimitives } from '../../model/resources.ts';
 import type { InstanceStatus } from '../../model/status.ts';
@@ -39,10 +39,14 @@ export function keepUnconfirmed(state: State, { instance, node, role }: Instance
   return true;
 }
 
-export function unconfirmedOf(state: State): Pick<Snapshot, 'unconfirmed'> {
-  if (!skipsProbes(state)) return {};
+export function unconfirmedOf(state: State): Pick<Snapshot, 'unconfirmed' | 'unprobed'> {
   const keys = [...state.definitions.keys()].filter((key) => !state.instances.has(key));
-  return { unconfirmed: keys.sort().map(fromInstanceKey) };
+  const unconfirmed = keys.sort().map(fromInstanceKey);
+  const unprobed = unconfirmed.filter(({ instance }) => !isExclusive(instance));
+  return {
+    ...(skipsProbes(state) ? { unconfirmed } : {}),
+    ...(unprobed.length > 0 ? { unprobed } : {}),
+  };
 }
 
 /** Whether something may run on a node although the state has no status for it, as after each join. */

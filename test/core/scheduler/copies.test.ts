@@ -26,7 +26,9 @@ function copiesWith(
   });
   const snapshot = world.snapshot();
   const nodes = readNodes(snapshot, new Map());
-  const known = knownCopies(readFacts({ ...snapshot.status, instances }, nodes));
+  const known = knownCopies(
+    readFacts({ ...snapshot, status: { ...snapshot.status, instances } }, nodes),
+  );
   const copies = numberCopies([resourceId('p')], maxPerNode, nodes, known);
   return copies.map((copy) => `${copy.number} ${nodes[copy.home]?.id}`);
 }

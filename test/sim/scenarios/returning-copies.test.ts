@@ -122,6 +122,23 @@ describe('a copy that kept running while its node was cut off', () => {
     expect(endsAfterCut(run, () => restart(run.cluster, name))).toBe(true);
   });
 
+  it.each([
+    ['a process', [brokers(byProcess)], 'broker'],
+    ['a warm standby', [frontGroup({ overlap: 'allowed' }, true)], 'web'],
+  ])('stops if its node has become a witness: %s', (_name, resources, resource) => {
+    const run = trial({ resources }, resource);
+    const witness = { [run.host.id]: { ...defaultNode, role: 'witness' } } as const;
+    expect(endsAfterCut(run, () => run.cluster.configure(() => ({ nodes: witness })))).toBe(true);
+    expect(run.cluster.simulation.world.running(run.host.index)).toEqual([]);
+  });
+
+  it('stops if its clone has become unique, and has no copy with its number', () => {
+    const run = trial({ resources: [brokers(byProcess)] });
+    const resources = [brokers(byProcess, { unique: true, max: 1 })];
+    expect(run.cluster.simulation.world.running(run.host.index)).not.toEqual(['broker:0']);
+    expect(endsAfterCut(run, () => run.cluster.configure(() => ({ resources })))).toBe(true);
+  });
+
   it('restarts if its agent may have missed notifications, and the reason is true', () => {
     const run = trial({ resources: [brokers(byAgent, { notify: true })] });
     expect(endsAfterCut(run)).toBe(true);

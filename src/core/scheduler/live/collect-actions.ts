@@ -59,7 +59,7 @@ class Collector {
       }
       const resource = primitiveOf(id);
       const why = ({ index, id: node }: NodeView): Reason =>
-        localAt(locals, index).lookAgain
+        localAt(locals, index).state !== 'unknown'
           ? { rule: 'probe-again', resource, node }
           : (isNew[index] ?? { rule: 'not-probed', resource, node });
       for (const draft of this.#book.pad.probes(id, unknown, why)) this.#book.add(instance, draft);

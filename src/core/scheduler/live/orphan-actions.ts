@@ -1,6 +1,6 @@
 import type { ResourceId } from '../../../model/ids.ts';
 import type { Reason } from '../../../model/reason.ts';
-import { isActive } from '../facts.ts';
+import { isActive, isUnprobed } from '../facts.ts';
 import type { Orphan, Situation } from '../situation.ts';
 import type { Draft, DraftPad } from './draft.ts';
 
@@ -19,6 +19,10 @@ export function orphanDrafts(
   if (node.presence !== 'joined') return [];
   const drafts: Draft[] = [];
   if (local.order !== undefined) drafts.push(pad.inFlight(local.order, node));
+  else if (isUnprobed(local)) {
+    const reason = { rule: 'not-probed', resource: primitive, node: node.id } as const;
+    drafts.push(pad.write('probe', instance, node, reason));
+  }
   const span = situation.spans.get(primitive);
   const frozen = span?.unit.parts[span.from]?.frozen;
   const isKept =
