@@ -12,7 +12,12 @@ import type { Reason, ReasonOf } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
 import { chainTo, settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf } from '../model/resources.ts';
-import { type InstanceStatus, type MemberStatus, runningCodes } from '../model/status.ts';
+import {
+  type InstanceStatus,
+  type MemberStatus,
+  openStarts,
+  runningCodes,
+} from '../model/status.ts';
 import { shownFailure } from '../model/stored-texts.ts';
 import { mayOverlap } from '../model/takeover-needs.ts';
 import { unboundServers } from '../model/warm-standby.ts';
@@ -220,7 +225,10 @@ function runningInstances({ facts }: StatusReport): ReadonlySet<string> {
   const running = facts.instances.filter(
     ({ role, node }) => role !== 'stopped' && !ended.has(node),
   );
-  return new Set(running.map(({ instance }) => instance));
+  const unanswered = openStarts(facts).filter((order) =>
+    facts.members.some(({ node, presence }) => node === order.node && presence === 'lost'),
+  );
+  return new Set([...running, ...unanswered].map(({ instance }) => instance));
 }
 
 /** What failed, was stopped, and waits for its next start. */

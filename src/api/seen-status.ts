@@ -10,7 +10,7 @@ import { hearsHalf } from '../model/half-of-voters.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { settingsOf } from '../model/resource-settings.ts';
 import { primitiveById } from '../model/resources.ts';
-import type { InstanceStatus, MemberStatus, Order } from '../model/status.ts';
+import { type InstanceStatus, type MemberStatus, type Order, openStarts } from '../model/status.ts';
 import { mayOverlap, mayStillRun } from '../model/takeover-needs.ts';
 import { quorumState } from './quorum.ts';
 import { presentNodes } from './redundancy.ts';
@@ -103,6 +103,9 @@ export function unseenPlaces(status: StatusReport, id: ResourceId): readonly Nod
   const ranOn = (node: NodeId): boolean =>
     instances.some(
       (item) => item.node === node && primitiveOf(item.instance) === id && item.role !== 'stopped',
+    ) ||
+    openStarts(status.facts).some(
+      (item) => item.node === node && primitiveOf(item.instance) === id,
     );
   const mayHaveBooted = (node: NodeId): boolean =>
     halt === undefined && status.peers.some((peer) => peer.node === node && mayStillBeAlone(peer));

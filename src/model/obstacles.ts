@@ -8,6 +8,7 @@ import type { Assignment, Candidate } from './plan.ts';
 import type { Reason } from './reason.ts';
 import { reasonText } from './reason-text.ts';
 import { chainSettings, chainTo } from './resource-settings.ts';
+import { openStarts } from './status.ts';
 import { mayOverlap, mayStillRun, needsProof, waitsForProof } from './takeover-needs.ts';
 
 /** One thing that keeps an instance from running, with its text. */
@@ -93,13 +94,11 @@ function lostOwners(
   const settings = chainSettings(input, chainTo(input.resources, resource));
   if (mayOverlap(settings, facts.level)) return [];
   const isProofNeeded = proofNeeded(input, resource);
+  const assigned = facts.instances.filter(({ assignment }) => assignment !== undefined);
+  const given = [...assigned, ...openStarts(facts)].filter((item) => item.instance === instance);
   return facts.members
     .filter((member) => mayStillRun(member, resource, isProofNeeded(member.node)))
-    .filter(({ node }) =>
-      facts.instances.some(
-        (item) => item.instance === instance && item.node === node && item.assignment !== undefined,
-      ),
-    )
+    .filter(({ node }) => given.some((item) => item.node === node))
     .map(
       ({ node }): Reason => ({
         rule: 'waits-for-lost-node',

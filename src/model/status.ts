@@ -270,3 +270,8 @@ export interface OrderAnswer {
 
 /** Copies of a clone are notified before an operation is carried out, and after it. */
 export type NoticeType = 'pre' | 'post';
+
+/** The starts that their nodes have not answered. They may have been carried out. */
+export function openStarts({ orders }: Pick<ClusterStatus, 'orders'>): readonly Order[] {
+  return orders.filter(({ action }) => action === 'start');
+}

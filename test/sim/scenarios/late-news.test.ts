@@ -240,3 +240,30 @@ describe('the node without a vote that loses the voter while it stops a group', 
     expect([said(), simulation.world.running(owner.index)]).toEqual([[db], [db]]);
   });
 });
+
+describe('a resource that no other node may run, and whose node is lost before it answers the start', () => {
+  it.each([{}, { overlap: 'allowed' }] as const)('is not called stopped: %j', (meta) => {
+    const plain = primitive('db', { kind: 'process' });
+    const resources = [{ ...plain, meta: { ...plain.meta, ...meta } }];
+    const cluster = new Cluster({ nodes: 3, resources, protection: 'keep' }).start();
+    const { simulation } = cluster;
+    const leader = cluster.leader();
+    const host = cluster.otherThan(leader, cluster.ownerOf('db'));
+    const standby = { ...defaultNode, standby: true };
+    const others = simulation.hosts.filter((other) => other !== host);
+    simulation.devices.setMode(`power-${host.id}`, 'half');
+    const isStarting = (): boolean => simulation.world.running(host.index).length > 0;
+    cluster.configure(() => ({ nodes: Object.fromEntries(others.map(({ id }) => [id, standby])) }));
+    expect(simulation.waitFor(2000, isStarting, 0.02)).toBe(true);
+    cluster.faults.isolate(host.index);
+    cluster.run(5000);
+    const status = statusOf(cluster, leader);
+    expect(status.facts.orders).toMatchObject([{ action: 'start', node: host.id }]);
+    expect(cluster.ownerOf('db')).toBe(host);
+    expect(problemsOf(status).filter(({ text }) => text.endsWith('does not run'))).toEqual([]);
+    const why = cluster.ask(leader.index, { kind: 'why', resource: plain.id });
+    expect(why).toMatchObject({
+      explanation: { statement: expect.stringMatching(`${host.id} .*may (still )?be running`) },
+    });
+  });
+});
