@@ -1,5 +1,5 @@
 /** Version of this program, as in package.json. `npm run stamp` writes both, and a build raises it: build/version.ts. */
-export const VERSION = '0.2.1636';
+export const VERSION = '0.2.1642';
 
 /**
  * The highest feature level that this program knows. It grows with a version that writes into the log what the version
