@@ -14,8 +14,9 @@ export const VERSION = '0.2.1642';
  * what nodes did without a quorum; schedules are read as cron reads them; a cluster has at most 500 nodes.
  * Level 12: sites with tickets and mirrors, secrets, patches, warm standbys, farms for UDP and `on-fail: fence`; links take
  * turns, and up to 1000 nodes have contact only with the voters.
+ * Level 13: see the table of formats in docs/operations.md.
  */
-export const FEATURE_LEVEL = 12;
+export const FEATURE_LEVEL = 13;
 
 /** By this variable the heart reports its own feature level to its agent. */
 export const heartLevelVariable = 'HOLDFAST_HEART_LEVEL';
