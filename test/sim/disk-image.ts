@@ -1,6 +1,6 @@
 import type { HeldPromise } from '../../src/core/membership/heart-protocol.ts';
 import type { DiskState, DiskWrite, StoredEvent } from '../../src/core/node/node-io.ts';
-import type { RaftWrite } from '../../src/core/raft/contract.ts';
+import type { LogCondition, RaftWrite } from '../../src/core/raft/contract.ts';
 import type { Entry, RaftConfiguration, RaftSnapshot } from '../../src/core/raft/entry.ts';
 import type { Command } from '../../src/model/command.ts';
 import type { NodeId } from '../../src/model/ids.ts';
@@ -16,6 +16,7 @@ export interface DiskImage {
   floor: number;
   detectMaxMs: number;
   unreported?: readonly StoredEvent[] | undefined;
+  condition?: LogCondition | undefined;
 }
 
 export function emptyImage(): DiskImage {
@@ -63,6 +64,7 @@ function applyRaft(image: DiskImage, write: RaftWrite): void {
   image.term = write.term;
   image.votedFor = write.votedFor;
   image.commit = write.commit;
+  if (write.condition !== undefined) image.condition = write.condition;
   if (write.snapshot !== undefined) image.snapshot = write.snapshot;
   const { discardBefore, truncateFrom, append } = write;
   if (discardBefore !== undefined) {

@@ -14,7 +14,7 @@ import type { MemberAddress } from '../../model/status.ts';
 import type { ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
 import type { AgentToHeart, HeartToAgent, HeldPromise } from '../membership/heart-protocol.ts';
 import type { LossNote } from '../membership/loss.ts';
-import type { RaftWrite } from '../raft/contract.ts';
+import type { LogCondition, RaftWrite } from '../raft/contract.ts';
 import type { Entry, RaftSnapshot } from '../raft/entry.ts';
 import type { RaftNote } from '../raft/notes.ts';
 import type { Place } from './leader-place.ts';
@@ -155,6 +155,8 @@ export interface DiskState {
   /** R8, in ms; 0 where nothing was ever granted. */
   readonly detectMaxMs: number;
   readonly unreported?: readonly StoredEvent[] | undefined;
+  /** Undefined: `whole`. It is also about the promises and the floor. */
+  readonly condition?: LogCondition | undefined;
 }
 
 export interface NodeStart {

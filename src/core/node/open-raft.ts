@@ -16,6 +16,7 @@ export function openRaft({ self, disk, admittedAt, prng, now, logLimits }: NodeS
       entries: disk.entries,
       configuration: disk.snapshot?.configuration ?? noConfiguration,
       admittedAt,
+      condition: disk.condition,
       settings: { ...defaultRaftSettings, heartbeatMs: RAFT_HEARTBEAT_MS, tailEntries },
       prng,
       ...(disk.votedFor === undefined ? {} : { votedFor: disk.votedFor }),

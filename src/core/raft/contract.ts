@@ -11,6 +11,14 @@ import type { RaftMessage, SnapshotMessage } from './messages.ts';
 import type { RaftNote } from './notes.ts';
 import type { RaftSettings } from './settings.ts';
 
+/**
+ * Whether a log can be trusted. Only a member with a whole log votes.
+ * - damaged: it may lack what this member has acknowledged. Raft repairs it from the leader.
+ * - differs: it has another history than the majority. Raft does nothing any more. At the next start the driver moves this
+ *   log aside, and begins an empty one that is `damaged`.
+ */
+export type LogCondition = 'whole' | 'damaged' | 'differs';
+
 /** What a node has on its disk, and its settings. */
 export interface RaftStart<Data extends SnapshotData = string> {
   readonly self: NodeId;
@@ -33,6 +41,8 @@ export interface RaftStart<Data extends SnapshotData = string> {
    * about a former node of the same name, which voted: what they contain about voters is not about this one.
    */
   readonly admittedAt?: number | undefined;
+  /** That of the last write that had one, or what the driver has found; undefined: `whole`. */
+  readonly condition?: LogCondition | undefined;
   readonly settings: RaftSettings;
   readonly prng: Prng;
 }
@@ -122,6 +132,8 @@ export interface RaftWrite<Data extends SnapshotData = string> {
   readonly truncateFrom?: number;
   /** Continues without a gap from what is on disk then. */
   readonly append?: readonly Entry[];
+  /** For `RaftStart.condition`; undefined: it stays as it is. */
+  readonly condition?: LogCondition | undefined;
 }
 
 export type RaftRole = 'follower' | 'candidate' | 'leader';
