@@ -6,17 +6,18 @@ import { type AgentSpec, agentName, parseAgent } from '../model/agent-spec.ts';
 import { cloneMeta, cloneShapeOf, nameForAgent } from '../model/clone-shape.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { type InstanceId, instanceId, type NodeId, primitiveOf } from '../model/ids.ts';
-import { maskSecrets, SECRET_MASK } from '../model/mask-secrets.ts';
+import { maskSecrets, SECRET_MASK, withTexts } from '../model/mask-secrets.ts';
 import { monitorsOf } from '../model/monitors.ts';
 import type { Operation, OperationResult } from '../model/operation.ts';
 import { doubtfulParameters } from '../model/parameter-check.ts';
+import { Redactor } from '../model/redactor.ts';
 import { primitiveById } from '../model/resources.ts';
 import type { ClusterStatus } from '../model/status.ts';
 import { findAgents } from '../runtime/resources/find-agents.ts';
 import type { OperationTrace } from '../runtime/resources/operation-log.ts';
 import { prefixDoubts } from '../runtime/resources/prefix-doubts.ts';
 import type { Resources } from '../runtime/resources/resources.ts';
-import { storedSecrets, withoutValues } from '../runtime/stored-secrets.ts';
+import { storedSecrets } from '../runtime/stored-secrets.ts';
 
 type Question = Extract<ApiRequest, { kind: 'agents' | 'agent' | 'check-agent' | 'debug' }>;
 
@@ -129,8 +130,7 @@ export class AgentQuestions {
     const instance = here?.instance ?? instanceId(resource);
     if (!harmless.includes(action)) {
       const last = resources.lastOf(instance, action);
-      if (last !== undefined)
-        return { kind: 'debug', isLast: true, ...shown(last), steps: undefined };
+      if (last !== undefined) return debugAnswer(last, true, undefined);
       return apiError(
         'unsafe',
         `${action} of ${resource} has not run on this node, and only the cluster may run it`,
@@ -160,7 +160,7 @@ export class AgentQuestions {
     const last = resources.lastOf(instance, action);
     if (last === undefined)
       return apiError('internal', `${action} has no output: ${result.reason}`);
-    return { kind: 'debug', isLast: false, ...shown(last), steps };
+    return debugAnswer(last, false, steps);
   }
 
   #operation(
@@ -198,16 +198,26 @@ function takeFile(path: string): string | undefined {
   if (!existsSync(path)) return undefined;
   const text = readFileSync(path).subarray(0, STEPS_MAX_BYTES).toString('utf8');
   rmSync(path);
-  return withoutValues(text, storedSecrets());
+  return text;
 }
 
-/** The trace without the values of secret parameters, which an environment holds in clear. */
-function shown(trace: OperationTrace): OperationTrace {
+/** The answer without stored secrets, and without the values of secret parameters, which an environment holds in clear. */
+function debugAnswer(
+  trace: OperationTrace,
+  isLast: boolean,
+  steps: string | undefined,
+): ApiResponse {
   const { parameters: environment } = maskSecrets(
     { parameters: trace.environment },
     () => SECRET_MASK,
   );
-  return { ...trace, environment };
+  const redactor = new Redactor(storedSecrets());
+  const output = withTexts({ environment, steps }, (text) => redactor.withoutValues(text));
+  const [reason = '', stdout = '', stderr = ''] = (['reason', 'stdout', 'stderr'] as const).map(
+    (key) => redactor.withoutValues(trace.result[key]),
+  );
+  const result = { ...trace.result, reason, stdout, stderr };
+  return { kind: 'debug', isLast, ...trace, ...output, result };
 }
 
 const questions: readonly string[] = ['agents', 'agent', 'check-agent', 'debug'];

@@ -13,6 +13,8 @@ import type { ClusterConfig } from '../model/config.ts';
 import type { ConfigProblem } from '../model/config-file/config-problem.ts';
 import type { PresentCluster } from '../model/config-file/read-for-cluster.ts';
 import { isOperatingChange } from '../model/operating-change.ts';
+import { primitiveById } from '../model/resources.ts';
+import { namesSecret } from '../model/secret-names.ts';
 import { colourPaint, plainPaint } from '../screen/paint.ts';
 import { UNLIMITED_WIDTH } from '../screen/safe-text.ts';
 import { statusScreen } from '../screen/status-screen.ts';
@@ -66,6 +68,8 @@ interface Visit {
   readonly http: HttpRequest;
   readonly command: string | undefined;
   readonly caller?: Caller | undefined;
+  /** The answer as the role of the socket may see it. */
+  readonly shown: (answer: ApiResponse) => ApiResponse;
 }
 
 type WatchRoute = Extract<Route, { readonly kind: 'watch' }>;
@@ -133,7 +137,11 @@ export class ControlServer {
       };
       const said = headerText(headers['holdfast-command']);
       const command = said === undefined ? undefined : cleanText(said, COMMAND_MAX);
-      const visit: Visit = { socket, connection: request.socket, response, http, command };
+      // The role `register` gets more than `view` only on its own routes.
+      const reader = socket.role === 'register' && needed === 'view' ? needed : socket.role;
+      const shown = (answer: ApiResponse): ApiResponse =>
+        answerFor(reader, answer, () => this.#options.present?.().config);
+      const visit: Visit = { socket, connection: request.socket, response, http, command, shown };
       socket.enter(() => {
         if (!isAllowed) this.#refuse(visit, needed);
         else if (size > limit) {
@@ -174,6 +182,7 @@ export class ControlServer {
       case 'request': {
         const respond = (answer: ApiResponse): void => this.#answer(visit, route.change, answer);
         if (this.#isForOtherNode(route.request, visit)) respond(needsRole('operate', 'register'));
+        else if (this.#tracesSecrets(route.request, visit)) respond(noTrace(visit.socket.role));
         else this.#ask(route.request, respond);
         return;
       }
@@ -196,6 +205,14 @@ export class ControlServer {
     if (request.kind !== 'change-section' && request.kind !== 'read-section') return false;
     const { node } = request.body;
     return node !== undefined && node !== this.#options.self;
+  }
+
+  /** An agent may print a secret in any encoding, so a mask does not protect it in a trace. */
+  #tracesSecrets(request: ApiRequest, { socket }: Visit): boolean {
+    if (request.kind !== 'debug' || !request.trace || socket.role === 'admin') return false;
+    const primitive = primitiveById(this.#options.present?.().config, request.resource);
+    const all = primitive === undefined ? [] : [primitive, ...(primitive.variants ?? [])];
+    return all.some(({ parameters }) => Object.values(parameters).some(namesSecret));
   }
 
   /** Answers, and has it written down where it is a change or a refusal. */
@@ -299,8 +316,12 @@ function isNews(answer: ApiResponse): boolean {
   return answer.kind !== 'section' || 'value' in answer;
 }
 
-function needsRole(needed: AccessRole, role: AccessRole): ApiResponse {
-  const message = `this needs the role ${needed}, and you have ${role}`;
+function noTrace(role: AccessRole): ApiResponse {
+  return needsRole('admin', role, 'the trace of a resource with secrets');
+}
+
+function needsRole(needed: AccessRole, role: AccessRole, subject = 'this'): ApiResponse {
+  const message = `${subject} needs the role ${needed}, and you have ${role}`;
   const hint = `an administrator can change that: usermod -aG ${groupOf(needed)} USER; see "holdfast help roles"`;
   return apiError('denied', message, hint);
 }
@@ -317,7 +338,7 @@ function timedOut(request: ApiRequest, timeoutMs: number): ApiResponse {
 
 /** Draws what the socket's role may see of the status. */
 function sendScreen(visit: Visit, { width, colour }: ScreenRoute, answer: ApiResponse): void {
-  const seen = answerFor(visit.socket.role, answer);
+  const seen = visit.shown(answer);
   if (seen.kind !== 'status') {
     send(visit, answer);
     return;
@@ -337,7 +358,7 @@ function sendScreen(visit: Visit, { width, colour }: ScreenRoute, answer: ApiRes
 
 function send(visit: Visit, answer: ApiResponse): void {
   const status = answer.kind === 'error' ? httpStatuses[answer.code] : 200;
-  const body = `${JSON.stringify(answerFor(visit.socket.role, answer))}\n`;
+  const body = `${JSON.stringify(visit.shown(answer))}\n`;
   sendText(visit, status, 'application/json', body);
 }
 

@@ -1,5 +1,5 @@
 const secretName =
-  /passw|passphrase|^pass$|[_-]pass$|secret|token|credential|private|community|(?:^|[_-])(?:api_?)?key$/i;
+  /passw|passphrase|(?<!by|com)pass$|(?:^|[_.-])(?:pwd|salt)$|secret|token|credential|private|community|(?:^|[_-])(?:api_?)?key$/i;
 
 export function isSecretName(name: string): boolean {
   return secretName.test(name);
@@ -28,21 +28,6 @@ function masked(value: unknown, isParameters: boolean, mask: (value: string) => 
     return [key, masked(item, parameterRecords.has(key), mask)];
   });
   return Object.fromEntries(entries);
-}
-
-/** Where plain data has the mask itself as the value of a secret parameter: it was copied from a masked output. */
-export function masksIn(data: unknown): readonly (readonly string[])[] {
-  const found: (readonly string[])[] = [];
-  const walk = (value: unknown, path: readonly string[], isParameters: boolean): void => {
-    if (typeof value !== 'object' || value === null) return;
-    for (const [key, item] of Object.entries(value)) {
-      const here = [...path, key];
-      if (isParameters && isSecretName(key) && item === SECRET_MASK) found.push(here);
-      else walk(item, here, parameterRecords.has(key));
-    }
-  };
-  walk(data, [], false);
-  return found;
 }
 
 /** A copy of plain data in which each text is changed. `keys` lead to it; the last one is its own. */

@@ -2,6 +2,8 @@ import { isSecretName, SECRET_MASK as MASK } from './mask-secrets.ts';
 
 /** Shorter secrets are masked only as whole words: otherwise every `a` of a report would be masked. */
 const ALONE_BELOW_CHARS = 4;
+/** A shorter line of a secret with several lines is no secret by itself. */
+const LINE_CHARS_MIN = 8;
 
 /** A value in quotes, also in those of a text inside JSON, or one word. */
 const value = String.raw`(\\"(?:[^"\\\n]|\\[^"])*\\"|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|(?:[^\s,;&|"'\\]|\\[^"n\s])+)`;
@@ -33,19 +35,44 @@ const keyBlock = /-----BEGIN ([A-Z ]*PRIVATE KEY)-----[\s\S]*?(?:-----END \1----
 
 /** Takes secrets out of texts: by their values, in all the ways in which these are written, and by what names them. */
 export class Redactor {
-  readonly #values: RegExp | undefined;
+  /** The long forms by their first characters. One pattern for thousands of them would be too slow. */
+  readonly #long: ReadonlyMap<string, readonly string[]>;
+  readonly #short: RegExp | undefined;
 
   constructor(secrets: readonly string[]) {
-    const written = new Set(secrets.filter((secret) => secret.trim() !== '').flatMap(formsOf));
+    const texts = secrets.filter((secret) => secret.trim() !== '').flatMap(withLines);
     // The longest first: one secret may begin with another.
-    const sorted = [...written].toSorted((a, b) => b.length - a.length).map(patternOf);
-    this.#values = sorted.length === 0 ? undefined : new RegExp(sorted.join('|'), 'g');
+    const sorted = [...new Set(texts.flatMap(formsOf))].toSorted((a, b) => b.length - a.length);
+    const long = sorted.filter((form) => form.length >= ALONE_BELOW_CHARS);
+    const short = sorted.slice(long.length).map(patternOf);
+    this.#long = Map.groupBy(long, (form) => form.slice(0, ALONE_BELOW_CHARS));
+    this.#short = short.length === 0 ? undefined : new RegExp(short.join('|'), 'g');
   }
 
   redact(text: string): string {
-    const known = this.#values === undefined ? text : text.replace(this.#values, MASK);
-    return withoutSecrets(known);
+    return withoutSecrets(this.withoutValues(text));
   }
+
+  /** Masks only the known values, so that the rest of a program's output stays as it is. */
+  withoutValues(text: string): string {
+    let [shown, from] = ['', 0];
+    for (let at = 0; this.#long.size > 0 && at < text.length; at += 1) {
+      const begun = this.#long.get(text.slice(at, at + ALONE_BELOW_CHARS));
+      const form = begun?.find((item) => text.startsWith(item, at));
+      if (form === undefined) continue;
+      // Secrets that overlap get one mask.
+      if (at >= from) shown += `${text.slice(from, at)}${MASK}`;
+      from = Math.max(from, at + form.length);
+    }
+    const rest = shown + text.slice(from);
+    return this.#short === undefined ? rest : rest.replace(this.#short, MASK);
+  }
+}
+
+/** Messages often have one line of a key, or of an agent's output. */
+function withLines(secret: string): readonly string[] {
+  const lines = secret.split(/\r?\n/).filter((line) => line.trim().length >= LINE_CHARS_MIN);
+  return [secret, ...lines];
 }
 
 /** A text without the secrets that can be recognised by what stands before them, as on command lines. */
@@ -85,14 +112,15 @@ function formsOf(secret: string): readonly string[] {
     JSON.stringify(JSON.stringify(secret).slice(1, -1)).slice(1, -1),
     secret.replaceAll("'", "''"),
     secret.replaceAll("'", "'\\''"),
-    encodeURIComponent(secret),
+    secret.replaceAll("'", `'"'"'`),
+    encodeURIComponent(secret.toWellFormed()),
     ...(secret.length < ALONE_BELOW_CHARS ? [] : [base64, hex]),
   ];
 }
 
 function patternOf(form: string): string {
   const exact = form.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-  return form.length < ALONE_BELOW_CHARS ? `(?<![\\w.-])${exact}(?![\\w.-])` : exact;
+  return `(?<![\\w.-])${exact}(?![\\w.-])`;
 }
 
 /** Values that show that there is a secret and not which, such as a file that holds it. */

@@ -17,3 +17,8 @@ export function secretOfParameter(text: string): string | undefined {
 export function secretOfEntry(text: string): string | undefined {
   return isName(text) ? text : undefined;
 }
+
+/** Whether a value names a secret of `holdfast secret set`, or contains the path of one. */
+export function namesSecret(text: string): boolean {
+  return text.includes(SECRET_SCHEME) || text.includes(`${secretsDirectory('/etc/holdfast')}/`);
+}

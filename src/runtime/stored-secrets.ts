@@ -1,6 +1,5 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { SECRET_MASK } from '../model/mask-secrets.ts';
 import { nodeDirectories } from '../model/node-directories.ts';
 import { secretOfEntry, secretsDirectory } from '../model/secret-names.ts';
 import { CredentialError, readSecurely } from './pki/secure-files.ts';
@@ -33,12 +32,4 @@ export function storedSecrets(): readonly string[] {
   } catch {
     return [];
   }
-}
-
-/** A text that a program has written, without these values. */
-export function withoutValues(text: string, values: readonly string[]): string {
-  const longestFirst = values
-    .filter((value) => value !== '')
-    .toSorted((a, b) => b.length - a.length);
-  return longestFirst.reduce((rest, value) => rest.replaceAll(value, SECRET_MASK), text);
 }

@@ -18,6 +18,7 @@ cluster: demo
 nodes: { alpha: {} }
 resources:
   db: { agent: "ocf:heartbeat:pgsql", with: { rep_password: s3cret, pgport: "5432" } }
+  shop: { agent: "ocf:heartbeat:mariadb", with: { test_passwd: "secret://shop" } }
 `;
 
 let directory: string;
@@ -48,7 +49,7 @@ beforeEach(async () => {
     group: 'none',
     self: 'alpha',
     sockets: lesser.map((role) => ({ role, socket: pathOf(role), group: 'none' })),
-    present: () => ({ version: 7, config: configOf(text) }),
+    present: () => ({ version: 7, config: configOf(text), level: 12 }),
     audit: (attempt) => attempts.push(attempt),
     handle: (request, respond) => {
       asked.push(request);
@@ -173,6 +174,18 @@ describe('the roles of the control sockets', () => {
     expect(JSON.stringify(await clientOf('operate').config())).toMatch(
       /s3cret.*hunter2|hunter2.*s3cret/,
     );
+  });
+
+  test('only administrators trace a resource that uses a stored secret', async () => {
+    const debug = (role: AccessRole, resource: string, trace: boolean): Promise<string> =>
+      codeOf(clientOf(role).ask('debug', { resource, action: 'monitor', trace }));
+    expect(await debug('operate', 'shop', true)).toBe('denied');
+    expect(await debug('configure', 'shop', true)).toBe('denied');
+    expect(asked).toEqual([]);
+    await debug('admin', 'shop', true);
+    await debug('operate', 'shop', false);
+    await debug('operate', 'db', true);
+    expect(asked).toHaveLength(3);
   });
 
   test('others than administrators act under the name that the kernel knows', async () => {

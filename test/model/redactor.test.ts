@@ -90,3 +90,9 @@ describe('a password on a command line', () => {
     expect(withoutSecrets(line)).toBe(line);
   });
 });
+
+test('a value is masked in the trace of a shell, by its lines, and where values overlap', () => {
+  const redactor = new Redactor(["Zq7'x9Secret", 'first line\nsecond line', 'abcdef', 'defghi']);
+  const text = "+ A='Zq7'\\''x9Secret' B=abcdefghi: bad second line, token=other";
+  expect(redactor.withoutValues(text)).toBe("+ A='***' B=***: bad ***, token=other");
+});

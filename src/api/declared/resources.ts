@@ -42,7 +42,7 @@ export const resourceRequests = {
     args: {
       resource: { type: 'resource' },
       action: { type: 'operation' },
-      trace: { type: 'flag', default: false },
+      trace: { type: 'flag', default: false, means: 'needs `admin` if the resource uses secrets' },
     },
     text: ({ action, resource }: Values): string => `run ${action} of ${resource} by hand`,
     answer: 'debug',

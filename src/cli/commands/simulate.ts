@@ -13,6 +13,7 @@ import { readConfigFile } from '../config-input.ts';
 import { switchFlag } from '../flags.ts';
 import type { KeptText } from '../keep-settings.ts';
 import { lacksWith } from '../lacks-with.ts';
+import { mayAsk } from '../own-role.ts';
 import { type QuestionFlags, questionText, readQuestion } from '../question-input.ts';
 import { forecastLines } from '../render/forecast-text.ts';
 import { exportText, readSavedFile, trusting, writePrivate } from '../saved-input.ts';
@@ -136,6 +137,7 @@ export default class Simulate extends ClusterCommand {
       return found;
     }
     this.#say(saved, flags, found);
+    if (isLive && !seesAll()) this.log('Changes of private parameters are not shown to your role.');
     for (const { text } of wanted?.kept ?? []) this.log(safeText(`kept: ${text}`));
     if (dot !== undefined) await this.#graph(dot, found);
     return found;
@@ -220,5 +222,13 @@ async function appliedConfig(
   const written = await readConfigFile(file);
   const [present, status] = [await client.config(), await client.status()];
   const kept = await withKeptSettings({ history: client, present, status }, written.text, isExact);
-  return { config: kept.config ?? written.config, kept: kept.settings };
+  const config = kept.config ?? written.config;
+  if (seesAll()) return { config, kept: kept.settings };
+  // The state has masks for this role. Otherwise each resource with a private parameter would seem changed.
+  const { maskedAs } = await import('../../api/masked-answer.ts');
+  return { config: maskedAs(config), kept: kept.settings };
+}
+
+function seesAll(): boolean {
+  return mayAsk('GET', '/v1/config/revisions/1');
 }

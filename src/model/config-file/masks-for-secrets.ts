@@ -1,5 +1,6 @@
 import type { ClusterConfig } from '../config.ts';
-import { masksIn, SECRET_MASK } from '../mask-secrets.ts';
+import { SECRET_MASK } from '../mask-secrets.ts';
+import { withPublicTexts } from '../private-values.ts';
 import type { LateProblem } from './problem-at.ts';
 import { configSections } from './write-config.ts';
 
@@ -22,4 +23,14 @@ export function masksForSecrets(
       message: `'${SECRET_MASK}' stands in place of the secret`,
       hint: 'write the real value, or take the text from a user with access to secrets',
     }));
+}
+
+/** The places of the private values that have the mask. */
+function masksIn(data: unknown): readonly (readonly string[])[] {
+  const found: (readonly string[])[] = [];
+  withPublicTexts(data, ({ text, isPrivate, shown, path }) => {
+    if (isPrivate && shown === text) found.push([...path]);
+    return text;
+  });
+  return found;
 }

@@ -3,6 +3,7 @@ import { type ContainerSpec, isNamedNetwork, readContainer } from '../../model/c
 import { gateOf } from '../../model/gate-number.ts';
 import { type InstanceId, instanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
+import { Redactor } from '../../model/redactor.ts';
 import { secretOfParameter } from '../../model/secret-names.ts';
 import { killGroup } from '../gate/control-group.ts';
 import type { Cell } from '../gate/gate.ts';
@@ -13,12 +14,7 @@ import type { ReadyCheck } from '../resources/process-parameters.ts';
 import { programTrouble } from '../resources/program-trouble.ts';
 import { commandResult, gateShut, ocf, result } from '../resources/result.ts';
 import { servicePath } from '../resources/service-command.ts';
-import {
-  missingSecretText,
-  storedSecret,
-  storedSecrets,
-  withoutValues,
-} from '../stored-secrets.ts';
+import { missingSecretText, storedSecret, storedSecrets } from '../stored-secrets.ts';
 import { ContainerFiles, type ContainerRecord } from './container-files.ts';
 import { causeInOutput, type ExitPlace, exitCodeOf, exitText, KILLED_CODE } from './end-cause.ts';
 import { isRunning, watchEnd } from './end-watch.ts';
@@ -86,9 +82,9 @@ export class Containers {
     const answer = await this.#answer(operation, signal);
     const durationMs = Math.round(performance.now() - begun);
     if (answer.exitCode === ocf.ok) return { ...answer, durationMs };
-    const values = storedSecrets();
+    const redactor = new Redactor(storedSecrets());
     const [reason = '', stderr = ''] = [answer.reason, answer.stderr].map((text) =>
-      withoutValues(text, values),
+      redactor.withoutValues(text),
     );
     return { ...answer, reason, stderr, durationMs };
   }
@@ -296,7 +292,8 @@ export class Containers {
       // A process that was killed from outside has no last words, so its recovery does not wait for them.
       const isKilled = code === undefined || code === KILLED_CODE;
       const wrote = isKilled ? '' : await this.#wrote(instance, undefined);
-      const detail = withoutValues(`the container ended${exitText(code)}${wrote}`, storedSecrets());
+      const redactor = new Redactor(storedSecrets());
+      const detail = redactor.withoutValues(`the container ended${exitText(code)}${wrote}`);
       const isCurrent = this.#watches.get(instance) === close;
       if (isCurrent && this.#reported.delete(instance)) this.#options.onExited(instance, detail);
     };

@@ -9,6 +9,7 @@ import {
   KDUMP_AGENT,
 } from '../../model/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { Redactor } from '../../model/redactor.ts';
 import { isProgram, writableByOthers } from '../resources/find-agents.ts';
 import { runProgram } from '../run-program.ts';
 import { secretFile } from '../stored-secrets.ts';
@@ -317,7 +318,9 @@ function lastLine(output: string, secrets: readonly string[]): string {
     .map((line) => line.replace(/\p{Cc}/gu, '').trim())
     .filter((line) => line !== '' && !noise.test(line));
   // The library of the agents begins each line with the time and the level.
-  let line = (lines.at(-1) ?? '').replace(/^(?:\d{4}-\d\d-\d\d [\d:,]+ )?[A-Z]+:(?:root:)? ?/, '');
-  for (const secret of secrets) if (secret !== '') line = line.replaceAll(secret, '***');
-  return line.slice(0, reasonMax).toWellFormed();
+  const line = (lines.at(-1) ?? '').replace(
+    /^(?:\d{4}-\d\d-\d\d [\d:,]+ )?[A-Z]+:(?:root:)? ?/,
+    '',
+  );
+  return new Redactor(secrets).withoutValues(line).slice(0, reasonMax).toWellFormed();
 }

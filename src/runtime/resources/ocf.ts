@@ -13,6 +13,7 @@ import { instanceId, primitiveOf } from '../../model/ids.ts';
 import { missingAgentText } from '../../model/missing-agent.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { isPgsql, withSafeAdvice } from '../../model/pgsql-agent.ts';
+import { Redactor } from '../../model/redactor.ts';
 import { secretOfParameter } from '../../model/secret-names.ts';
 import {
   type AgentElement,
@@ -23,7 +24,7 @@ import {
   summaryOf,
 } from '../agent-xml.ts';
 import type { Gate } from '../gate/gate.ts';
-import { missingSecretText, storedSecret, withoutValues } from '../stored-secrets.ts';
+import { missingSecretText, storedSecret } from '../stored-secrets.ts';
 import { runCommand } from './command.ts';
 import {
   type AgentPlaces,
@@ -106,9 +107,9 @@ export class OcfAgents {
       outputDirectory,
       ...(signal === undefined ? {} : { signal }),
     });
-    const values = Object.values(secrets.variables);
-    const stdout = withoutValues(outcome.stdout, values);
-    const stderr = withSafeAdvice(withoutValues(outcome.stderr, values));
+    const redactor = new Redactor(Object.values(secrets.variables));
+    const stdout = redactor.withoutValues(outcome.stdout);
+    const stderr = withSafeAdvice(redactor.withoutValues(outcome.stderr));
     const answer = commandResult({ ...outcome, stdout, stderr }, ocfExitCode, operation.timeoutMs);
     if (operation.action === 'monitor' || answer.exitCode !== ocf.ok) return answer;
     const names = (await reloadable) ?? [];

@@ -20,7 +20,9 @@ export default class ResourceDebug extends ClusterCommand {
     action: string({ description: 'action of the agent', required: true }),
   };
   static override flags: FlagInput<{ trace: boolean }> = {
-    trace: switchFlag('trace each step of a shell agent (monitor, validate-all, meta-data)'),
+    trace: switchFlag(
+      'trace each step of a shell agent (monitor, validate-all, meta-data); with secrets only for admin',
+    ),
   };
 
   async run(): Promise<Omit<DebugAnswer, 'kind'>> {
