@@ -58,7 +58,8 @@ describe.each([
   test('keeps its format when it is only read', async () => {
     const directory = join(root, name);
     const quiet = { onWritten: () => {}, onTrouble: () => {}, onRecovered: () => {} };
-    expect(await LogStore.read({ directory, identity, kind, ...quiet })).toEqual(expected);
+    const { state } = await LogStore.read({ directory, identity, kind, ...quiet });
+    expect(state).toEqual(expected);
     expect(formatIn(directory)).toBe(1);
   });
 

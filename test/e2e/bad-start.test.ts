@@ -217,10 +217,12 @@ describe('an agent that can work does so', () => {
     await alpha.startUnit(unit);
     await alpha.execOrThrow(['timeout', '15', 'sh', '-c', untilMember]);
     await shell(alpha, 'pkill -KILL -f [h]eart.js; pkill -KILL -f [a]gent.js');
-    // Each record begins with the first 8 bytes of its segment.
+    // Each record begins with the first 8 bytes of its segment. The beginning of one more follows the last one.
     const tear = `const file = fs.globSync('/var/lib/holdfast/log/segments/log-*').sort().at(-1);
       const data = fs.readFileSync(file);
-      fs.truncateSync(file, data.lastIndexOf(data.subarray(0, 8)) + 20);`;
+      const last = data.lastIndexOf(data.subarray(0, 8));
+      data.copy(data, last + 16 + data.readUInt32BE(last + 8), last, last + 20);
+      fs.writeFileSync(file, data);`;
     await alpha.execOrThrow([nodePath, '-e', tear]);
     await alpha.stopUnit(unit.name);
     await expectItStarts();

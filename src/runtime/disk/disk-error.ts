@@ -23,9 +23,13 @@ export class DiskError extends Error {
   override readonly name = 'DiskError';
   readonly kind: DiskErrorKind;
 
-  constructor(kind: DiskErrorKind, message: string) {
-    super(message);
+  /** The message without its remedy. */
+  readonly finding: string;
+
+  constructor(kind: DiskErrorKind, finding: string, remedy?: string) {
+    super(remedy === undefined ? finding : `${finding}; ${remedy}`);
     this.kind = kind;
+    this.finding = finding;
   }
 }
 
@@ -50,19 +54,13 @@ const hints: Readonly<Record<DiskErrorKind, string>> = {
   missing: 'nothing is stored here',
   'newer-format': 'install the version of holdfast that wrote it',
   foreign: 'move it away if this node should join again',
-  corrupt: repairHint(),
+  corrupt:
+    'the disk has lost or changed data. Other nodes repair it when holdfast starts; without them: holdfast quorum recover',
   'in-use': 'another process has it open; stop that process first',
   'read-only': 'it cannot be written; check its owner, mode and mount',
   full: 'no space is left; the node does not vote until there is room',
   device: 'the device failed; check the disk, then start again',
 };
-
-function repairHint(): string {
-  return (
-    'the disk has lost or changed data. Remove this node from the cluster, move the directory away and ' +
-    'join again; the other nodes have the data. Never copy the directory of another node'
-  );
-}
 
 /** A typed error for whatever SQLite or the file system threw about `path`. */
 export function diskError(cause: unknown, path: string): DiskError {
@@ -94,5 +92,5 @@ export function refuseForeign(
 
 /** `PATH: problem; remedy`. */
 export function explained(kind: DiskErrorKind, path: string, detail: string): DiskError {
-  return new DiskError(kind, `${path}: ${detail}; ${hints[kind]}`);
+  return new DiskError(kind, `${path}: ${detail}`, hints[kind]);
 }

@@ -84,6 +84,7 @@ function readDatabase(
     database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
     return 'marker';
   }
+  if (format < 1) throw explained('corrupt', path, 'its header is damaged');
   database.exec('BEGIN IMMEDIATE; COMMIT');
   const problem = pragma('quick_check(1)');
   if (problem !== 'ok') throw explained('corrupt', path, `damaged: ${problem}`);

@@ -1,6 +1,5 @@
-import type { Entry, RaftSnapshot, SnapshotData } from '../../core/raft/entry.ts';
+import type { Entry, RaftSnapshot, SnapshotData, SnapshotFile } from '../../core/raft/entry.ts';
 import type { LogWrite, StoredState } from './log-contract.ts';
-import type { RecordLog } from './record-log.ts';
 import type { HardState, RecordWrite, StoredRecords } from './record-log-contract.ts';
 import { wholeSnapshot } from './snapshot-files.ts';
 
@@ -19,23 +18,27 @@ export function recordWrite({ raft, ...facts }: LogWrite, hardState: HardState):
   };
 }
 
-/** The content of an open log in the form of a node. Rejects with a `DiskError` if the snapshot is damaged. */
-export async function readState(log: RecordLog, stored: StoredRecords): Promise<StoredState> {
+/** The content of a log in the form of a node. Rejects with a `DiskError` if the snapshot is damaged. */
+export async function readState(
+  stored: StoredRecords,
+  readSnapshot: (file: SnapshotFile) => AsyncIterable<Uint8Array>,
+): Promise<StoredState> {
   const entries = stored.entries.map(nodeEntry);
   if (stored.snapshot === undefined) return storedState(stored, undefined, entries);
-  const pieces = await Array.fromAsync(log.readSnapshot(stored.snapshot.data));
+  const pieces = await Array.fromAsync(readSnapshot(stored.snapshot.data));
   const data = Buffer.concat(pieces).toString();
   return storedState(stored, { ...stored.snapshot, data }, entries);
 }
 
 /** Joins the parts of a log, with the values of a node that has never written them. */
 export function storedState(
-  { term, votedFor, commit, facts }: StoredRecords<SnapshotData>,
+  { term, votedFor, commit, facts, condition }: StoredRecords<SnapshotData>,
   snapshot: RaftSnapshot | undefined,
   entries: readonly Entry[],
 ): StoredState {
   const unwritten = { promises: [], floor: 0, detectMaxMs: 0 };
-  return { ...unwritten, ...facts, term, votedFor, commit, snapshot, entries };
+  const health = condition === undefined ? {} : { condition };
+  return { ...unwritten, ...facts, ...health, term, votedFor, commit, snapshot, entries };
 }
 
 /** The writes that fill an empty log with this state. The entries come first, because they may begin before the snapshot. */

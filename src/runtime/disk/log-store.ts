@@ -3,6 +3,7 @@ import { access, constants, cp, mkdir, rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { assert, defined } from '../../base/assert.ts';
+import { openOrReplace } from './damaged-log.ts';
 import { DirectoryLock, LOCK_WAIT_MS } from './directory-lock.ts';
 import { type DiskError, diskError, explained } from './disk-error.ts';
 import { distrustCache, noteFailedSync } from './failed-sync.ts';
@@ -10,8 +11,10 @@ import type { FormerLog, LogIdentity, LogKind, LogWrite, StoredState } from './l
 import { nodeLog } from './log-kinds.ts';
 import { readState, recordWrite, writesOf } from './log-records.ts';
 import { RecordLog } from './record-log.ts';
-import { Damage, type RecordLogSettings } from './record-log-contract.ts';
+import { Damage, type LogDamage, type RecordLogSettings } from './record-log-contract.ts';
+import { LogReader } from './record-log-reader.ts';
 import { type Checkpoint, checkpointAfter } from './record-log-replay.ts';
+import { SnapshotFiles } from './snapshot-files.ts';
 import { syncDirectory } from './sync-directory.ts';
 
 /** A node writes little, and a shared witness has many logs. */
@@ -21,7 +24,10 @@ const SEGMENTS = 'segments';
 const UNFINISHED = 'segments.new';
 
 export interface LogSettings
-  extends Pick<RecordLogSettings, 'onTrouble' | 'onRecovered' | 'failedSyncMark' | 'lockWaitMs'> {
+  extends Pick<
+    RecordLogSettings,
+    'onTrouble' | 'onRecovered' | 'failedSyncMark' | 'lockWaitMs' | 'refusesDiffering'
+  > {
   readonly directory: string;
   readonly identity: LogIdentity;
   /** The default is the log of a node. */
@@ -54,16 +60,17 @@ export class LogStore {
     this.state = state;
   }
 
-  /** Creates a directory with a log and its first write. Rejects with a `DiskError`. */
+  /** Creates a directory with a log and its first write. With `damage` it replaces a damaged one. Rejects with a `DiskError`. */
   static async create(
     directory: string,
     identity: LogIdentity,
     first: LogWrite,
     kind: LogKind = nodeLog,
+    damage?: LogDamage,
   ): Promise<void> {
     try {
       await mkdir(directory, { mode: 0o700 });
-      await LogStore.#fill(join(directory, SEGMENTS), identity, [first]);
+      await LogStore.#fill(join(directory, SEGMENTS), identity, [first], damage);
       await kind.writeMarker(directory, identity);
       await syncDirectory(directory);
     } catch (error) {
@@ -94,22 +101,51 @@ export class LogStore {
     }
   }
 
+  /** Like `open`, but a log that is damaged or missing is moved aside, and replaced by an empty one for Raft to repair. */
+  static openToRepair(settings: LogSettings): Promise<LogStore> {
+    const { directory, identity, kind } = settings;
+    return openOrReplace({
+      directory,
+      open: () => LogStore.open({ ...settings, refusesDiffering: true }),
+      create: (path, damage) => LogStore.create(path, identity, { floor: 0 }, kind, damage),
+    });
+  }
+
+  /** The content of a damaged log before the damaged place; undefined if nothing can be read. It changes no file. */
+  static async readable(
+    directory: string,
+    identity: LogIdentity,
+  ): Promise<StoredState | undefined> {
+    const segments = join(directory, SEGMENTS);
+    const reader = new LogReader(segments, { ...identity, group: 0 });
+    await reader.read().catch(() => undefined);
+    const stored = reader.readable;
+    const snapshots = new SnapshotFiles(segments);
+    return stored && readState(stored, (file) => snapshots.read(file)).catch(() => undefined);
+  }
+
   /** Reads a log and leaves it in its format, so that a former version can still use it. Rejects with a `DiskError`. */
-  static async read(settings: LogSettings): Promise<StoredState> {
+  static async read(settings: LogSettings): Promise<Pick<LogStore, 'state' | 'damage'>> {
     const { directory, identity, kind = nodeLog, lockWaitMs = LOCK_WAIT_MS } = settings;
     try {
       await access(directory, constants.W_OK | constants.X_OK);
       const former = await kind.openFormer(directory, identity, lockWaitMs);
       if (typeof former === 'object') {
         former.close();
-        if (!existsSync(join(directory, SEGMENTS))) return former.state;
+        if (!existsSync(join(directory, SEGMENTS)))
+          return { state: former.state, damage: undefined };
       }
     } catch (cause) {
       throw storeError(cause, directory);
     }
     const store = await LogStore.open(settings);
     await store.close();
-    return store.state;
+    return store;
+  }
+
+  /** Why this log has replaced another one; undefined once it is whole. */
+  get damage(): LogDamage | undefined {
+    return this.#records.checkpoint.damage;
   }
 
   /** Queues a write. `onWritten` gets its ticket when it is durable. */
@@ -190,13 +226,14 @@ export class LogStore {
     directory: string,
     identity: LogIdentity,
     writes: readonly LogWrite[],
+    damage?: LogDamage,
   ): Promise<StoredState> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const onWritten = (ticket: number): void => {
       if (ticket === writes.length - 1) resolve();
     };
     const settings = { directory, identity, onWritten, onTrouble: reject, onRecovered: () => {} };
-    const store = await LogStore.#openSegments(directory, settings, true);
+    const store = await LogStore.#openSegments(directory, { ...settings, damage }, true);
     try {
       for (const [ticket, write] of writes.entries()) store.write(ticket, write);
       await promise;
@@ -210,7 +247,7 @@ export class LogStore {
 
   static async #openSegments(
     directory: string,
-    settings: LogSettings,
+    settings: LogSettings & Pick<RecordLogSettings, 'damage'>,
     isNew: boolean,
   ): Promise<LogStore> {
     let store: LogStore | undefined;
@@ -222,7 +259,8 @@ export class LogStore {
       onWritten: (count) => defined(store, 'the store that has written').#written(count),
     });
     try {
-      store = new LogStore(settings, records, await readState(records, stored));
+      const state = await readState(stored, (file) => records.readSnapshot(file));
+      store = new LogStore(settings, records, state);
       return store;
     } catch (error) {
       await records.close();

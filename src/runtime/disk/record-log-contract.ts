@@ -1,4 +1,4 @@
-import type { RaftWrite } from '../../core/raft/contract.ts';
+import type { LogCondition, RaftWrite } from '../../core/raft/contract.ts';
 import type { Entry, RaftSnapshot, SnapshotData, SnapshotFile } from '../../core/raft/entry.ts';
 import { DiskError } from './disk-error.ts';
 import type { LogIdentity } from './log-contract.ts';
@@ -20,8 +20,25 @@ export interface RecordWrite<Data extends SnapshotData = SnapshotFile> extends R
   readonly facts?: Facts;
 }
 
+/** Why a log was replaced by an empty one. */
+export interface LogDamage {
+  /** The file, and what is wrong with it. */
+  readonly finding: string;
+  /** The directory to which the damaged log was moved; undefined: there was none. */
+  readonly copy: string | undefined;
+}
+
+/** A whole log has neither field. */
+export interface LogHealth {
+  readonly condition?: LogCondition | undefined;
+  /** Undefined if Raft has found the damage, and no file shows it. */
+  readonly damage?: LogDamage | undefined;
+}
+
 /** The content of the log, as `RaftStart` needs it. */
-export interface StoredRecords<Data extends SnapshotData = SnapshotFile> extends HardState {
+export interface StoredRecords<Data extends SnapshotData = SnapshotFile>
+  extends HardState,
+    LogHealth {
   readonly snapshot?: RaftSnapshot<Data>;
   readonly facts?: Facts;
   readonly entries: readonly Entry[];
@@ -43,6 +60,10 @@ export interface RecordLogSettings {
   readonly failedSyncMark?: string;
   /** True if a missing log is an error, and no new one begins. */
   readonly mustExist?: boolean;
+  /** A log that begins now is `damaged` for this reason, from its first record on. */
+  readonly damage?: LogDamage | undefined;
+  /** True if a log whose condition is `differs` counts as damaged. */
+  readonly refusesDiffering?: boolean | undefined;
   /** False if the caller keeps other processes out of the directory. */
   readonly needsLock?: boolean;
   /** Beyond this size of segments and snapshots, the disk counts as full. */
@@ -60,9 +81,8 @@ export class Damage extends DiskError {
 
   constructor(path: string, detail: string) {
     const remedy =
-      'the disk has lost or changed data. Stop the service, empty its data directory and start it again: the ' +
-      'other servers have the data';
-    super('corrupt', `${path}: ${detail}; ${remedy}`);
+      'the disk has lost or changed data. The next start gets it from the other servers';
+    super('corrupt', `${path}: ${detail}`, remedy);
     this.path = path;
     this.detail = detail;
   }

@@ -2,8 +2,10 @@ import { readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { ByteWriter } from '../bytes.ts';
 import { explained } from './disk-error.ts';
+import { allowDowngrade, stopDowngrade } from './downgrade-stop.ts';
 import { Damage, type RecordLogSettings, type StoredRecords } from './record-log-contract.ts';
-import { type KeptSegment, readLog, segmentHead, segmentPath } from './record-log-reader.ts';
+import { createEnd, type KnownEnd } from './record-log-end.ts';
+import { type KeptSegment, LogReader, segmentHead, segmentPath } from './record-log-reader.ts';
 import { type Checkpoint, emptyCheckpoint } from './record-log-replay.ts';
 import { RECORD_HEAD_BYTES, Segment } from './record-log-segment.ts';
 import { SnapshotFiles } from './snapshot-files.ts';
@@ -35,7 +37,7 @@ export async function beginSegment(
   const path = await spares.take();
   const segment = await Segment.begin(path);
   const record = newRecord();
-  const head = segmentHead(identity, number, previousBytes, checkpoint);
+  const head = segmentHead(identity, { number, previousBytes, checkpoint, mark: segment.mark });
   record.raw(Buffer.from(JSON.stringify(head)));
   try {
     await segment.append(record);
@@ -62,17 +64,14 @@ export async function openFiles(
   const { directory, identity } = settings;
   const snapshots = new SnapshotFiles(directory);
   const spares = new SpareFiles(directory, settings.segmentBytes ?? SEGMENT_BYTES);
-  const found = await readLog(directory, identity);
+  const found = await new LogReader(directory, identity).read();
   if (found === undefined && settings.mustExist)
     throw explained('missing', directory, 'there is no log');
-  const stored = found?.replay.stored();
-  const file = stored?.snapshot?.data;
-  if (found !== undefined && stored === undefined) {
-    throw new Damage(directory, 'entries after the snapshot are missing');
+  if (found?.stored.condition === 'differs' && settings.refusesDiffering) {
+    throw new Damage(directory, 'it has another history than the majority');
   }
-  if (file !== undefined && !(await snapshots.has(file))) {
-    throw new Damage(snapshots.path(file.name), `it does not have its ${file.bytes} bytes`);
-  }
+  const file = found?.stored.snapshot?.data;
+  if (file !== undefined) await snapshots.check(file);
   // A process that was killed may have left names that a power failure would still take back.
   await syncDirectory(dirname(directory));
   await syncDirectory(directory);
@@ -81,17 +80,31 @@ export async function openFiles(
   if (found === undefined) {
     await snapshots.removeAllBut(undefined);
     await removeFiles(directory, /^log-/);
+    await createEnd(directory, { group: identity.group, number: 0, bytes: 0, mark: '' });
     const place = { directory, identity, number: 1, previousBytes: 0 };
-    const segment = await beginSegment(spares, place, emptyCheckpoint);
+    const { damage } = settings;
+    const checkpoint: Checkpoint =
+      damage === undefined ? emptyCheckpoint : { ...emptyCheckpoint, condition: 'damaged', damage };
+    if (damage !== undefined) await stopDowngrade(directory);
+    const segment = await beginSegment(spares, place, checkpoint);
     const segments = [{ number: 1, lastIndex: 0, bytes: segment.bytes }];
-    const opened = { ...common, segment, segments, checkpoint: emptyCheckpoint };
-    return [opened, undefined];
+    return [{ ...common, segment, segments, checkpoint }, undefined];
   }
-  const { segments, last, replay } = found;
+  const { segments, last, checkpoint, stored, hasEnd } = found;
   const segment = await Segment.resume(segmentPath(directory, segments.at(-1)?.number ?? 0), last);
+  if (!hasEnd) await createEnd(directory, endOf(identity.group, segments, segment));
+  if (checkpoint.condition === undefined) await allowDowngrade(directory);
   await snapshots.removeAllBut(file?.name); // The record that replaces them is on the disk only now.
-  const opened = { ...common, segment, segments, checkpoint: replay.checkpoint };
-  return [opened, stored];
+  return [{ ...common, segment, segments, checkpoint }, stored];
+}
+
+/** The place behind the last record of the newest segment. */
+export function endOf(
+  group: number,
+  segments: readonly KeptSegment[],
+  { bytes, mark }: Segment,
+): KnownEnd {
+  return { group, number: segments.at(-1)?.number ?? 0, bytes, mark };
 }
 
 async function removeFiles(directory: string, names: RegExp): Promise<void> {

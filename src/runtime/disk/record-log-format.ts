@@ -14,10 +14,14 @@ const FLAGS = {
   facts: 32,
 } as const;
 
+/** The two highest bits of the flags. They have no field, so versions that do not know them can read the write. */
+const CONDITIONS = [undefined, 'whole', 'damaged', 'differs'] as const;
+const CONDITION_SHIFT = 6;
+
 /** Adds a write, without its piece of a snapshot, which has its own file. */
 export function writeRecord(writer: ByteWriter, write: RecordWrite): void {
   const { votedFor, snapshot, discardBefore, truncateFrom, append, facts } = write;
-  let flags = 0;
+  let flags = CONDITIONS.indexOf(write.condition) << CONDITION_SHIFT;
   if (votedFor !== undefined) flags |= FLAGS.votedFor;
   if (snapshot !== undefined) flags |= FLAGS.snapshot;
   if (discardBefore !== undefined) flags |= FLAGS.discardBefore;
@@ -41,7 +45,9 @@ export function writeRecord(writer: ByteWriter, write: RecordWrite): void {
 export function readRecord(reader: ByteReader): RecordWrite {
   const flags = reader.byte();
   const has = (field: keyof typeof FLAGS): boolean => (flags & FLAGS[field]) !== 0;
+  const condition = CONDITIONS[flags >> CONDITION_SHIFT];
   return {
+    ...(condition === undefined ? {} : { condition }),
     term: reader.integer(),
     commit: reader.integer(),
     ...(has('votedFor') ? { votedFor: nodeId(reader.text()) } : {}),

@@ -1,5 +1,11 @@
 import type { Entry, RaftSnapshot, SnapshotData, SnapshotFile } from '../../core/raft/entry.ts';
-import type { Facts, HardState, RecordWrite, StoredRecords } from './record-log-contract.ts';
+import type {
+  Facts,
+  HardState,
+  LogHealth,
+  RecordWrite,
+  StoredRecords,
+} from './record-log-contract.ts';
 
 /** Where a log ends, and where its snapshot does. */
 interface LogEnd {
@@ -21,7 +27,7 @@ function endAfter(end: LogEnd, raft: RecordWrite<SnapshotData>): LogEnd | undefi
 }
 
 /** What the beginning of a segment repeats of the earlier ones, so that they can be removed. */
-export interface Checkpoint<Data extends SnapshotData = SnapshotFile> {
+export interface Checkpoint<Data extends SnapshotData = SnapshotFile> extends LogHealth {
   readonly hardState: HardState;
   readonly snapshot?: RaftSnapshot<Data>;
   readonly facts?: Facts;
@@ -36,6 +42,11 @@ export const emptyCheckpoint: Checkpoint<never> = {
   discardBefore: 0,
 };
 
+function healthOf(condition: LogHealth['condition'], damage: LogHealth['damage']): LogHealth {
+  if (condition === undefined || condition === 'whole') return {};
+  return damage === undefined ? { condition } : { condition, damage };
+}
+
 /** The checkpoint after one more write; undefined if its entries would not follow the last one. */
 export function checkpointAfter<Data extends SnapshotData>(
   before: Checkpoint<Data>,
@@ -49,6 +60,7 @@ export function checkpointAfter<Data extends SnapshotData>(
     hardState: { term, commit, ...(votedFor === undefined ? {} : { votedFor }) },
     ...(snapshot === undefined ? {} : { snapshot }),
     ...(facts === undefined ? {} : { facts }),
+    ...healthOf(write.condition ?? before.condition, before.damage),
     end,
     discardBefore: Math.max(write.discardBefore ?? 0, before.discardBefore),
   };
@@ -68,9 +80,11 @@ export class RecordReplay<Data extends SnapshotData = SnapshotFile> {
   }
 
   /** The beginning of a segment also has the values of the segment that it has replaced. */
-  beginSegment({ hardState, facts }: Checkpoint<Data>): void {
+  beginSegment({ hardState, facts, condition, damage }: Checkpoint<Data>): void {
+    const { condition: _condition, damage: _damage, ...before } = this.#checkpoint;
     this.#checkpoint = {
-      ...this.#checkpoint,
+      ...before,
+      ...healthOf(condition, damage),
       hardState,
       ...(facts === undefined ? {} : { facts }),
     };

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { crc32 } from 'node:zlib';
 import type { ByteWriter } from '../bytes.ts';
+import { diskError } from './disk-error.ts';
 import { Damage } from './record-log-contract.ts';
 
 const openFile = promisify(open);
@@ -39,6 +40,11 @@ export class Segment {
     return this.#bytes;
   }
 
+  /** The mark of its records, in hexadecimal. */
+  get mark(): string {
+    return this.#mark.toString('hex');
+  }
+
   /** How many are complete, with the one that begins the file. */
   get records(): number {
     return this.#records;
@@ -68,9 +74,7 @@ export class Segment {
    */
   async append(record: ByteWriter): Promise<void> {
     const data = record.finish();
-    this.#mark.copy(data);
-    data.writeUInt32BE(data.length - RECORD_HEAD_BYTES, MARK_BYTES);
-    data.writeUInt32BE(crc32(data.subarray(RECORD_HEAD_BYTES)), MARK_BYTES + 4);
+    fillHead(data, this.#mark);
     await writeAll(this.#file, data, this.#bytes);
     this.#bytes += data.length;
     this.#records += 1;
@@ -81,30 +85,69 @@ export class Segment {
   }
 }
 
+function fillHead(record: Buffer, mark: Buffer): void {
+  mark.copy(record);
+  record.writeUInt32BE(record.length - RECORD_HEAD_BYTES, MARK_BYTES);
+  record.writeUInt32BE(crc32(record.subarray(RECORD_HEAD_BYTES)), MARK_BYTES + 4);
+}
+
+/** The bytes of a segment that has this one record. */
+export function onlyRecord(body: string): Buffer {
+  const record = Buffer.concat([Buffer.alloc(RECORD_HEAD_BYTES), Buffer.from(body)]);
+  fillHead(record, randomBytes(MARK_BYTES));
+  return record;
+}
+
 export interface SegmentContent {
   readonly mark: Buffer;
   /** The bodies of all complete records. */
   readonly records: readonly Buffer[];
   /** The size of all complete records. */
   readonly bytes: number;
+  /** Says what is wrong, if the file has damage that no interrupted write leaves. */
+  readonly damage?: string | undefined;
 }
 
-/** Reads the records of a segment. Throws a `DiskError` if one is damaged before the last one. */
-export async function readSegment(path: string): Promise<SegmentContent> {
-  const data = await readFile(path);
-  const mark = data.subarray(0, MARK_BYTES);
-  const records: Buffer[] = [];
-  let bytes = 0;
-  for (let body = recordAt(data, mark, 0); body !== undefined; body = recordAt(data, mark, bytes)) {
+/**
+ * Reads the records of a segment. Throws a `DiskError` if not even the first one can be read. `knownMark`: the mark that
+ * this segment had, in hexadecimal, unless it was replaced since.
+ */
+export async function readSegment(path: string, knownMark?: string): Promise<SegmentContent> {
+  const data = await readFile(path).catch((error: unknown) => {
+    throw diskError(error, path);
+  });
+  const firstMark = data.subarray(0, MARK_BYTES);
+  const first = recordAt(data, firstMark, 0);
+  if (first === undefined) throw new Damage(path, 'its first record is damaged');
+  const records = [first];
+  let bytes = RECORD_HEAD_BYTES + first.length;
+  // No checksum covers a mark. With a changed first one, all other records would look like former content of the file.
+  const nextMark = data.subarray(bytes, bytes + MARK_BYTES);
+  const isMarkDamaged =
+    !nextMark.equals(firstMark) &&
+    (isNearly(nextMark, firstMark) || nextMark.toString('hex') === knownMark) &&
+    recordAt(data, nextMark, bytes) !== undefined;
+  const mark = Buffer.from(isMarkDamaged ? nextMark : firstMark);
+  for (let body = recordAt(data, mark, bytes); body; body = recordAt(data, mark, bytes)) {
     records.push(body);
     bytes += RECORD_HEAD_BYTES + body.length;
   }
-  if (records.length === 0) throw new Damage(path, 'its first record is damaged');
+  const damage = isMarkDamaged ? 'its first bytes are damaged' : damageAt(data, mark, bytes);
+  return { mark, records, bytes, damage };
+}
+
+/** Only the last write can be incomplete, so a record behind a broken one shows damage. */
+function damageAt(data: Buffer, mark: Buffer, bytes: number): string | undefined {
   for (let at = data.indexOf(mark, bytes + 1); at >= 0; at = data.indexOf(mark, at + 1)) {
     if (recordAt(data, mark, at) === undefined) continue;
-    throw new Damage(path, `the record at byte ${bytes} is damaged, but not the one at ${at}`);
+    return `the record at byte ${bytes} is damaged, but not the one at ${at}`;
   }
-  return { mark: Buffer.from(mark), records, bytes };
+  return undefined;
+}
+
+/** Whether most bytes are equal, which those of two random marks never are. */
+function isNearly(one: Buffer, other: Buffer): boolean {
+  return one.filter((byte, at) => byte === other[at]).length > MARK_BYTES / 2;
 }
 
 function recordAt(data: Buffer, mark: Buffer, at: number): Buffer | undefined {
@@ -113,7 +156,8 @@ function recordAt(data: Buffer, mark: Buffer, at: number): Buffer | undefined {
     return undefined;
   }
   const end = begin + data.readUInt32BE(at + MARK_BYTES);
-  if (end > data.length) return undefined;
+  // Zeros would pass for an empty record with the right checksum.
+  if (end === begin || end > data.length) return undefined;
   const body = data.subarray(begin, end);
   return crc32(body) === data.readUInt32BE(at + MARK_BYTES + 4) ? body : undefined;
 }

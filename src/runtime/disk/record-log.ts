@@ -5,10 +5,13 @@ import { AssertionError, assert, defined } from '../../base/assert.ts';
 import type { SnapshotFile } from '../../core/raft/entry.ts';
 import { DirectoryLock, LOCK_WAIT_MS } from './directory-lock.ts';
 import { type DiskError, diskError, explained } from './disk-error.ts';
+import { allowDowngrade, stopDowngrade } from './downgrade-stop.ts';
 import { distrustCache, noteFailedSync } from './failed-sync.ts';
 import type { RecordLogSettings, RecordWrite, StoredRecords } from './record-log-contract.ts';
+import { EndFile } from './record-log-end.ts';
 import {
   beginSegment,
+  endOf,
   newRecord,
   type OpenedLog,
   openFiles,
@@ -34,7 +37,7 @@ type Work =
  * write it. All writes that come while the disk works are one record, so they share the next sync.
  *
  * The directory contains `log-N` (segments, removed when a snapshot replaces them), `snapshot-NAME`, `spare-N` (space for
- * the next segments) and `lock`.
+ * the next segments), `end` (how long the log is at least) and `lock`.
  */
 export class RecordLog {
   readonly #settings: RecordLogSettings;
@@ -42,6 +45,7 @@ export class RecordLog {
   readonly #lock: DirectoryLock | undefined;
   readonly #spares: SpareFiles;
   readonly #snapshots: SnapshotFiles;
+  readonly #end: EndFile;
   #segment: Segment;
   #segments: KeptSegment[];
   /** The place of the last segment, as long as its writes have changed neither entries nor the snapshot. */
@@ -59,6 +63,7 @@ export class RecordLog {
   private constructor(
     settings: RecordLogSettings,
     opened: OpenedLog,
+    end: EndFile,
     lock: DirectoryLock | undefined,
   ) {
     this.#settings = settings;
@@ -69,6 +74,8 @@ export class RecordLog {
     this.#segment = opened.segment;
     this.#segments = [...opened.segments];
     this.#checkpoint = opened.checkpoint;
+    this.#end = end;
+    this.#noteEnd();
     this.#spares.prepare();
   }
 
@@ -88,7 +95,9 @@ export class RecordLog {
       if (needsLock) lock = new DirectoryLock(directory, lockWaitMs);
       distrustCache(directory, settings.failedSyncMark);
       const [opened, stored] = await openFiles(settings);
-      return [new RecordLog(settings, opened, lock), stored];
+      const end = await EndFile.open(directory, (error) => log.#endFailed(error));
+      const log: RecordLog = new RecordLog(settings, opened, end, lock);
+      return [log, stored];
     } catch (error) {
       lock?.close();
       throw diskError(error, directory);
@@ -120,6 +129,11 @@ export class RecordLog {
     return this.#snapshots.read(file);
   }
 
+  /** Reads the whole file of a snapshot. Rejects with a `Damage` if it is not as it was written. */
+  checkSnapshot(file: SnapshotFile): Promise<void> {
+    return this.#snapshots.check(file);
+  }
+
   /** Bytes of a snapshot's file for another server. */
   readPart(file: SnapshotFile, offset: number, length: number): Promise<Uint8Array> {
     return this.#snapshots.readPart(file, offset, length);
@@ -134,6 +148,7 @@ export class RecordLog {
     await this.#spares.close();
     await this.#snapshots.close();
     await this.#segment.close();
+    await this.#end.close();
     this.#lock?.close();
   }
 
@@ -182,7 +197,7 @@ export class RecordLog {
     if (error.kind === 'device') noteFailedSync(this.#settings.failedSyncMark);
     if (!this.#isFull || isFinal) this.#settings.onTrouble(error, isFinal);
     this.#isFull = !isFinal;
-    this.#isOver = isFinal || this.#isClosing;
+    this.#isOver ||= isFinal || this.#isClosing;
     if (!this.#isOver) await pause(RETRY_MS);
   }
 
@@ -215,7 +230,14 @@ export class RecordLog {
     }
     this.#refuseBeyondLimit(record.length);
     if (this.#hasNoSpaceFor(record.length)) await this.#beginSegment();
+    const { directory } = this.#settings;
+    const wasWhole = this.#checkpoint.condition === undefined;
+    const isWhole = checkpoint.condition === undefined;
+    if (wasWhole && !isWhole) await stopDowngrade(directory);
     await this.#segment.append(record);
+    this.#noteEnd();
+    // A file that cannot be removed now is removed at the next start.
+    if (isWhole && !wasWhole) await allowDowngrade(directory).catch(() => undefined);
     const isShorter = checkpoint.discardBefore > this.#checkpoint.discardBefore;
     this.#checkpoint = checkpoint;
     const current = defined(this.#segments.at(-1), 'a segment');
@@ -223,6 +245,16 @@ export class RecordLog {
     current.bytes = this.#segment.bytes;
     if (writes.some(changesEntries)) this.#replaceable = undefined;
     if (isShorter) this.#removeSegments();
+  }
+
+  #noteEnd(): void {
+    this.#end.advance(endOf(this.#settings.identity.group, this.#segments, this.#segment));
+  }
+
+  /** On a full disk the file keeps an earlier end, which is true as well. */
+  #endFailed(cause: unknown): void {
+    const error = diskError(cause, this.#settings.directory);
+    if (error.kind !== 'full' && !this.#isOver) void this.#failed(error);
   }
 
   #refuseBeyondLimit(addedBytes: number): void {

@@ -65,6 +65,14 @@ export class SnapshotFiles {
     return found?.size === bytes;
   }
 
+  /** Reads the whole file. Throws a `Damage` if it is missing, or not as it was written. */
+  async check(file: SnapshotFile): Promise<void> {
+    if (!(await this.has(file))) {
+      throw new Damage(this.path(file.name), `it does not have its ${file.bytes} bytes`);
+    }
+    for await (const _piece of this.read(file));
+  }
+
   /** A part of the file as it is, for another server. */
   async readPart({ name }: SnapshotFile, offset: number, length: number): Promise<Buffer> {
     const handle = await this.#handle(name, this.path(name), constants.O_RDONLY);
@@ -79,7 +87,11 @@ export class SnapshotFiles {
       for (let at = 0; at < bytes; ) {
         const head = await readExactly(handle, path, at, HEAD_BYTES);
         const length = head.readUInt32BE(0);
-        if (at + HEAD_BYTES + length > bytes) throw new Damage(path, `wrong length at byte ${at}`);
+        // Zeros pass for empty pieces with the right checksum, but the last of several pieces is never empty.
+        const isErased = at > 0 && at + HEAD_BYTES === bytes;
+        if (isErased || at + HEAD_BYTES + length > bytes) {
+          throw new Damage(path, `wrong length at byte ${at}`);
+        }
         const piece = await readExactly(handle, path, at + HEAD_BYTES, length);
         if (crc32(piece) !== head.readUInt32BE(4)) throw new Damage(path, `changed at byte ${at}`);
         yield piece;

@@ -310,16 +310,13 @@ describe('log store, after a crash', () => {
 });
 
 describe('log store, bad state directory', () => {
-  it.each(['', 'segments', 'segments/log-00000001'])(
-    'that has lost "%s" does not pass for a new one',
-    async (name) => {
-      rmSync(join(directory, name), { recursive: true });
-      await expect(open()).rejects.toMatchObject({
-        kind: 'missing',
-        message: expect.stringContaining('there is no log'),
-      });
-    },
-  );
+  it.each(['', 'segments'])('that has lost "%s" does not pass for a new one', async (name) => {
+    rmSync(join(directory, name), { recursive: true });
+    await expect(open()).rejects.toMatchObject({
+      kind: 'missing',
+      message: expect.stringContaining('there is no log'),
+    });
+  });
 
   it('of another node is refused', async () => {
     await expect(open({ identity: { ...identity, node: nodeId('beta') } })).rejects.toMatchObject({
@@ -337,7 +334,7 @@ describe('log store, bad state directory', () => {
       writeFileSync(path, readFileSync(path).fill(1, 30, 31));
       await expect(open()).rejects.toMatchObject({
         kind: 'corrupt',
-        message: expect.stringContaining('Remove this node from the cluster'),
+        message: expect.stringContaining('holdfast quorum recover'),
       });
     },
   );

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Entry, RaftSnapshot } from '../../../src/core/raft/entry.ts';
@@ -62,6 +62,7 @@ test('a power failure at any point loses no acknowledged write, and leaves none 
   await LogStore.create(made, identity, { floor: 0 });
   const states = [await storedState(made)];
   for (const [at, write] of writes.entries()) states.push(after(states[at] as StoredState, write));
+  const firstEnd = readFileSync(join(made, 'segments/end'));
   mkdirSync(directory);
   const images = await PowerFailures.during(directory, async (acknowledge) => {
     // No name is synced yet, as after a process that was killed.
@@ -85,6 +86,9 @@ test('a power failure at any point loses no acknowledged write, and leaves none 
       expect.fail(`${where}: ${error.message}`),
     );
     expect(possible, where).toContainEqual(state);
+    // No write waits for the sync of this file.
+    restore(new Map([...image, ['segments/end', firstEnd]]), found);
+    expect(await storedState(found), where).toEqual(state);
   }
   expect(
     readdirSync(join(directory, 'segments')).filter((name) => name.startsWith('snapshot-')),

@@ -198,10 +198,19 @@ describe('a log that was interrupted', () => {
   const first = { term: 1, commit: 0, append: [command(1), command(2)] };
   const last = { term: 2, commit: 1, append: [command(3, 'the last one', 2)] };
 
+  /** The file `end` as it was before the last write. */
+  let endBefore = Buffer.alloc(0);
+
+  /** The power fails during the last write. */
+  function interrupt(): void {
+    writeFileSync(join(directory, 'end'), endBefore);
+  }
+
   /** Where the last record begins and ends in the only segment. */
   async function writeBoth(): Promise<readonly [path: string, from: number, to: number]> {
     await write(first);
     const path = join(directory, 'log-00000001');
+    endBefore = readFileSync(join(directory, 'end'));
     await write(last);
     const after = readFileSync(path);
     const from = after.lastIndexOf(after.subarray(0, 8));
@@ -213,6 +222,7 @@ describe('a log that was interrupted', () => {
     const whole = readFileSync(path);
     expect(to - from).toBeGreaterThan(40);
     for (let cut = from; cut <= to; cut += 1) {
+      interrupt();
       // The rest of the space is still as it was before the write; or the file system has lost it.
       if (cut % 2 === 0) truncateSync(path, cut);
       else
@@ -227,6 +237,7 @@ describe('a log that was interrupted', () => {
 
   it('continues after such a write', async () => {
     const [path, from] = await writeBoth();
+    interrupt();
     truncateSync(path, from + 20);
     await write(last, { term: 2, commit: 3, append: [command(4)] });
     expect(textsOf(await stored())).toEqual([
@@ -245,7 +256,7 @@ describe('a log that was interrupted', () => {
     const error = await refusal();
     expect(error.kind).toBe('corrupt');
     expect(error.message).toMatch(
-      /log-00000001: the record at byte \d+ is damaged.*empty its data/,
+      /log-00000001: the record at byte \d+ is damaged.*from the other servers/,
     );
   });
 
@@ -254,13 +265,13 @@ describe('a log that was interrupted', () => {
     await write(
       ...[1, 2, 3, 4].map((index) => ({ term: 1, commit: 0, append: [command(index, large)] })),
     );
-    const [second = '', third = ''] = names(/^log-/).slice(1);
+    const [second = ''] = names(/^log-/).slice(1);
     const copy = mkdtempSync(join(tmpdir(), 'holdfast-copy-'));
     cpSync(directory, copy, { recursive: true });
     truncateSync(join(directory, second), 3000);
-    expect((await refusal()).message).toContain(`${second}: its end is missing`);
+    expect((await refusal()).message).toContain(`${second}: only `);
     rmSync(join(directory, second));
-    expect((await refusal()).message).toContain(`${third}: the file after number 1 is missing`);
+    expect((await refusal()).message).toContain(`${second}: it is missing`);
     rmSync(copy, { recursive: true });
   });
 });
@@ -359,9 +370,7 @@ describe('snapshots of a log of records', () => {
     const data = readFileSync(path);
     data[400_000] = 255;
     writeFileSync(path, data);
-    const { log: damaged } = await open();
-    await expect(contentOf(damaged, file)).rejects.toMatchObject({ kind: 'corrupt' });
-    await close(damaged);
+    expect((await refusal()).message).toContain(`${path}: changed at byte`);
     truncateSync(path, 100);
     expect((await refusal()).message).toContain(`it does not have its ${file.bytes} bytes`);
   });
