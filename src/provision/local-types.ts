@@ -84,6 +84,8 @@ export interface RecoverOptions {
   readonly directories: NodeDirectories;
   /** Nodes that will never come back as they were; none: only look. */
   readonly lost: readonly string[];
+  /** Nodes whose logs are damaged, which may include this one. They stay members. */
+  readonly damaged?: readonly string[] | undefined;
   readonly by: string;
   readonly dryRun: boolean;
 }
@@ -103,6 +105,9 @@ export interface RecoverReport {
     readonly isVoter: boolean;
   }[];
   readonly lost: readonly string[];
+  readonly damaged: readonly string[];
+  /** What is wrong with the log of this node, which may have had later entries; undefined: it is whole. */
+  readonly damage: string | undefined;
   readonly stays: readonly string[];
   readonly changed: boolean;
   /** Path of the copy of the former log. */

@@ -2,25 +2,48 @@ import type { RaftConfiguration } from '../core/raft/entry.ts';
 import { ClusterState } from '../core/store/cluster-state.ts';
 import type { Command } from '../model/command.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
+import { isDamage } from '../runtime/disk/damaged-log.ts';
 import { DiskError } from '../runtime/disk/disk-error.ts';
 import type { StoredState } from '../runtime/disk/log-contract.ts';
 import { type LogSettings, LogStore } from '../runtime/disk/log-store.ts';
 import { failedSyncMark, loadNodeFile, logDirectory } from '../runtime/identity/node-file.ts';
 import { LocalError, type OwnState } from './local-types.ts';
 
-/** Opens the log of this node while no agent has it. `written`: settled with the first write. */
+/** Opens the log of this node while no agent has it. `written`: settled with the first write. A damaged log is replaced. */
 export function openOwnLog(
   directories: NodeDirectories,
   written: PromiseWithResolvers<void>,
 ): Promise<LogStore> {
-  return withoutAgent(LogStore.open(settingsOf(directories, written)));
+  return withoutAgent(LogStore.openToRepair(settingsOf(directories, written)));
 }
 
 /** Reads the log of this node while no agent has it, and changes nothing. */
-export async function readOwnLog(directories: NodeDirectories): Promise<Replayed> {
-  return replayed(
-    await withoutAgent(LogStore.read(settingsOf(directories, Promise.withResolvers<void>()))),
-  );
+export async function readOwnLog(directories: NodeDirectories): Promise<OwnLog> {
+  const settings = settingsOf(directories, Promise.withResolvers<void>());
+  try {
+    const { state, damage } = await withoutAgent(LogStore.read(settings));
+    if (state.condition !== 'damaged') return { disk: state, damage: undefined };
+    const copy = damage?.copy && (await LogStore.readable(damage.copy, settings.identity));
+    return {
+      disk: copy && isNewer(replayed(copy), replayed(state)) ? copy : state,
+      damage: damage?.finding ?? `${settings.directory}: it is older than the other nodes know it`,
+    };
+  } catch (error) {
+    if (!isDamage(error)) throw error;
+    const disk = await LogStore.readable(settings.directory, settings.identity);
+    return { disk, damage: error.finding };
+  }
+}
+
+/** The content of a node's log, or as much of a damaged one as can be read. */
+export interface OwnLog {
+  readonly disk: StoredState | undefined;
+  /** The file, and what is wrong with it; undefined: the log is whole. */
+  readonly damage: string | undefined;
+}
+
+function isNewer(one: Replayed, other: Replayed): boolean {
+  return (one.lastTerm - other.lastTerm || one.lastIndex - other.lastIndex) > 0;
 }
 
 function settingsOf(
@@ -78,6 +101,11 @@ export function replayed(disk: StoredState): Replayed {
 
 /** The cluster as this node's log has it; only while no agent runs here. */
 export async function readOwnState(directories: NodeDirectories): Promise<OwnState> {
-  const { state } = await readOwnLog(directories);
+  const { disk, damage } = await readOwnLog(directories);
+  if (disk === undefined || damage !== undefined) {
+    const hint = 'use another node, or see what is left: holdfast quorum recover';
+    throw new LocalError('disk', `the log of this node is damaged (${damage})`, hint);
+  }
+  const { state } = replayed(disk);
   return { config: state.config, source: state.configSource, facts: state.facts() };
 }

@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto';
+import { assert } from '../base/assert.ts';
 import type { RaftSnapshot } from '../core/raft/entry.ts';
 import { type Command, HISTORY_LEVEL } from '../model/command.ts';
 import { type NodeId, nodeId } from '../model/ids.ts';
+import type { LogStore } from '../runtime/disk/log-store.ts';
 import { loadNodeFile, logDirectory } from '../runtime/identity/node-file.ts';
 import { explained } from './local-trouble.ts';
 import { LocalError, type RecoverOptions, type RecoverReport } from './local-types.ts';
@@ -13,36 +15,51 @@ import { openOwnLog, type Replayed, readOwnLog, replayed } from './own-log.ts';
  */
 const JUMP = 1000;
 
+/** A damaged log hides how far the cluster had come, so index and term jump beyond all that another node can have. */
+const DAMAGE_JUMP = { entries: 1_000_000, terms: 1000 } as const;
+
+/** The nodes whose votes do not return by themselves. */
+interface Absent {
+  readonly lost: readonly NodeId[];
+  readonly damaged: readonly NodeId[];
+}
+
 /**
- * Reads the log of this node, and, where nodes are named as permanently lost, writes one in which they are no members
- * and this node votes alone. Needs the agent of this node to be stopped. The former log is kept beside the new one.
+ * Reads the log of this node, and, where nodes are named as permanently lost or as damaged, writes one in which this node
+ * votes alone and the lost ones are no members. Needs the agent of this node to be stopped. The former log is kept beside
+ * the new one.
  */
 export function recoverQuorum(options: RecoverOptions): Promise<RecoverReport> {
   return explained(() => recover(options));
 }
 
 async function recover(options: RecoverOptions): Promise<RecoverReport> {
-  const { directories, lost } = options;
-  const file = loadNodeFile(directories);
-  const seen = await readOwnLog(directories);
-  const report = reportOf(seen, file.node, lost.map(nodeId));
-  if (lost.length === 0) return report;
-  refuseNeedless(seen, file.node, lost.map(nodeId));
+  const { directories } = options;
+  const self = loadNodeFile(directories).node;
+  const absent = { lost: options.lost.map(nodeId), damaged: (options.damaged ?? []).map(nodeId) };
+  const { disk, damage } = await readOwnLog(directories);
+  const seen = disk && replayed(disk);
+  if (damage !== undefined && seen?.state.member(self) === undefined) throw unreadable(damage);
+  assert(disk !== undefined && seen !== undefined, 'a whole log can be read');
+  const report = { ...reportOf(seen, self, absent), damage };
+  if (absent.lost.length + absent.damaged.length === 0) return report;
+  refuseWrongSelf(self, absent, damage);
+  refuseNeedless(seen, absent);
   if (options.dryRun) return report;
   const written = Promise.withResolvers<void>();
   const store = await openOwnLog(directories, written);
   try {
     // An agent may have run since the log was read.
-    const found = replayed(store.state);
-    const directory = logDirectory(directories);
-    const backup = `${directory}.before-recover-${new Date().toISOString().replaceAll(':', '')}`;
-    await store.copyTo(backup);
-    const snapshot = recovered(found, file.node, lost.map(nodeId), options.by);
+    const source = store.state.condition === undefined ? store.state : disk;
+    const backup = store.damage?.copy ?? (await savedCopy(store, logDirectory(directories)));
+    const snapshot = recovered(replayed(source), self, absent, options.by);
     const { term, index: commit } = snapshot;
     store.write(1, {
-      raft: { term, commit, snapshot, discardBefore: commit + 1 },
+      raft: { term, commit, snapshot, discardBefore: commit + 1, condition: 'whole' },
       // All leases have ended long ago: no node had a majority of the voters.
       promises: [],
+      floor: source.floor,
+      detectMaxMs: source.detectMaxMs,
     });
     await written.promise;
     return { ...report, changed: true, backup };
@@ -51,7 +68,25 @@ async function recover(options: RecoverOptions): Promise<RecoverReport> {
   }
 }
 
-function reportOf(found: Replayed, self: NodeId, lost: readonly NodeId[]): RecoverReport {
+async function savedCopy(store: LogStore, directory: string): Promise<string> {
+  const copy = `${directory}.before-recover-${new Date().toISOString().replaceAll(':', '')}`;
+  await store.copyTo(copy);
+  return copy;
+}
+
+function unreadable(damage: string): LocalError {
+  return new LocalError(
+    'disk',
+    `the log of this node is damaged (${damage}), and no part of it can be used`,
+    'run this command on another node. If no node has a log, set up the cluster again from a backup (docs/troubleshooting.md, "A damaged log")',
+  );
+}
+
+function reportOf(
+  found: Replayed,
+  self: NodeId,
+  { lost, damaged }: Absent,
+): Omit<RecoverReport, 'damage'> {
   const { state, configuration, lastIndex, lastTerm } = found;
   const members = state.members().map(({ node, presence }) => ({
     node,
@@ -65,18 +100,37 @@ function reportOf(found: Replayed, self: NodeId, lost: readonly NodeId[]): Recov
     lastIndex,
     members,
     lost,
+    damaged,
     stays: members.map(({ node }) => node).filter((node) => !lost.includes(node)),
     changed: false,
     backup: undefined,
   };
 }
 
-function refuseNeedless(found: Replayed, self: NodeId, lost: readonly NodeId[]): void {
-  const { voters } = found.configuration;
+function refuseWrongSelf(
+  self: NodeId,
+  { lost, damaged }: Absent,
+  damage: string | undefined,
+): void {
   if (lost.includes(self)) {
     throw new LocalError('bad-request', `${self} is this node: it cannot be among the lost`);
   }
-  const stranger = lost.find((node) => found.state.member(node) === undefined);
+  if (damage === undefined && damaged.includes(self)) {
+    throw new LocalError('bad-request', `${self} is this node, and its log is not damaged`);
+  }
+  if (damage !== undefined && !damaged.includes(self)) {
+    throw new LocalError(
+      'unsafe',
+      `the log of this node is damaged (${damage})`,
+      `run this command on a node with a whole log, or accept the loss of later changes: add ${self} to --damaged`,
+    );
+  }
+}
+
+function refuseNeedless(found: Replayed, { lost, damaged }: Absent): void {
+  const { voters } = found.configuration;
+  const named = [...lost, ...damaged];
+  const stranger = named.find((node) => found.state.member(node) === undefined);
   if (stranger !== undefined) {
     const known = found.state.members().map(({ node }) => node);
     throw new LocalError(
@@ -84,7 +138,11 @@ function refuseNeedless(found: Replayed, self: NodeId, lost: readonly NodeId[]):
       `${stranger} is not a node of this cluster: ${known.join(', ')}`,
     );
   }
-  const left = voters.filter((voter) => !lost.includes(voter));
+  const both = lost.find((node) => damaged.includes(node));
+  if (both !== undefined) {
+    throw new LocalError('bad-request', `${both} cannot be both lost and damaged`);
+  }
+  const left = voters.filter((voter) => !named.includes(voter));
   if (left.length * 2 > voters.length) {
     throw new LocalError(
       'unsafe',
@@ -98,12 +156,13 @@ function refuseNeedless(found: Replayed, self: NodeId, lost: readonly NodeId[]):
 function recovered(
   found: Replayed,
   self: NodeId,
-  lost: readonly NodeId[],
+  { lost, damaged }: Absent,
   by: string,
 ): RaftSnapshot {
   const { state } = found;
   const atMs = Date.now();
-  let index = found.lastIndex + JUMP;
+  const jump = damaged.length > 0 ? DAMAGE_JUMP : { entries: JUMP, terms: 1 };
+  let index = found.lastIndex + jump.entries;
   const apply = (command: Command): void => {
     index += 1;
     state.apply(command, index);
@@ -129,7 +188,7 @@ function recovered(
   state.votersChanged([self]);
   return {
     index,
-    term: found.term + 1,
+    term: found.term + jump.terms,
     configuration: { voters: [self], learners },
     configurationIndex: index,
     data: state.snapshot(),

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -12,6 +12,7 @@ import type { RecoverOptions } from '../../src/provision/local-types.ts';
 import { LogStore } from '../../src/runtime/disk/log-store.ts';
 import { loadNodeFile } from '../../src/runtime/identity/node-file.ts';
 import { removeScratch } from '../remove-scratch.ts';
+import { flipBit, recordBytes } from '../runtime/disk/damage.ts';
 
 const [alpha, bravo, charlie, delta] = ['alpha', 'bravo', 'charlie', 'delta'].map(nodeId) as [
   NodeId,
@@ -44,8 +45,8 @@ beforeEach(async () => {
 });
 afterEach(() => removeScratch(root));
 
-function open(): Promise<LogStore> {
-  return LogStore.open({
+function open(how: 'open' | 'openToRepair' = 'open'): Promise<LogStore> {
+  return LogStore[how]({
     directory: join(options.directories.state, 'log'),
     identity: { clusterUuid: loadNodeFile(options.directories).clusterId, node: alpha },
     lockWaitMs: 0,
@@ -167,5 +168,67 @@ describe('a majority that is gone for good', () => {
       hint: 'stop it first: systemctl stop holdfast',
     });
     await store.close();
+  });
+});
+
+describe('a majority whose logs are damaged', () => {
+  let segment: string;
+  beforeEach(() => {
+    segment = join(options.directories.state, 'log/segments/log-00000001');
+    options = { ...options, lost: [], damaged: ['alpha', 'bravo'] };
+  });
+
+  async function damageLastWrite(): Promise<void> {
+    const store = await open();
+    store.write(1, {
+      raft: { term: 4, commit: 10, append: [{ index: 11, term: 4, kind: 'no-op' }] },
+    });
+    await store.close();
+    flipBit(segment, recordBytes(segment) - 1);
+  }
+
+  async function expectAllAreMembers(): Promise<void> {
+    const { snapshot, condition } = await stored();
+    expect(condition).toBeUndefined();
+    expect(snapshot?.configuration).toEqual({ voters: [alpha], learners: [bravo, charlie, delta] });
+    expect(snapshot?.index).toBeGreaterThan(1_000_000);
+  }
+
+  it('continues with the whole log of this node, and removes no node', async () => {
+    await recoverQuorum({ ...options, damaged: ['bravo', 'charlie'] });
+    await expectAllAreMembers();
+  });
+
+  it.each(['in its place', 'moved aside by an agent'])(
+    'continues with the readable part of a log that is %s, and keeps its files',
+    async (where) => {
+      await damageLastWrite();
+      if (where !== 'in its place') await (await open('openToRepair')).close();
+      const report = await recoverQuorum(options);
+      expect(report).toMatchObject({ lastIndex: 10, damage: expect.stringContaining(segment) });
+      expect(readdirSync(join(report.backup ?? '', 'segments'))).toContain('log-00000001');
+      await expectAllAreMembers();
+    },
+  );
+
+  it('loses nothing if only the first bytes of a segment are damaged', async () => {
+    flipBit(segment, 0);
+    expect(await recoverQuorum(options)).toMatchObject({ changed: true, lastIndex: 10 });
+  });
+
+  it('does not use a damaged log unless its node is named', async () => {
+    await damageLastWrite();
+    const others = { ...options, damaged: ['bravo', 'charlie'] };
+    await expect(recoverQuorum(others)).rejects.toMatchObject({ code: 'unsafe' });
+    expect(readdirSync(options.directories.state)).toEqual(['log']);
+  });
+
+  it('is refused for a whole log, for a minority, and if nothing can be read', async () => {
+    await expect(recoverQuorum(options)).rejects.toThrow('its log is not damaged');
+    await expect(recoverQuorum({ ...options, damaged: ['bravo'] })).rejects.toThrow(
+      'have a quorum',
+    );
+    rmSync(segment);
+    await expect(recoverQuorum(options)).rejects.toThrow('no part of it can be used');
   });
 });

@@ -18,15 +18,20 @@ import { type QuorumView, quorumLines, quorumView } from '../render/quorum-view.
 import { overrideCommands } from '../supposed-commands.ts';
 
 class QuorumRecover extends ClusterCommand {
-  static override summary = 'Recover a cluster whose majority of voters is permanently lost.';
+  static override summary = 'Recover a cluster whose majority of voters is lost or damaged.';
   static override examples = [
     'quorum recover',
     'quorum recover --lost bravo,charlie --dry-run',
     'quorum recover --lost bravo,charlie',
+    'quorum recover --damaged alpha',
   ];
   static override flags = {
     lost: text({
-      description: 'nodes that are permanently lost; without it, nothing is changed',
+      description: 'nodes that are permanently lost; without any names, nothing is changed',
+      helpValue: 'NODE,…',
+    }),
+    damaged: text({
+      description: 'nodes whose logs are damaged; they stay members, and copy the log of this node',
       helpValue: 'NODE,…',
     }),
     yes: yesFlag(),
@@ -36,35 +41,32 @@ class QuorumRecover extends ClusterCommand {
   async run(): Promise<RecoverReport> {
     const { flags } = await this.parse(QuorumRecover);
     const { recoverQuorum } = await localProvision();
-    const lost = (flags.lost ?? '').split(',').filter((name) => name !== '');
-    const common = { directories: nodeDirectories(process.env), lost, by: invoker() };
+    const [lost, damaged] = [namesIn(flags.lost), namesIn(flags.damaged)];
+    const common = { directories: nodeDirectories(process.env), lost, damaged, by: invoker() };
     const planned = await recoverQuorum({ ...common, dryRun: true });
     this.#showKnownState(planned);
-    if (lost.length === 0) {
+    if (lost.length + damaged.length === 0) {
       this.log('next, on the survivor with the newest log: holdfast quorum recover --lost NODE,…');
+      this.log('for nodes that still exist, but whose logs are damaged: --damaged NODE,…');
       return planned;
     }
     this.#showPlan(planned);
     if (flags['dry-run']) return planned;
-    const names = lost.join(',');
-    await confirm(
-      `${names} must be off now, and must never be started again with the present disks`,
-      names,
-      flags.yes,
-    );
+    await confirm(conditionsOf(planned).join('; '), [...lost, ...damaged].join(','), flags.yes);
     const report = await recoverQuorum({ ...common, dryRun: false });
     this.log(`done; the previous log is saved in ${report.backup}`);
     this.log('next: systemctl start holdfast, first here, then on the other remaining nodes');
     return report;
   }
 
-  #showKnownState({ cluster, node, lastIndex, lastTerm, members }: RecoverReport): void {
+  #showKnownState({ cluster, node, lastIndex, lastTerm, members, damage }: RecoverReport): void {
+    if (damage !== undefined) this.log(`the log is damaged (${damage}); this part can be read:`);
     this.log(`cluster ${cluster}; the log of ${node} ends at term ${lastTerm}, entry ${lastIndex}`);
     for (const member of members) {
       const vote = member.isVoter ? 'voter' : 'learner';
       this.log(`  ${member.node}  ${vote}, ${member.presence} at that entry`);
     }
-    if (members.length > 2) {
+    if (members.length > (damage === undefined ? 2 : 1)) {
       this.log(
         'compare this on all survivors: the newest log has the highest term, then the highest entry',
       );
@@ -72,12 +74,29 @@ class QuorumRecover extends ClusterCommand {
   }
 
   #showPlan({ lost, node, stays }: RecoverReport): void {
-    this.log(`${lost.join(', ')}: removed; their certificates and keys are no longer accepted`);
+    if (lost.length > 0) {
+      this.log(`${lost.join(', ')}: removed; their certificates and keys are no longer accepted`);
+    }
     this.log(`${node}: becomes the leader, at first as the only voter`);
     const others = stays.filter((name) => name !== node);
     if (others.length > 0) this.log(`${others.join(', ')}: copy its state, then vote again`);
-    this.log('resources of the removed nodes start on the remaining ones');
+    if (lost.length > 0) this.log('resources of the removed nodes start on the remaining ones');
   }
+}
+
+function namesIn(flag: string | undefined): readonly string[] {
+  return (flag ?? '').split(',').filter((name) => name !== '');
+}
+
+/** What the user confirms before a recovery. */
+function conditionsOf({ lost, damaged, stays, lastIndex }: RecoverReport): readonly string[] {
+  const off = `${lost.join(',')} must be off now, and must never be started again with the present disks`;
+  const stopped = 'holdfast must be stopped on all nodes now';
+  return [
+    ...(lost.length > 0 ? [off] : []),
+    ...(damaged.length > 0 && stays.length > 1 ? [stopped] : []),
+    ...(damaged.length > 0 ? [`confirmed changes after entry ${lastIndex} are lost`] : []),
+  ];
 }
 
 class QuorumStatus extends ClusterCommand {
