@@ -181,7 +181,8 @@ function modeProblems(status: StatusReport): readonly StatusProblem[] {
       );
     }
     if (node?.standby) {
-      const text = `${name} is on standby: it runs no resources`;
+      const runs = node.softStandby ? 'only resources that no other node can run' : 'no resources';
+      const text = `${name} is on standby: it runs ${runs}`;
       found.push(problem('note', 'standby', name, text, `holdfast node online ${name}`));
     }
   }

@@ -70,3 +70,9 @@ export function speaksOfTime(condition: Condition): boolean {
       return false;
   }
 }
+
+/** The attributes that a condition reads. */
+export function conditionNames(condition: Condition): readonly string[] {
+  if ('name' in condition) return [condition.name];
+  return 'of' in condition ? [condition.of].flat().flatMap(conditionNames) : [];
+}

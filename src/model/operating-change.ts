@@ -3,7 +3,7 @@ import { type ClusterConfig, defaultNode, type NodeConfig, type ResourceConfig }
 import type { FencingConfig } from './fencing.ts';
 
 /** Settings that operators switch, also with a reason or an end. */
-const switches: readonly string[] = ['standby', 'targetRole', 'managed', 'stopAll'];
+const switches: readonly string[] = ['standby', 'softStandby', 'targetRole', 'managed', 'stopAll'];
 
 /**
  * Whether two configurations differ only in what operators switch: standby, maintenance, and whether resources should

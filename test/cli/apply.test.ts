@@ -176,6 +176,15 @@ describe('what people have set for a while', () => {
     expect(served.status.nodes.charlie?.standby).toBe(true);
   });
 
+  test('includes a soft standby, which `node standby` makes an ordinary one', async () => {
+    await apply(site, '--wait');
+    await served.run('node', 'set', 'bravo', 'standby=true', 'soft-standby=true');
+    await apply(`# new\n${site}`);
+    expect(served.status.nodes.bravo).toMatchObject({ standby: true, softStandby: true });
+    await served.run('node', 'standby', 'bravo');
+    expect(await configuration()).not.toContain('soft-standby');
+  });
+
   test('is kept by the commands that --dry-run names, and by simulate', async () => {
     await apply(site, '--wait');
     await served.run('node', 'standby', 'bravo');

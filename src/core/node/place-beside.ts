@@ -23,10 +23,13 @@ export function placeBeside(
       return { instance: instanceId(id), node, role: 'stopped', sinceMs: 0, ...unset };
     }),
   );
-  const nodes = Object.entries(config.nodes).map(([name, node]) => [
-    name,
-    node.maintenance ? { ...node, standby: true } : node,
-  ]);
+  // A node on soft standby gets new resources only while it is needed for others.
+  const isInUse = (name: string): boolean =>
+    status.instances.some(({ node, role }) => node === name && role !== 'stopped');
+  const nodes = Object.entries(config.nodes).map(([name, node]) => {
+    const softStandby = node.softStandby === true && isInUse(name);
+    return [name, { ...node, standby: node.standby || node.maintenance, softStandby }];
+  });
   const { assignments, actions } = schedule({
     ...snapshot,
     config: {

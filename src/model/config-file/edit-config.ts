@@ -188,17 +188,23 @@ function removeRules(
   if (rules.items.length === 0) document.delete('rules');
 }
 
+export interface NodeSwitches {
+  /** `soft`: the node still runs the resources that no other node can run. */
+  readonly standby?: boolean | 'soft' | undefined;
+  readonly maintenance?: boolean | undefined;
+  readonly role?: string | undefined;
+}
+
 /** Changes switches of a node; those that are not given stay. */
-export function setNode(
-  text: string,
-  node: string,
-  switches: { readonly standby?: boolean; readonly maintenance?: boolean; readonly role?: string },
-): string {
+export function setNode(text: string, node: string, switches: NodeSwitches): string {
   return editText(text, (document) => {
     const set = (key: string, value: unknown, otherwise: unknown) => {
       if (value !== undefined) setSwitch(document, ['nodes', node, key], value, otherwise);
     };
-    set('standby', switches.standby, false);
+    if (switches.standby !== undefined) {
+      set('standby', switches.standby !== false, false);
+      set('soft-standby', switches.standby === 'soft', false);
+    }
     set('maintenance', switches.maintenance, false);
     set('role', switches.role, 'auto');
   });

@@ -46,10 +46,11 @@ function ofOptions(options: FilePart): readonly KeptSetting[] {
 function ofNode(node: string, body: unknown): readonly KeptSetting[] {
   if (!isRecord(body)) return [];
   const texts = { standby: 'on standby', maintenance: 'in maintenance' } as const;
+  const keys = { standby: ['standby', 'soft-standby'], maintenance: ['maintenance'] } as const;
   return (['standby', 'maintenance'] as const)
     .filter((key) => body[key] === true)
     .map((key) =>
-      setting(`${node} is ${texts[key]}`, `node online ${node}`, ['nodes', node], body, [key]),
+      setting(`${node} is ${texts[key]}`, `node online ${node}`, ['nodes', node], body, keys[key]),
     );
 }
 

@@ -1,3 +1,5 @@
+export const SOFT_STANDBY_LEVEL = 13;
+
 /** Settings of a node. */
 export const nodeSettings = {
   kind: {
@@ -8,6 +10,15 @@ export const nodeSettings = {
       '`remote` (reached through the resource of its name) and `ping`: in simulated Pacemaker clusters',
   },
   standby: { type: 'flag', default: false, means: 'it runs no resources, and stays a member' },
+  softStandby: {
+    key: 'soft-standby',
+    type: 'flag',
+    default: false,
+    omitted: true,
+    since: SOFT_STANDBY_LEVEL,
+    means:
+      'with `standby`: it still runs the resources that no other node can run. [`cluster patch`](patching.md) and `drill` set it',
+  },
   maintenance: { type: 'flag', default: false, means: 'the cluster changes nothing on this node' },
   role: {
     choice: ['auto', 'voter', 'learner', 'witness'],

@@ -25,7 +25,7 @@ import { World } from './world.ts';
  *
  *   nodes alpha bravo            they join
  *   level 11                     raises the feature level, which is 1 at first
- *   node alpha standby           also: online, maintenance, witness
+ *   node alpha standby           also: standby soft, online, maintenance, witness
  *   lose|down|leave|join|leaving|stay alpha
  *   option maintenance|opt-in|no-maintenance, option stickiness 0, option shutdown-lock 60
  *   primitive web [address] [restarts=1] [never-forgets] [stickiness=5] [priority=1] [stopped] [unmanaged] [maintenance] [on-fail=stop]
@@ -368,6 +368,7 @@ export class Script {
     const config = {
       ...defaultNode,
       standby: words.includes('standby'),
+      ...(words.includes('soft') && { softStandby: true }),
       maintenance: words.includes('maintenance'),
       role: words.includes('witness') ? ('witness' as const) : ('auto' as const),
     };

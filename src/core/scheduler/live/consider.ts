@@ -1,4 +1,5 @@
 import { withDefinedMemory } from '../../../model/defined-memory.ts';
+import type { NodeId } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { desiredCopies } from '../desired-copies.ts';
 import { readLinks } from '../links.ts';
@@ -7,6 +8,13 @@ import { readTies, type Ties } from '../ties.ts';
 import { asWritten, splitWarmGroups } from '../warm-split.ts';
 import { type Answer, askPolicy } from './ask-policy.ts';
 import { indexSteps, type JudgeInput, reachVerdicts } from './judge.ts';
+import {
+  otherNodeWishes,
+  servesMore,
+  softStandbys,
+  withoutChecks,
+  withoutStandby,
+} from './soft-standby.ts';
 import type { Verdict } from './verdict.ts';
 
 /** Everything that a plan and its explanations are made from. */
@@ -22,6 +30,18 @@ export interface Considered extends JudgeInput {
 
 /** Reads the facts, asks the policy, and decides about each instance. */
 export function consider(given: Snapshot): Considered {
+  const kept = considerOnce(given, new Set());
+  const soft = softStandbys(kept.situation);
+  if (soft.size === 0) return kept;
+  const open = withoutStandby(given, soft);
+  const suspended = considerOnce(open, soft);
+  if (servesMore(suspended, kept)) return suspended;
+  const unchecked = withoutChecks(open);
+  return unchecked && servesMore(considerOnce(unchecked, soft), kept) ? suspended : kept;
+}
+
+/** `avoided`: the nodes whose soft standby is suspended. */
+function considerOnce(given: Snapshot, avoided: ReadonlySet<NodeId>): Considered {
   const config = withDefinedMemory(given.config, given.status);
   const whole = config === given.config ? given : { ...given, config };
   const split = splitWarmGroups(whole);
@@ -30,7 +50,8 @@ export function consider(given: Snapshot): Considered {
   const situation = readSituation(snapshot);
   const ties = readTies(situation);
   const links = readLinks(situation);
-  const answer = askPolicy(snapshot, situation, ties, copies);
+  const bans = [...copies.bans, ...otherNodeWishes(situation, avoided)];
+  const answer = askPolicy(snapshot, situation, ties, { ...copies, bans });
   const steps = indexSteps(situation, answer);
   const input = { situation, links, answer, steps };
   const written = split === whole ? <T>(value: T): T => value : asWritten;

@@ -116,7 +116,8 @@ function obstacleOf(
   if (config.options.maintenance) return 'the cluster is in maintenance';
   const hasNode = members.some(({ node, presence }) => {
     const settings = config.nodes[node];
-    const isOut = settings?.standby || settings?.maintenance || settings?.role === 'witness';
+    const isEmptied = settings?.standby === true && settings.softStandby !== true;
+    const isOut = isEmptied || settings?.maintenance || settings?.role === 'witness';
     return presence === 'joined' && isOut !== true;
   });
   return hasNode ? undefined : 'no node can run resources';
