@@ -2,6 +2,7 @@ import { spanText } from '../../model/duration.ts';
 import type { NodeId } from '../../model/ids.ts';
 
 export const PATCH_LEVEL = 12;
+export const PATCH_WARNINGS_LEVEL = 13;
 
 /** The transient systemd unit in which a node patches itself. */
 export const PATCH_UNIT = 'holdfast-patch.service';
@@ -67,6 +68,8 @@ export interface Patch {
   /** It stops after the present node. */
   readonly isCancelled?: boolean | undefined;
   readonly stop?: PatchStop | undefined;
+  /** The findings of nodes that do not stop the patch. */
+  readonly warnings?: readonly string[] | undefined;
 }
 
 /** What a node does in each step. */
@@ -77,6 +80,9 @@ export const stepTexts: Readonly<Record<PatchStep, string>> = {
   reboot: 'reboots',
   check: 'is checked',
 };
+
+/** In place of the step of a node that has failed. */
+export const DOWN_TEXT = 'is down; the patch waits for it';
 
 const lateTexts: Readonly<Record<PatchStep, string>> = {
   wait: 'it has not begun',

@@ -8,8 +8,13 @@ export const featureNode: FeatureNode = {
     const node = newest?.pending[0];
     if (newest === undefined || node === undefined) return {};
     const { step, done, pending } = newest;
-    const stopped = stopOf(newest, wallMs)?.reason;
+    const presence = state.members().find((member) => member.node === node)?.presence;
+    const isDown = presence === 'lost' || presence === 'down';
+    const reason = stopOf(newest, wallMs)?.reason;
+    const isSilent = reason !== undefined && newest.stop === undefined;
+    const stopped = isSilent && isDown ? `it is down, and ${reason}` : reason;
     const total = done.length + pending.length;
-    return { patch: { node, step, done: done.length, total, ...(stopped && { stopped }) } };
+    const trouble = { ...(stopped && { stopped }), ...(isDown && { isDown }) };
+    return { patch: { node, step, done: done.length, total, ...trouble } };
   },
 };

@@ -1,7 +1,7 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import { problem } from '../../api/status-problem.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { type PatchStep, stepTexts } from './model.ts';
+import { DOWN_TEXT, type PatchStep, stepTexts } from './model.ts';
 
 /** A patch that is not complete. Its command and output are for administrators only, so they are not here. */
 export interface PatchStatus {
@@ -12,6 +12,8 @@ export interface PatchStatus {
   readonly total: number;
   /** Why it does not continue. */
   readonly stopped?: string;
+  /** The node has failed during its turn. */
+  readonly isDown?: boolean | undefined;
 }
 
 declare module '../../api/requests.ts' {
@@ -38,7 +40,8 @@ export const featureStatus: FeatureStatus<PatchProblemCode> = {
   },
   line({ patch }) {
     if (patch === undefined || patch.stopped !== undefined) return undefined;
-    return `Patch: ${patch.node} ${stepTexts[patch.step]} (node ${patch.done + 1} of ${patch.total})`;
+    const doing = patch.isDown ? DOWN_TEXT : stepTexts[patch.step];
+    return `Patch: ${patch.node} ${doing} (node ${patch.done + 1} of ${patch.total})`;
   },
   meanings: { 'patch-stopped': '`cluster patch` has stopped at a problem, and waits for you.' },
 };

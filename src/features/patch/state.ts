@@ -27,6 +27,7 @@ export interface StepReport {
   readonly boot?: string | undefined;
   readonly reason?: string | undefined;
   readonly output?: string | undefined;
+  readonly warning?: string | undefined;
 }
 
 export type PatchCommand =
@@ -75,6 +76,7 @@ export const patch: Section<PatchState, PatchCommand, Patch> = {
         boot: { type: 'text', optional: true },
         reason: { type: 'text', optional: true },
         output: { type: 'text', optional: true },
+        warning: { type: 'text', optional: true },
       },
       means: '`done`. The node that is being patched reports its next step',
       text: () => undefined,
@@ -189,7 +191,8 @@ function begun(
 
 function reported(old: Patch, report: StepReport, { atMs }: SectionEntry): Patch {
   const { next, baseline = old.baseline, boot, reason = 'no reason is known', output } = report;
-  const now = { ...old, sinceMs: atMs, serial: old.serial + 1, boot, baseline };
+  const warned = report.warning && { warnings: [...(old.warnings ?? []), report.warning] };
+  const now = { ...old, sinceMs: atMs, serial: old.serial + 1, boot, baseline, ...warned };
   if (next === 'stop') return { ...now, stop: { reason, output } };
   if (next !== 'done') return { ...now, step: next };
   const done = [...old.done, ...old.pending.slice(0, 1)];

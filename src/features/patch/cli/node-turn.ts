@@ -9,18 +9,29 @@ import type { ControlClient } from '../../../client/control-client.ts';
 import { setNode } from '../../../model/config-file/edit-config.ts';
 import { writeConfig } from '../../../model/config-file/write-config.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
-import { type Baseline, type Patch, type PatchStop, stepTexts, workingNode } from '../model.ts';
+import { SOFT_STANDBY_LEVEL } from '../../../model/settings/nodes.ts';
+import {
+  type Baseline,
+  PATCH_WARNINGS_LEVEL,
+  type Patch,
+  type PatchStop,
+  stepTexts,
+  workingNode,
+} from '../model.ts';
 import type { StepReport } from '../state.ts';
+import { updateHost } from './host-update.ts';
 import { newestPatch, PATCH_POLL_MS, patiently } from './patch-client.ts';
 import {
   baselineOf,
   failureSince,
+  isToBlame,
+  missingNode,
   patchObstacle,
   resourcesOn,
   unhealthy,
   unsettled,
 } from './patch-plan.ts';
-import { bootId, needsReboot, runHere } from './this-host.ts';
+import { bootId, runHere } from './this-host.ts';
 
 /** Time for an obstacle to pass by itself, as in `cluster upgrade`. */
 const CALM_MS = 60_000;
@@ -52,6 +63,8 @@ class Step {
   #serial: number;
   /** The log entry of the newest change that this step has made. */
   #index = 0;
+  #hasRunCommand = false;
+  #hasFailedCheck = false;
 
   constructor(client: ControlClient, patch: Patch, node: NodeId) {
     this.#client = client;
@@ -67,9 +80,22 @@ class Step {
       if (!(error instanceof UserError || error instanceof ClusterError)) throw error;
       return stop({ reason: error.message });
     });
-    // A node that is not healthy must not get resources in a failover.
-    if (next.next === 'stop' && this.#patch.step === 'check') await this.#standby(true);
+    const isUntouched = ['wait', 'hand-over'].includes(this.#patch.step) && !this.#hasRunCommand;
+    if (next.next === 'stop' && !isUntouched) await this.#afterStop();
     await this.#report(next);
+  }
+
+  /** A node that is not healthy stays on standby, but that must never keep a resource from its last node. */
+  async #afterStop(): Promise<void> {
+    const { step, sinceMs } = this.#patch;
+    const status = await this.#ask(() => this.#client.status());
+    const isSuspect =
+      step === 'check'
+        ? this.#hasFailedCheck || isToBlame(status, this.#baseline, sinceMs)
+        : status.nodes[this.#node]?.standby === true;
+    if (!isSuspect || this.#baseline.wasStandby) return;
+    const isSafe = (status.facts.level ?? 1) >= SOFT_STANDBY_LEVEL || !missingNode(status);
+    await this.#standby(isSafe && 'soft');
   }
 
   async #work(): Promise<Next> {
@@ -90,15 +116,19 @@ class Step {
   }
 
   async #wait(): Promise<Next> {
-    const { baseline, order, beganMs } = this.#patch;
+    const { baseline, beganMs } = this.#patch;
     if (baseline !== undefined) await this.#clearFailures(beganMs);
     const status = await this.#untilCalm();
-    if (!order.allowStop) {
-      const { source, config } = await this.#ask(() => this.#client.config());
-      const text = setNode(source ?? writeConfig(config), this.#node, { standby: true });
-      await checkHarm(this.#client, text, undefined);
-    }
+    await this.#refuseHarm();
     return { next: 'hand-over', baseline: baseline ?? baselineOf(status) };
+  }
+
+  /** Rejects if a resource would stop without this node. */
+  async #refuseHarm(): Promise<void> {
+    if (this.#patch.order.allowStop) return;
+    const { source, config } = await this.#ask(() => this.#client.config());
+    const text = setNode(source ?? writeConfig(config), this.#node, { standby: true });
+    await checkHarm(this.#client, text, undefined);
   }
 
   /** After a repair, the failures of the former attempt must not keep resources off this node. */
@@ -112,22 +142,28 @@ class Step {
   }
 
   async #handOver(): Promise<void> {
-    const { done } = this.#patch;
+    const { done, order } = this.#patch;
+    const refuseTrouble = (status: StatusReport): undefined => {
+      this.#refuseFailure(status);
+      const missing = missingNode(status);
+      if (missing !== undefined) throw new UserError('unsafe', missing);
+    };
     try {
       // On a patched node they show a broken update before this node gets it too.
       for (const [i, resource] of done.length === 0 ? [] : this.#baseline.resources.entries()) {
         await this.#move(resource, defined(done[i % done.length], 'a patched node'));
-        await this.#until((status) => this.#refuseFailure(status) ?? unsettled(status));
+        await this.#until((status) => refuseTrouble(status) ?? unsettled(status));
       }
-      await this.#standby(true);
+      // A soft standby would keep the resources that are allowed to stop.
+      if (!this.#baseline.wasStandby) await this.#standby(order.allowStop || 'soft');
       await this.#until((status) => {
-        this.#refuseFailure(status);
+        refuseTrouble(status);
         const left = status.facts.instances.find(
           ({ node, role }) => node === this.#node && role !== 'stopped',
         );
         return left === undefined ? unsettled(status) : `${left.instance} still runs there`;
       });
-      if (!this.#patch.order.allowStop) await this.#untilCalm();
+      if (!order.allowStop) await this.#untilCalm();
     } catch (error) {
       // Nothing was changed on this node, and it may be the only one on which a resource works.
       if (!this.#baseline.wasStandby) await this.#standby(false);
@@ -136,17 +172,24 @@ class Step {
   }
 
   async #update(): Promise<Next> {
-    const { argv, reboot } = this.#patch.order;
-    const { exitCode, text, output } = await runHere(argv, this.#node);
-    if (exitCode !== 0) return stop({ reason: `the command ${text}`, output });
-    const reboots = reboot === 'always' || (reboot !== 'never' && (await needsReboot(this.#node)));
-    return reboots ? { next: 'reboot', boot: bootId() } : { next: 'check' };
+    this.#hasRunCommand = true;
+    const update = await updateHost(this.#patch.order, this.#node);
+    if (update.kind === 'failed') {
+      return stop({ reason: `the command ${update.end.text}`, output: update.end.output });
+    }
+    const { reboots, warning } = update;
+    if (reboots) return { next: 'reboot', boot: bootId() };
+    if (warning === undefined) return { next: 'check' };
+    process.stdout.write(`warning: ${warning}\n`);
+    const { facts } = await this.#ask(() => this.#client.status());
+    return { next: 'check', ...((facts.level ?? 1) >= PATCH_WARNINGS_LEVEL && { warning }) };
   }
 
   async #reboot(): Promise<Next> {
     if (bootId() !== this.#patch.boot) return { next: 'check' };
     // Another node may have failed while the command ran.
     await this.#untilCalm();
+    await this.#refuseHarm();
     await this.#ask(() => this.#client.ask('power', { node: this.#node, action: 'reboot' }));
     await pause(this.#patch.order.timeoutMs);
     return stop({ reason: 'the host has not begun its reboot' });
@@ -168,6 +211,7 @@ class Step {
     await this.#until(trouble, settleMs);
     if (check === undefined) return { next: 'done' };
     const { exitCode, text, output } = await runHere([check], this.#node);
+    this.#hasFailedCheck = exitCode !== 0;
     return exitCode === 0 ? { next: 'done' } : stop({ reason: `the check ${text}`, output });
   }
 
@@ -193,7 +237,7 @@ class Step {
     if (failure !== undefined) throw new UserError('unsatisfied', failure);
   }
 
-  async #standby(standby: boolean): Promise<void> {
+  async #standby(standby: boolean | 'soft'): Promise<void> {
     const [verb, options] = [standby ? 'standby' : 'online', { waitMs: undefined, dryRun: false }];
     const change = () => switchNode(this.#client, this.#node, verb, { standby }, options);
     this.#index = (await this.#ask(change)).index;

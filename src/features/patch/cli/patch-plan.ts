@@ -56,9 +56,34 @@ export function baselineOf(status: StatusReport): Baseline {
 
 /** Why the cluster is not as healthy as before the turn of this node; undefined: it is. */
 export function unhealthy(status: StatusReport, baseline: Baseline): string | undefined {
-  const known = new Set(baseline.problems);
-  const added = seriousProblems(status).find((item) => !known.has(problemKey(item)));
+  const [added] = newProblems(status, baseline);
   return added?.text ?? patchObstacle(status, status.self) ?? unsettled(status);
+}
+
+/**
+ * Whether this node itself is unhealthy: a resource has failed on it since `sinceMs`, or it or one of its resources has a new
+ * problem. While another node is missing, such a problem may be a consequence of that.
+ */
+export function isToBlame(status: StatusReport, baseline: Baseline, sinceMs: number): boolean {
+  const { self, facts } = status;
+  if (facts.failures.some(({ node, atMs }) => node === self && atMs >= sinceMs)) return true;
+  if (missingNode(status) !== undefined) return false;
+  const own = new Set<string | undefined>([self, ...resourcesOn(status, self)]);
+  return newProblems(status, baseline).some(({ about }) => own.has(about));
+}
+
+function newProblems(status: StatusReport, baseline: Baseline): readonly StatusProblem[] {
+  const known = new Set(baseline.problems);
+  return seriousProblems(status).filter((item) => !known.has(problemKey(item)));
+}
+
+/** Another node that has failed, has left or is shutting down, in words. */
+export function missingNode({ facts, self, leaving = [] }: StatusReport): string | undefined {
+  const missing = facts.members.find(
+    ({ node, presence }) =>
+      node !== self && (presence === 'joined' ? leaving.includes(node) : presence !== 'absent'),
+  );
+  return missing && `${missing.node} is not online`;
 }
 
 export function unsettled(status: StatusReport): string | undefined {

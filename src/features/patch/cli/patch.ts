@@ -15,6 +15,7 @@ import { listText } from '../../../model/reason-text.ts';
 import { sharedWitnessesIn } from '../../../model/shared-witness.ts';
 import { shownCommand } from '../../../model/shown-command.ts';
 import {
+  DOWN_TEXT,
   PATCH_UNIT,
   type Patch,
   type PatchOrder,
@@ -30,6 +31,8 @@ import { patchObstacle, patchOrder } from './patch-plan.ts';
 const TIMEOUT_MS = 1_800_000;
 const SETTLE_MS = 30_000;
 const example = 'holdfast cluster patch -- apt-get -y full-upgrade';
+const continues =
+  'the patch continues; to follow it: holdfast cluster patch; to stop it: holdfast cluster patch --cancel';
 
 type Flags = {
   nodes: string[] | undefined;
@@ -148,7 +151,19 @@ export default class ClusterPatch extends ClusterCommand {
   }
 
   async #follow(changed: boolean): Promise<PatchResult> {
-    const { self } = await this.client.status();
+    const interrupted = (): void => {
+      process.stderr.write(`\n${continues}\n`);
+      process.exit(130);
+    };
+    process.once('SIGINT', interrupted);
+    try {
+      return await this.#untilEnd(changed);
+    } finally {
+      process.off('SIGINT', interrupted);
+    }
+  }
+
+  async #untilEnd(changed: boolean): Promise<PatchResult> {
     const said = new Set<string>();
     const say = (line: string): void => {
       if (!said.has(line)) this.logToStderr(line);
@@ -160,16 +175,19 @@ export default class ClusterPatch extends ClusterCommand {
         this.log(`no patch is known; to begin one: ${example}`);
         return resultOf(patch, changed);
       }
+      for (const warning of patch.warnings ?? []) say(`warning: ${printable(warning)}`);
       for (const node of patch.done) say(`${node}: is patched and healthy`);
       const [node] = patch.pending;
       if (node === undefined) {
         this.log(`patched ${listText(patch.done)}: ${shownCommand(patch.order.argv)}`);
         return resultOf(patch, changed);
       }
+      const status = await patiently(() => this.client.status(), TIMEOUT_MS);
+      const isDown = status.patch?.node === node && status.patch.isDown === true;
       const stop = stopOf(patch, Date.now());
-      if (stop !== undefined) throw stopError(patch, node, stop);
-      say(`${node}: ${stepTexts[patch.step]}`);
-      if (node === self && patch.order.reboot !== 'never') {
+      if (stop !== undefined) throw stopError(patch, node, stop, isDown);
+      say(`${node}: ${isDown ? DOWN_TEXT : stepTexts[patch.step]}`);
+      if (node === status.self && patch.order.reboot !== 'never') {
         say('if this node reboots, the patch continues; to follow it: holdfast cluster patch');
       }
     }
@@ -214,14 +232,20 @@ function chosenNodes(status: StatusReport, named: readonly string[] = []): reado
   return patchOrder(status, own);
 }
 
-function stopError(patch: Patch, node: NodeId, { reason, output }: PatchStop): UserError {
+function stopError(
+  patch: Patch,
+  node: NodeId,
+  { reason, output }: PatchStop,
+  isDown: boolean,
+): UserError {
   const untouched = patch.pending.slice(1);
   const lines = [
-    `the patch has stopped at ${node}: ${reason}`,
+    `the patch has stopped at ${node}${isDown ? ', which is down' : ''}: ${reason}`,
     ...(output ? [printable(output)] : []),
     ...(untouched.length > 0 ? [`not touched: ${listText(untouched)}`] : []),
   ];
-  const hint = `on ${node}: journalctl -u ${PATCH_UNIT}; after a repair: holdfast cluster patch --resume`;
+  const look = isDown ? `holdfast status ${node}` : `on ${node}: journalctl -u ${PATCH_UNIT}`;
+  const hint = `${look}; after a repair: holdfast cluster patch --resume`;
   return new UserError('unsatisfied', lines.join('\n'), hint);
 }
 

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { programOf } from '../../../api/host-commands.ts';
 import { withoutSecrets } from '../../../model/redactor.ts';
@@ -18,16 +18,19 @@ const KEPT_LINES = 10;
 /** A daemon that the command has started may keep its output open. */
 const LAST_OUTPUT_MS = 1000;
 
-/** Programs that say by this exit code that the host needs a reboot: of RHEL, and of SUSE. */
-const rebootQuestions: readonly (readonly [exitCode: number, ...argv: string[]])[] = [
-  [1, '/usr/bin/needs-restarting', '-r'],
-  [102, '/usr/bin/zypper', 'needs-rebooting'],
-];
+/**
+ * Answers for the questions of package managers. dpkg asks about an edited configuration file whatever the front end is:
+ * `confold` keeps the file, unless the command says `--force-confnew`. The other two words are the defaults of dpkg.
+ */
+const unattended = {
+  DEBIAN_FRONTEND: 'noninteractive',
+  DPKG_FORCE: 'security-mac,downgrade,confold',
+} as const;
 
 /** Runs a command without input, and passes its output on. It is never killed: that would damage the package database. */
 export async function runHere(argv: readonly string[], node: string): Promise<CommandEnd> {
   const [file = '', ...words] = programOf(argv);
-  const env = { HOME: '/root', DEBIAN_FRONTEND: 'noninteractive', ...process.env };
+  const env = { HOME: '/root', ...unattended, ...process.env };
   const child = spawn(file, words, {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...env, HOLDFAST_NODE: node },
@@ -53,15 +56,6 @@ export async function runHere(argv: readonly string[], node: string): Promise<Co
   for (const stream of [child.stdout, child.stderr]) stream.destroy();
   const lines = kept.split(/[\r\n]+/).filter((line) => line !== '');
   return { ...end, output: withoutSecrets(lines.slice(-KEPT_LINES).join('\n')) };
-}
-
-export async function needsReboot(node: string): Promise<boolean> {
-  if (existsSync('/run/reboot-required')) return true;
-  for (const [exitCode, ...argv] of rebootQuestions) {
-    if (!existsSync(argv[0] ?? '')) continue;
-    if ((await runHere(argv, node)).exitCode === exitCode) return true;
-  }
-  return false;
 }
 
 export function bootId(): string {
