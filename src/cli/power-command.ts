@@ -31,6 +31,8 @@ export abstract class PowerCommand extends ClusterCommand {
     const { action } = this;
     checkPower(await this.client.status(), node, action);
     await confirm(`${action} the host of ${node}`, node, flags.yes);
+    // Another node may have failed while the question was open.
+    if (!flags.yes) checkPower(await this.client.status(), node, action);
     const report = (line: string): void => this.logToStderr(line);
     await powerNode(this.client, { node, action, waitMs: flags.timeout ?? TIMEOUT_MS, report });
     // No agent is left there to say when the host is off.

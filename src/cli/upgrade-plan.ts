@@ -49,3 +49,12 @@ export function upgradeObstacle(
   }
   return undefined;
 }
+
+/** A node that worked in `before`, and has failed, left or begun to shut down since, in words. */
+export function goneSince(before: StatusReport, now: StatusReport): string | undefined {
+  const works = ({ facts, leaving = [] }: StatusReport, node: NodeId): boolean =>
+    !leaving.includes(node) &&
+    facts.members.some((member) => member.node === node && member.presence === 'joined');
+  const gone = now.facts.members.find(({ node }) => works(before, node) && !works(now, node));
+  return gone && `${gone.node} is no longer online`;
+}

@@ -4,7 +4,7 @@ import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import type { NodeId } from '../model/ids.ts';
 import { installedPackage } from './installed-package.ts';
-import { upgradeObstacle } from './upgrade-plan.ts';
+import { goneSince, upgradeObstacle } from './upgrade-plan.ts';
 import { UserError } from './user-error.ts';
 
 const POLL_MS = 300;
@@ -18,6 +18,8 @@ export interface UpgradeStep {
   readonly version: string;
   /** Where the node runs that version already: the build of the package that it is to have, with its revision. */
   readonly build: string | undefined;
+  /** The cluster when the upgrade began. The nodes that worked then must still work. */
+  readonly begun?: StatusReport | undefined;
   /** Sees every status on the way. */
   readonly look: (status: StatusReport) => void;
   /** Gets a line about the node when it has to wait, and when its upgrade begins. */
@@ -33,7 +35,11 @@ export async function upgradeNode(client: Client, step: UpgradeStep): Promise<vo
   const { node, source, version, build, timeoutMs } = step;
   const before = await calmBefore(client, step);
   step.say?.('is being upgraded');
-  if (before.raft.leader === node) await handOver(client, before);
+  if (before.raft.leader === node) {
+    await handOver(client, before);
+    // Another node may have failed during the election.
+    await calmBefore(client, { ...step, say: () => undefined });
+  }
   await client.ask('upgrade-node', { node, ...source });
   const endsAt = performance.now() + timeoutMs;
   for (;;) {
@@ -53,7 +59,10 @@ export async function upgradeNode(client: Client, step: UpgradeStep): Promise<vo
 }
 
 /** Waits until the node can be upgraded safely. */
-async function calmBefore(client: Client, { node, look, say }: UpgradeStep): Promise<StatusReport> {
+async function calmBefore(
+  client: Client,
+  { node, begun, look, say }: UpgradeStep,
+): Promise<StatusReport> {
   const endsAt = performance.now() + CALM_MS;
   for (let isFirst = true; ; isFirst = false) {
     const status = await answered(client);
@@ -62,6 +71,7 @@ async function calmBefore(client: Client, { node, look, say }: UpgradeStep): Pro
       status === undefined
         ? 'the agent of this node does not answer'
         : (upgradeObstacle(status, problemsOf(status), node) ??
+          (begun && goneSince(begun, status)) ??
           (status.settled ? undefined : 'the cluster has not settled'));
     if (status !== undefined && obstacle === undefined) return status;
     if (isFirst) say?.(`waits for up to ${CALM_MS / 1000} s, because ${obstacle}`);

@@ -134,3 +134,24 @@ test('a package that cannot read the log is refused, and any later one is not', 
   expect(() => refuseFormerLog(rebuilt)).toThrow('version 0.1.0 cannot read the log');
   for (const version of ['0.2.1100', '0.10.0']) refuseFormerLog({ ...rebuilt, version });
 });
+
+test('an upgrade waits for a node that has shut down during the change of the leader', async () => {
+  const hosts = new Hosts();
+  const [begun, all] = [await hosts.status(), hosts.members];
+  const pendingWhenBack: unknown[] = [];
+  hosts.later.push(
+    () => undefined,
+    () => {
+      hosts.members = [member('alpha'), member('bravo'), member('charlie', { presence: 'left' })];
+    },
+    () => undefined,
+    () => {
+      pendingWhenBack.push(hosts.later.length);
+      hosts.members = all;
+    },
+  );
+  const step = { node: nodeId('bravo'), ...rebuilt, source: { file: rebuilt.file }, begun };
+  await upgradeNode(hosts, { ...step, timeoutMs: 60_000, look: () => undefined });
+  // An installation that had begun would have added its steps.
+  expect([pendingWhenBack, hosts.builds.get('bravo')]).toEqual([[0], rebuilt.build]);
+});

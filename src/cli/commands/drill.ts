@@ -80,6 +80,8 @@ export default class Drill extends ClusterCommand {
     }
     const what = `${node} ${how}: two short outages of ${resources.join(', ')}`;
     await confirm(what, node, flags.yes);
+    // Another node may have failed while the question was open.
+    if (!flags.yes) drillResources(await this.client.status(), node, powerOff);
     const waitMs = flags.wait ?? WAIT_MS;
     const plan = { node, powerOff, resources, targets, stay: flags.stay, waitMs };
     const report = await drill(this.client, plan, (text) => this.log(text));

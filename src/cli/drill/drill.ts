@@ -56,7 +56,10 @@ export async function drill(
     const tookMs = performance.now() - begunAt;
     await watch.untilAnswered(performance.now(), EVERY_TARGET_MS);
     const away = watch.gapsSince(begunAt);
-    const went = resources.map((name) => ({ name, went: placesOf(after, name) }));
+    const went = resources.map((name) => ({
+      name,
+      went: placesOf(after, name).filter((place) => place !== node),
+    }));
     report('the cluster has settled; bringing the node back');
     const backAt = performance.now();
     await undo.online();
@@ -92,7 +95,7 @@ class Undo {
     this.#isOut = true;
     for (const signal of signals) process.on(signal, this.#interrupted);
     const options = { waitMs, dryRun: false };
-    const done = await switchNode(this.#client, node, 'drill', { standby: true }, options);
+    const done = await switchNode(this.#client, node, 'drill', { standby: 'soft' }, options);
     return done.status ?? (await this.#client.status());
   }
 

@@ -28,7 +28,7 @@ export const featureStatus: FeatureStatus<RebalanceProblemCode> = {
   problems(status) {
     if (status.imbalance === undefined || isOutdated(status)) return [];
     const { idle, busy, resources } = status.imbalance;
-    const text = `${idle} has nothing to do, and ${busy} runs ${resources} resources that could move`;
+    const text = `${idle} has nothing to do, and ${busy} runs ${resources} resources that could move; to spread them: holdfast rebalance`;
     return [problem('note', 'node-idle', idle, text, 'holdfast rebalance')];
   },
   meanings: { 'node-idle': 'a node has nothing to do, while another one runs several resources.' },

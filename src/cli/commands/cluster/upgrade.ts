@@ -137,7 +137,8 @@ export default class ClusterUpgrade extends ClusterCommand {
     for (const node of nodes) {
       const say = (text: string): void => this.logToStderr(`${node}: ${text}`);
       const build = rebuilt.has(node) ? found.build : undefined;
-      await upgradeNode(this.client, { node, source, version, build, look, say, timeoutMs });
+      const step = { node, source, version, build, begun: before, look, say, timeoutMs };
+      await upgradeNode(this.client, step);
       this.logToStderr(`${node}: runs ${nameOf(found)}`);
     }
     await watchAfter(this.client, look);

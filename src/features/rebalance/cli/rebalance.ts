@@ -1,9 +1,12 @@
 import type { FlagInput } from '@oclif/core/interfaces';
+import type { StatusReport } from '../../../api/requests.ts';
 import { askResource } from '../../../cli/ask-resource.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { dryRunFlag, waitFlag } from '../../../cli/flags.ts';
+import { goneSince } from '../../../cli/upgrade-plan.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import type { RebalanceMove } from '../../../forecast/rebalance.ts';
+import { primitiveOf } from '../../../model/ids.ts';
 
 const MOVE_MS = 600_000;
 
@@ -16,7 +19,7 @@ interface Rebalanced {
 export default class Rebalance extends ClusterCommand {
   static override summary = 'Spread the resources over the nodes, one move after the other.';
   static override description =
-    'Each move is a short outage, as with `resource move`. Resources with a `stickiness` of their own stay.';
+    'Each move is a short outage, as with `resource move`. Resources with a `stickiness` of their own stay. It stops if a node or a resource fails meanwhile.';
   static override examples: string[] = ['rebalance --dry-run', 'rebalance'];
   static override flags: FlagInput<{ wait: number | undefined; 'dry-run': boolean }> = {
     wait: { ...waitFlag(), description: 'timeout for each move; without this flag 10min' },
@@ -26,6 +29,7 @@ export default class Rebalance extends ClusterCommand {
   async run(): Promise<Rebalanced> {
     const { wait: waitMs = MOVE_MS, 'dry-run': dryRun } = (await this.parse(Rebalance)).flags;
     const { REBALANCE_MOVES_MAX, rebalanceMoves } = await import('../../../forecast/rebalance.ts');
+    const begun = await this.client.status();
     const saved = await this.client.state();
     if (!saved.quorate) {
       throw new UserError('no-quorum', 'the cluster has no quorum', 'holdfast quorum status');
@@ -34,6 +38,7 @@ export default class Rebalance extends ClusterCommand {
     if (moves.length === 0) this.log('unchanged: no move would spread the resources better');
     for (const { resource, from, to } of moves) {
       if (!dryRun) {
+        refuseChanged(begun, await this.client.status(), resource);
         const move = () => this.client.ask('move', { resource, to });
         await askResource(this.client, resource, move, { waitMs, dryRun }, { node: to });
       }
@@ -44,4 +49,15 @@ export default class Rebalance extends ClusterCommand {
     }
     return { changed: moves.length > 0, dryRun, moves };
   }
+}
+
+/** The moves were computed for the cluster as it was, and a failure may have made them harmful. */
+function refuseChanged(begun: StatusReport, now: StatusReport, resource: string): void {
+  const known = new Set(begun.facts.failures.map(({ atMs }) => atMs));
+  const failure = now.facts.failures.find(({ atMs }) => !known.has(atMs));
+  const change =
+    goneSince(begun, now) ??
+    (failure && `${primitiveOf(failure.instance)} failed on ${failure.node}`);
+  if (change === undefined) return;
+  throw new UserError('unsafe', `${resource} is not moved now: ${change}`, 'holdfast status');
 }
