@@ -2,7 +2,7 @@ import type { CloneConfig, ClusterConfig } from './config.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
 import { nodesThatMayRun } from './may-run.ts';
 import { primitivesOf } from './resources.ts';
-import { warmGroupOf } from './warm-standby.ts';
+import { serversOf, warmGroupOf } from './warm-standby.ts';
 
 /** The settings of a clone that its agent gets (OCF: meta attributes), and what its copies may be. */
 export interface CloneShape {
@@ -51,7 +51,8 @@ function warmShapeOf(
 ): CloneShape | undefined {
   const group = warmGroupOf(config, primitive);
   if (group === undefined) return undefined;
-  const copies = Math.max(1, nodesThatMayRun(config, group, members).length);
+  const servers = { ...group, members: serversOf(group) };
+  const copies = Math.max(1, nodesThatMayRun(config, servers, members).length);
   const alike = { promoted: 0, promotedPerNode: 0, unique: false, notify: false };
   return { clone: group.id, copies, perNode: 1, interleave: true, ...alike };
 }

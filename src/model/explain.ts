@@ -3,7 +3,7 @@ import { unfitCopies } from './fitness.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
 import { nextStep } from './next-step.ts';
 import { nextTryText } from './next-try.ts';
-import { holdsOf, type Obstacle, obstaclesOf } from './obstacles.ts';
+import { barsOf, holdsOf, type Obstacle, obstaclesOf } from './obstacles.ts';
 import type { Assignment, Placement, PlannedAction } from './plan.ts';
 import type { Reason } from './reason.ts';
 import { listText, reasonText, refusalsText } from './reason-text.ts';
@@ -119,12 +119,20 @@ function explainWarm(
   const worst = mostUrgent([...ofServers, ...cases]);
   if (worst !== undefined && worst.state !== 'running') return worst;
   const found = explainAll(group, addresses, cases, input.actions);
-  const others = ready.filter((node) => node !== place);
+  const candidates = addresses
+    .flatMap(({ resource }) => input.placementsOf?.(resource) ?? [])
+    .flatMap(({ candidates }) => candidates);
+  const isForbidden = (node: NodeId): boolean =>
+    candidates.some((item) => item.node === node && barsOf(item).length > 0);
+  const others = ready.filter((node) => node !== place && !isForbidden(node));
+  const next = ready.some((node) => node !== place)
+    ? `holdfast why ${addresses[0]?.resource} --all-nodes`
+    : `holdfast why ${servers[0]}`;
   const standby =
     others.length === 0
       ? 'No other node is ready as its warm standby'
       : `Its warm standby is ready on ${listText(others)}`;
-  const command = others.length === 0 ? `holdfast why ${servers[0]}` : undefined;
+  const command = others.length === 0 ? next : undefined;
   return explained(
     found.state,
     found.reason,

@@ -1,8 +1,11 @@
+import { attributeOfCheck } from './check-attribute.ts';
+import { cloneShapeOf, isBound } from './clone-shape.ts';
 import type { ClusterConfig, Settings } from './config.ts';
 import { type InstanceId, isExclusive, primitiveOf } from './ids.ts';
 import { settingsOf } from './resource-settings.ts';
+import { primitiveById } from './resources.ts';
 import { mayOverlap } from './takeover-needs.ts';
-import { warmGroupOf } from './warm-standby.ts';
+import { ADDRESS_RULES_LEVEL, warmGroupOf } from './warm-standby.ts';
 
 /**
  * Whether the node of a pair that has no vote may start an instance while the other one is silent.
@@ -14,8 +17,16 @@ export function mayRunAlone(
   level: number,
   settings: Settings = settingsOf(config, primitiveOf(instance)),
 ): boolean {
+  if (level >= ADDRESS_RULES_LEVEL && isCheckCopy(instance, config)) return true;
   // An address of a warm standby is of no use without its servers.
   const isCovered =
     isExclusive(instance) || warmGroupOf(config, primitiveOf(instance)) !== undefined;
   return isCovered && mayOverlap(settings, level);
+}
+
+/** A copy of a check that sets an attribute: without its result, a rule may keep the resources off this node. */
+function isCheckCopy(instance: InstanceId, config: ClusterConfig): boolean {
+  const primitive = primitiveById(config, primitiveOf(instance));
+  if (primitive === undefined || attributeOfCheck(primitive) === undefined) return false;
+  return !isBound(instance, cloneShapeOf(config, primitive.id));
 }

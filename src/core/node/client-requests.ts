@@ -87,7 +87,7 @@ export class ClientRequests {
 
   /** The answer to a request that this node carries out or refuses without the leader; undefined for all others. */
   #ownAnswer(request: ApiRequest, context: NodeContext): ApiResponse | undefined {
-    const { attributes, pair } = this.#parts;
+    const { attributes, interim, pair } = this.#parts;
     switch (request.kind) {
       case 'change-section':
       case 'restore-section':
@@ -96,6 +96,7 @@ export class ClientRequests {
         return { kind: 'local', local: attributes.report(context) };
       case 'set-attribute':
         context.changed();
+        interim.attributeSet(request, context);
         return attributes.set(request, context);
       case 'override':
         return pair.override(request.peer, request.by, context);

@@ -1,4 +1,4 @@
-import type { InterimReport } from '../../api/requests.ts';
+import type { ApiRequest, InterimReport } from '../../api/requests.ts';
 import { unreachable } from '../../base/assert.ts';
 import { addMs, earliest, type Instant, latest } from '../../base/instant.ts';
 import type { ClusterConfig, Settings } from '../../model/config.ts';
@@ -24,7 +24,7 @@ import { isHeard, type NodeContext } from './context.ts';
 import { dutiesOf } from './duties.ts';
 import { InterimEvents } from './interim-events.ts';
 import { InterimPlan } from './interim-plan.ts';
-import { isLost, onlyVoterOf } from './interim-state.ts';
+import { assume, isLost, onlyVoterOf } from './interim-state.ts';
 import type { Failure } from './local-history.ts';
 import type { NodePart } from './node-part.ts';
 import type { OwnMembership } from './own-membership.ts';
@@ -185,6 +185,17 @@ export class InterimWork implements NodePart {
   take(input: ExecutorInput, context: NodeContext): void {
     for (const effect of this.#executor.step(input, context.now)) this.#perform(effect, context);
     this.#applyReports(context);
+  }
+
+  /** An attribute of this node counts for the rules immediately: the log cannot take it while the node is alone. */
+  attributeSet(
+    request: ApiRequest & { readonly kind: 'set-attribute' },
+    context: NodeContext,
+  ): void {
+    const { node, scope, name, value, by } = request;
+    if (this.#interim === undefined || scope !== 'incarnation' || node !== context.self) return;
+    const { state, incarnation } = this.#interim;
+    assume(state, { kind: 'attribute', node, incarnation, name, value, by }, context);
   }
 
   leaseChanged(isStanding: boolean): void {

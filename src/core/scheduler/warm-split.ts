@@ -13,7 +13,13 @@ import type {
 } from '../../model/config.ts';
 import type { ResourceId } from '../../model/ids.ts';
 import type { Snapshot, Wish } from '../../model/plan.ts';
-import { addressesOf, isWarm, serversOf, warmGroupOf } from '../../model/warm-standby.ts';
+import {
+  ADDRESS_RULES_LEVEL,
+  addressesOf,
+  isWarm,
+  serversOf,
+  warmGroupOf,
+} from '../../model/warm-standby.ts';
 import { ordersOf } from './links.ts';
 
 /** No name in a file has a slash. */
@@ -36,13 +42,18 @@ export function asWritten<T>(value: T): T {
 }
 
 /** A cache: a configuration object never changes. */
-const known = new WeakMap<ClusterConfig, ClusterConfig>();
+const known = new WeakMap<
+  ClusterConfig,
+  { readonly level: number; readonly split: ClusterConfig }
+>();
 
 /** The snapshot for the scheduler; the same object if no group has a warm standby. */
 export function splitWarmGroups(snapshot: Snapshot): Snapshot {
   const { config, wishes } = snapshot;
-  const split = known.get(config) ?? splitConfig(config);
-  known.set(config, split);
+  const { level = 1 } = snapshot.status;
+  const last = known.get(config);
+  const split = last?.level === level ? last.split : splitConfig(config, level);
+  known.set(config, { level, split });
   if (split === config) return snapshot;
   return { ...snapshot, config: split, wishes: wishes.map((wish) => splitWish(wish, config)) };
 }
@@ -56,7 +67,7 @@ function splitWish(wish: Wish, config: ClusterConfig): Wish {
   return isGroup ? { ...wish, resource: copiesName(wish.resource) } : wish;
 }
 
-function splitConfig(config: ClusterConfig): ClusterConfig {
+function splitConfig(config: ClusterConfig, level: number): ClusterConfig {
   const groups = config.resources.filter(isWarm);
   if (groups.length === 0) return config;
   const placed = (name: ResourceId): ResourceId => warmGroupOf(config, name)?.id ?? name;
@@ -70,7 +81,7 @@ function splitConfig(config: ClusterConfig): ClusterConfig {
     tags: Object.fromEntries(tags),
     rules: config.rules.flatMap((rule) => [
       withNames(rule, placed),
-      ...groups.flatMap((group) => rulesForServers(rule, group, config)),
+      ...groups.flatMap((group) => rulesForServers(rule, group, config, level)),
     ]),
   };
 }
@@ -120,9 +131,19 @@ function withNames(rule: Rule, placed: (name: ResourceId) => ResourceId): Rule {
   }
 }
 
-/** What a rule about the group or a member demands of the servers: their nodes, their tickets, and what starts first. */
-function rulesForServers(rule: Rule, group: GroupConfig, config: ClusterConfig): readonly Rule[] {
-  const own = new Set([group.id, ...group.members.flatMap((it) => [it.id, it.template ?? it.id])]);
+/**
+ * What a rule about the group or a member demands of the servers: their nodes, their tickets, and what starts first. A rule
+ * about the place of an address demands nothing: it may depend on a check of the servers.
+ */
+function rulesForServers(
+  rule: Rule,
+  group: GroupConfig,
+  config: ClusterConfig,
+  level: number,
+): readonly Rule[] {
+  const isPlace = 'resource' in rule && level >= ADDRESS_RULES_LEVEL;
+  const members = isPlace ? serversOf(group) : group.members;
+  const own = new Set([group.id, ...members.flatMap((it) => [it.id, it.template ?? it.id])]);
   const isAbout = (name: ResourceId): boolean =>
     own.has(name) || (config.tags?.[name] ?? []).some((item) => own.has(item));
   const id = `${rule.id}/copies`;

@@ -1,4 +1,6 @@
+import { checksByAttribute } from '../check-attribute.ts';
 import { conditionHolds } from '../condition-holds.ts';
+import { attributeTests } from '../condition-outcomes.ts';
 import { type ClusterConfig, INFINITY_SCORE, type PrimitiveConfig, type Rule } from '../config.ts';
 import { featureModels } from '../feature-model.ts';
 import type { NodeId, ResourceId } from '../ids.ts';
@@ -6,6 +8,7 @@ import { relationsOf } from '../relations.ts';
 import { parametersOn } from '../resource-settings.ts';
 import { allPrimitives, primitivesOf } from '../resources.ts';
 import { unitName } from '../unit-name.ts';
+import { isWarm, serversOf } from '../warm-standby.ts';
 import type { Listening } from './lacks.ts';
 import { type Need, needsOf } from './needs.ts';
 
@@ -130,8 +133,13 @@ function excludedFrom(
 ): ReadonlySet<ResourceId> {
   const barred = new Set<ResourceId>();
   const invited = new Set<ResourceId>();
+  const checks = checksByAttribute(config);
   for (const rule of config.rules) {
-    const verdict = verdictOf(rule, facts);
+    const tests = 'when' in rule && rule.when !== undefined ? attributeTests(rule.when) : [];
+    const given = verdictOf(rule, facts);
+    // A check may succeed there at any moment.
+    const verdict =
+      given === 'barred' && tests.some(({ name }) => checks.has(name)) ? undefined : given;
     if (verdict === undefined || !('resource' in rule)) continue;
     for (const id of names(rule.resource)) (verdict === 'barred' ? barred : invited).add(id);
   }
@@ -139,8 +147,10 @@ function excludedFrom(
   for (const resource of config.resources) {
     const ids = primitivesOf(resource).map(({ id }) => id);
     const isInvited = config.options.symmetric !== false || ids.some((id) => invited.has(id));
+    // The servers of a warm standby also run where its address may not.
+    const deciding = isWarm(resource) ? serversOf(resource).map(({ id }) => id) : ids;
     // Containers have their programs in their images.
-    const isOut = !isInvited || resource.kind === 'bundle' || ids.some((id) => barred.has(id));
+    const isOut = !isInvited || resource.kind === 'bundle' || deciding.some((id) => barred.has(id));
     for (const id of isOut ? ids : []) barred.add(id);
   }
   for (const rule of config.rules) {

@@ -111,3 +111,13 @@ describe('the report of a node', () => {
     },
   );
 });
+
+test('a node needs a server that waits for a check, and a warm standby where its address may not run', () => {
+  const check = 'probe: { agent: check, with: { command: "true", attribute: http } }';
+  const file = (isWarm: boolean, rule: string): string =>
+    `resources: { ${ip}, ${web}, ${check} }\ngroups: { site: { members: [ip, web], warm-standby: ${isWarm} } }\nrules: [never: { resource: ip, ${rule} }]`;
+  const unit = expect.stringMatching(/^web unit/);
+  expect(needs(file(false, 'when: http != ok'))).toContainEqual(unit);
+  expect(needs(file(true, 'node: alpha'))).toContainEqual(unit);
+  expect(needs(file(false, 'node: alpha'))).not.toContainEqual(unit);
+});
