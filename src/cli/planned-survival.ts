@@ -1,10 +1,15 @@
 import { presentSurvival } from '../api/present-survival.ts';
+import { problemsOf } from '../api/problems.ts';
 import type { StatusReport } from '../api/requests.ts';
+import { canonicalJson } from '../base/canonical-json.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { namesIn } from '../model/config-file/two-node-defaults.ts';
+import { instanceId, primitiveOf } from '../model/ids.ts';
+import { chainTo } from '../model/resource-settings.ts';
 import { sharedWitnessesIn, withWitnessRole } from '../model/shared-witness.ts';
 import { plannedFacts, type Survival, survivalOf } from '../model/survival.ts';
+import { type Stranded, survivalByRules } from '../model/without-failover.ts';
 import { configFor } from './config-for.ts';
 import { checkWitnessRoles } from './shared-witness.ts';
 
@@ -43,17 +48,50 @@ export interface FileSurvival extends Survival {
   readonly nodes: readonly string[];
 }
 
-/** The same for a file. `status`: of its cluster. Undefined without one if the file names fewer than two nodes. */
+/** The same for a file. `present`: its cluster. Undefined without one if the file names fewer than two nodes. */
 export function survivalOfFile(
   config: ClusterConfig,
-  status: StatusReport | undefined,
+  present: { readonly status: StatusReport; readonly config: ClusterConfig } | undefined,
 ): FileSurvival | undefined {
-  if (status !== undefined) {
+  if (present !== undefined) {
+    const { status } = present;
     const { survival } = survivalWith(config, status);
-    return { ...survival, nodes: status.facts.members.map(({ node }) => node) };
+    const { members } = status.facts;
+    return {
+      ...survivalByRules(
+        survival,
+        config,
+        members,
+        status.wallMs,
+        stillDown(config, present.config, status),
+      ),
+      nodes: members.map(({ node }) => node),
+    };
   }
   const names = namesIn(config);
   if (names.length < 2) return undefined;
   const survival = survivalOf(plannedFacts(config, names));
-  return { ...survival, nodes: names };
+  const nodes = names.map((node) => ({ node }));
+  return { ...survivalByRules(survival, config, nodes, Date.now()), nodes: names };
+}
+
+/** The resources that run nowhere now, and for which a file changes neither their definition nor a rule. */
+function stillDown(
+  config: ClusterConfig,
+  before: ClusterConfig,
+  status: StatusReport,
+): readonly Stranded[] {
+  if (canonicalJson(config.rules) !== canonicalJson(before.rules)) return [];
+  const down = problemsOf(status)
+    .filter(({ code, severity }) => code === 'resource-not-running' && severity === 'critical')
+    // Of a clone, other copies may run.
+    .flatMap(({ about = '' }) =>
+      about.includes(':')
+        ? []
+        : (chainTo(before.resources, primitiveOf(instanceId(about))).at(-1) ?? []),
+    );
+  const kept = new Set(config.resources.map((resource) => canonicalJson(resource)));
+  return [...new Set(down)]
+    .filter((resource) => kept.has(canonicalJson(resource)))
+    .map(({ id }) => ({ resource: id, node: undefined }));
 }

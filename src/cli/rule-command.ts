@@ -15,6 +15,7 @@ import { checkedText, refusedText } from './checked-text.ts';
 import { clusterTimeMs } from './cluster-time.ts';
 import { durationFlag } from './flags.ts';
 import { checkKnown, nodeNames } from './known-names.ts';
+import { stuckRulesIn, stuckWarning } from './stuck-warnings.ts';
 import { UserError } from './user-error.ts';
 
 export interface PlaceFlags {
@@ -102,11 +103,20 @@ export abstract class RuleCommand extends ChangeCommand {
   ): Promise<ChangeReport & { readonly rule: string }> {
     const words = this.argv.filter((word) => !word.startsWith('--'));
     const what = ['rule', ...Object.keys(rule), ...words].join(' ');
+    let config: ClusterConfig | undefined;
+    const check = async (text: string): Promise<void> => {
+      await options.check?.(text);
+      const read = readConfig(text);
+      if (read.kind === 'valid') config = read.config;
+    };
     const { result, id, sentence } = await addRule(this.client, rule, {
       ...options,
+      check,
       what,
       mayReplace,
     });
+    const stuck = config === undefined ? [] : stuckRulesIn(config, await this.client.status());
+    this.doubt(stuck.filter((item) => item.rule === id).map(stuckWarning));
     return { ...this.report(result, `${sentence} (rule ${id})`), rule: id };
   }
 }

@@ -9,6 +9,7 @@ import type { ConfigChanges } from '../../model/config-file/config-changes.ts';
 import { APPLIED } from '../../model/config-revision.ts';
 import { sharedWitnessesIn } from '../../model/shared-witness.ts';
 import type { Survival } from '../../model/survival.ts';
+import { survivalByRules } from '../../model/without-failover.ts';
 import { safeText } from '../../screen/safe-text.ts';
 import { survivalLines } from '../../screen/survival-lines.ts';
 import {
@@ -36,6 +37,7 @@ import { parameterWarnings } from '../parameter-warnings.ts';
 import { newRisks, survivalWith } from '../planned-survival.ts';
 import { quoted } from '../render/command-lines.ts';
 import { checkWitnessRoles } from '../shared-witness.ts';
+import { stuckRulesIn, stuckWarning } from '../stuck-warnings.ts';
 import { UserError } from '../user-error.ts';
 
 interface ApplyFlags {
@@ -104,6 +106,7 @@ export default class Apply extends ChangeCommand {
       checkRevision(flags.index, present.version);
     }
     this.doubt(ignoredRoles(wanted, status));
+    this.doubt(stuckRulesIn(kept.config ?? wanted, status).map(stuckWarning));
     if (isSame) this.doubt(await drbdWarnings(this.client, wanted));
     const after = isSame ? undefined : kept.config;
     const preview =
@@ -125,9 +128,10 @@ export default class Apply extends ChangeCommand {
    * Reports which failures the cluster survives if that has changed or is a risk; the remedies only if it has changed.
    */
   #survival(wanted: ClusterConfig, status: StatusReport): Survival {
-    const { survival, isNew } = survivalWith(wanted, status);
+    const { survival: ofVotes, isNew } = survivalWith(wanted, status);
+    const survival = survivalByRules(ofVotes, wanted, status.facts.members, status.wallMs);
     const said = isNew ? survival : { ...survival, remedies: [] };
-    const isSaid = isAtRisk(survival) || (isNew && status.resources.length > 0);
+    const isSaid = isAtRisk(ofVotes) || (isNew && status.resources.length > 0);
     for (const line of isSaid ? survivalLines(said, this.width) : []) this.log(line);
     return survival;
   }

@@ -1,9 +1,9 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
-import { presentSurvival } from '../../api/present-survival.ts';
 import type { Survival } from '../../model/survival.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { diagnose, examine } from '../doctor/examine.ts';
+import { examinedSurvival } from '../doctor/failover.ts';
 import type { Examination, Finding } from '../doctor/finding.ts';
 import { doctorLines } from '../render/doctor-lines.ts';
 
@@ -30,8 +30,8 @@ export default class Doctor extends ClusterCommand {
     const findings = diagnose(examination);
     this.log(doctorLines(examination, findings, this.screen).join('\n'));
     process.exitCode = exitCodeFor(findings);
-    const { hosts, missing, status } = examination;
-    const survival = status === undefined ? undefined : presentSurvival(status);
+    const { hosts, missing } = examination;
+    const survival = examinedSurvival(examination, findings);
     // `mend` is the name of `fix` in the first release.
     const items = findings.map((item) => ({ ...item, mend: item.fix }));
     return { findings: items, hosts, missing, ...(survival === undefined ? {} : { survival }) };

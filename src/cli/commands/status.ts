@@ -50,7 +50,11 @@ export default class Status extends ClusterCommand {
       const lines = isNode || this.jsonEnabled() ? [] : await this.#lastLines(status, args.name);
       if (lines.length > 0) this.log(['', 'last log lines:', ...lines].join('\n'));
     }
-    const survival = presentSurvival(status);
+    const present = presentSurvival(status);
+    const isDown = problems.some(
+      ({ code, severity }) => code === 'resource-not-running' && severity === 'critical',
+    );
+    const survival = isDown && present?.pointsOfFailure.length === 0 ? undefined : present;
     const quorate = quorumState(status) === 'quorate';
     return { status, problems, quorate, ...(survival === undefined ? {} : { survival }) };
   }

@@ -5,6 +5,7 @@ import { checkKnown, nodeNames } from '../known-names.ts';
 import { missingBecause } from '../logs/node-journal.ts';
 import { isFromSharedWitness } from '../shared-witness.ts';
 import { clusterFindings } from './cluster-findings.ts';
+import { failoverFindings, strandedNow } from './failover.ts';
 import type { Examination, ExaminedHost, Finding } from './finding.ts';
 import { hostFindings } from './host-findings.ts';
 import { settingFindings } from './setting-findings.ts';
@@ -39,7 +40,8 @@ export async function examine(
         }
       }),
     );
-    return { status, config, hosts: hosts.flat(), missing, wallMs };
+    const stranded = await strandedNow(client, status, config);
+    return { status, config, hosts: hosts.flat(), missing, wallMs, stranded };
   } catch (error) {
     const isDown = error instanceof ClusterError && ['unavailable', 'timeout'].includes(error.code);
     if (!isDown) throw error;
@@ -60,6 +62,7 @@ async function ownHost(): Promise<ExaminedHost> {
 export function diagnose(examination: Examination): readonly Finding[] {
   const found = [
     ...clusterFindings(examination),
+    ...failoverFindings(examination),
     ...examination.hosts.flatMap(hostFindings),
     ...settingFindings(examination),
   ];

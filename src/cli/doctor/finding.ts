@@ -3,6 +3,7 @@ import type { ClockDifference } from '../../api/host-questions.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { Remedy } from '../../model/survival.ts';
+import type { Stranded } from '../../model/without-failover.ts';
 
 /** fault: something does not work, or will not when it is needed. warning: it works worse than it could. */
 export type FindingSeverity = 'fault' | 'warning' | 'note';
@@ -45,6 +46,8 @@ export interface ExaminedHost {
 
 /** All that a diagnosis is made from. */
 export interface Examination {
+  /** The resources that no other node would take over. */
+  readonly stranded?: readonly Stranded[] | undefined;
   /** Undefined: only this host was checked, for the reason in `trouble`. */
   readonly status: StatusReport | undefined;
   readonly trouble?: { readonly message: string; readonly hint: string | undefined };

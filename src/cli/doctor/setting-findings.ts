@@ -10,6 +10,7 @@ import { allPrimitives, resourceById } from '../../model/resources.ts';
 import { siteOf } from '../../model/sites.ts';
 import { isStateless } from '../../model/survival.ts';
 import { isWarm, serversOf } from '../../model/warm-standby.ts';
+import { stuckRulesIn } from '../stuck-warnings.ts';
 import type { Examination, Finding } from './finding.ts';
 
 /** A node that starts more programs in a second only to look is busy with that. */
@@ -29,6 +30,10 @@ export function settingFindings({
   return [
     ...config.rules.flatMap((rule) => ruleFindings(rule, nodes, wallMs)),
     ...placeFindings(config, nodes, wallMs),
+    ...stuckRulesIn(config, status)
+      .filter(({ isEvident }) => isEvident)
+      .map(({ message, hint }) => setting('warning', message, `holdfast config edit, and ${hint}`)),
+    ...idleServerFindings(config, nodes),
     ...timeFindings(config, status),
     ...monitorFindings(config),
     ...protectionFindings(config),
@@ -155,6 +160,27 @@ function protectionFindings({ options, fencing, resources }: ClusterConfig): rea
   const text =
     'there are fence devices, but resources start elsewhere without waiting for a confirmed fencing';
   return [setting('note', text, 'holdfast set takeover=fencing')];
+}
+
+/** Servers of a warm standby on nodes that a rule about its address excludes for good. Up to feature level 12 they did not run there. */
+function idleServerFindings(config: ClusterConfig, nodes: readonly NodeId[]): readonly Finding[] {
+  return config.resources.filter(isWarm).flatMap((group) => {
+    const servers = serversOf(group);
+    const useful = nodesThatMayRun(config, group, nodes);
+    const idle = nodesThatMayRun(config, { ...group, members: servers }, nodes).filter(
+      (node) => !useful.includes(node),
+    );
+    if (idle.length === 0) return [];
+    const names = listText(servers.map(({ id }) => id));
+    const text = `a rule keeps the address of ${group.id} off ${listText(idle)}, but from feature level 13 on not ${names}`;
+    return [
+      setting(
+        'note',
+        text,
+        `holdfast config edit, and let the rule name ${group.id} if it is meant for all members`,
+      ),
+    ];
+  });
 }
 
 /** Groups whose servers may run twice already, and are still started only after a failure. */

@@ -1,10 +1,11 @@
-import { isAtRisk, presentSurvival } from '../../api/present-survival.ts';
+import { isAtRisk } from '../../api/present-survival.ts';
 import { clockDifferenceText } from '../../model/duration.ts';
 import type { Mood } from '../../screen/paint.ts';
 import { safeText, wrap, wrapRemedy } from '../../screen/safe-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { remedyLines } from '../../screen/survival-lines.ts';
 import { type Row, tableLines } from '../../screen/table.ts';
+import { examinedSurvival } from '../doctor/failover.ts';
 import type { Examination, ExaminedHost, Finding, FindingSeverity } from '../doctor/finding.ts';
 
 const moods: Readonly<Record<FindingSeverity, Mood>> = {
@@ -19,8 +20,8 @@ export function doctorLines(
   findings: readonly Finding[],
   screen: Screen,
 ): readonly string[] {
-  const { hosts, missing, status } = examination;
-  const survival = status === undefined ? undefined : presentSurvival(status);
+  const { hosts, missing } = examination;
+  const survival = examinedSurvival(examination, findings);
   const nodes = hosts.length + missing.length;
   const looked = `checked ${hosts.length} of ${nodes} ${nodes === 1 ? 'node' : 'nodes'}`;
   const counts = (['fault', 'warning', 'note'] as const).flatMap((severity) => {

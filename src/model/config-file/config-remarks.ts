@@ -11,11 +11,12 @@ import { pastedSigns } from './pasted-text.ts';
 import type { LateProblem } from './problem-at.ts';
 import { unprovenFencing } from './unproven-fencing.ts';
 
-/** What is valid in a configuration, and probably not meant so, in the order of the text. */
+/** What is valid in a configuration, and probably not meant so, in the order of the text. `more`: what the caller has found. */
 export function configRemarks(
   text: string,
   config: ClusterConfig,
   file?: string,
+  more: readonly LateProblem[] = [],
 ): readonly ConfigProblem[] {
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
@@ -28,6 +29,7 @@ export function configRemarks(
     ...unprovenFencing(config),
     ...unwatchedRoutes(config),
     ...earlyAddressStops(config),
+    ...more,
   ];
   for (const { path, message, hint } of late) {
     findings.add(path, message, hint);

@@ -3,6 +3,7 @@ import { writeConfig } from '../../model/config-file/write-config.ts';
 import { withoutRevision } from '../../model/package-manager/package-manager.ts';
 import { allPrimitives } from '../../model/resources.ts';
 import { isStateless, plannedFacts, type Survival, survivalOf } from '../../model/survival.ts';
+import { survivalByRules } from '../../model/without-failover.ts';
 import type { LocalLink } from '../local-types.ts';
 import type { SshOptions } from '../ssh/ssh-session.ts';
 import { chooseLinks, type WantedLink } from './choose-links.ts';
@@ -129,7 +130,13 @@ function survivalOn(
   voters: readonly string[] | undefined,
 ): Survival {
   const nodes = hosts.map(({ node }) => node);
-  return survivalOf(plannedFacts(config.parsed, nodes, voters ?? nodes.slice(0, 1)));
+  const survival = survivalOf(plannedFacts(config.parsed, nodes, voters ?? nodes.slice(0, 1)));
+  return survivalByRules(
+    survival,
+    config.parsed,
+    nodes.map((node) => ({ node })),
+    Date.now(),
+  );
 }
 
 interface Looked {

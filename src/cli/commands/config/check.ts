@@ -10,6 +10,7 @@ import { readConfigFile } from '../../config-input.ts';
 import { resourceNames } from '../../known-names.ts';
 import { type FileSurvival, survivalOfFile } from '../../planned-survival.ts';
 import { type RuleView, ruleViews } from '../../render/rule-lines.ts';
+import { stuckRulesIn } from '../../stuck-warnings.ts';
 
 interface CheckResult {
   readonly valid: true;
@@ -36,7 +37,12 @@ export default class ConfigCheck extends ClusterCommand {
     const present = await presentCluster(config);
     await refuseLateProblems(args.file, file, present);
     const { configRemarks } = await import('../../../model/config-file/config-remarks.ts');
-    const remarks = configRemarks(file.text, config, args.file);
+    const remarks = configRemarks(
+      file.text,
+      config,
+      args.file,
+      stuckRulesIn(config, present?.status),
+    );
     const resources = resourceNames(config.resources).length;
     this.log(
       `${args.file}: cluster ${config.name} is valid (${counted(resources, 'resource', 'resources')})`,
@@ -46,7 +52,7 @@ export default class ConfigCheck extends ClusterCommand {
     for (const remark of remarks) {
       this.log(this.paint('warn', safeText(`! ${problemText(remark)}`)));
     }
-    const survival = survivalOfFile(config, present?.status);
+    const survival = survivalOfFile(config, present);
     if (survival !== undefined) this.#say(survival);
     return {
       valid: true,

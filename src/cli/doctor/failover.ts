@@ -1,0 +1,72 @@
+/** What the cluster survives, checked against its rules and a simulated failure of each node. */
+
+import { presentSurvival } from '../../api/present-survival.ts';
+import type { StatusReport } from '../../api/requests.ts';
+import { ClusterError } from '../../client/cluster-error.ts';
+import type { ControlClient } from '../../client/control-client.ts';
+import type { ClusterConfig } from '../../model/config.ts';
+import { nodesThatMayRun } from '../../model/may-run.ts';
+import { resourceById } from '../../model/resources.ts';
+import type { Survival } from '../../model/survival.ts';
+import {
+  joinStranded,
+  type Stranded,
+  strandedByRules,
+  strandedText,
+  survivalByRules,
+} from '../../model/without-failover.ts';
+import type { Examination, Finding } from './finding.ts';
+
+/** The resources that no other node would take over now. */
+export async function strandedNow(
+  client: ControlClient,
+  status: StatusReport,
+  config: ClusterConfig,
+): Promise<readonly Stranded[]> {
+  if (presentSurvival(status)?.pointsOfFailure.length !== 0) return [];
+  const byRules = strandedByRules(config, status.facts.members, status.wallMs);
+  try {
+    const { strandedByFailures } = await import('../../forecast/stranded.ts');
+    return joinStranded(byRules, strandedByFailures(await client.state(), config));
+  } catch (error) {
+    if (error instanceof ClusterError) return byRules;
+    throw error;
+  }
+}
+
+/** Undefined while a fault may prevent a failover, or a service already runs nowhere. */
+export function examinedSurvival(
+  { status, config, stranded = [] }: Examination,
+  findings: readonly Finding[],
+): Survival | undefined {
+  const present = status && presentSurvival(status);
+  if (status === undefined || config === undefined || present === undefined) return present;
+  const survival = survivalByRules(present, config, status.facts.members, status.wallMs, stranded);
+  const isDoubtful = findings.some(({ severity }) => severity === 'fault');
+  return isDoubtful && survival.pointsOfFailure.length === 0 && stranded.length === 0
+    ? undefined
+    : survival;
+}
+
+/** Resources that the rules tie to one node for good are among the findings about settings. */
+export function failoverFindings({
+  status,
+  config,
+  stranded = [],
+}: Examination): readonly Finding[] {
+  if (status === undefined || config === undefined) return [];
+  const nodes = status.facts.members.map(({ node }) => node);
+  const unexpected = stranded.filter(({ resource, node }) => {
+    const found = resourceById(config, resource);
+    return (
+      node !== undefined && found !== undefined && nodesThatMayRun(config, found, nodes).length > 1
+    );
+  });
+  return [...Map.groupBy(unexpected, ({ node }) => node)].map(([node, items]) => ({
+    severity: 'warning',
+    topic: 'cluster',
+    node: undefined,
+    text: `there is no failover at present: ${strandedText(node, items)}`,
+    fix: `holdfast why ${items[0]?.resource} --all-nodes`,
+  }));
+}
