@@ -93,8 +93,39 @@ test('the keys of a lease go with it, also if the node that granted it is gone',
   expect(again).toMatchObject({ status: 404, error: 'etcdserver: requested lease not found' });
 });
 
+test('a nested transaction answers for itself, and compares with the keys from before the request', async () => {
+  const absent = [{ key: base64('/nested'), target: 'CREATE', create_revision: 0 }];
+  const inner = { compare: absent, success: [{ request_put: pair('/nested/inner', 'new') }] };
+  const request = {
+    compare: [{ ...pair('/nested', 'other'), target: 'VALUE' }],
+    failure: [{ request_put: pair('/nested', 'outer') }, { request_txn: inner }],
+  };
+  const first = await alpha.ask('kv/txn', request);
+  expect(first).not.toHaveProperty('succeeded');
+  expect(first).toHaveProperty('responses.1.response_txn', {
+    header: {},
+    succeeded: true,
+    responses: [{ response_put: { header: { revision: first.header?.revision } } }],
+  });
+  expect(await bravo.value('/nested/inner')).toBe('new');
+  const second = await bravo.ask('kv/txn', request);
+  expect(second).toHaveProperty('responses.1.response_txn', { header: {} });
+
+  // The only write is inside.
+  const remove = { success: [{ request_delete_range: pair('/nested/inner', '') }] };
+  await alpha.ask('kv/txn', { success: [{ request_txn: remove }] });
+  expect(await bravo.value('/nested/inner')).toBeUndefined();
+});
+
 test('bad requests get one reason, and change nothing', async () => {
   const before = await alpha.ask('kv/range', pair('/big', ''));
+  const times = (count: number, operation: object): object => ({
+    success: Array(count).fill(operation),
+  });
+  const reads = times(40, { request_range: pair('/big', '') });
+  const [put, remove] = ['request_put', 'request_delete_range'].map((name) => ({
+    request_txn: times(1, { [name]: pair('/big', '') }),
+  }));
   const cases: readonly (readonly [string, object | string, number, string])[] = [
     ['kv/put', '{', 400, 'one JSON object'],
     ['kv/put', { key: '/plain' }, 400, 'key must be base64'],
@@ -102,6 +133,8 @@ test('bad requests get one reason, and change nothing', async () => {
     ['kv/put', pair('/big', 'x'.repeat(262_141)), 400, 'the limit is 262144'],
     ['kv/put', pair('/big', 'x'.repeat(900_000)), 400, 'request is too large'],
     ['kv/put', pair('k'.repeat(1025), ''), 400, 'the limit is 1024'],
+    ['kv/txn', times(40, { request_txn: reads }), 400, '1640 comparisons and operations'],
+    ['kv/txn', { success: [put, remove] }, 400, 'duplicate key'],
     ['kv/compaction', {}, 501, 'holdfast has no /v3/kv/compaction'],
     ['/v2/machines', {}, 404, 'use `etcd3:`'],
   ];

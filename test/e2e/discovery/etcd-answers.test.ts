@@ -79,24 +79,38 @@ const comparison = fc
     ),
   )
   .map(([where, what]) => ({ ...where, ...what }));
-const operations = fc.array(
-  fc.oneof(
-    fc.record({ request_put: put }),
-    fc.record({ request_range: range }),
-    // etcd overlooks that a range without an end contains a key that the transaction writes.
-    fc.record({ request_delete_range: some({ key, range_end: key, prev_kv: seldom }, 'key') }),
-  ),
-  { maxLength: 3 },
-);
 const compare = fc.array(comparison, { maxLength: 2 });
+
+/** A transaction with others inside it, up to this depth. */
+function transaction(depth: number): fc.Arbitrary<object> {
+  const operations = fc
+    .array(
+      fc.oneof(
+        fc.record({ request_put: put }),
+        fc.record({ request_range: range }),
+        // etcd overlooks that a range without an end contains a key that the transaction writes.
+        fc.record({ request_delete_range: some({ key, range_end: key, prev_kv: seldom }, 'key') }),
+        ...(depth === 0 ? [] : [fc.record({ request_txn: transaction(depth - 1) })]),
+      ),
+      { maxLength: 3 },
+    )
+    .filter((list) => !deletesAfterNestedPut(list));
+  return fc.record({ compare, success: operations, failure: operations });
+}
+
+/** etcd also overlooks that a nested transaction deletes a key that an earlier one writes. */
+function deletesAfterNestedPut(operations: readonly object[]): boolean {
+  const nested = operations.filter((it) => 'request_txn' in it).map((it) => JSON.stringify(it));
+  const first = nested.findIndex((text) => text.includes('request_put'));
+  return first >= 0 && nested.slice(first + 1).some((text) => text.includes('request_delete'));
+}
+
 const call = (name: string, body: fc.Arbitrary<object>): fc.Arbitrary<Question> =>
   body.map((fields) => [name, fields]);
 const question = fc.oneof(
   ...Array.from({ length: 6 }, () => call('kv/put', put)),
   ...Array.from({ length: 3 }, () => call('kv/range', range)),
-  ...Array.from({ length: 4 }, () =>
-    call('kv/txn', fc.record({ compare, success: operations, failure: operations })),
-  ),
+  ...[0, 0, 0, 1, 1, 1, 2].map((depth) => call('kv/txn', transaction(depth))),
   call('kv/deleterange', remove),
   call('lease/grant', fc.record({ ID: lease, TTL: fc.constantFrom(600, '700') })),
   call('lease/grant', fc.record({ ID: lease, TTL: fc.constant(900) })),
@@ -154,6 +168,9 @@ it('answers 2000 random calls through three nodes as etcd does, and sends the sa
 
 it('refuses and accepts unusual calls as etcd does', async () => {
   const a = base64('a');
+  const reads = (length: number): readonly object[] =>
+    Array(length).fill({ request_range: { key: a } });
+  const write = { request_put: { key: a } };
   const questions: readonly Question[] = [
     ['auth/authenticate', { name: 'patroni', password: 'secret' }],
     ['kv/put', ''],
@@ -164,6 +181,12 @@ it('refuses and accepts unusual calls as etcd does', async () => {
     ['kv/txn', {}],
     ['kv/txn', { success: [{}] }],
     ['kv/txn', { compare: Array.from({ length: 129 }, () => ({ key: a })) }],
+    ['kv/txn', { success: [{ request_txn: {} }] }],
+    ['kv/txn', { failure: [{ request_txn: { success: [{}] } }] }],
+    ['kv/txn', { success: [{ request_txn: { success: reads(28) } }], failure: reads(100) }],
+    ['kv/txn', { success: [{ request_txn: { success: reads(29) } }], failure: reads(100) }],
+    ['kv/txn', { success: [{ request_txn: { success: [write], failure: [write] } }] }],
+    ['kv/txn', { success: [write, { request_txn: { failure: [write] } }] }],
     ['lease/grant', '{"ID": 9007199254740993, "TTL": 600}'],
     ['kv/lease/revoke', { ID: '9007199254740993' }],
     ['lease/grant', { TTL: 9_000_000_001 }],

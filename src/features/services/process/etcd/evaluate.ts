@@ -11,6 +11,7 @@ import {
 import type {
   Comparison,
   DeleteOperation,
+  KeyOperation,
   Operation,
   PutOperation,
   RangeOperation,
@@ -24,31 +25,40 @@ const BYTES_MAX = 32 << 20;
 /** A value is stored twice in one request to the tree, which takes 1 MiB by default. */
 const CHANGE_BYTES_MAX = 256 << 10;
 
-export interface Outcome {
-  readonly succeeded: boolean;
-  readonly answers: readonly OperationAnswer[];
+export interface Outcome extends BranchAnswers {
   /** Empty: it changes nothing, and makes no revision. */
   readonly events: readonly KeyEvent[];
   /** The revision after it. */
   readonly revision: number;
 }
 
-export interface OperationAnswer {
+/** Which branch of a transaction has run, and the answer of each of its operations. */
+interface BranchAnswers {
+  readonly succeeded: boolean;
+  readonly answers: readonly OperationAnswer[];
+}
+
+interface OperationAnswer {
   readonly kind: Operation['kind'];
-  readonly revision: number;
+  /** Undefined for a nested transaction, whose header etcd leaves empty. */
+  readonly revision: number | undefined;
   readonly fields: object;
 }
 
 /** What a transaction would do with these keys, which remain unchanged. Throws an `EtcdError` if it must not be done. */
-export function evaluate(keys: Keyspace, { compare, success, failure }: Transaction): Outcome {
-  const succeeded = compare.every((comparison) => holds(keys, comparison));
+export function evaluate(keys: Keyspace, transaction: Transaction): Outcome {
   const draft = new Draft(keys);
-  const answers = (succeeded ? success : failure).map((operation) => {
-    const fields = draft.perform(operation);
-    return { kind: operation.kind, revision: draft.revision, fields };
-  });
+  const branch = draft.transact(transaction);
   checkRoom(keys, draft.events);
-  return { succeeded, answers, events: draft.events, revision: draft.revision };
+  return { ...branch, events: draft.events, revision: draft.revision };
+}
+
+/** The fields of the answer to a transaction, without its header. */
+export function transactionFields({ succeeded, answers }: BranchAnswers): object {
+  const responses = answers.map(({ kind, revision, fields }) => ({
+    [`response_${kind}`]: { header: { revision }, ...fields },
+  }));
+  return { succeeded, responses };
 }
 
 /** The keys with the changes of the operations so far. */
@@ -69,7 +79,23 @@ class Draft {
     return [...this.#events.values()];
   }
 
-  perform(operation: Operation): object {
+  /** As in etcd, the comparisons of all levels see the keys as they were before the request. */
+  transact({ compare, success, failure }: Transaction): BranchAnswers {
+    const succeeded = compare.every((comparison) => holds(this.#keys, comparison));
+    const answers = (succeeded ? success : failure).map((operation) => this.#answer(operation));
+    return { succeeded, answers };
+  }
+
+  #answer(operation: Operation): OperationAnswer {
+    const { kind } = operation;
+    if (kind === 'txn') {
+      return { kind, revision: undefined, fields: transactionFields(this.transact(operation)) };
+    }
+    const fields = this.#perform(operation);
+    return { kind, revision: this.revision, fields };
+  }
+
+  #perform(operation: KeyOperation): object {
     if (operation.kind === 'range') return this.#range(operation);
     return operation.kind === 'put' ? this.#put(operation) : this.#delete(operation);
   }

@@ -1,15 +1,17 @@
 import type { Call, CallAnswer } from './call.ts';
 import type { Work } from './etcd-store.ts';
-import { evaluate, type Outcome } from './evaluate.ts';
+import { evaluate, type Outcome, transactionFields } from './evaluate.ts';
 import type { Message } from './message.ts';
-import { type Operation, readTransaction, type Transaction } from './read-transaction.ts';
+import {
+  keyOperationsOf,
+  type Operation,
+  readTransaction,
+  type Transaction,
+} from './read-transaction.ts';
 
 export async function answerTransaction(call: Call): Promise<CallAnswer> {
-  const { succeeded, revision, answers } = await perform(call, readTransaction(call.request));
-  const responses = answers.map(({ kind, revision: at, fields }) => ({
-    [`response_${kind}`]: { header: { revision: at }, ...fields },
-  }));
-  return { header: call.header(revision), succeeded, responses };
+  const outcome = await perform(call, readTransaction(call.request));
+  return { header: call.header(outcome.revision), ...transactionFields(outcome) };
 }
 
 /** The call for a single operation. */
@@ -26,7 +28,7 @@ export function answerOne(
 /** Also a read that would accept old data gets the newest. */
 function perform({ store, checkWrite }: Call, transaction: Transaction): Promise<Outcome> {
   const { success, failure } = transaction;
-  if ([...success, ...failure].some(({ kind }) => kind !== 'range')) {
+  if ([...success, ...failure].flatMap(keyOperationsOf).some(({ kind }) => kind !== 'range')) {
     checkWrite();
     return store.once((replica, signal) => replica.perform(transaction, signal));
   }

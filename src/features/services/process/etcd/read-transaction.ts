@@ -38,7 +38,13 @@ export interface DeleteOperation extends KeyRange {
   readonly wantsBefore: boolean;
 }
 
-export type Operation = RangeOperation | PutOperation | DeleteOperation;
+export type KeyOperation = RangeOperation | PutOperation | DeleteOperation;
+
+export interface NestedTransaction extends Transaction {
+  readonly kind: 'txn';
+}
+
+export type Operation = KeyOperation | NestedTransaction;
 
 export interface Comparison extends KeyRange {
   readonly target: Target;
@@ -54,6 +60,8 @@ export interface Transaction {
 
 /** As etcd's default of `--max-txn-ops`. */
 const OPERATIONS_MAX = 128;
+/** Comparisons and operations of one request on all levels. Each can take a pass over all keys, while other clients wait. */
+const ITEMS_MAX = 1024;
 const KEY_BYTES_MAX = 1024;
 
 const comparedFields: Readonly<Record<(typeof compareTargets)[number], string>> = {
@@ -66,19 +74,40 @@ const comparedFields: Readonly<Record<(typeof compareTargets)[number], string>> 
 
 /** Each reader throws an `EtcdError` if the request is invalid whatever the keys are. */
 export function readTransaction(request: Message): Transaction {
-  const lists = ['compare', 'success', 'failure'].map((name) => request.messages(name));
-  if (lists.some(({ length }) => length > OPERATIONS_MAX)) {
-    throw invalid('too many operations in txn request');
+  const transaction = readLevel(request, OPERATIONS_MAX);
+  const count = itemCount(transaction);
+  if (count > ITEMS_MAX) {
+    const text = `the request has ${count} comparisons and operations, and the limit is ${ITEMS_MAX}`;
+    throw new EtcdError('invalid', text);
   }
-  const [compare = [], success = [], failure = []] = lists;
-  const transaction = {
-    compare: compare.map(readComparison),
-    success: success.map(readOperation),
-    failure: failure.map(readOperation),
-  };
-  checkOverlaps(transaction.success);
-  checkOverlaps(transaction.failure);
+  checkOverlaps(transaction);
   return transaction;
+}
+
+/** The operation itself, or for a transaction those of both branches on all levels. */
+export function keyOperationsOf(operation: Operation): readonly KeyOperation[] {
+  if (operation.kind !== 'txn') return [operation];
+  return [...operation.success, ...operation.failure].flatMap(keyOperationsOf);
+}
+
+/** As in etcd, the longest list of a transaction counts against the limit of the transactions inside it. */
+function readLevel(request: Message, limit: number): Transaction {
+  const lists = ['compare', 'success', 'failure'].map((name) => request.messages(name));
+  const left = limit - Math.max(...lists.map(({ length }) => length));
+  if (left < 0) throw invalid('too many operations in txn request');
+  const [compare = [], success = [], failure = []] = lists;
+  return {
+    compare: compare.map(readComparison),
+    success: success.map((operation) => readOperation(operation, left)),
+    failure: failure.map((operation) => readOperation(operation, left)),
+  };
+}
+
+function itemCount({ compare, success, failure }: Transaction): number {
+  return [...success, ...failure].reduce(
+    (count, operation) => count + 1 + (operation.kind === 'txn' ? itemCount(operation) : 0),
+    compare.length,
+  );
 }
 
 export function readRange(request: Message): RangeOperation {
@@ -136,14 +165,24 @@ function readComparison(request: Message): Comparison {
   return { ...readKeyRange(request), target, result: request.word('result', compareResults), to };
 }
 
-function checkOverlaps(operations: readonly Operation[]): void {
-  for (const put of operations.filter(({ kind }) => kind === 'put')) {
-    const overlaps = (other: Operation): boolean =>
-      other.kind === 'put'
-        ? other !== put && other.key === put.key
-        : other.kind === 'delete_range' && isInRange(put.key, other);
-    if (operations.some(overlaps)) throw invalid('duplicate key given in txn request');
+/** A key that is written must not be written or deleted again. Two branches may do that, because only one of them runs. */
+function checkOverlaps({ success, failure }: Transaction): void {
+  for (const branch of [success, failure]) {
+    const earlier: KeyOperation[] = [];
+    for (const operation of branch) {
+      if (operation.kind === 'txn') checkOverlaps(operation);
+      const own = keyOperationsOf(operation);
+      if (own.some((a) => earlier.some((b) => overwrites(a, b) || overwrites(b, a)))) {
+        throw invalid('duplicate key given in txn request');
+      }
+      earlier.push(...own);
+    }
   }
+}
+
+function overwrites(put: KeyOperation, other: KeyOperation): boolean {
+  if (put.kind !== 'put' || other.kind === 'range') return false;
+  return other.kind === 'put' ? other.key === put.key : isInRange(put.key, other);
 }
 
 const readers = {
@@ -152,13 +191,14 @@ const readers = {
   request_delete_range: readDelete,
 };
 
-function readOperation(request: Message): Operation {
+function readOperation(request: Message, limit: number): Operation {
   for (const [name, read] of Object.entries(readers)) {
     const operation = request.message(name);
     if (operation !== undefined) return read(operation);
   }
-  if (!request.has('request_txn')) throw invalid('key not found');
-  throw new EtcdError('unimplemented', 'holdfast has no transactions inside transactions');
+  const nested = request.message('request_txn');
+  if (nested === undefined) throw invalid('key not found');
+  return { kind: 'txn', ...readLevel(nested, limit) };
 }
 
 function invalid(text: string): EtcdError {
