@@ -1,5 +1,6 @@
+import { string as stringArg } from '@oclif/core/args';
 import { custom, string } from '@oclif/core/flags';
-import type { FlagInput } from '@oclif/core/interfaces';
+import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { ClusterCommand } from '../cluster-command.ts';
 import { linesFlag, switchFlag } from '../flags.ts';
 import { chooseSources } from '../logs/choose-sources.ts';
@@ -27,9 +28,12 @@ export default class Logs extends ClusterCommand {
   static override examples: string[] = [
     'logs',
     'logs --since=2h --priority=warning',
-    'logs --resource=web --follow',
+    'logs web --follow',
     'logs --node=alpha --node=bravo --lines=500',
   ];
+  static override args: ArgInput<{ resource: string | undefined }> = {
+    resource: stringArg({ description: 'only lines about this resource, group or clone' }),
+  };
   static override flags: FlagInput<{
     node: string[] | undefined;
     resource: string | undefined;
@@ -39,7 +43,7 @@ export default class Logs extends ClusterCommand {
     follow: boolean;
   }> = {
     node: string({ description: 'only this node; may be repeated', multiple: true }),
-    resource: string({ description: 'only lines about this resource, group or clone' }),
+    resource: string({ description: 'the same as the argument RESOURCE' }),
     since: sinceFlag('start at this time: 2h (ago), or 2026-11-20T14:00:00Z'),
     priority: custom<number>({
       char: 'p',
@@ -55,8 +59,12 @@ export default class Logs extends ClusterCommand {
   readonly #missing = new Map<string, string>();
 
   async run(): Promise<LogsResult> {
-    const { flags } = await this.parse(Logs);
-    const { node: nodes, resource, priority, since, follow } = flags;
+    const { args, flags } = await this.parse(Logs);
+    const { node: nodes, resource = args.resource, priority, since, follow } = flags;
+    if (resource !== (args.resource ?? resource)) {
+      const text = `'${args.resource}' and --resource=${resource} are two resources: name only one`;
+      throw new UserError('bad-request', text);
+    }
     const wish = { nodes, resource, priority };
     const { journals, sources, trouble } = await chooseSources(this.client, wish);
     if (trouble !== undefined) this.#report(`only the journal of this host: ${trouble}`);

@@ -52,7 +52,7 @@ export async function chooseSources(client: ControlClient, wish: LogWish): Promi
     for (const node of nodes ?? []) checkKnown('node', node, known);
     if (name !== undefined) checkKnown('resource', name, resourceNames(status.resources));
     const found = resource === undefined ? undefined : resourceById(status, resource);
-    const about = nodes ?? (found === undefined ? undefined : resourceNames([found]));
+    const about = [nodes, found && resourceNames([found])].filter((names) => names !== undefined);
     const journals = (nodes ?? known).map((node) => new NodeJournal(client, node, filter));
     const sources = [...journals, new EventLines(client, priority, about)];
     return { journals, sources, trouble: undefined };
@@ -83,24 +83,24 @@ class EventLines implements LineSource {
   readonly node = 'cluster';
   readonly #client: Pick<ControlClient, 'events'>;
   readonly #priority: number;
-  readonly #names: readonly string[] | undefined;
+  readonly #about: readonly (readonly string[])[];
   #after: number | undefined;
 
-  /** `names`: only events that name one of them. */
+  /** `about`: only events that have a name of each of these lists. */
   constructor(
     client: Pick<ControlClient, 'events'>,
     priority: number,
-    names: readonly string[] | undefined,
+    about: readonly (readonly string[])[],
   ) {
     this.#client = client;
     this.#priority = priority;
-    this.#names = names;
+    this.#about = about;
   }
 
   async newest(limit: number): Promise<readonly NodeLine[]> {
     const { last } = await this.#client.events(Number.MAX_SAFE_INTEGER, 1, 0);
     // Of what a filter leaves out there may be much in between.
-    const span = this.#names === undefined && this.#priority >= 6 ? limit : 10_000;
+    const span = this.#about.length === 0 && this.#priority >= 6 ? limit : 10_000;
     const { events } = await this.#client.events(Math.max(0, last - span), 10_000, 0);
     this.#after = last;
     return this.#lines(events).slice(-limit);
@@ -122,7 +122,6 @@ class EventLines implements LineSource {
   }
 
   #lines(events: readonly ClusterEvent[]): readonly NodeLine[] {
-    const names = this.#names;
     return events
       .map((event) => ({
         atMs: event.atMs,
@@ -132,6 +131,6 @@ class EventLines implements LineSource {
         node: this.node,
       }))
       .filter(({ priority }) => priority <= this.#priority)
-      .filter(({ text }) => names === undefined || namesOneOf(text, names));
+      .filter(({ text }) => this.#about.every((names) => namesOneOf(text, names)));
   }
 }

@@ -25,6 +25,8 @@ interface Entry {
   readonly line: JournalLine;
   /** The entry is from the unit of the node, and not the output of a process of a resource. */
   readonly isOwn: boolean;
+  /** The entry is from systemd, about the unit of the node. */
+  readonly isAboutNode: boolean;
   /** The instance whose process has written it, inside the unit of the node. */
   readonly instance: InstanceId | undefined;
 }
@@ -122,9 +124,11 @@ function collect(query: JournalQuery, scope: JournalScope, search: Search): Prom
   });
 }
 
-function isWanted({ line, isOwn, instance }: Entry, { names }: JournalScope): boolean {
+function isWanted(entry: Entry, { names }: JournalScope): boolean {
+  const { line, isOwn, isAboutNode, instance } = entry;
   if (isOwn && sessionPattern.test(line.text)) return false;
   if (names === undefined) return true;
+  if (isAboutNode) return false;
   if (instance !== undefined) return names.includes(primitiveOf(instance));
   return !isOwn || namesOneOf(`${line.source} ${line.text}`, names);
 }
@@ -166,6 +170,7 @@ function readEntry(text: string): Entry | undefined {
   return {
     cursor,
     isOwn: unit === ownUnit && named === undefined,
+    isAboutNode: field('UNIT') === ownUnit,
     instance: named === undefined ? inside : instanceId(named),
     line: {
       atMs: Math.floor(Number(field('__REALTIME_TIMESTAMP')) / 1000),

@@ -4,7 +4,7 @@ import type { JournalLine, JournalQuery } from '../../../src/api/host-questions.
 import type { ApiRequest, ApiResponse } from '../../../src/api/requests.ts';
 import { followJournals } from '../../../src/cli/logs/follow-journals.ts';
 import type { LineSource, NodeLine } from '../../../src/cli/logs/line-source.ts';
-import { nodeId } from '../../../src/model/ids.ts';
+import { nodeId, resourceId } from '../../../src/model/ids.ts';
 import { FakeAgent } from '../support/fake-agent.ts';
 import { type CommandEnd, runCommand } from '../support/run-command.ts';
 import { wallMs } from '../support/status-fixture.ts';
@@ -84,6 +84,28 @@ describe('holdfast logs', () => {
     expect(texts(all)).toContain(event);
     expect(texts(await run('logs', '--lines=2')).map(squeeze)).toEqual(['alpha a5', 'bravo b6']);
     expect(texts(await run('logs', '--priority=warning')).map(squeeze)).toEqual(['bravo b2']);
+  });
+
+  test('has of a resource only its own events, also on one node', async () => {
+    const asked = (number: number, resource: string, node: string) => ({
+      number,
+      index: number,
+      atMs: wallMs + number,
+      what: {
+        kind: 'asked',
+        by: 'root',
+        what: 'move',
+        resource: resourceId(resource),
+        node: nodeId(node),
+      } as const,
+    });
+    agent.events = [asked(1, 'web', 'alpha'), asked(2, 'web', 'bravo'), asked(3, 'db', 'alpha')];
+    const events = async (...words: readonly string[]): Promise<readonly string[]> =>
+      texts(await run('logs', ...words)).filter((text) => text.startsWith('cluster'));
+    expect(await events('web')).toHaveLength(2);
+    expect(await events('--resource=web')).toEqual(await events('web'));
+    expect(await events('web', '--node=alpha')).toEqual([expect.stringMatching(/web.*alpha/)]);
+    expect((await run('logs', 'web', '--resource=db')).exitCode).toBe(64);
   });
 
   test('goes on without a node that is away, and names it', async () => {

@@ -120,6 +120,19 @@ describe('the journal of systemd', () => {
     expect(texts(await read({}))).toHaveLength(6);
   });
 
+  test('has of one resource the lines of systemd about its unit, but not those about holdfast', async () => {
+    const about = (UNIT: string) => ({
+      SYSLOG_IDENTIFIER: 'systemd',
+      _SYSTEMD_UNIT: 'init.scope',
+      UNIT,
+    });
+    say('Started nginx.service', about('nginx.service'));
+    say('Started holdfast.service', about('holdfast.service'));
+    say('holdfast.service: Found left-over process 2103 (web)', about('holdfast.service'));
+    expect(texts(await read({}, ['web']))).toEqual(['Started nginx.service']);
+    expect(texts(await read({}))).toHaveLength(3);
+  });
+
   test('leaves out the sessions that PAM opens for the commands of agents', async () => {
     const opened = 'session opened for user postgres(uid=107) by (uid=0)';
     say(`pam_unix(runuser:session): ${opened}`, { SYSLOG_IDENTIFIER: 'runuser' });
