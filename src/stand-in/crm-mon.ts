@@ -2,7 +2,7 @@ import type { LocalReport } from '../api/requests.ts';
 import { agentName } from '../model/agent-spec.ts';
 import type { PrimitiveConfig, ResourceConfig } from '../model/config.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
-import type { InstanceStatus } from '../model/status.ts';
+import type { InstanceStatus, MemberStatus } from '../model/status.ts';
 import { transientOf } from './attribute-places.ts';
 import { type Section, sectionsOf } from './mon-sections.ts';
 import { optionSpecs, parseOptions, UsageError } from './options.ts';
@@ -164,15 +164,9 @@ function numberOf({ facts }: LocalReport, node: NodeId): number {
 
 function textLines(report: LocalReport, sections: ReadonlySet<Section>): readonly string[] {
   const { facts, leader, quorate } = report;
-  const list = (title: string, isOnline: boolean): readonly string[] => {
-    const members = facts.members.filter(({ presence }) => (presence === 'joined') === isOnline);
-    return members.length === 0
-      ? []
-      : [`${title}: [ ${members.map(({ node }) => node).join(' ')} ]`];
-  };
   const lines: readonly (readonly [Section, readonly string[]])[] = [
     ['dc', [`Current DC: ${leader ?? 'NONE'} - partition ${quorate ? 'with' : 'WITHOUT'} quorum`]],
-    ['nodes', [...list('Online', true), ...list('OFFLINE', false)]],
+    ['nodes', nodeLines(report)],
     [
       'resources',
       activeOf(report).map(
@@ -182,6 +176,35 @@ function textLines(report: LocalReport, sections: ReadonlySet<Section>): readonl
     ['attributes', facts.members.flatMap(({ node }) => attributeLines(report, node))],
   ];
   return lines.flatMap(([section, own]) => (sections.has(section) ? own : []));
+}
+
+/** As in Pacemaker, a node in an unusual state has a line of its own, and is in neither list. */
+function nodeLines(report: LocalReport): readonly string[] {
+  const nodes = report.facts.members.map((member) => ({
+    node: member.node,
+    state: stateOf(report, member),
+  }));
+  const list = (title: string, wanted: string): readonly string[] => {
+    const names = nodes.filter(({ state }) => state === wanted).map(({ node }) => node);
+    return names.length === 0 ? [] : [`${title}: [ ${names.join(' ')} ]`];
+  };
+  return [
+    ...nodes
+      .filter(({ state }) => state !== 'online' && state !== 'OFFLINE')
+      .map(({ node, state }) => `Node ${node}: ${state}`),
+    ...list('Online', 'online'),
+    ...list('OFFLINE', 'OFFLINE'),
+  ];
+}
+
+/** The words of `node_text_status` in Pacemaker's `pe_output.c`. */
+function stateOf(report: LocalReport, { node, presence }: MemberStatus): string {
+  if (presence === 'lost') return 'UNCLEAN (offline)';
+  const config = report.nodes.find((item) => item.node === node);
+  const mode = (['standby', 'maintenance'] as const).find((name) => config?.[name] === true);
+  if (presence !== 'joined') return mode === undefined ? 'OFFLINE' : `OFFLINE (${mode})`;
+  const isBusy = mode === 'standby' && activeOf(report).some((item) => item.node === node);
+  return isBusy ? 'standby (with active resources)' : (mode ?? 'online');
 }
 
 function attributeLines(report: LocalReport, node: NodeId): readonly string[] {

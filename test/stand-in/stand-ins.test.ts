@@ -3,7 +3,7 @@ import { instant } from '../../src/base/instant.ts';
 import { Attributes } from '../../src/core/node/attributes.ts';
 import { PendingProposals } from '../../src/core/node/pending-proposals.ts';
 import { standInNames } from '../../src/daemon/stand-ins.ts';
-import { type ClusterConfig, defaultMeta } from '../../src/model/config.ts';
+import { type ClusterConfig, defaultMeta, defaultNode } from '../../src/model/config.ts';
 import { instanceId, nodeId, resourceId } from '../../src/model/ids.ts';
 import { UsageError } from '../../src/stand-in/options.ts';
 import { standIns } from '../../src/stand-in/run-stand-in.ts';
@@ -213,11 +213,40 @@ describe('the cluster', () => {
       '  * Node: beta:\n    * score\t: 100',
     );
     fake.world.apply({ kind: 'lost', node: beta, incarnation: fake.world.incarnation(beta) });
-    expect(await run(ask)).toBe('OFFLINE: [ beta ]');
+    expect(await run(ask)).toBe('Node beta: UNCLEAN (offline)');
     expect(await run(`${score} -G -q`)).toBe('exit 105');
     expect(await run('attrd_updater -Q -A -n score')).toBe('exit 105');
     expect(await run('crm_mon -X --node beta')).not.toMatch(/score|<node name="alpha"|Started/);
     expect(await run('crm_mon -1 --include nonsense')).toBe('usage');
+  });
+
+  it('has a node on standby or in maintenance in no list of crm_mon', async () => {
+    fake.world.start(instanceId('web'), beta);
+    const setNodes = (nodes: ClusterConfig['nodes']): unknown =>
+      fake.world.apply({
+        kind: 'configure',
+        config: { ...configOf(), nodes },
+        source: undefined,
+        ifVersion: fake.world.state.configVersion,
+        by: 'x',
+        what: 'test',
+      });
+    const ask = 'crm_mon -1 --include none,nodes';
+    const standby = { ...defaultNode, standby: true };
+    setNodes({ beta: standby, gamma: { ...defaultNode, maintenance: true } });
+    expect((await run(ask)).split('\n')).toEqual([
+      'Node beta: standby (with active resources)',
+      'Node gamma: maintenance',
+      'Online: [ alpha ]',
+    ]);
+    setNodes({ gamma: standby });
+    expect(await run(`${ask} --node gamma`)).toBe('Node gamma: standby');
+    const incarnation = fake.world.incarnation(gamma);
+    fake.world.apply({ kind: 'lost', node: gamma, incarnation });
+    fake.world.apply({ kind: 'down', node: gamma, incarnation, proof: 'lease' });
+    expect(await run(`${ask} --node gamma`)).toBe('Node gamma: OFFLINE (standby)');
+    setNodes({});
+    expect(await run(ask)).toBe('Online: [ alpha beta ]\nOFFLINE: [ gamma ]');
   });
 
   it('is shown by crm_mon in the shape that agents look for', async () => {
