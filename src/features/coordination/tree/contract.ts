@@ -128,7 +128,7 @@ export interface ReplicatedTree {
   /**
    * After a backup was restored: ends all sessions and moves the zxid ahead by 2^40, and at least to `leastZxid`, so
    * that clients of the former tree learn that their sessions expired instead of looking for a server with their zxid.
-   * Before the first entry.
+   * Before the first entry. `sessionFolders`: each node in them stands for a session of another protocol, and goes too.
    */
-  beginAgain(leastZxid?: number): void;
+  beginAgain(leastZxid?: number, sessionFolders?: readonly string[]): void;
 }

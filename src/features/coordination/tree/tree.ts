@@ -125,11 +125,22 @@ export class Tree implements ReplicatedTree {
     return new SnapshotWriter(this.#state);
   }
 
-  beginAgain(leastZxid = 0): void {
+  beginAgain(leastZxid = 0, sessionFolders: readonly string[] = []): void {
     const state = this.#state;
     state.zxid = Math.max(state.zxid + ZXID_JUMP, leastZxid);
     for (const session of [...state.sessions.values()]) this.#end(session);
+    for (const folder of sessionFolders) this.#deleteLeaves(state.nodes.find(folder));
     state.batches.clear();
+  }
+
+  /** Deletes the children of a node that have none themselves. 0 is no node. */
+  #deleteLeaves(parent: number): void {
+    const { nodes } = this.#state;
+    for (let node = parent && nodes.firstChild(parent); node !== 0; ) {
+      const next = nodes.nextSibling(node);
+      if (nodes.firstChild(node) === 0) this.#state.delete(node);
+      node = next;
+    }
   }
 
   #applyGroup(input: WireReader): void {
