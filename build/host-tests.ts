@@ -39,6 +39,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/discovery/dns-clients.test.ts',
   'test/e2e/discovery/etcd-answers.test.ts',
   'test/e2e/discovery/patroni.test.ts',
+  'test/e2e/discovery/patroni-4-etcd.test.ts',
   'test/e2e/discovery/patroni-etcd.test.ts',
   'test/e2e/discovery/patroni-from-etcd.test.ts',
   'test/e2e/discovery/patroni-zookeeper.test.ts',

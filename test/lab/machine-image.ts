@@ -42,6 +42,10 @@ apt-get clean
 rm -rf /var/lib/apt/lists/*
 `;
 
+export function debianMirror(): string {
+  return process.env.HOLDFAST_LAB_MIRROR ?? 'http://deb.debian.org/debian';
+}
+
 /** Where images are kept: outside the project, for all its checkouts. */
 export function cacheDirectory(): string {
   return join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'holdfast');
@@ -103,7 +107,7 @@ async function makeOnce(
 const apart = ['unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'] as const;
 
 async function bootstrap(fresh: string, release: DebianRelease): Promise<void> {
-  const mirror = process.env.HOLDFAST_LAB_MIRROR ?? 'http://deb.debian.org/debian';
+  const mirror = debianMirror();
   const include = `--include=${packages.join(',')}`;
   const argv = [...apart, 'debootstrap', '--variant=minbase', include, release, fresh, mirror];
   const result = await run(argv, { timeoutMs: buildTimeoutMs });

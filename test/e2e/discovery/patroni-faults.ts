@@ -25,6 +25,8 @@ export interface PatroniStore {
   readonly section?: string;
   /** `discovery:` of the cluster, if the store needs it. */
   readonly discovery?: string;
+  /** The leader key is bound to a lease, which Patroni replaces after a restart and for another `ttl`. */
+  readonly hasLeases?: boolean | undefined;
   readonly prepare?: (host: Host) => Promise<void>;
   /** A further check, each time that a primary works. */
   readonly check?: (primary: Host) => Promise<void>;
@@ -83,22 +85,37 @@ export function testPatroniFaults(store: PatroniStore): void {
     await working();
   });
 
-  it('keeps its primary while each coordination server restarts', async () => {
+  async function expectSamePrimary(work: (primary: Host) => Promise<void>): Promise<void> {
     const primary = await working();
     const started = 'select pg_postmaster_start_time()';
     const before = await sql(primary, started);
-    for (const host of cluster.running) {
-      await host.stopUnit('holdfast-coordination');
-      await host.startUnit(await serviceUnit('coordination'));
-      await expect.poll(() => serves(host), patience).toBe(true);
-    }
+    await work(primary);
     // A demotion can follow a failed round; two good rounds show that none is under way.
     const rounds = (): number => primary.unitLog('patroni').split('leader with the lock').length;
     await expect.poll(rounds, patience).toBeGreaterThan(rounds() + 1);
     expect(await working()).toBe(primary);
     expect(await sql(primary, started)).toBe(before);
     expect(primary.unitLog('patroni')).not.toMatch(/demot/i);
-  });
+  }
+
+  if (store.hasLeases) {
+    it('keeps its primary when its ttl changes', () =>
+      expectSamePrimary(async (primary) => {
+        await patronictl(primary, 'edit-config', '--set', 'ttl=31', '--force', '--quiet');
+      }));
+
+    it('keeps its primary when Patroni is killed and starts again', () =>
+      expectSamePrimary((primary) => primary.signalUnit('patroni', 'SIGKILL')));
+  }
+
+  it('keeps its primary while each coordination server restarts', () =>
+    expectSamePrimary(async () => {
+      for (const host of cluster.running) {
+        await host.stopUnit('holdfast-coordination');
+        await host.startUnit(await serviceUnit('coordination'));
+        await expect.poll(() => serves(host), patience).toBe(true);
+      }
+    }));
 
   it('loses no confirmed commit when all coordination servers are away for 5 s', async () => {
     const unit = await serviceUnit('coordination');

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { testPatroniFaults } from './patroni-faults.ts';
+import type { PatroniStore } from './patroni-faults.ts';
 
 const addresses = ['10.77.0.1', '10.77.0.2', '10.77.0.3'];
 const names = `subjectAltName=${addresses.map((address) => `IP:${address}`).join(',')}`;
@@ -8,9 +8,10 @@ const request = 'req -x509 -newkey rsa:2048 -noenc -subj /CN=etcd -keyout -'.spl
 const pem = execFileSync('openssl', [...request, '-addext', names], { stdio: 'pipe' }).toString();
 const file = '/etc/etcd.pem';
 
-// As a file for a protected etcd has it: several hosts, a password, and certificates on both sides.
-testPatroniFaults({
+/** As a file for a protected etcd has it: several hosts, a password, and certificates on both sides. */
+export const protectedEtcd: PatroniStore = {
   name: 'etcd-pg',
+  hasLeases: true,
   section: `etcd3:
   hosts: ${addresses.map((address) => `${address}:2379`).join(',')}
   protocol: https
@@ -30,4 +31,4 @@ testPatroniFaults({
     await host.writeFile('/etc/etcd-users', 'patroni:not: guessed\n');
     await host.execOrThrow(['chmod', '600', '/etc/etcd-users']);
   },
-});
+};

@@ -9,6 +9,22 @@ export const asPostgres: readonly string[] = [
   '--init-groups',
 ];
 
+const unpacked = '/var/lib/other-patroni';
+const hostsWithOther = new WeakSet<Host>();
+
+/** From now on the host runs the Patroni of this package, with the Python and the libraries of the machine. */
+export async function installPatroni(host: Host, deb: string): Promise<void> {
+  await host.copyIn(deb, `${unpacked}.deb`);
+  await host.execOrThrow(['dpkg-deb', '--extract', `${unpacked}.deb`, unpacked]);
+  hostsWithOther.add(host);
+}
+
+function program(host: Host, name: 'patroni' | 'patronictl'): readonly string[] {
+  if (!hostsWithOther.has(host)) return [`/usr/bin/${name}`];
+  const modules = `PYTHONPATH=${unpacked}/usr/lib/python3/dist-packages`;
+  return ['env', modules, `${unpacked}/usr/bin/${name}`];
+}
+
 /** Starts Patroni with a configuration for alpha, which gets the name and the addresses of the host. */
 export async function startPatroni(host: Host, configuration: string): Promise<void> {
   const text = configuration
@@ -19,7 +35,7 @@ export async function startPatroni(host: Host, configuration: string): Promise<v
   await host.execOrThrow([...directory, '/var/lib/postgresql/15', '/run/postgresql']);
   await host.startUnit({
     name: 'patroni',
-    argv: [...asPostgres, '/usr/bin/patroni', '/etc/patroni/config.yml'],
+    argv: [...asPostgres, ...program(host, 'patroni'), '/etc/patroni/config.yml'],
     env: { HOME: '/var/lib/postgresql' },
     restart: 'always',
     // As in Debian's unit: PostgreSQL outlives a Patroni that is paused.
@@ -38,7 +54,7 @@ async function patroniMembers(host: Host): Promise<readonly PatroniMember[]> {
 }
 
 export function patronictl(host: Host, ...words: readonly string[]): Promise<string> {
-  const argv = ['patronictl', '-c', '/etc/patroni/config.yml', ...words];
+  const argv = [...program(host, 'patronictl'), '-c', '/etc/patroni/config.yml', ...words];
   return host.execOrThrow(argv, { timeoutMs: 120_000 });
 }
 
