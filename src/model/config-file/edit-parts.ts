@@ -44,8 +44,8 @@ export function readSetting(key: string, word: string): Setting | string {
   if (path.some((part) => part === '')) return `'${key}' is no key`;
   if (word === '') return { key, path, value: undefined };
   if (word === '""') return { key, path, value: '' };
-  // YAML would drop the `!` of the command `! cat FILE`.
-  if ((path.length > 1 && textMaps.has(head)) || word.startsWith('! ')) {
+  // YAML would drop the `!` of the command `! cat FILE`, and take `*.example.org` for an alias.
+  if ((path.length > 1 && textMaps.has(head)) || /^(?:! |\*)/.test(word)) {
     return { key, path, value: word };
   }
   const document = parseDocument(word, { logLevel: 'error' });

@@ -160,6 +160,11 @@ alerts:
     expect(changed).toBe('clones:\n  c: { of: a, fit: { check: "! cat /run/trouble" } }\n');
   });
 
+  test.each(['*.example.org', '*.example.org,a.example', '*/5 * * * *'])(
+    'the value %s is a text, and no alias of YAML',
+    (value) => expect(readSetting('key', value)).toMatchObject({ value }),
+  );
+
   test('setting what is so already gives the very same text', () => {
     expect(setNode(text, 'alpha', { standby: false, maintenance: false })).toBe(text);
     expect(setNode(text, 'bravo', { standby: false })).toBe(text);
