@@ -3,6 +3,7 @@
 export { alerts } from './alerts/state.ts';
 export { coordination } from './coordination/state.ts';
 export { farms } from './farms/state.ts';
+export { legacy } from './legacy/state.ts';
 export { mirrors } from './mirrors/state.ts';
 export { patch } from './patch/state.ts';
 export { secrets } from './secrets/state.ts';

@@ -30,9 +30,13 @@ export function readHttpNames(text: string | undefined): readonly string[] | str
 /**
  * Why a request to an HTTP port of a node is refused; undefined: it may pass. A browser that reaches the port sends requests
  * for every page that it shows. Such a page either says where it comes from, or uses a name of its own that resolves to
- * this host (DNS rebinding).
+ * this host (DNS rebinding). `mayPass` decides about a host name that is unknown, and could be added to `http-names`.
  */
-export function httpRefusal(headers: Headers, own: OwnNames): string | undefined {
+export function httpRefusal(
+  headers: Headers,
+  own: OwnNames,
+  mayPass: (name: string) => boolean = () => false,
+): string | undefined {
   if (isFromForeignPage(headers)) return 'requests from other web pages are refused';
   const host = String(headers.host ?? '').toLowerCase();
   // HTTP/1.0, as in health checks. Browsers always send a name.
@@ -41,7 +45,8 @@ export function httpRefusal(headers: Headers, own: OwnNames): string | undefined
   if (isIpv6(address ?? host)) return undefined;
   if (name === undefined) return 'the header Host is malformed';
   if (isIpv4(name) || isOwn(name, own)) return undefined;
-  const names = [...configuredNames(own), name].join(',');
+  if (namePattern.test(name) && mayPass(name)) return undefined;
+  const names = [...configuredNames(own.configured), name].join(',');
   return `${name} is not a known name of this cluster. If it is yours: holdfast set http-names='${names}'`;
 }
 
@@ -56,13 +61,29 @@ function isFromForeignPage(headers: Headers): boolean {
 function isOwn(name: string, own: OwnNames): boolean {
   const nodes = own.nodes.map((node) => node.toLowerCase());
   const domains = own.domain === undefined ? [] : [`*.${own.domain}`];
-  const patterns = ['localhost', '*.localhost', ...nodes, ...domains, ...configuredNames(own)];
-  const fits = (pattern: string): boolean =>
-    pattern.startsWith('*.') ? name.endsWith(pattern.slice(1)) : name === pattern;
-  return patterns.some(fits) || longNames(nodes, own).includes(name);
+  const patterns = [
+    'localhost',
+    '*.localhost',
+    ...nodes,
+    ...domains,
+    ...configuredNames(own.configured),
+  ];
+  return fitsOne(name, patterns) || longNames(nodes, own).includes(name);
 }
 
-function configuredNames({ configured }: OwnNames): readonly string[] {
+/** Whether the option `http-names` has this name. */
+export function isConfiguredName(name: string, configured: string | undefined): boolean {
+  return fitsOne(name, configuredNames(configured));
+}
+
+function fitsOne(name: string, patterns: readonly string[]): boolean {
+  return patterns.some((pattern) =>
+    pattern.startsWith('*.') ? name.endsWith(pattern.slice(1)) : name === pattern,
+  );
+}
+
+/** The names of the option `http-names`; none if it is invalid. */
+export function configuredNames(configured: string | undefined): readonly string[] {
   const names = readHttpNames(configured);
   return typeof names === 'string' ? [] : names;
 }

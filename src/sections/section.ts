@@ -45,6 +45,8 @@ export interface Section<
   load(state: State, items: readonly Item[]): void;
   /** The configuration of the cluster has changed. */
   configured?(state: State, entry: SectionEntry): void;
+  /** The feature level has risen from `from` to at least that of the section. Returns whether the state has changed. */
+  raised?(state: State, from: number, entry: SectionEntry): boolean;
   /** A node is no member any more. */
   removed?(state: State, node: NodeId): void;
   /** Memory and deadlines of the leader: made when a node begins to lead, dropped when it stops leading. */

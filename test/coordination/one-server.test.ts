@@ -2,6 +2,11 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import zookeeper from 'node-zookeeper-client';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import {
+  type CoordinationClients,
+  coordinationFileText,
+} from '../../src/features/coordination/model.ts';
+import { coordinationHealth } from '../../src/features/coordination/port/coordination-health.ts';
 import { code, op } from '../../src/features/coordination/tree/operations.ts';
 import { statusCodeOf } from '../http-status.ts';
 import {
@@ -103,6 +108,22 @@ describe('monitoring', () => {
     });
     expect((await fetch(`${url}/nothing`)).status).toBe(404);
     expect(await statusCodeOf(`${url}/monitor`, { host: 'foreign.example' })).toBe(403);
+  });
+
+  test('is answered under the names of the domain, and with legacy-http under every name', async () => {
+    const { file, path, adminPort } = server;
+    const ask = (host: string) => (): Promise<unknown> =>
+      statusCodeOf(`http://127.0.0.1:${adminPort}/commands/ruok`, { host });
+    const follow = (more: Partial<CoordinationClients>): void =>
+      writeFileSync(path, coordinationFileText({ ...file, clients: { ...file.clients, ...more } }));
+    follow({ domain: 'consul' });
+    await expect.poll(ask('alpha.node.consul')).toBe(200);
+    follow({ domain: 'consul', legacyHttp: true });
+    await expect.poll(ask('alpha.example.org')).toBe(200);
+    expect(await ask('alpha.node.consul')()).toBe(200);
+    expect((await coordinationHealth(file.adminSocket)).legacyHosts).toEqual(['alpha.example.org']);
+    follow({});
+    await expect.poll(ask('alpha.example.org')).toBe(403);
   });
 });
 

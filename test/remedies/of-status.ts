@@ -420,6 +420,27 @@ export const ofStatus: readonly RemedyCase[] = [
     proposes: 'holdfast config edit',
   },
   {
+    status: 'legacy-http',
+    shape: { level: 10 },
+    config: 'discovery: {}',
+    cause: ['cluster upgrade --finish'],
+    proposes: 'holdfast set legacy-http=false',
+  },
+  {
+    status: 'legacy-http',
+    shape: { level: 10 },
+    cause: async (scene) => {
+      await scene.type('cluster upgrade --finish');
+      const client = new ControlClient({
+        socket: scene.served.socket(),
+        by: 'ann',
+        timeoutMs: 60_000,
+      });
+      await client.changeSection('legacy', 'seen', { kind: 'host', name: 'alpha.example.org' });
+    },
+    proposes: "holdfast set http-names='alpha.example.org' legacy-http=false",
+  },
+  {
     status: 'service-down',
     config: 'services:\n  shop: { of: db, port: 5432 }',
     cause: ['rule never db alpha', 'rule never db bravo', 'rule never db charlie'],

@@ -180,6 +180,7 @@ export function createdCluster(
   nodes: readonly NodeId[],
   voters: readonly NodeId[],
   config: ClusterConfig,
+  level: number = FEATURE_LEVEL,
 ): () => DiskImage {
   const learners = nodes.filter((node) => !voters.includes(node));
   const commands: Command[] = [
@@ -190,7 +191,7 @@ export function createdCluster(
       source: undefined,
       secrets: { datagramKeys: [] },
       node: nodes[0] ?? nodeId('alpha'),
-      level: FEATURE_LEVEL,
+      level,
       atMs: START_MS,
     },
   ];

@@ -177,6 +177,7 @@ export const floors: readonly Floor[] = [
       ...ground,
       ...['sections', 'api', 'screen', 'client', 'programs', 'provision/local-types.ts'],
       ...['runtime/service/monitoring-port.ts', 'runtime/service/rare-journal.ts'],
+      'runtime/service/recent-uses.ts',
     ],
     loads: [
       ...[

@@ -27,11 +27,13 @@ export default class Metrics extends ClusterCommand {
     }
     const { parseListen, startExporter } = await import('../exporter/exporter.ts');
     const address = parseListen(flags.listen);
-    const server = await startExporter(
-      address,
-      () => this.client.status(),
-      async () => (await this.client.config()).config.options.httpNames,
-    );
+    const server = await startExporter(address, () => this.client.status(), {
+      ask: async () => {
+        const { options, discovery } = (await this.client.config()).config;
+        return { configured: options.httpNames, domain: discovery?.domain };
+      },
+      report: (use) => this.client.changeSection('legacy', 'seen', { ...use }),
+    });
     this.log(`metrics and health checks on ${flags.listen}`);
     await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
     server.close();

@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { StatusReport } from '../../api/requests.ts';
-import { httpRefusal } from '../../model/http-guard.ts';
+import { httpRefusal, type OwnNames } from '../../model/http-guard.ts';
 import { isName } from '../../model/ids.ts';
+import { type LegacyUse, STRICT_HTTP_LEVEL } from '../../model/legacy-http.ts';
 import { limitMonitoringPort } from '../../runtime/service/monitoring-port.ts';
 import { RareJournal } from '../../runtime/service/rare-journal.ts';
+import { RecentUses } from '../../runtime/service/recent-uses.ts';
 import { metricsText } from '../../screen/metrics-text.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
 import { hasCurrentView } from '../has-current-view.ts';
@@ -13,6 +15,15 @@ import { UserError } from '../user-error.ts';
 export interface ListenAddress {
   readonly host: string;
   readonly port: number;
+}
+
+type ConfiguredNames = Pick<OwnNames, 'configured' | 'domain'>;
+
+export interface NameSource {
+  /** The host names in the configuration. */
+  readonly ask: () => Promise<ConfiguredNames>;
+  /** Reports a host name that only `legacy-http` allows. */
+  readonly report: (use: LegacyUse) => Promise<unknown>;
 }
 
 /** An answer to a load balancer. */
@@ -36,9 +47,9 @@ export function parseListen(text: string): ListenAddress {
 export function startExporter(
   { host, port }: ListenAddress,
   ask: () => Promise<StatusReport>,
-  askNames: () => Promise<string | undefined>,
+  names: NameSource,
 ): Promise<Server> {
-  const refusalOf = guard(askNames);
+  const refusalOf = guard(names);
   const present = sharedAnswer(() => ask().catch(() => undefined));
   const server = createServer(async (request, response) => {
     const status = await present();
@@ -73,28 +84,43 @@ function sharedAnswer<T>(ask: () => Promise<T>): () => Promise<T> {
 
 /** Says why a request is refused. It remembers the names, because metrics matter most while the agent does not answer. */
 function guard(
-  askNames: () => Promise<string | undefined>,
+  source: NameSource,
 ): (request: IncomingMessage, status: StatusReport | undefined) => Promise<string | undefined> {
   const read = (path: string): string => readFileSync(path, 'utf8');
+  const recent = new RecentUses();
   let nodes: readonly string[] = [];
-  let configured: string | undefined;
+  let names: ConfiguredNames = { configured: undefined };
+  let isLegacy = false;
   let askedAtVersion: number | undefined;
+  const mayPass = (name: string): boolean => {
+    const use = { kind: 'host', name } as const;
+    // A report that fails is made again for a later request.
+    if (isLegacy && recent.add(use)) source.report(use).catch(() => {});
+    return isLegacy;
+  };
   return async ({ url = '/', headers }, status) => {
     // Load balancers send the name of their site, and learn only what every client of that site sees.
     if (url.startsWith('/health')) return undefined;
-    nodes = status?.facts.members.map(({ node }) => node) ?? nodes;
-    const refusal = (): string | undefined => httpRefusal(headers, { nodes, configured, read });
-    // Only where it matters: reading the configuration waits for the leader.
-    const matters = (): boolean => configured !== undefined || refusal() !== undefined;
-    if (status !== undefined && status.configVersion !== askedAtVersion && matters()) {
-      try {
-        configured = await askNames();
-        askedAtVersion = status.configVersion;
-      } catch {
-        // The names that are known remain, and the next request asks again.
-      }
+    if (status !== undefined) {
+      nodes = status.facts.members.map(({ node }) => node);
+      // An agent of 0.1.0 has no such field.
+      isLegacy = status.legacyHttp !== undefined || (status.facts.level ?? 1) < STRICT_HTTP_LEVEL;
     }
-    return refusal();
+    // Only where it matters: reading the configuration waits for the leader.
+    const matters = (): boolean =>
+      httpRefusal(headers, { nodes, configured: undefined, read }) !== undefined;
+    if (status !== undefined && status.configVersion !== askedAtVersion && matters()) {
+      const asked = source.ask().then(
+        (answer) => {
+          [names, askedAtVersion] = [answer, status.configVersion];
+        },
+        // The names that are known remain, and the next request asks again.
+        () => {},
+      );
+      // While every name passes, metrics do not wait for a leader.
+      if (!isLegacy || status.raft.quorate) await asked;
+    }
+    return httpRefusal(headers, { ...names, nodes, read }, mayPass);
   };
 }
 

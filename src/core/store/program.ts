@@ -1,6 +1,7 @@
 import type { Command } from '../../model/command.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { record } from './event-log.ts';
+import { entryOf } from './section-entry.ts';
 import type { State } from './state.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
@@ -27,7 +28,9 @@ export function raiseLevel(state: State, command: Of<'raise-level'>): Outcome {
     const names = behind.map(({ node, version }) => `${node} (${version || 'never joined'})`);
     return refused('unsafe', `not all nodes know feature level ${level}: ${names.join(', ')}`);
   }
+  const from = state.level;
   state.level = level;
+  state.sections.raised(from, entryOf(state));
   record(state, atMs, { kind: 'level-raised', level, by });
   return applied;
 }

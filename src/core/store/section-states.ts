@@ -89,6 +89,15 @@ export class SectionStates {
     for (const { section, state } of this.#held.values()) section.configured?.(state, entry);
   }
 
+  /** Nodes below the level of a section do not have it, so it must not change before all nodes know it. */
+  raised(from: number, entry: SectionEntry): void {
+    for (const held of [...this.#held.values()]) {
+      const { section, state } = held;
+      if (section.level > entry.level) continue;
+      if (section.raised?.(state, from, entry)) this.#changed(held, entry.index);
+    }
+  }
+
   removed(node: NodeId): void {
     for (const { section, state } of this.#held.values()) section.removed?.(state, node);
   }

@@ -127,6 +127,10 @@ export interface CoordinationClients {
   readonly adminPort?: number | undefined;
   /** The option `http-names`, for that port. */
   readonly httpNames?: string | undefined;
+  /** The domain of the discovery service, whose names that port knows too. */
+  readonly domain?: string | undefined;
+  /** The option `legacy-http` with its default; undefined: the agent is older than that option. */
+  readonly legacyHttp?: boolean | undefined;
 }
 
 export interface CoordinationLimits {

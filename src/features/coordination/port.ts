@@ -3,9 +3,12 @@ import type { ClusterState } from '../../core/store/cluster-state.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { ServiceFile } from '../../daemon/service-file.ts';
 import type { NodeId } from '../../model/ids.ts';
+import type { LegacyUse } from '../../model/legacy-http.ts';
 import type { NodeDirectories } from '../../model/node-directories.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
 import { runProgram } from '../../runtime/run-program.ts';
+import { RecentUses } from '../../runtime/service/recent-uses.ts';
+import { hasLegacyHttp, legacy } from '../legacy/state.ts';
 import { readOnlyParts } from '../mirrors/model.ts';
 import {
   COORDINATION_USER,
@@ -41,6 +44,8 @@ export interface CoordinationKeeperOptions {
     body: Readonly<Record<string, unknown>>,
     what: string,
   ) => void;
+  /** Reports a host name that only `legacy-http` allows on the `admin-port`. */
+  readonly reportUse?: ((use: LegacyUse) => void) | undefined;
 }
 
 /** Files on the disk may change without a change of the configuration. */
@@ -59,6 +64,15 @@ function coordinationPort(around: PortAround): Port {
       const change = { kind: 'change-section', section: 'coordination', request } as const;
       void around.ask({ ...change, body, what, by: around.self });
     },
+    reportUse: (use) => {
+      const change = { kind: 'change-section', section: 'legacy', request: 'seen' } as const;
+      void around.ask({
+        ...change,
+        body: { ...use },
+        what: `the host name ${use.name}`,
+        by: around.self,
+      });
+    },
   });
 }
 
@@ -71,6 +85,7 @@ export class CoordinationKeeper implements Port {
   readonly #place: CoordinationPlace;
   readonly #file: ServiceFile;
   readonly #credentials: ServerCredentials;
+  readonly #reportedUses = new RecentUses();
   #secrets: CoordinationSecrets | undefined;
   #looks = 0;
   /** This agent has written the file, and has not restarted the process since. */
@@ -148,6 +163,8 @@ export class CoordinationKeeper implements Port {
         tls: this.#secrets.tls,
         adminPort: config.adminPort,
         httpNames: state().config?.options.httpNames,
+        domain: state().config?.discovery?.domain,
+        legacyHttp: hasLegacyHttp(state().sections.of(legacy), state()),
       },
       limits: {
         connections: config.connections,
@@ -205,6 +222,10 @@ export class CoordinationKeeper implements Port {
     this.#isAsking = true;
     const health = await coordinationHealth(this.#place.adminSocket);
     this.#isAsking = false;
+    for (const name of health.legacyHosts ?? []) {
+      const use = { kind: 'host', name } as const;
+      if (this.#reportedUses.add(use)) this.#options.reportUse?.(use);
+    }
     if (health.isOutdated === true) this.#restart(health);
     this.#badAnswers = serves(health) ? 0 : this.#badAnswers + 1;
     // A process that has not read the file again yet speaks of the former group.

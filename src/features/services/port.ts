@@ -6,6 +6,7 @@ import type { ClusterConfig } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { NodeDirectories } from '../../model/node-directories.ts';
 import { readSecurely } from '../../runtime/pki/secure-files.ts';
+import { hasLegacyHttp, legacy } from '../legacy/state.ts';
 import { copiedKeysIn } from '../mirrors/model.ts';
 import {
   DISCOVERY_USER,
@@ -24,6 +25,7 @@ export interface DiscoveryKeeperOptions {
   readonly self: NodeId;
   readonly clusterId: string;
   readonly config: () => ClusterConfig | undefined;
+  readonly isLegacyHttp?: (() => boolean) | undefined;
 }
 
 /** The file of the tokens may change without a change of the configuration. */
@@ -34,7 +36,13 @@ const TOKEN_LENGTH_MIN = 16;
 export const featurePort: FeaturePort = { open: discoveryPort };
 
 function discoveryPort({ directories, self, clusterId, state }: PortAround): Port {
-  return new DiscoveryKeeper({ directories, self, clusterId, config: () => state().config });
+  return new DiscoveryKeeper({
+    directories,
+    self,
+    clusterId,
+    config: () => state().config,
+    isLegacyHttp: () => hasLegacyHttp(state().sections.of(legacy), state()),
+  });
 }
 
 /** Writes the settings of the discovery service of this node into a file, which systemd and the process watch. */
@@ -94,6 +102,7 @@ export class DiscoveryKeeper implements Port {
       tokens: this.#tokens,
       etcd: typeof this.#etcd === 'string' ? undefined : this.#etcd,
       httpNames: config()?.options.httpNames,
+      legacyHttp: this.#options.isLegacyHttp?.() ?? false,
       coordinationPort: config()?.coordination?.port,
       sites: sitesWithNames(config()),
       copiedKeys: copiedKeysIn(config()),

@@ -98,6 +98,14 @@ export const clusterSettings = {
     means:
       'further host names under which clients ask the HTTP ports of the nodes, with commas between them: `status.example.org, *.dc1.example.org` ([more](services.md#web-pages))',
   },
+  legacyHttp: {
+    key: 'legacy-http',
+    type: 'flag',
+    otherwise: '`true` after an upgrade from 0.1.0, else `false`',
+    since: 13,
+    means:
+      '`true`: the HTTP ports answer reads under every host name, and other requests [as 0.1.0 did](services.md#clients-of-010)',
+  },
   leaderSite: {
     key: 'leader-site',
     type: 'text',

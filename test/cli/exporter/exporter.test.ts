@@ -2,44 +2,67 @@ import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { StatusReport } from '../../../src/api/requests.ts';
-import { healthAnswer, parseListen, startExporter } from '../../../src/cli/exporter/exporter.ts';
+import {
+  healthAnswer,
+  type NameSource,
+  parseListen,
+  startExporter,
+} from '../../../src/cli/exporter/exporter.ts';
 import { instanceId, nodeId } from '../../../src/model/ids.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
 import { statusCodeOf } from '../../http-status.ts';
 import { calm, noQuorum } from '../support/status-fixture.ts';
 
 let server: Server | undefined;
+let reported: string[] = [];
+const names: NameSource = {
+  ask: async () => ({ configured: 'metrics.example.org', domain: 'consul' }),
+  report: async ({ name }) => reported.push(name),
+};
 
 afterEach(() => {
   server?.close();
   server?.closeAllConnections();
   server = undefined;
+  reported = [];
 });
 
 async function serve(ask: () => Promise<StatusReport>): Promise<string> {
-  server = await startExporter(
-    { host: '127.0.0.1', port: 0 },
-    ask,
-    async () => 'metrics.example.org',
-  );
+  server = await startExporter({ host: '127.0.0.1', port: 0 }, ask, names);
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
+const atLevel = (level: number): StatusReport => ({ ...calm(), facts: { ...calm().facts, level } });
 const onBravo = (): StatusReport => ({ ...calm(), self: nodeId('bravo') });
 
 describe('metrics', () => {
   test('are served under the names of the cluster, also while the agent is away', async () => {
     let isAway = false;
     const url = await serve(() =>
-      isAway ? Promise.reject(new Error('away')) : Promise.resolve(calm()),
+      isAway ? Promise.reject(new Error('away')) : Promise.resolve(atLevel(13)),
     );
     for (isAway of [false, true]) {
       expect(await statusCodeOf(`${url}/metrics`, { host: 'bravo:9617' })).toBe(200);
       expect(await statusCodeOf(`${url}/metrics`, { host: 'metrics.example.org' })).toBe(200);
+      expect(await statusCodeOf(`${url}/metrics`, { host: 'alpha.node.consul' })).toBe(200);
       expect(await statusCodeOf(`${url}/metrics`, { host: 'foreign.example' })).toBe(403);
     }
     isAway = false;
     expect(await statusCodeOf(`${url}/health`, { host: 'www.shop.example' })).toBe(200);
+  });
+
+  test('are served under every name while the cluster comes from 0.1.0, which learns the unknown ones', async () => {
+    let status = atLevel(10);
+    const url = await serve(async () => status);
+    const ask = (host: string): Promise<unknown> => statusCodeOf(`${url}/metrics`, { host });
+    expect(await ask('alpha.example.org')).toBe(200);
+    status = { ...atLevel(13), legacyHttp: { hasPorts: false, uses: [] } };
+    for (const host of ['alpha.example.org', 'metrics.example.org', 'bravo.example.org:9617']) {
+      expect(await ask(host)).toBe(200);
+    }
+    expect(reported).toEqual(['alpha.example.org', 'bravo.example.org']);
+    status = atLevel(13);
+    expect(await ask('alpha.example.org')).toBe(403);
   });
 
   test('every sample has its help and type before it, and a number behind it', () => {
@@ -138,11 +161,7 @@ describe('the exporter', () => {
     const url = await serve(async () => calm());
     const port = Number(new URL(url).port);
     await expect(
-      startExporter(
-        { host: '127.0.0.1', port },
-        async () => calm(),
-        async () => undefined,
-      ),
+      startExporter({ host: '127.0.0.1', port }, async () => calm(), names),
     ).rejects.toThrow('EADDRINUSE');
     expect(parseListen(':9617')).toEqual({ host: '::', port: 9617 });
     expect(parseListen('[::1]:80')).toEqual({ host: '::1', port: 80 });

@@ -91,7 +91,7 @@ export class RunningService {
         group: { id: 1, founders: members.map((member) => member.node) },
         members,
         peerPort,
-        clients: { listen: [], port, adminPort },
+        clients: { listen: [], port, adminPort, legacyHttp: false },
         limits: testLimits,
         dataDirectory: join(directory, node, 'data'),
         credentialsDirectory: join(directory, node, 'etc'),

@@ -35,6 +35,8 @@ export class ServedNode {
   discovery: DiscoveryServer;
   /** Changes that the cluster was asked for. */
   readonly writes: string[] = [];
+  /** What it has reported of clients that need `legacy-http`. */
+  readonly legacyUses: string[] = [];
   /** The answer to every request, such as that there is no quorum. */
   refusal: ApiResponse | undefined;
   #agent: ControlServer | undefined;
@@ -51,6 +53,7 @@ export class ServedNode {
       domain: 'consul',
       tokens: [],
       page: false,
+      legacyHttp: false,
       runDirectory: join(this.directory, 'run'),
       ownDirectory: join(this.directory, 'run-discovery'),
       ...more,
@@ -177,6 +180,10 @@ export class ServedNode {
         return { kind: 'section', version: state.index, value };
       }
       case 'change-section': {
+        if (asked.section === 'legacy') {
+          this.legacyUses.push(`${asked.body.kind} ${asked.body.name}`);
+          return { kind: 'done', changed: true, index: state.index, plan: undefined };
+        }
         this.writes.push(`${asked.request} ${String(asked.body.status ?? asked.body.id)}`);
         const result = this.world.ask(asked.request, asked.body);
         if (typeof result === 'string') return apiError('conflict', result);

@@ -38,6 +38,8 @@ export interface ClusterShape {
   readonly devices?: readonly FenceDevice[];
   readonly seed?: number;
   readonly nodes?: number;
+  /** The feature level of the cluster, if its nodes have just been upgraded. */
+  readonly level?: number | undefined;
   readonly sites?: Sites;
   readonly driftMax?: number;
   /** Otherwise the wall clocks differ by seconds, anew after each boot. */
@@ -97,7 +99,7 @@ export class Cluster {
           return realMachines.node({ ...start, isSharedWitness });
         },
       },
-      image: createdCluster(names, firstVoters(names, protection), config),
+      image: createdCluster(names, firstVoters(names, protection), config, shape.level),
       observers: [
         ...(shape.twoHistories === true ? [] : [log]),
         this.takeover,

@@ -13,6 +13,8 @@ export interface CoordinationHealth {
   readonly isOutdated?: boolean;
   /** Only a leader reports them. */
   readonly members?: CoordinationMembers | undefined;
+  /** The unknown host names under which its `admin-port` has answered in the last minute. */
+  readonly legacyHosts?: readonly string[] | undefined;
 }
 
 const ANSWER_MS = 2000;
@@ -23,7 +25,7 @@ const silent: CoordinationHealth = { state: 'silent', group: undefined, reason: 
 export async function coordinationHealth(socketPath: string): Promise<CoordinationHealth> {
   const answer = await monitored(socketPath);
   if (answer === undefined) return silent;
-  const { server_state: mode, group, trouble, members } = answer;
+  const { server_state: mode, group, trouble, members, legacyHosts } = answer;
   const state =
     mode === 'leader' || mode === 'standalone'
       ? 'leads'
@@ -37,6 +39,7 @@ export async function coordinationHealth(socketPath: string): Promise<Coordinati
     reason: typeof trouble === 'string' ? trouble : usual,
     isOutdated: answer.readsCredentials !== true,
     members: isMembers(members) ? members : undefined,
+    legacyHosts: Array.isArray(legacyHosts) ? legacyHosts.map(String) : undefined,
   };
 }
 

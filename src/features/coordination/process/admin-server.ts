@@ -11,6 +11,8 @@ export interface AdminSource {
   readonly view: () => ServerView;
   /** Writes a snapshot of one zxid to the answer; undefined where this is not offered. */
   readonly sendSnapshot?: (response: ServerResponse) => void;
+  /** Whether a request with this unknown host name gets an answer. */
+  readonly mayPass?: ((name: string) => boolean) | undefined;
   /** What the agent finds in `monitor` in addition. */
   readonly forAgent?: () => Readonly<Record<string, unknown>>;
 }
@@ -24,7 +26,7 @@ export function adminServer(source: AdminSource, names?: () => Omit<OwnNames, 'r
   const read = (path: string): string => readFileSync(path, 'utf8');
   return createServer((request, response) => {
     const [pathname = '/'] = (request.url ?? '/').split('?');
-    const refusal = names && httpRefusal(request.headers, { ...names(), read });
+    const refusal = names && httpRefusal(request.headers, { ...names(), read }, source.mayPass);
     if (refusal !== undefined) {
       answer(response, 403, { error: refusal });
     } else if (request.method !== 'GET') {

@@ -14,6 +14,7 @@ import type { Around } from '../../../runtime/service/file-program.ts';
 import { Listeners, type Service } from '../../../runtime/service/listeners.ts';
 import { limitMonitoringPort } from '../../../runtime/service/monitoring-port.ts';
 import { RareJournal } from '../../../runtime/service/rare-journal.ts';
+import { RecentUses } from '../../../runtime/service/recent-uses.ts';
 import { AlarmClock } from '../../../runtime/time/alarm-clock.ts';
 import type { CoordinationEffect, CoordinationInput, ServiceSettings } from '../core/contract.ts';
 import { CoordinationMachine } from '../core/machine.ts';
@@ -114,6 +115,7 @@ export class CoordinationServer {
   readonly #listeners = new Listeners();
   readonly #journal = new RareJournal();
   readonly #clock = new AlarmClock();
+  readonly #legacyUses = new RecentUses();
   readonly #admin: ReturnType<typeof adminServer>;
   readonly #beganAtMs = performance.now();
   /** Callers that wait for a snapshot. */
@@ -184,6 +186,7 @@ export class CoordinationServer {
         trouble: this.#trouble ?? this.#start.trouble,
         members: this.#members(),
         readsCredentials: true,
+        legacyHosts: this.#legacyUses.list().map(({ name }) => name),
       }),
     });
   }
@@ -276,10 +279,11 @@ export class CoordinationServer {
       const names = () => ({
         nodes: this.#file.members.map(({ node }) => node),
         configured: this.#file.clients.httpNames,
+        domain: this.#file.clients.domain,
       });
       const make: Service['make'] = () =>
         limitMonitoringPort(
-          adminServer({ view: () => this.#view() }, names),
+          adminServer({ view: () => this.#view(), mayPass: (name) => this.#mayPass(name) }, names),
           'monitoring',
           this.#journal,
         );
@@ -287,6 +291,14 @@ export class CoordinationServer {
     }
     this.#listeners.follow(listen, services);
     this.#start.look(this.#machine.report(this.#clock.now()));
+  }
+
+  /** An older agent does not name the option. Of those, only that of 0.1.0 has no version of the members. */
+  #mayPass(name: string): boolean {
+    const { clients, membersVersion } = this.#file;
+    const isLegacy = clients.legacyHttp ?? membersVersion === undefined;
+    if (isLegacy) this.#legacyUses.add({ kind: 'host', name });
+    return isLegacy;
   }
 
   #members(): CoordinationMembers | undefined {

@@ -40,6 +40,8 @@ export interface DiscoveryFile extends Omit<DiscoveryConfig, 'tokens' | 'etcd'> 
   readonly etcd?: EtcdFile | undefined;
   /** The option `http-names`. */
   readonly httpNames?: string | undefined;
+  /** The option `legacy-http` with its default; undefined: the agent is older than that option. */
+  readonly legacyHttp?: boolean | undefined;
   /** Port of the coordination service on its nodes, which keeps keys and locks; undefined: the cluster does not have it. */
   readonly coordinationPort?: number | undefined;
   /** The other clusters whose services clients can ask for. */

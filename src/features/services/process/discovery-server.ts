@@ -19,6 +19,7 @@ import { Rows } from './consul/rows.ts';
 import { type DnsService, startDns } from './dns/dns-service.ts';
 import { EtcdService } from './etcd/etcd-service.ts';
 import type { HttpPart } from './http/call.ts';
+import { LegacyClients } from './http/legacy-clients.ts';
 import { closedText, httpParts } from './http/open-parts.ts';
 import { DiscoveryHttp } from './http/server.ts';
 import { KeyService } from './kv/key-service.ts';
@@ -40,6 +41,7 @@ export class DiscoveryServer {
   readonly #copy: CatalogCopy;
   readonly #sites: OtherSites;
   readonly #link: AgentLink;
+  readonly #legacy: LegacyClients;
   readonly #own: OwnServices;
   readonly #reads: BlockingReads;
   readonly #http: DiscoveryHttp;
@@ -61,6 +63,10 @@ export class DiscoveryServer {
     this.#copy = new CatalogCopy(() => clock.now(), saved?.copy);
     this.#sites = new OtherSites(this.#copy, runDirectory, () => clock.now());
     this.#link = new AgentLink(runDirectory);
+    this.#legacy = new LegacyClients(
+      () => this.#file.legacyHttp,
+      () => this.#link.client(),
+    );
     const common = { node, copy: this.#copy, link: this.#link };
     const registrations = saved?.registrations ?? [];
     this.#own = new OwnServices({ ...common, clock, journal: rare, registrations });
@@ -84,6 +90,7 @@ export class DiscoveryServer {
         configured: this.#file.httpNames,
         domain: this.#file.domain,
       }),
+      acceptsLegacy: (use) => this.#legacy.accepts(use),
       closedText: (path, address) => closedText(path, address, this.#file, this.#addresses),
       isMember: (address) =>
         this.#copy.catalog?.nodes.some((it) => it.address === address) === true,
@@ -98,6 +105,7 @@ export class DiscoveryServer {
   /** Resolves when programs on this host can ask. */
   async start(): Promise<void> {
     const { ownDirectory } = this.#file;
+    await this.#legacy.prepare();
     // Under systemd it exists.
     mkdirSync(ownDirectory, { recursive: true, mode: 0o755 });
     const socket = localSocket(ownDirectory);

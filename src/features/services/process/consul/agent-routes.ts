@@ -151,12 +151,8 @@ function readRoutes({ copy, node, rows, own }: ConsulContext): readonly Route[] 
 }
 
 /** The worst status as a code, for load balancers that look at nothing else, with `json` or as a word. */
-function healthOf(
-  { query, headers }: HttpCall,
-  instances: readonly ServiceInstance[],
-  json: object,
-): HttpAnswer {
-  const isText = query.get('format') === 'text' || String(headers.accept).startsWith('text/plain');
+function healthOf(call: HttpCall, instances: readonly ServiceInstance[], json: object): HttpAnswer {
+  const isText = wantsText(call);
   const answer = (status: number, text: string): HttpAnswer => ({
     status,
     body: isText ? text : json,
@@ -165,6 +161,14 @@ function healthOf(
   const has = (status: ServiceStatus): boolean => instances.some((item) => item.status === status);
   if (has('critical')) return answer(503, 'critical');
   return has('warning') ? answer(429, 'warning') : answer(200, 'passing');
+}
+
+/** Consul answers JSON to a client that names no format, and 0.1.0 answered text. */
+function wantsText({ query, headers, acceptsLegacy }: HttpCall): boolean {
+  const accept = String(headers.accept);
+  if (query.get('format') === 'text' || accept.startsWith('text/plain')) return true;
+  if (query.has('format') || accept.includes('json')) return false;
+  return acceptsLegacy?.({ kind: 'health-text', name: '' }) === true;
 }
 
 /** Heartbeats. They end in this process, whatever comes of them. */

@@ -34,10 +34,12 @@ export interface ReadContext {
 }
 
 /** Refuses a client that may not do this. */
-export function needRole({ role, method, mayWriteByGet }: HttpCall, needed: AccessRole): void {
+export function needRole(call: HttpCall, needed: AccessRole): void {
+  const { role, method, mayWriteByGet } = call;
   if (includesRole(role, needed)) {
     // Any web page can make a browser send GET, with no sign of where it comes from.
     if ((method !== 'GET' && method !== 'HEAD') || mayWriteByGet === true) return;
+    if (call.acceptsLegacy?.({ kind: 'get-change', name: '' })) return;
     throw new Refusal(
       405,
       `${method} changes nothing here: send PUT, or use the Unix socket or a token`,

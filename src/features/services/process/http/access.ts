@@ -43,6 +43,11 @@ export function isPythonClient(headers: IncomingHttpHeaders): boolean {
   return /^(?:python|tornado)/i.test(headers['user-agent'] ?? '');
 }
 
+/** A page cannot make a browser send another name than its own to another site, for the same reason. */
+export function mayBeBrowser(headers: IncomingHttpHeaders): boolean {
+  return /mozilla|opera/i.test(headers['user-agent'] ?? '');
+}
+
 /** The token as clients of Consul send it. */
 function tokenOf(headers: IncomingHttpHeaders): string | undefined {
   const own = headers['x-consul-token'];

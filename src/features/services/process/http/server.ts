@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Socket } from 'node:net';
 import type { AccessRole } from '../../../../model/access.ts';
 import { httpRefusal, type OwnNames } from '../../../../model/http-guard.ts';
+import type { LegacyUse } from '../../../../model/legacy-http.ts';
 import {
   Admission,
   type Guest,
@@ -11,7 +12,7 @@ import {
 } from '../../../../runtime/service/admission.ts';
 import type { RareJournal } from '../../../../runtime/service/rare-journal.ts';
 import type { TokenRole } from '../../model/discovery.ts';
-import { isPythonClient, roleByToken, roleOf } from './access.ts';
+import { isPythonClient, mayBeBrowser, roleByToken, roleOf } from './access.ts';
 import type { HttpAnswer, HttpCall, HttpPart } from './call.ts';
 import { Turns } from './turns.ts';
 import { type BeginWait, WaitingRoom } from './waiting-room.ts';
@@ -71,6 +72,8 @@ export interface DiscoveryHttpOptions {
   /** The tokens that are valid now. */
   readonly tokens: () => readonly TokenRole[];
   readonly names: () => Omit<OwnNames, 'read'>;
+  /** Whether a client may rely on a behaviour of 0.1.0. */
+  readonly acceptsLegacy?: ((use: LegacyUse) => boolean) | undefined;
   readonly journal: RareJournal;
   /** Begins the wait for requests that wait for news. */
   readonly begin?: BeginWait;
@@ -86,6 +89,16 @@ interface Origin {
   /** The request came by the Unix socket. */
   readonly isSocket: boolean;
 }
+
+/** What the checks of a request without a token have found. */
+interface Check {
+  /** Undefined: it may pass. */
+  readonly refusal: string | undefined;
+  /** Its host name is not known. It can pass only as a read, by `legacy-http`. */
+  readonly isUnknownHost: boolean;
+}
+
+const passed: Check = { refusal: undefined, isUnknownHost: false };
 
 /** Clients keep connections for their next question. */
 const IDLE_MS = 60_000;
@@ -174,7 +187,7 @@ export class DiscoveryHttp {
     const tokens = this.#options.tokens();
     // A web page has neither.
     const isProgram = origin.isSocket || roleByToken({ headers, query }, tokens) !== undefined;
-    const refusal = isProgram ? undefined : this.#refusalOf(request, path ?? '', guest);
+    const { refusal, isUnknownHost } = isProgram ? passed : this.#check(request, path ?? '', guest);
     if (refusal !== undefined) {
       this.#options.journal.warn('guard', `refused a request of ${guest.client}: ${refusal}`);
       request.resume();
@@ -182,14 +195,18 @@ export class DiscoveryHttp {
       return;
     }
     const role = roleOf({ isLocal: guest.isLocal, headers, query }, tokens);
-    const mayWriteByGet = isProgram || isPythonClient(headers);
+    // Under a name of its own a page can send any header.
+    const mayWriteByGet = isProgram || (isPythonClient(headers) && !isUnknownHost);
+    const mayBePage = isUnknownHost || mayBeBrowser(headers);
+    const acceptsLegacy = (use: LegacyUse): boolean =>
+      !(use.kind === 'get-change' && mayBePage) && this.#options.acceptsLegacy?.(use) === true;
     // No request of a client that may only read has a body.
     readBody(request, guest, role !== 'view', (body) => {
       if (typeof body === 'number') {
         refuse(response, 413, `the body has ${body} bytes, and the limit is ${BODY_MAX_BYTES}`);
       } else if (path === undefined) refuse(response, 400, 'the path has a broken escape (%)');
       else {
-        const asked = { method, path, query, headers, body, role, mayWriteByGet };
+        const asked = { method, path, query, headers, body, role, mayWriteByGet, acceptsLegacy };
         void this.#answer(new Call(asked, response), response, guest);
       }
     });
@@ -213,12 +230,19 @@ export class DiscoveryHttp {
     return true;
   }
 
-  /** Why a request without a token is refused. */
-  #refusalOf({ headers, socket }: IncomingMessage, path: string, guest: Guest): string | undefined {
-    const { names, closedText } = this.#options;
+  #check({ method, headers, socket }: IncomingMessage, path: string, guest: Guest): Check {
+    const { names, closedText, acceptsLegacy } = this.#options;
     const asked = socket.localAddress?.replace(/^::ffff:/, '') ?? '';
     const closed = guest.isLocal ? undefined : closedText?.(path, asked);
-    return httpRefusal(headers, { ...names(), read }) ?? closed;
+    let isUnknownHost = false;
+    const refusal = httpRefusal(headers, { ...names(), read }, (name) => {
+      isUnknownHost = true;
+      // The name of a refused change is listed too: its client needs it in `http-names` most.
+      return (
+        acceptsLegacy?.({ kind: 'host', name }) === true && (method === 'GET' || method === 'HEAD')
+      );
+    });
+    return { refusal: refusal ?? closed, isUnknownHost };
   }
 
   async #answer(call: HttpCall, response: ServerResponse, guest: Guest): Promise<void> {
@@ -269,11 +293,12 @@ class Call implements HttpCall {
   readonly body: Buffer;
   readonly role: AccessRole;
   readonly mayWriteByGet: boolean;
+  readonly acceptsLegacy: HttpCall['acceptsLegacy'];
   readonly #response: ServerResponse;
   #controller: AbortController | undefined;
 
   constructor(
-    { method, path, query, headers, body, role, mayWriteByGet }: Read,
+    { method, path, query, headers, body, role, mayWriteByGet, acceptsLegacy }: Read,
     response: ServerResponse,
   ) {
     this.method = method;
@@ -283,6 +308,7 @@ class Call implements HttpCall {
     this.body = body;
     this.role = role;
     this.mayWriteByGet = mayWriteByGet;
+    this.acceptsLegacy = acceptsLegacy;
     this.#response = response;
   }
 

@@ -1,0 +1,79 @@
+import type { FeatureStatus } from '../../api/feature-status.ts';
+import type { StatusReport } from '../../api/requests.ts';
+import { problem, type StatusProblem } from '../../api/status-problem.ts';
+import { spanText } from '../../model/duration.ts';
+import { configuredNames } from '../../model/http-guard.ts';
+import { LEGACY_USES_MAX } from '../../model/legacy-http.ts';
+import { listText } from '../../model/reason-text.ts';
+import { LEGACY_LEVEL, type SeenUse, type Upgrade } from './model.ts';
+
+declare module '../../api/requests.ts' {
+  interface StatusReport {
+    /** Undefined: the cluster does not know of an upgrade. */
+    readonly upgrade?: Upgrade;
+    /** Undefined: the option `legacy-http` is off. */
+    readonly legacyHttp?: LegacyHttpReport;
+  }
+}
+
+declare module '../../api/status-problem.ts' {
+  interface ProblemCodes {
+    readonly legacy: LegacyProblemCode;
+  }
+}
+
+export interface LegacyHttpReport {
+  /** The configuration opens an HTTP port. That of the metrics is not in it. */
+  readonly hasPorts: boolean;
+  /** The option `http-names`. */
+  readonly names?: string | undefined;
+  readonly uses: readonly SeenUse[];
+}
+
+type LegacyProblemCode = 'legacy-http';
+
+export const featureStatus: FeatureStatus<LegacyProblemCode> = {
+  problems: legacyProblems,
+  meanings: {
+    'legacy-http':
+      'the HTTP ports answer reads under every host name, as in 0.1.0, so a web page can read them through a browser that reaches them.',
+  },
+};
+
+const opening = 'the HTTP ports answer reads under every host name, as in 0.1.0';
+
+/** Below `LEGACY_LEVEL` the cluster neither collects the uses nor has the option. */
+function legacyProblems({ legacyHttp, facts, wallMs }: StatusReport): readonly StatusProblem[] {
+  if (legacyHttp === undefined || (facts.level ?? 1) < LEGACY_LEVEL) return [];
+  const { hasPorts, names, uses } = legacyHttp;
+  if (!hasPorts && uses.length === 0) return [];
+  const hosts = uses.filter(({ kind }) => kind === 'host').map(({ name }) => name);
+  const changes = uses.flatMap((use) => changeFor(use, wallMs));
+  const text = [
+    opening,
+    hosts.length === 0
+      ? 'no client has used an unknown name so far'
+      : `clients have used ${hosts.join(', ')}: keep only names that are yours`,
+    ...(uses.length < LEGACY_USES_MAX ? [] : ['there may be more, because the list is full']),
+    ...(changes.length === 0
+      ? []
+      : [`before you end this, change the clients that ${listText(changes)}`]),
+  ].join('; ');
+  const all = [...configuredNames(names), ...hosts].join(',');
+  const next =
+    hosts.length === 0
+      ? 'holdfast set legacy-http=false'
+      : `holdfast set http-names='${all}' legacy-http=false`;
+  return [problem('note', 'legacy-http', undefined, text, next)];
+}
+
+/** What such clients do, and what they must do instead. A host name needs no change. */
+function changeFor({ kind, name, lastMs }: SeenUse, wallMs: number): readonly string[] {
+  if (kind === 'host') return [];
+  const [does, instead] = {
+    datacenter: [`ask for dc=${name}`, 'leave it out'],
+    'get-change': ['send changes by GET', 'use PUT'],
+    'health-text': ['read agent/health/service as text', 'add format=text'],
+  }[kind];
+  return [`${does} (${instead}; noted ${spanText(Math.max(0, wallMs - lastMs))} ago)`];
+}
