@@ -30,6 +30,8 @@ export interface FeatureCommands extends Ranked {
   why?(client: ControlClient, status: StatusReport, name: string): Promise<FeatureWhy | undefined>;
   /** The feature's doubts about a change of the configuration. */
   doubts?(before: ClusterConfig | undefined, after: ClusterConfig): Promise<FeatureDoubts>;
+  /** Its settings in a configuration that had another meaning in an older release, for `doctor`. */
+  upgradeChanges?(config: ClusterConfig): Promise<readonly UpgradeChange[]>;
   /** What a restored configuration needs and no backup has, as lines with the remedy. */
   missingFor?(client: ControlClient, config: ClusterConfig): Promise<readonly string[]>;
   /** Waits until the feature works after a change with `--wait`. Rejects with `timeout`. */
@@ -55,6 +57,16 @@ export interface FeatureDoubts {
   readonly lines: readonly string[];
   /** New users of resource agents: this node checks each agent. */
   readonly agents: readonly { readonly id: string; readonly agent: string }[];
+}
+
+export interface UpgradeChange {
+  /** The feature level from which the new meaning holds. */
+  readonly level: number;
+  /** It holds as soon as a node runs the program of that level, also while the cluster keeps a lower one. */
+  readonly isImmediate?: boolean | undefined;
+  readonly text: string;
+  /** How to get the former behaviour. */
+  readonly fix: string;
 }
 
 /** A change after which the cluster has settled. */

@@ -285,6 +285,24 @@ export const ofDoctor: readonly RemedyCase[] = [
     proposes: 'holdfast resource set site warm-standby=true',
   },
   {
+    doctor: /db has "on-fail: fence" for monitor and start/,
+    shape: { level: 10 },
+    cause: [
+      'resource set db monitor.on-fail=fence start.on-fail=fence',
+      'cluster upgrade --finish',
+    ],
+    proposes:
+      'if that is not intended: holdfast resource set db monitor.on-fail=restart start.on-fail=restart',
+  },
+  {
+    doctor: /task odd is due on fewer days/,
+    shape: { level: 10 },
+    config: 'tasks: { odd: { run: /bin/true, schedule: "0 3 */2 * 1" } }',
+    cause: ['cluster upgrade --finish'],
+    before: () => vi.stubEnv('VISUAL', "sed -i 's,[*]/2,1-31/2,'"),
+    proposes: 'if that is not intended: holdfast config edit',
+  },
+  {
     doctor: /settings for delta/,
     config: 'nodes: { delta: { standby: true } }',
     before: () => vi.stubEnv('VISUAL', 'sed -i /delta/d'),

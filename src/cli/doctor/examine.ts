@@ -9,6 +9,7 @@ import { failoverFindings, strandedNow } from './failover.ts';
 import type { Examination, ExaminedHost, Finding } from './finding.ts';
 import { hostFindings } from './host-findings.ts';
 import { settingFindings } from './setting-findings.ts';
+import { upgradeFindings } from './upgrade-findings.ts';
 
 const severities: readonly Finding['severity'][] = ['fault', 'warning', 'note'];
 
@@ -41,7 +42,8 @@ export async function examine(
       }),
     );
     const stranded = await strandedNow(client, status, config);
-    return { status, config, hosts: hosts.flat(), missing, wallMs, stranded };
+    const upgraded = await upgradeFindings(config, status);
+    return { status, config, hosts: hosts.flat(), missing, wallMs, stranded, upgraded };
   } catch (error) {
     const isDown = error instanceof ClusterError && ['unavailable', 'timeout'].includes(error.code);
     if (!isDown) throw error;
@@ -65,6 +67,7 @@ export function diagnose(examination: Examination): readonly Finding[] {
     ...failoverFindings(examination),
     ...examination.hosts.flatMap(hostFindings),
     ...settingFindings(examination),
+    ...(examination.upgraded ?? []),
   ];
   return severities.flatMap((severity) => found.filter((item) => item.severity === severity));
 }

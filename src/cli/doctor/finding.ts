@@ -21,7 +21,8 @@ export type FindingTopic =
   | 'processor'
   | 'memory'
   | 'units'
-  | 'settings';
+  | 'settings'
+  | 'upgrade';
 
 /** A problem that the doctor has found, and its fix. */
 export interface Finding {
@@ -52,6 +53,8 @@ export interface Examination {
   readonly status: StatusReport | undefined;
   readonly trouble?: { readonly message: string; readonly hint: string | undefined };
   readonly config: ClusterConfig | undefined;
+  /** The settings whose meaning an upgrade has changed. */
+  readonly upgraded?: readonly Finding[] | undefined;
   readonly hosts: readonly ExaminedHost[];
   readonly missing: readonly {
     readonly node: string;

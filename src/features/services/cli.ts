@@ -16,6 +16,8 @@ export const featureCommands: FeatureCommands = {
   },
   subject: 'services',
   isWrittenInFile: true,
+  upgradeChanges: async (config) =>
+    (await import('./cli/upgrade-changes.ts')).serviceChanges(config),
   topics: {
     services: [
       'Names by which clients find what runs in the cluster. In the configuration: services: { web: { of: webs, port: 8080 } }. Instances that fail, move or stop leave the list immediately; before a planned stop they leave it first.',

@@ -12,5 +12,6 @@ export const featureCommands: FeatureCommands = {
   after: { list: 'fence' },
   isWrittenInFile: true,
   why: async (...args) => (await import('./cli/why-task.ts')).whyTask(...args),
+  upgradeChanges: async (config) => (await import('./cli/upgrade-changes.ts')).taskChanges(config),
   doubts: async (...args) => (await import('./cli/task-doubts.ts')).taskDoubts(...args),
 };

@@ -169,6 +169,7 @@ export default class ClusterUpgrade extends ClusterCommand {
         ? `the feature level is now ${level}: a downgrade is no longer possible`
         : `unchanged: feature level ${level} is the highest that all nodes support`,
     );
+    if (done.changed) this.log('holdfast doctor names the settings whose meaning has changed');
     const changed = done.changed || upgraded.length > 0;
     return { ...this.#result(status, version, upgraded, []), changed };
   }

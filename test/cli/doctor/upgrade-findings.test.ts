@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest';
+import { upgradeFindings } from '../../../src/cli/doctor/upgrade-findings.ts';
+import { nextDue } from '../../../src/features/tasks/calendar/due-times.ts';
+import { withFormerDays } from '../../../src/features/tasks/cli/upgrade-changes.ts';
+import { calm, configOf } from '../support/status-fixture.ts';
+
+const DAY_MS = 86_400_000;
+
+const config = configOf(`cluster: shop
+resources:
+  web: { agent: "systemd:nginx", monitor: { on-fail: fence }, start: { on-fail: fence } }
+  disk: { agent: "systemd:disk", stop: { on-fail: fence } }
+  db: { agent: "ocf:heartbeat:Dummy", monitor: [{ every: 5s }, { every: 1min, depth: 10, on-fail: block }] }
+services:
+  mail: { at: [192.0.2.31:25] }
+  ldap: { at: [192.0.2.31:389], open: false }
+  site: { of: web, port: 80 }
+tasks:
+  odd: { run: /bin/true, schedule: "0 3 */2 * 1" }
+  daily: { run: /bin/true, schedule: "0 3 */2 * *" }
+  report: { run: /bin/true, user: postgres, environment: { SHELL: /bin/bash } }
+`);
+
+async function texts(level: number, from?: number, agoMs = DAY_MS): Promise<readonly string[]> {
+  const { facts, wallMs } = calm();
+  const upgrade = from === undefined ? {} : { upgrade: { from, atMs: wallMs - agoMs } };
+  const findings = await upgradeFindings(config, {
+    facts: { ...facts, level },
+    wallMs,
+    ...upgrade,
+  });
+  return findings.map(({ text }) => text);
+}
+
+test('doctor names the settings that mean something else than in 0.1.0', async () => {
+  expect(await texts(13, 10)).toEqual([
+    'web has "on-fail: fence" for monitor and start: a failure gets its node fenced, also if its process dies, as soon as there is a fence device. Before, only the resource restarted',
+    'each monitor of db, and its probe, follows its own "on-fail". Before, "restart" of the first monitor applied to all',
+    'task odd is due on fewer days: with "0 3 */2 * 1" day and weekday must both match. Before, one was enough; "0 3 1-31/2 * 1" gives those days',
+    'task report runs in /bin/bash instead of /bin/sh and has the HOME of postgres instead of that of root',
+    'programs can register instances of mail only with "open: true", unless some had done so before',
+  ]);
+});
+
+test('it names only what this cluster has known otherwise, for 30 days', async () => {
+  expect(await texts(13, 11)).toHaveLength(2);
+  expect(await texts(13, 12)).toEqual([]);
+  expect(await texts(13)).toEqual([]);
+  expect(await texts(13, 10, 31 * DAY_MS)).toEqual([]);
+});
+
+test('it names them before they change, while the level is kept', async () => {
+  const announced = (await texts(10)).filter((text) =>
+    text.startsWith('once the upgrade is finished, '),
+  );
+  expect(announced).toHaveLength(4);
+  expect(await texts(10)).toHaveLength(5);
+});
+
+test('a schedule is named exactly if its days have changed, and the proposed one has the former days', () => {
+  const dues = (schedule: string, level: number): readonly number[] => {
+    const times = [Date.UTC(2027, 0)];
+    while (times.length < 60) times.push(nextDue(schedule, 'UTC', times.at(-1) ?? 0, level) ?? 0);
+    return times;
+  };
+  for (const day of ['*', '*/1', '*/2', '*/10,15', '*,3', '5,*/7', '1-31', '13']) {
+    for (const weekday of ['*', '*/1', '*/2', '*/3,1', 'mon', '0-6', '1-5']) {
+      const schedule = `0 3 ${day} * ${weekday}`;
+      const former = withFormerDays(schedule);
+      expect(dues(former ?? schedule, 13), schedule).toEqual(dues(schedule, 10));
+      if (former !== undefined)
+        expect(dues(schedule, 13), schedule).not.toEqual(dues(schedule, 10));
+    }
+  }
+});
