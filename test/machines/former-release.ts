@@ -13,7 +13,7 @@ import { projectRoot } from '../lab/project.ts';
 
 export const firstRelease = 'cb7a3c4';
 
-/** The first release, and the last one of each feature level that was released. */
+/** The first release, and at least one of each feature level that was released, with the last one. */
 const releases: readonly string[] = [
   firstRelease,
   '66a263e6',
@@ -23,6 +23,7 @@ const releases: readonly string[] = [
   '0014426a',
   'ea724139',
   '4adcda0e',
+  '6d952ebb',
 ];
 
 /** What nodes run before an upgrade: the commits or tags in `HOLDFAST_UPGRADE_FROM`, with commas, or else all releases above. */

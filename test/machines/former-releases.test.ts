@@ -2,8 +2,11 @@ import { basename } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { buildVersion } from '../../build/version.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
+import { CRON_LEVEL } from '../../src/features/tasks/model.ts';
+import { STRICT_HTTP_LEVEL } from '../../src/model/legacy-http.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import type { Host } from '../lab/host.ts';
+import { FormerClients } from './former-clients.ts';
 import { formerReleases, levelOf } from './former-release.ts';
 import {
   config,
@@ -17,7 +20,7 @@ import {
 
 const farmAddress = '10.77.0.120';
 /** The feature levels that brought each. */
-const since = { overlap: 5, coordination: 6, farms: 7 } as const;
+const since = { overlap: 5, coordination: 6, farms: 7, discovery: 7, tasks: 7 } as const;
 
 const packages = new TestPackages();
 let current: string;
@@ -38,7 +41,9 @@ function configOf(level: number, nodes: number): string {
   const farm = `farms: { shop: { on: [alpha, beta], listen: [${farmAddress}/24:8080], to: [${floatingIp}:80] } }\n`;
   return [
     mayOverlap ? config.replace('[ip, web]', '[ip, web], overlap: allowed') : config,
-    level >= since.coordination ? 'coordination: {}\n' : '',
+    level >= since.coordination ? 'coordination: { admin-port: 8081 }\n' : '',
+    level >= since.discovery ? 'discovery: {}\n' : '',
+    level >= since.tasks ? 'tasks: { odd: { run: /bin/true, schedule: "0 3 */2 * 1" } }\n' : '',
     level >= since.farms ? farm : '',
   ].join('');
 }
@@ -78,6 +83,10 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
         await until('a client can write', async () => (await host.exec(create)).exitCode === 0);
       }
       if (level >= since.farms) await until('the farm answers', () => farmAnswers(old));
+      const hasPorts = level >= since.discovery;
+      const clients = hasPorts
+        ? await FormerClients.start(host, level < STRICT_HTTP_LEVEL)
+        : undefined;
       const [ran, history] = [await services(old), await old.events(0)];
 
       const file = `/srv/${basename(current)}`;
@@ -94,6 +103,10 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
       expect(facts.level).toBe(FEATURE_LEVEL);
       expect((await old.events(0)).slice(0, history.length)).toMatchObject(history);
       if (level >= since.farms) expect(await farmAnswers(old)).toBe(true);
+      await clients?.checkAfterUpgrade();
+      const { stdout: findings } = await host.exec(['holdfast', 'doctor', '--json']);
+      const hasChanged = level >= since.tasks && level < CRON_LEVEL;
+      expect(findings.includes('task odd is due on fewer days'), findings).toBe(hasChanged);
       if (level >= since.coordination) {
         const get = ['holdfast', 'tree', 'get', '/hello'];
         await until('the data is there', async () => (await host.execOrThrow(get)) === 'world');
@@ -116,6 +129,7 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
       // The file from which it was made changes nothing, and the cluster survives what it survived before.
       await holdfast(host, 'apply', '-f', '/srv/cluster.yaml', '--yes', '--wait');
       expect(await services(old)).toEqual(ran);
+      await clients?.checkClosed();
       if (hosts === 2 && level < since.overlap) return;
       const active = await old.activeHost();
       await old.observed(() => active.powerOff(), { notFrom: active.name });
