@@ -61,6 +61,18 @@ export function heartNoteText(
         urgency: 'error',
         text: 'the agent has been down for too long: giving up the lease, so that resources start elsewhere',
       };
+    case 'agent-loops':
+      return {
+        urgency: 'error',
+        text: note.isGivenUp
+          ? 'the agent ends after each start: giving up the lease, so that resources start elsewhere'
+          : 'the agent ends after each start, and no other node can take over: resources keep running, unmonitored',
+      };
+    case 'deadline-passed':
+      return {
+        urgency: 'error',
+        text: `the resources of ticket ${note.ticket} have not stopped in time: killing all resources of this node`,
+      };
     case 'agent-started':
     case 'voters-adopted':
       return undefined;

@@ -282,7 +282,7 @@ export class HeartProcess {
   #agentDown(exitCode: number | undefined): void {
     if (this.#isEnding) return this.#end();
     this.#agentRefused = exitCode === exitConfig;
-    this.#driver.feed({ kind: 'agent-down' });
+    this.#driver.feed({ kind: 'agent-down', hasFailed: (exitCode ?? 0) !== 0 });
     this.#endIfUseless();
   }
 

@@ -2,6 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type Instant, msBetween } from '../base/instant.ts';
 import { Gate, type GateAction } from '../core/membership/gate.ts';
 import type { HeartMemory } from '../core/membership/heart-machine.ts';
+import { sooner } from '../core/membership/never.ts';
+import { TicketDeadlines } from '../core/membership/ticket-deadlines.ts';
 import { gateNumber } from '../model/gate-number.ts';
 import { openGates } from '../runtime/gate/open-gates.ts';
 import { journal } from '../runtime/journal.ts';
@@ -34,7 +36,7 @@ export class Leftovers {
     const memory = this.#areDown ? undefined : new HeartMemoryFile(this.#runDirectory).load();
     if (memory?.gateOpen !== true || memory.configure?.onLeaseLost === 'keep') return;
     const now = this.#clock.now();
-    const leaseUntil = memory.leaseUntil ?? now;
+    const leaseUntil = runsUntil(memory) ?? now;
     if (!isLast && now < leaseUntil) return;
     journal('warning', 'heart: stopping all resources: no process holds the lease');
     await this.#putDown(memory, leaseUntil);
@@ -43,7 +45,8 @@ export class Leftovers {
 
   /** The remaining time of the former lease, at most `max`. */
   leaseLeftMs(max: number): number {
-    const until = new HeartMemoryFile(this.#runDirectory).load()?.leaseUntil;
+    const memory = new HeartMemoryFile(this.#runDirectory).load();
+    const until = memory && runsUntil(memory);
     const leftMs = until === undefined ? max : msBetween(this.#clock.now(), until);
     return leftMs <= 0 ? max : Math.min(leftMs, max);
   }
@@ -72,4 +75,10 @@ export class Leftovers {
     const gates = openGates(this.#runDirectory);
     return gates.putDown(gateNumber(incarnation, false), signal, controlGroups);
   }
+}
+
+/** The end of the lease, or an earlier deadline of a ticket (K5). */
+function runsUntil({ leaseUntil, deadlines, incarnation }: HeartMemory): Instant | undefined {
+  if (leaseUntil === undefined) return undefined;
+  return sooner(leaseUntil, new TicketDeadlines(deadlines).due(incarnation));
 }

@@ -98,6 +98,8 @@ export class Host {
   readonly #addresses: readonly MemberAddress[];
   clock: HostClock;
   quality: AgentQuality = goodAgents;
+  /** While set, each agent ends with an error after this time from its greeting, in ms. */
+  #agentLifeMs: (() => number) | undefined;
   heart: HeartProcess | undefined;
   agent: AgentProcess | undefined;
   powered = false;
@@ -240,11 +242,20 @@ export class Host {
     this.#later(downMs, () => this.startHeart());
   }
 
-  killAgent(): void {
+  killAgent(hasFailed = false): void {
     if (this.agent === undefined) return;
-    this.#trace(() => 'agent killed');
+    this.#trace(() => (hasFailed ? 'agent fails' : 'agent killed'));
     this.#endAgent('closed');
-    this.#reportAgentDown();
+    this.#reportAgentDown(hasFailed);
+  }
+
+  /** The agent fails, and each further one greets and fails after `lifeMs`. Returns the repair. */
+  loopAgent(lifeMs: () => number): () => void {
+    this.#agentLifeMs = lifeMs;
+    this.killAgent(true);
+    return () => {
+      this.#agentLifeMs = undefined;
+    };
   }
 
   /** The agent dies, and no new one comes up for this time. */
@@ -480,8 +491,8 @@ export class Host {
     });
   }
 
-  #reportAgentDown(): void {
-    this.#feedHeart(between(this.#prng, 0.5, 3), () => ({ kind: 'agent-down' }));
+  #reportAgentDown(hasFailed = false): void {
+    this.#feedHeart(between(this.#prng, 0.5, 3), () => ({ kind: 'agent-down', hasFailed }));
   }
 
   #reset(reason: string): void {
@@ -546,6 +557,10 @@ export class Host {
     if (this.frozen) agent.stall();
     heart.deliver({ kind: 'agent-up' });
     agent.deliver({ kind: 'wake' });
+    if (this.#agentLifeMs === undefined) return;
+    this.#later(this.#agentLifeMs(), () => {
+      if (this.agent === agent) this.killAgent(true);
+    });
   }
 
   #openPorts(agent: AgentProcess): void {

@@ -20,9 +20,12 @@ export class AgentDialogue {
     const { guard, voter, agent, views, out } = this.#parts;
     if (!agent.working) views.restart(now);
     agent.word(now);
+    this.#parts.crashLoop.word(now);
     switch (message.kind) {
       case 'hello':
         voter.hello(message.promises, message.floor);
+        // An older agent would never renew them.
+        if (message.sendsDeadlines !== true && guard.deadlines.length > 0) guard.setDeadlines([]);
         this.#greet();
         break;
       case 'configure':
@@ -50,6 +53,9 @@ export class AgentDialogue {
         break;
       case 'guard':
         guard.setStopPlan(message.version, message.entries, now);
+        break;
+      case 'deadlines':
+        guard.setDeadlines(message.deadlines);
         break;
       case 'set-address':
         guard.setAddress(message, now);
@@ -149,6 +155,7 @@ export class AgentDialogue {
       addresses,
       ...shutGate,
       unwatchedSince: agent.unwatchedSince,
+      deadlines: guard.deadlines,
     });
     guard.greet();
     views.changed();
@@ -161,8 +168,10 @@ export class AgentDialogue {
     const own = voter.fact(this.#parts.self);
     if (own === undefined) return;
     const joined = guard.takeOwnFact(own, sends.sequence + 1, now);
-    if (joined) peers.renewed();
-    if (joined) this.#parts.hurry(now);
+    if (!joined) return;
+    peers.renewed();
+    this.#parts.crashLoop.joined();
+    this.#parts.hurry(now);
   }
 
   #takePromiseRequest(message: AgentToHeart & { readonly kind: 'promise' }, now: Instant): void {

@@ -2,7 +2,13 @@ import type { Instant } from '../../base/instant.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { GateNumber } from '../../model/gate-number.ts';
 import type { InstanceId, LinkId, NodeId } from '../../model/ids.ts';
-import type { AgentToHeart, GuardEntry, HeartToAgent, HeldAddress } from './heart-protocol.ts';
+import type {
+  AgentToHeart,
+  GuardEntry,
+  HeartToAgent,
+  HeldAddress,
+  TicketDeadline,
+} from './heart-protocol.ts';
 import type { ConfigurationIndex, Incarnation, Packet } from './packet.ts';
 import type { VoterNote } from './voter.ts';
 
@@ -18,7 +24,8 @@ export type HeartInput =
   | { readonly kind: 'agent'; readonly message: AgentToHeart }
   /** The agent's channel is open, or closed (its process has ended or was killed). */
   | { readonly kind: 'agent-up' }
-  | { readonly kind: 'agent-down' }
+  /** `hasFailed`: it has ended by itself, with an error. */
+  | { readonly kind: 'agent-down'; readonly hasFailed?: boolean }
   /** The agent was ready to run for this long and had to wait for a processor. */
   | { readonly kind: 'agent-waited'; readonly forMs: number }
   /** Progress of a requested stop: what is still left inside the gate. */
@@ -119,6 +126,8 @@ export interface HeartMemory {
   readonly alone?: Incarnation | undefined;
   readonly addresses: readonly HeldAddress[];
   readonly guards: readonly GuardEntry[];
+  /** Older hearts leave none. */
+  readonly deadlines?: readonly TicketDeadline[] | undefined;
   /**
    * The gate never opens again for incarnations up to this one: they are
    * lost, or their node has asked to join again (R12).
@@ -156,6 +165,9 @@ export type HeartNote =
       readonly except: readonly InstanceId[];
     }
   | { readonly kind: 'voters-adopted'; readonly configuration: ConfigurationIndex }
+  | { readonly kind: 'deadline-passed'; readonly ticket: string }
+  /** `isGivenUp`: other nodes can take over, so this one asks for no lease. */
+  | { readonly kind: 'agent-loops'; readonly isGivenUp: boolean }
   | { readonly kind: 'stalled'; readonly forMs: number }
   | { readonly kind: 'agent-started' | 'agent-down' | 'agent-hung' | 'agent-given-up' };
 

@@ -1,6 +1,7 @@
 import type { Instant } from '../../base/instant.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { AgentWatch } from './agent-watch.ts';
+import { CrashLoop } from './crash-loop.ts';
 import type { HeartStart } from './heart-machine.ts';
 import { HeartOutbox } from './heart-outbox.ts';
 import type { AgentToHeart, HeartTiming } from './heart-protocol.ts';
@@ -21,6 +22,7 @@ export class HeartParts {
   readonly peers: Peers = new Peers();
   readonly sends: SendLog = new SendLog();
   readonly rounds: Rounds = new Rounds();
+  readonly crashLoop: CrashLoop = new CrashLoop();
   readonly guard: LeaseGuard;
   readonly voter: Voter;
   readonly agent: AgentWatch;

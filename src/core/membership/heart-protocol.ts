@@ -76,6 +76,15 @@ export interface GuardEntry {
   readonly outlives?: true;
 }
 
+/** K5: when everything of an incarnation must be killed, because it runs resources of this ticket. */
+export interface TicketDeadline {
+  readonly ticket: string;
+  readonly incarnation: Incarnation;
+  /** Of the site's claim. The heart only returns it to the next agent. */
+  readonly epoch: number;
+  readonly at: Instant;
+}
+
 export type AgentToHeart =
   /** First message of each agent process; what was promised and reported before, from disk (R8). */
   | {
@@ -83,6 +92,8 @@ export type AgentToHeart =
       readonly promises: readonly HeldPromise[];
       /** Index up to which the log must be applied before this node acks again (R8, R15). */
       readonly floor: number;
+      /** Absent: an older agent, which enforces the deadlines of tickets by itself. */
+      readonly sendsDeadlines?: true;
     }
   | {
       readonly kind: 'configure';
@@ -124,6 +135,8 @@ export type AgentToHeart =
   | { readonly kind: 'drain'; readonly configuration: ConfigurationIndex }
   /** Replaces all guard entries; answered by `guarded`. Operations begin only after that. */
   | { readonly kind: 'guard'; readonly version: number; readonly entries: readonly GuardEntry[] }
+  /** Replaces all deadlines. Only for a heart whose `hello` has some: an older one would end at this message. */
+  | { readonly kind: 'deadlines'; readonly deadlines: readonly TicketDeadline[] }
   /** Sets an address inside a gate (R11); answered by `address-done`. */
   | {
       readonly kind: 'set-address';
@@ -163,7 +176,11 @@ export type HeartToAgent =
       readonly wasShut?: ShutGate;
       /** From then on, no agent may have watched the resources. Older hearts do not say. */
       readonly unwatchedSince?: Instant;
+      /** Absent: an older heart, which keeps none. */
+      readonly deadlines?: readonly TicketDeadline[];
     }
+  /** K5: the heart has ended the incarnation, so the node has to join again. */
+  | { readonly kind: 'deadline-passed'; readonly incarnation: Incarnation }
   /** The lease was gained, or has ended. Renewals are not reported. */
   | { readonly kind: 'lease'; readonly incarnation: Incarnation; readonly standing: boolean }
   /** The gate of an incarnation opened (operations may begin) or was shut; `at`: when it was shut. */

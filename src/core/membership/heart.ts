@@ -20,11 +20,13 @@ const routineWaitMs = 150;
  * The heart of a node, which keeps the node a member without the agent. Nothing in it waits for a disk. Its jobs:
  *
  * - Member: sends heartbeats (`OwnRounds`), and gains the lease from the acks of a majority of the voters (`Lease`).
- * - Guard: lets exclusive resources run only while the lease is valid, and stops them when it ends (`LeaseGuard`).
+ * - Guard: lets exclusive resources run only while the lease is valid, and stops them when it ends, or at the deadline of a
+ *   ticket (`LeaseGuard`).
  * - Voter: acks the heartbeats of others (`PacketIntake`), except of incarnations that it has promised not to ack any
  *   more (`Voter`).
  * - Supervisor: talks to the agent (`AgentDialogue`), and starts it again when it dies or hangs (`AgentWatch`). After
- *   `agentGraceMs` without a working agent it asks for no lease, so that the resources can move to other nodes.
+ *   `agentGraceMs` without a working agent it asks for no lease, so that the resources can move to other nodes. Agents
+ *   that greet and die do not count as working (`CrashLoop`).
  *
  * This class passes each input to its job, and keeps the time.
  *
@@ -111,6 +113,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
       case 'agent-down':
         out.note({ kind: 'agent-down' });
         agent.gone(now);
+        this.#parts.crashLoop.gone(now, input.hasFailed === true);
         break;
       case 'agent-waited':
         agent.waited(input.forMs, now);

@@ -11,10 +11,12 @@ import type {
   HeldAddress,
   MemberFact,
   ShutGate,
+  TicketDeadline,
 } from './heart-protocol.ts';
 import { Lease } from './lease.ts';
 import { never, sooner } from './never.ts';
 import type { Incarnation } from './packet.ts';
+import { TicketDeadlines } from './ticket-deadlines.ts';
 
 /** Watchdog devices count in seconds. */
 const feedMs = 250;
@@ -34,8 +36,9 @@ const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
  *   shut --lease valid, stop plan known, nothing left from before--> open
  *   open --lease ended (normal gate); incarnation over (both)--> closing --nothing left--> shut
  *
- * An incarnation is over when the applied log says that it is lost or has a successor, or when this node wants to
- * join again or to stop. A retired incarnation never gets a gate again, not even from a later run of the heart (R12).
+ * An incarnation is over when the applied log says that it is lost or has a successor, when this node wants to join again
+ * or to stop, or at the deadline of a ticket (K5). A retired incarnation never gets a gate again, not even from a later run
+ * of the heart (R12).
  *
  * Everything is saved (`remember`) before a gate opens or an address is set. So the next
  * run of the heart on this boot finds all that may be running, and continues from there.
@@ -50,6 +53,7 @@ export class LeaseGuard {
   /** The number of the kept gate while it belongs to no membership (`openAlone`). */
   #alone: Incarnation | undefined;
   readonly #addresses: AddressTable;
+  readonly #deadlines: TicketDeadlines;
   #configure: HeartMemory['configure'];
   #voters: HeartMemory['voters'];
   /** S of the present incarnation, within which it may only shrink (R7). */
@@ -84,6 +88,7 @@ export class LeaseGuard {
     this.#gate = new Gate(memory?.retired ?? 0);
     this.#keptGate = new Gate(memory?.retired ?? 0);
     this.#addresses = new AddressTable(memory?.addresses ?? [], now);
+    this.#deadlines = new TicketDeadlines(memory?.deadlines);
     this.#selfStopMs = memory?.selfStopMs ?? defaultSelfStopMs;
     this.#isUnused = memory === undefined || memory.isUnused === true;
     this.#feedAt = start.isEmbedded === true ? never : now;
@@ -108,6 +113,10 @@ export class LeaseGuard {
 
   get addresses(): readonly HeldAddress[] {
     return this.#addresses.held;
+  }
+
+  get deadlines(): readonly TicketDeadline[] {
+    return this.#deadlines.all;
   }
 
   /** The last shutting of the normal gate. */
@@ -227,6 +236,23 @@ export class LeaseGuard {
     this.#tryOpen(now);
   }
 
+  setDeadlines(deadlines: readonly TicketDeadline[]): void {
+    this.#deadlines.set(deadlines, this.lease.incarnation);
+    this.remember();
+  }
+
+  /** K5: the lease of this node does not cover a ticket, so the stop is as urgent as if that had ended. */
+  #checkDeadlines(now: Instant): void {
+    const passed = this.#deadlines.check(this.lease.incarnation, now);
+    if (passed === undefined) return;
+    const { ticket, incarnation, at } = passed;
+    if (incarnation > this.#gate.retired) this.#out.note({ kind: 'deadline-passed', ticket });
+    this.#retire(incarnation);
+    this.remember();
+    for (const keeps of [false, true]) this.#shut(keeps, at, now);
+    this.#out.toAgent({ kind: 'deadline-passed', incarnation });
+  }
+
   /** R12: this node asks to join again only when this incarnation is over and everything in it has stopped. */
   stopAll(now: Instant): void {
     const { incarnation } = this.lease;
@@ -292,8 +318,9 @@ export class LeaseGuard {
     this.#out.toAgent({ kind: 'address-done', request: answer.request, error: problem });
   }
 
-  /** Compares the clock with the lease: first in every step, and again after its input. */
+  /** Compares the clock with the lease and the deadlines: first in every step, and again after its input. */
   checkLease(now: Instant): void {
+    this.#checkDeadlines(now);
     const standing = this.lease.standing(now);
     if (standing === this.#stood) return;
     if (!standing) {
@@ -334,6 +361,7 @@ export class LeaseGuard {
       ...(this.#alone === undefined ? {} : { alone: this.#alone }),
       addresses: this.#addresses.held,
       guards: this.#plan(),
+      ...(this.deadlines.length === 0 ? {} : { deadlines: this.deadlines }),
       retired: this.#gate.retired,
       ...(this.#isUnused ? { isUnused: true } : {}),
       configure: this.#configure,
@@ -349,7 +377,8 @@ export class LeaseGuard {
       const gate = this.#gateOf(keeps);
       if (now < gate.due()) continue;
       const own = gate.incarnation === this.lease.incarnation && !this.#lost;
-      const until = own ? this.lease.until : longAgo;
+      const until =
+        own && !this.#deadlines.hasPassed(gate.incarnation) ? this.lease.until : longAgo;
       const actions = gate.check(now, until, this.#selfStopMs);
       for (const action of actions) this.#perform(action, keeps, now);
     }
@@ -363,7 +392,8 @@ export class LeaseGuard {
   }
 
   due(): Instant {
-    const due = sooner(this.#gate.due(), this.#keptGate.due());
+    const gatesDue = sooner(this.#gate.due(), this.#keptGate.due());
+    const due = sooner(gatesDue, this.#deadlines.due(this.lease.incarnation));
     return this.#stood ? sooner(due, this.lease.until) : due;
   }
 

@@ -1,4 +1,5 @@
 import type { Instant } from '../../base/instant.ts';
+import { STEADY_MS } from './crash-loop.ts';
 import type { Departure } from './departure.ts';
 import type { Configure, HeartParts } from './heart-parts.ts';
 import type { HeartTiming } from './heart-protocol.ts';
@@ -15,6 +16,8 @@ export class OwnRounds {
   readonly #workers = new Workers();
   /** There was no working agent for too long: this node asks for no lease. */
   #givenUp = false;
+  /** Agents greet and die, and what this node does about it. */
+  #loop: 'none' | 'keeps-lease' | 'gives-up' = 'none';
   #hasNewRuns = false;
   /** What the last round said about the reports of the agent. */
   #reportsLate = false;
@@ -46,9 +49,10 @@ export class OwnRounds {
     const { lease } = guard;
     rounds.next(now, timing.intervalMs);
     this.#checkGrace(timing, now);
+    this.#checkLoop(timing, now);
     this.#saveRuns();
     const isAnnounced = this.#departure.isAnnounced;
-    const isOut = guard.lost || this.#givenUp;
+    const isOut = guard.lost || this.#givenUp || this.#loop === 'gives-up';
     const incarnation = isOut ? 0 : lease.incarnation;
     pace.choose(peers, lease, timing, isAnnounced || isOut, now);
     this.#followReports();
@@ -62,7 +66,7 @@ export class OwnRounds {
     const round = {
       incarnation,
       sequence: sends.sent(now),
-      agent: agent.working,
+      agent: agent.working && this.#loop === 'none',
       reportsLate: this.#reportsLate,
       isWitness: pace.isWitness,
       isAnnounced,
@@ -108,6 +112,27 @@ export class OwnRounds {
     const givenUp = this.#parts.agent.idleMs(now) > timing.agentGraceMs;
     if (givenUp && !this.#givenUp) this.#parts.out.note({ kind: 'agent-given-up' });
     this.#givenUp = givenUp;
+  }
+
+  /**
+   * The same for agents that greet and die, but only if that helps. A write error or a bad entry of the log may hit all nodes,
+   * and their resources are better unwatched than stopped.
+   */
+  #checkLoop(timing: HeartTiming, now: Instant): void {
+    const before = this.#loop;
+    if (!this.#parts.crashLoop.isOn(timing.agentGraceMs)) this.#loop = 'none';
+    else this.#loop = this.#othersCanTakeOver(now) ? 'gives-up' : 'keeps-lease';
+    if (this.#loop === before || this.#loop === 'none') return;
+    this.#parts.out.note({ kind: 'agent-loops', isGivenUp: this.#loop === 'gives-up' });
+  }
+
+  /** Other nodes with steady agents are a majority of the voters, and one of them runs resources. */
+  #othersCanTakeOver(now: Instant): boolean {
+    const { peers, guard } = this.#parts;
+    const { voters } = guard.lease;
+    const steady = peers.list.filter((peer) => peer.agentWorksMs(now) >= STEADY_MS);
+    const votes = steady.filter(({ node }) => voters.includes(node)).length;
+    return votes * 2 > voters.length && steady.some(({ isWitness }) => !isWitness);
   }
 
   /**

@@ -63,6 +63,8 @@ export class PeerWatch {
   /** Since when its heartbeats say that it hears only half of the voters. */
   #halfSince: Instant | undefined;
   #agent = false;
+  /** Since when all its heartbeats have reported a working agent. */
+  #agentSince: Instant | undefined;
   #reportsLate = false;
   #incarnation: Incarnation = 0;
   /** The peer's newest incarnation. Unlike the one above, it is kept while the peer is no member. */
@@ -115,6 +117,11 @@ export class PeerWatch {
   /** Whether the peer has acked the newest round that was sent to it. */
   get isAnswered(): boolean {
     return this.#ackedSequence >= this.#sentSequence;
+  }
+
+  /** For how long the peer has had a working agent without a break, in ms; 0 while it is silent. */
+  agentWorksMs(now: Instant): number {
+    return this.#heard ? msBetween(this.#agentSince ?? now, now) : 0;
   }
 
   link(link: LinkId): LinkWatch | undefined {
@@ -244,6 +251,7 @@ export class PeerWatch {
       this.#incarnation === packet.incarnation &&
       sameNodes(this.#hears, packet.hears);
     this.#agent = packet.agent;
+    this.#agentSince = packet.agent ? (this.#agentSince ?? now) : undefined;
     this.#reportsLate = packet.reportsLate === true;
     this.#incarnation = packet.incarnation;
     this.#hears = packet.hears;

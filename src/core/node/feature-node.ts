@@ -9,6 +9,7 @@ import type { Order } from '../../model/status.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
 import type { CurrentReads } from './current-reads.ts';
+import type { HeartDeadlines } from './heart-deadlines.ts';
 import type { NodePart } from './node-part.ts';
 import type { PendingProposals } from './pending-proposals.ts';
 import type { Reports } from './reports.ts';
@@ -41,6 +42,8 @@ export interface PartAround {
   readonly mayStart: (incarnation: number) => boolean;
   /** Kills all resources of this incarnation, and joins again. False: it has ended already. */
   readonly rejoin: (incarnation: number, context: NodeContext) => boolean;
+  /** When the heart does that by itself. */
+  readonly deadlines: Pick<HeartDeadlines, 'inherited' | 'set'>;
   /** Number of processors of this host. */
   readonly processors: number;
 }

@@ -69,6 +69,13 @@ export class HeartLink implements NodePart {
     return this.isGuarded ? this.#guardedSelfStopMs : undefined;
   }
 
+  /** No operation begins before the heart has acknowledged the next stop plan, and so all messages up to now. */
+  guardAgain(context: NodeContext): void {
+    this.#guardVersion += 1;
+    this.#sent.delete('guard');
+    context.changed();
+  }
+
   guarded(version: number): void {
     this.#guarded = Math.max(this.#guarded, version);
   }

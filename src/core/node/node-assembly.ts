@@ -15,6 +15,7 @@ import { FormerInterim } from './former-interim.ts';
 import { FormerJoins } from './former-joins.ts';
 import { GateWatch } from './gate-watch.ts';
 import { HeardPeers } from './heard-peers.ts';
+import { HeartDeadlines } from './heart-deadlines.ts';
 import { HeartLink } from './heart-link.ts';
 import { InterimWork } from './interim-work.ts';
 import { LateReports } from './late-reports.ts';
@@ -76,6 +77,7 @@ export class NodeAssembly {
   readonly source: LogSource = new LogSource();
   readonly distances: Distances = new Distances();
   readonly heartLink: HeartLink;
+  readonly deadlines: HeartDeadlines;
   readonly work: OwnWork;
   readonly interim: InterimWork;
   readonly formerInterim: FormerInterim;
@@ -109,6 +111,7 @@ export class NodeAssembly {
     const formerJoins = new FormerJoins(this.currentReads, start);
     this.membership = new OwnMembership(this.links, this.proposals, formerJoins, start);
     this.heartLink = new HeartLink(disk.floor, disk.detectMaxMs);
+    this.deadlines = new HeartDeadlines(this.heartLink);
     this.history = new LocalHistory(start, this.proposals, this.heard);
     this.interim = new InterimWork(start.firstOperation, {
       record: (what) => this.history.add(what, context()),
@@ -132,6 +135,7 @@ export class NodeAssembly {
       currentReads: this.currentReads,
       mayStart: (incarnation) => this.gates.isOpen(incarnation) && this.heartLink.isGuarded,
       rejoin: (incarnation, context) => this.membership.rejoin(incarnation, context),
+      deadlines: this.deadlines,
       processors: start.processors ?? 1,
     };
     this.loss = new LossController(

@@ -207,7 +207,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#hasSentHello = true;
     this.#parts.pair.begin(this.#context);
     const { promises, floor } = this.#parts.loss;
-    this.#out.push({ kind: 'heart', message: { kind: 'hello', promises, floor } });
+    this.#context.toHeart({ kind: 'hello', promises, floor, sendsDeadlines: true });
     // Entries that are committed according to the disk are applied now: a learner has no deadline, and learns its
     // peers from them.
     this.#raftStep({ kind: 'wake' });

@@ -83,6 +83,7 @@ export function takeHeartMessage(
       parts.gates.heartHello();
       if (message.shut !== undefined) parts.work.runs.gateShut();
       parts.heartLink.reset();
+      parts.deadlines.heartHello(message.deadlines);
       parts.formerInterim.heartHello(message);
       parts.pair.heartHello(message.incarnation, context);
       parts.loss.heartHello(message.promises, context);
@@ -106,6 +107,9 @@ export function takeHeartMessage(
       break;
     case 'guarded':
       parts.heartLink.guarded(message.version);
+      break;
+    case 'deadline-passed':
+      parts.membership.rejoin(message.incarnation, context);
       break;
     case 'address-done':
       break; // For the address agent; the runtime passes it on.

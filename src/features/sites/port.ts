@@ -46,8 +46,6 @@ class SitePort implements Port<SiteCall> {
     siteLinkOf(around).answer(BALLOT_TOPIC, (from, ballot) =>
       this.#askLeader({ kind: 'ballot', from, ballot: readBallot(ballot) }),
     );
-    const deadlines = readDeadlines(around.directories.run);
-    if (deadlines.length > 0) setImmediate(() => this.#feed({ kind: 'recalled', deadlines }));
   }
 
   get trouble(): readonly string[] {
@@ -78,6 +76,11 @@ class SitePort implements Port<SiteCall> {
         );
       case 'reply':
         return this.#replies.get(call.id)?.(call.answer);
+      case 'recall':
+        return this.#feed({
+          kind: 'recalled',
+          deadlines: readDeadlines(this.#around.directories.run),
+        });
       case 'remember':
         return this.#remember(call.deadlines);
       case 'warn':

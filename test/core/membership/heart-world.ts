@@ -367,7 +367,12 @@ export class HeartWorld {
       incarnation: other.incarnation,
       lost: false,
     }));
-    this.say(host, { kind: 'hello', promises: [...host.promises.values()], floor: 0 });
+    this.say(host, {
+      kind: 'hello',
+      promises: [...host.promises.values()],
+      floor: 0,
+      sendsDeadlines: true,
+    });
     this.configure(host, this.timing);
     this.say(host, { kind: 'voters', configuration: this.configuration, voters: this.voters });
     this.say(host, { kind: 'applied', index: 10, members });

@@ -30,7 +30,6 @@ export class SiteHost implements SimulatedPort<SiteCall> {
   readonly #replies = new Map<number, (answer: unknown) => void>();
   #leader: NodeId | undefined;
   #deadlines: readonly StopDeadline[] = [];
-  #agent: PortHost['agent'];
   #nextId = 0;
 
   constructor(host: PortHost, world: World) {
@@ -43,10 +42,6 @@ export class SiteHost implements SimulatedPort<SiteCall> {
   }
 
   perform(call: SiteCall): void {
-    if (this.#agent !== this.#host.agent) {
-      this.#agent = this.#host.agent;
-      this.feed({ kind: 'recalled', deadlines: this.#deadlines });
-    }
     switch (call.kind) {
       case 'leader':
         this.#leader = call.leader;
@@ -66,6 +61,8 @@ export class SiteHost implements SimulatedPort<SiteCall> {
         if (call.answer !== undefined) this.#replies.get(call.id)?.(call.answer);
         this.#replies.delete(call.id);
         return;
+      case 'recall':
+        return this.feed({ kind: 'recalled', deadlines: this.#deadlines }, 0);
       case 'remember':
         this.#deadlines = call.deadlines;
         return;
@@ -83,8 +80,8 @@ export class SiteHost implements SimulatedPort<SiteCall> {
     });
   }
 
-  feed(news: SiteNews): void {
+  feed(news: SiteNews, afterMs = 1): void {
     const { agent, index } = this.#host;
-    this.#world.onHost(index, 1, () => agent?.deliver(siteProtocol.answer(news)));
+    this.#world.onHost(index, afterMs, () => agent?.deliver(siteProtocol.answer(news)));
   }
 }

@@ -3,7 +3,6 @@ import { problemsOf } from '../../../src/api/problems.ts';
 import { GIVE_UP_MS } from '../../../src/features/sites/node/ticket-course.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import { FitHost } from '../features/fit.ts';
-import { SiteHost } from '../features/sites.ts';
 import { goodAgents } from '../operation-script.ts';
 import type { Cluster } from '../support/cluster.ts';
 import { SiteClusters } from '../tickets/site-clusters.ts';
@@ -84,7 +83,6 @@ describe('an automatic ticket', () => {
       owner.killAgent();
     }
     sites.untilUsing('oslo', 15_000);
-    expect(owner.ports.of(SiteHost).warnings.join()).toContain('have not stopped in time');
   });
 
   it('ends on a site in maintenance, and does not start there again', () => {

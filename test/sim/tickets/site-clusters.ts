@@ -7,6 +7,8 @@ import type { ClusterConfig } from '../../../src/model/config.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { EventQueue } from '../event-queue.ts';
 import { SiteHost } from '../features/sites.ts';
+import type { Machines } from '../machines.ts';
+import { realMachines } from '../real-machines.ts';
 import { Cluster } from '../support/cluster.ts';
 import { SimArbiter } from './sim-arbiter.ts';
 
@@ -36,10 +38,14 @@ export class SiteClusters {
   readonly #isUsing: (cluster: Cluster) => boolean;
 
   /** `isUsing`: whether a cluster does what needs the ticket. That must never hold for both. */
-  constructor(text: string, isUsing: (cluster: Cluster) => boolean) {
+  constructor(
+    text: string,
+    isUsing: (cluster: Cluster) => boolean,
+    machines: Machines = realMachines,
+  ) {
     this.#isUsing = isUsing;
-    this.paris = this.#cluster('paris', 3, text);
-    this.oslo = this.#cluster('oslo', 1, text);
+    this.paris = this.#cluster('paris', 3, text, machines);
+    this.oslo = this.#cluster('oslo', 1, text, machines);
     this.run(3000);
     for (const [site, other] of [
       ['paris', 'oslo'],
@@ -100,8 +106,8 @@ export class SiteClusters {
     expect(this.ask(site, { kind: 'configure', config, ifVersion, ...words })?.kind).toBe('done');
   }
 
-  #cluster(site: SiteName, nodes: number, text: string): Cluster {
-    const cluster = new Cluster({ nodes, change: () => configOf(site, text) });
+  #cluster(site: SiteName, nodes: number, text: string, machines: Machines): Cluster {
+    const cluster = new Cluster({ nodes, machines, change: () => configOf(site, text) });
     const { hosts, queue } = cluster.simulation;
     for (const host of hosts) {
       host.ports.of(SiteHost).lines = {

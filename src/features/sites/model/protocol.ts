@@ -24,7 +24,7 @@ export interface LeaseAnswer {
   }[];
 }
 
-/** When a node must have stopped the resources of a ticket. The port keeps it for the next agent of this boot. */
+/** When a node must have stopped the resources of a ticket. The heart keeps it, and so does the port for an older heart. */
 export interface StopDeadline {
   readonly ticket: string;
   readonly incarnation: number;
@@ -48,6 +48,8 @@ export type SiteCall =
       readonly id: number;
       readonly answer: BallotAnswer | LeaseAnswer | undefined;
     }
+  /** Answered by `recalled` before the agent does anything else. */
+  | { readonly kind: 'recall' }
   /** Must be done when the call returns. */
   | { readonly kind: 'remember'; readonly deadlines: readonly StopDeadline[] }
   | { readonly kind: 'warn'; readonly text: string };

@@ -5,7 +5,7 @@ import type { PartAround } from '../../../core/node/feature-node.ts';
 import type { NodePart } from '../../../core/node/node-part.ts';
 import type { PortAnswer } from '../../../model/port-protocol.ts';
 import type { Order } from '../../../model/status.ts';
-import { siteProtocol } from '../model/protocol.ts';
+import { type StopDeadline, siteProtocol } from '../model/protocol.ts';
 import { usersOf } from '../model/ticket-resources.ts';
 import { sites } from '../state.ts';
 import { beginsUse, isUsing, localState, sharedTickets, timesOf } from './cluster-facts.ts';
@@ -19,10 +19,14 @@ interface OwnUse extends TicketUse {
 export class GuardPart implements NodePart {
   readonly #guard = new TicketGuard();
   readonly #rejoin: PartAround['rejoin'];
+  readonly #heart: PartAround['deadlines'];
+  #file: 'unread' | 'asked' | 'read' = 'unread';
+  #inherited: readonly StopDeadline[] | undefined;
   #known: { readonly basis: readonly unknown[]; readonly uses: readonly OwnUse[] } | undefined;
 
-  constructor({ rejoin }: PartAround) {
+  constructor({ rejoin, deadlines }: PartAround) {
     this.#rejoin = rejoin;
+    this.#heart = deadlines;
   }
 
   deadline(): Instant | undefined {
@@ -31,12 +35,21 @@ export class GuardPart implements NodePart {
 
   answered(input: PortAnswer, context: NodeContext): void {
     const news = siteProtocol.answerIn(input);
-    if (news?.kind === 'recalled') this.#guard.recalled(news.deadlines);
+    if (news?.kind === 'recalled') this.#recalled(news.deadlines, context);
     if (news?.kind !== 'lease') return;
     this.#perform(this.#guard.answered(news.id, news.answer, this.#view(context)), context);
   }
 
   advance(context: NodeContext): void {
+    if (this.#file === 'unread' && context.state.config?.sites !== undefined) {
+      this.#file = 'asked';
+      context.emit(siteProtocol.call({ kind: 'recall' }));
+    }
+    if (this.#file === 'asked') return;
+    if (this.#inherited !== this.#heart.inherited) {
+      this.#inherited = this.#heart.inherited;
+      this.#guard.recalled(this.#inherited ?? []);
+    }
     if (this.#guard.isIdle && this.#uses(context).length === 0) return;
     this.#perform(this.#guard.advance(this.#view(context), context.now), context);
   }
@@ -46,6 +59,21 @@ export class GuardPart implements NodePart {
       const veto = this.#guard.veto(use, context.now);
       return veto === undefined ? [] : use.starts.map(({ id }) => [id, veto] as const);
     });
+  }
+
+  /**
+   * An older heart keeps no deadlines, and its successor begins without any. The greeting of this agent has just ended the
+   * grace, so the demand to kill does not wait for the heart's answer: this agent may be dead by then.
+   */
+  #recalled(deadlines: readonly StopDeadline[], context: NodeContext): void {
+    const { state, self, now } = context;
+    this.#file = 'read';
+    this.#guard.recalled(deadlines);
+    const present = state.member(self)?.incarnation ?? 0;
+    const passed = deadlines.find(({ incarnation, at }) => incarnation >= present && at <= now);
+    if (passed === undefined) return;
+    context.toHeart({ kind: 'put-down' });
+    this.#warn(passed.ticket, context);
   }
 
   #view(context: NodeContext): GuardView {
@@ -67,11 +95,16 @@ export class GuardPart implements NodePart {
   #perform(effects: readonly GuardEffect[], context: NodeContext): void {
     for (const effect of effects) {
       if (effect.kind !== 'kill') context.emit(siteProtocol.call(effect));
-      else if (this.#rejoin(effect.incarnation, context)) {
-        const text = `the resources of ticket ${effect.ticket} have not stopped in time: killing all resources of this node`;
-        context.emit(siteProtocol.call({ kind: 'warn', text }));
+      else if (this.#heart.inherited === undefined && this.#rejoin(effect.incarnation, context)) {
+        this.#warn(effect.ticket, context);
       }
     }
+    this.#heart.set(this.#guard.stopDeadlines(context.now), context);
+  }
+
+  #warn(ticket: string, context: NodeContext): void {
+    const text = `the resources of ticket ${ticket} have not stopped in time: killing all resources of this node`;
+    context.emit(siteProtocol.call({ kind: 'warn', text }));
   }
 }
 

@@ -25,12 +25,14 @@ export interface GuardView {
 
 export type GuardEffect =
   | Extract<SiteCall, { kind: 'lease' | 'remember' }>
-  /** Everything of this incarnation must be killed now. */
+  /** Everything of this incarnation must be killed now. Only a heart that keeps no deadlines must be asked. */
   | { readonly kind: 'kill'; readonly ticket: string; readonly incarnation: number };
 
 interface Lease extends StopDeadline {
   /** Until then starts may begin; undefined: the leader has not answered this process. */
   readonly startUntil: Instant | undefined;
+  /** The deadline has passed: when the kill is repeated. */
+  readonly againAt?: Instant | undefined;
 }
 
 /** While a start waits for the answer. */
@@ -39,8 +41,8 @@ const QUESTIONS_KEPT = 32;
 
 /**
  * K5: every node ends the resources of a ticket by its own clock. It asks its leader how long the lease lasts, starts nothing
- * without the answer, and kills everything if the stop has not happened in time. So a site whose leader, log or resource agent
- * hangs still keeps its word.
+ * without the answer, and gives the heart the deadline, at which that kills everything. So a site whose leader, log, agent or
+ * resource agent hangs still keeps its word.
  */
 export class TicketGuard {
   readonly #leases = new Map<string, Lease>();
@@ -56,7 +58,12 @@ export class TicketGuard {
   }
 
   deadline(): Instant | undefined {
-    return earliest(this.#askAt, ...[...this.#leases.values()].map(({ at }) => at));
+    return earliest(this.#askAt, ...[...this.#leases.values()].map(killAt));
+  }
+
+  /** Those of automatic tickets. */
+  stopDeadlines(now: Instant): readonly StopDeadline[] {
+    return [...this.#leases.values()].filter((lease) => !isEndless(lease, now)).map(deadlineOf);
   }
 
   /** What keeps a start from beginning now; undefined: nothing. */
@@ -96,11 +103,11 @@ export class TicketGuard {
 
   advance(view: GuardView, now: Instant): readonly GuardEffect[] {
     this.#follow(view, now);
-    const over = [...this.#leases.values()].filter(({ at }) => at <= now);
+    const over = [...this.#leases.values()].filter((lease) => killAt(lease) <= now);
     const kills = over.map((lease): GuardEffect => {
       // Repeated until the incarnation is over: an agent that has just started cannot reach its heart yet.
       const { ticket, incarnation } = lease;
-      this.#leases.set(ticket, { ...lease, at: addMs(now, RETRY_MS), startUntil: undefined });
+      this.#leases.set(ticket, { ...lease, againAt: addMs(now, RETRY_MS), startUntil: undefined });
       return { kind: 'kill', ticket, incarnation };
     });
     return [...kills, ...this.#save(), ...this.#ask(view, now)];
@@ -164,9 +171,16 @@ export class TicketGuard {
   #save(): readonly GuardEffect[] {
     if (this.#isSaved) return [];
     this.#isSaved = true;
-    const deadlines = [...this.#leases.values()].map(({ startUntil: _, ...deadline }) => deadline);
-    return [{ kind: 'remember', deadlines }];
+    return [{ kind: 'remember', deadlines: [...this.#leases.values()].map(deadlineOf) }];
   }
+}
+
+function deadlineOf({ ticket, incarnation, epoch, at }: Lease): StopDeadline {
+  return { ticket, incarnation, epoch, at };
+}
+
+function killAt({ at, againAt }: Lease): Instant {
+  return againAt ?? at;
 }
 
 function isEndless({ at }: StopDeadline, now: Instant): boolean {
