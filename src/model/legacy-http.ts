@@ -1,12 +1,18 @@
 import type { ClusterOptions } from './config.ts';
 
-/** Versions below this feature level call themselves 0.1.0. Their HTTP ports accepted what `LegacyUse` lists. */
-export const STRICT_HTTP_LEVEL = 11;
-
 /** Number of different uses that a process, and the cluster, remembers. Any client can invent names. */
 export const LEGACY_USES_MAX = 40;
 
 export const legacyKinds = ['host', 'datacenter', 'get-change', 'health-text'] as const;
+export type LegacyKind = (typeof legacyKinds)[number];
+
+/** The feature level of the first release that no longer accepted each. Those below 11 call themselves 0.1.0. */
+const refusedSince: Readonly<Record<LegacyKind, number>> = {
+  host: 11,
+  'get-change': 11,
+  datacenter: 12,
+  'health-text': 12,
+};
 
 /**
  * What a client has relied on that only `legacy-http` allows. `host`: a host name that the cluster does not know.
@@ -14,7 +20,7 @@ export const legacyKinds = ['host', 'datacenter', 'get-change', 'health-text'] a
  * as a word, without asking for that format.
  */
 export interface LegacyUse {
-  readonly kind: (typeof legacyKinds)[number];
+  readonly kind: LegacyKind;
   /** The host name or the data center; empty for the other kinds. */
   readonly name: string;
 }
@@ -26,10 +32,10 @@ export function legacyKey({ kind, name }: LegacyUse): string {
   return `${kind} ${name}`;
 }
 
-/** `formerLevel`: the lowest feature level that the cluster is known to have had, which may be its present one. */
-export function isLegacyHttp(
-  options: Pick<ClusterOptions, 'legacyHttp'> | undefined,
+/** What the HTTP ports accept. `formerLevel`: the lowest feature level that the cluster is known to have had, which may be its present one. */
+export function acceptedKinds(
   formerLevel: number,
-): boolean {
-  return options?.legacyHttp ?? formerLevel < STRICT_HTTP_LEVEL;
+  option?: ClusterOptions['legacyHttp'],
+): readonly LegacyKind[] {
+  return legacyKinds.filter((kind) => option ?? formerLevel < refusedSince[kind]);
 }

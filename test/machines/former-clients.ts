@@ -56,8 +56,9 @@ export class FormerClients {
         const { text = '' } = (await this.#note()) ?? {};
         return ports.every(({ name }) => text.includes(name));
       });
-      await host.execOrThrow(['sh', '-c', (await this.#note())?.next ?? 'false']);
     }
+    const note = await this.#note();
+    if (note !== undefined) await host.execOrThrow(['sh', '-c', note.next ?? 'false']);
     await this.checkClosed();
     await host.execOrThrow(['systemctl', 'stop', 'former-clients']);
     // There is no answer, 000, while the process of a port restarts.

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { buildVersion } from '../../build/version.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
 import { CRON_LEVEL } from '../../src/features/tasks/model.ts';
-import { STRICT_HTTP_LEVEL } from '../../src/model/legacy-http.ts';
+import { acceptedKinds } from '../../src/model/legacy-http.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import type { Host } from '../lab/host.ts';
 import { FormerClients } from './former-clients.ts';
@@ -85,7 +85,7 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
       if (level >= since.farms) await until('the farm answers', () => farmAnswers(old));
       const hasPorts = level >= since.discovery;
       const clients = hasPorts
-        ? await FormerClients.start(host, level < STRICT_HTTP_LEVEL)
+        ? await FormerClients.start(host, acceptedKinds(level).includes('host'))
         : undefined;
       const [ran, history] = [await services(old), await old.events(0)];
 

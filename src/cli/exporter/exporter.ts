@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { StatusReport } from '../../api/requests.ts';
 import { httpRefusal, type OwnNames } from '../../model/http-guard.ts';
 import { isName } from '../../model/ids.ts';
-import { type LegacyUse, STRICT_HTTP_LEVEL } from '../../model/legacy-http.ts';
+import { acceptedKinds, type LegacyUse } from '../../model/legacy-http.ts';
 import { limitMonitoringPort } from '../../runtime/service/monitoring-port.ts';
 import { RareJournal } from '../../runtime/service/rare-journal.ts';
 import { RecentUses } from '../../runtime/service/recent-uses.ts';
@@ -104,7 +104,9 @@ function guard(
     if (status !== undefined) {
       nodes = status.facts.members.map(({ node }) => node);
       // An agent of 0.1.0 has no such field.
-      isLegacy = status.legacyHttp !== undefined || (status.facts.level ?? 1) < STRICT_HTTP_LEVEL;
+      isLegacy = (status.legacyHttp?.kinds ?? acceptedKinds(status.facts.level ?? 1)).includes(
+        'host',
+      );
     }
     // Only where it matters: reading the configuration waits for the leader.
     const matters = (): boolean =>

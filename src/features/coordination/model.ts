@@ -129,7 +129,7 @@ export interface CoordinationClients {
   readonly httpNames?: string | undefined;
   /** The domain of the discovery service, whose names that port knows too. */
   readonly domain?: string | undefined;
-  /** The option `legacy-http` with its default; undefined: the agent is older than that option. */
+  /** Whether that port answers under every host name (`legacy-http`); undefined: the agent is older than that option. */
   readonly legacyHttp?: boolean | undefined;
 }
 

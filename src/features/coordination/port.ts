@@ -8,7 +8,7 @@ import type { NodeDirectories } from '../../model/node-directories.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
 import { runProgram } from '../../runtime/run-program.ts';
 import { RecentUses } from '../../runtime/service/recent-uses.ts';
-import { hasLegacyHttp, legacy } from '../legacy/state.ts';
+import { legacy, legacyHttpOf } from '../legacy/state.ts';
 import { readOnlyParts } from '../mirrors/model.ts';
 import {
   COORDINATION_USER,
@@ -164,7 +164,7 @@ export class CoordinationKeeper implements Port {
         adminPort: config.adminPort,
         httpNames: state().config?.options.httpNames,
         domain: state().config?.discovery?.domain,
-        legacyHttp: hasLegacyHttp(state().sections.of(legacy), state()),
+        legacyHttp: legacyHttpOf(state().sections.of(legacy), state()).includes('host'),
       },
       limits: {
         connections: config.connections,

@@ -1,14 +1,16 @@
 import type { FeatureNode } from '../../core/node/feature-node.ts';
-import { hasLegacyHttp, legacy } from './state.ts';
+import { legacy, legacyHttpOf } from './state.ts';
 
 export const featureNode: FeatureNode = {
   report({ state }) {
     const held = state.sections.of(legacy);
     const { config } = state;
     const upgrade = held.upgrade === undefined ? {} : { upgrade: held.upgrade };
-    if (config === undefined || !hasLegacyHttp(held, state)) return upgrade;
-    const hasPorts = config.discovery !== undefined || config.coordination?.adminPort !== undefined;
+    const kinds = legacyHttpOf(held, state);
+    if (config === undefined || kinds.length === 0) return upgrade;
+    const hasAdminPort = kinds.includes('host') && config.coordination?.adminPort !== undefined;
+    const hasPorts = config.discovery !== undefined || hasAdminPort;
     const uses = [...held.uses.values()];
-    return { ...upgrade, legacyHttp: { hasPorts, names: config.options.httpNames, uses } };
+    return { ...upgrade, legacyHttp: { kinds, hasPorts, names: config.options.httpNames, uses } };
   },
 };

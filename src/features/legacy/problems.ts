@@ -3,7 +3,7 @@ import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import { spanText } from '../../model/duration.ts';
 import { configuredNames } from '../../model/http-guard.ts';
-import { LEGACY_USES_MAX } from '../../model/legacy-http.ts';
+import { LEGACY_USES_MAX, type LegacyKind } from '../../model/legacy-http.ts';
 import { listText } from '../../model/reason-text.ts';
 import { LEGACY_LEVEL, type SeenUse, type Upgrade } from './model.ts';
 
@@ -23,7 +23,9 @@ declare module '../../api/status-problem.ts' {
 }
 
 export interface LegacyHttpReport {
-  /** The configuration opens an HTTP port. That of the metrics is not in it. */
+  /** What the ports accept. */
+  readonly kinds: readonly LegacyKind[];
+  /** The configuration opens such a port. That of the metrics is not in it. */
   readonly hasPorts: boolean;
   /** The option `http-names`. */
   readonly names?: string | undefined;
@@ -36,24 +38,25 @@ export const featureStatus: FeatureStatus<LegacyProblemCode> = {
   problems: legacyProblems,
   meanings: {
     'legacy-http':
-      'the HTTP ports answer reads under every host name, as in 0.1.0, so a web page can read them through a browser that reaches them.',
+      'the HTTP ports answer as in an older release. After 0.1.0 that includes reads under every host name, so a web page can read them through a browser.',
   },
 };
-
-const opening = 'the HTTP ports answer reads under every host name, as in 0.1.0';
 
 /** Below `LEGACY_LEVEL` the cluster neither collects the uses nor has the option. */
 function legacyProblems({ legacyHttp, facts, wallMs }: StatusReport): readonly StatusProblem[] {
   if (legacyHttp === undefined || (facts.level ?? 1) < LEGACY_LEVEL) return [];
-  const { hasPorts, names, uses } = legacyHttp;
+  const { kinds, hasPorts, names, uses } = legacyHttp;
   if (!hasPorts && uses.length === 0) return [];
   const hosts = uses.filter(({ kind }) => kind === 'host').map(({ name }) => name);
   const changes = uses.flatMap((use) => changeFor(use, wallMs));
   const text = [
-    opening,
-    hosts.length === 0
-      ? 'no client has used an unknown name so far'
-      : `clients have used ${hosts.join(', ')}: keep only names that are yours`,
+    kinds.includes('host')
+      ? 'the HTTP ports answer reads under every host name, as in 0.1.0'
+      : "Consul's API takes every data center for this one, and gives the health as text, as before the upgrade",
+    ...(uses.length === 0 ? ['no client has needed that so far'] : []),
+    ...(hosts.length === 0
+      ? []
+      : [`clients have used ${hosts.join(', ')}: keep only names that are yours`]),
     ...(uses.length < LEGACY_USES_MAX ? [] : ['there may be more, because the list is full']),
     ...(changes.length === 0
       ? []

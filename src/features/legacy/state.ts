@@ -2,8 +2,9 @@ import { textLike } from '../../model/arguments/readers.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { isConfiguredName } from '../../model/http-guard.ts';
 import {
-  isLegacyHttp,
+  acceptedKinds,
   LEGACY_USES_MAX,
+  type LegacyKind,
   type LegacyUse,
   legacyKey,
   legacyKinds,
@@ -81,14 +82,17 @@ export const legacy: Section<LegacyState, LegacyUse, LegacyItem> = {
   },
 };
 
-/** Whether the HTTP ports accept what those of 0.1.0 did. */
-export function hasLegacyHttp({ upgrade }: LegacyState, { config, level }: Around): boolean {
-  return isLegacyHttp(config?.options, upgrade?.from ?? level);
+/** What the HTTP ports accept for the clients of an older release. */
+export function legacyHttpOf(
+  { upgrade }: LegacyState,
+  { config, level }: Around,
+): readonly LegacyKind[] {
+  return acceptedKinds(upgrade?.from ?? level, config?.options.legacyHttp);
 }
 
 function isNeeded(state: LegacyState, { kind, name }: LegacyUse, around: Around): boolean {
   const isKnown = kind === 'host' && isConfiguredName(name, around.config?.options.httpNames);
-  return hasLegacyHttp(state, around) && !isKnown;
+  return legacyHttpOf(state, around).includes(kind) && !isKnown;
 }
 
 /** The kinds without a name always have room. */

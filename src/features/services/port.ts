@@ -4,9 +4,10 @@ import { ServiceFile } from '../../daemon/service-file.ts';
 import { accessRoles } from '../../model/access.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
+import type { LegacyKind } from '../../model/legacy-http.ts';
 import type { NodeDirectories } from '../../model/node-directories.ts';
 import { readSecurely } from '../../runtime/pki/secure-files.ts';
-import { hasLegacyHttp, legacy } from '../legacy/state.ts';
+import { legacy, legacyHttpOf } from '../legacy/state.ts';
 import { copiedKeysIn } from '../mirrors/model.ts';
 import {
   DISCOVERY_USER,
@@ -25,7 +26,7 @@ export interface DiscoveryKeeperOptions {
   readonly self: NodeId;
   readonly clusterId: string;
   readonly config: () => ClusterConfig | undefined;
-  readonly isLegacyHttp?: (() => boolean) | undefined;
+  readonly legacyHttp?: (() => readonly LegacyKind[]) | undefined;
 }
 
 /** The file of the tokens may change without a change of the configuration. */
@@ -41,7 +42,7 @@ function discoveryPort({ directories, self, clusterId, state }: PortAround): Por
     self,
     clusterId,
     config: () => state().config,
-    isLegacyHttp: () => hasLegacyHttp(state().sections.of(legacy), state()),
+    legacyHttp: () => legacyHttpOf(state().sections.of(legacy), state()),
   });
 }
 
@@ -102,7 +103,7 @@ export class DiscoveryKeeper implements Port {
       tokens: this.#tokens,
       etcd: typeof this.#etcd === 'string' ? undefined : this.#etcd,
       httpNames: config()?.options.httpNames,
-      legacyHttp: this.#options.isLegacyHttp?.() ?? false,
+      legacyHttp: this.#options.legacyHttp?.() ?? [],
       coordinationPort: config()?.coordination?.port,
       sites: sitesWithNames(config()),
       copiedKeys: copiedKeysIn(config()),

@@ -101,7 +101,7 @@ export const clusterSettings = {
   legacyHttp: {
     key: 'legacy-http',
     type: 'flag',
-    otherwise: '`true` after an upgrade from 0.1.0, else `false`',
+    otherwise: 'what the release before the upgrade accepted; `false` in a new cluster',
     since: 13,
     means:
       '`true`: the HTTP ports answer reads under every host name, and other requests [as 0.1.0 did](services.md#clients-of-010)',

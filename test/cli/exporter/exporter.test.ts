@@ -56,7 +56,7 @@ describe('metrics', () => {
     const url = await serve(async () => status);
     const ask = (host: string): Promise<unknown> => statusCodeOf(`${url}/metrics`, { host });
     expect(await ask('alpha.example.org')).toBe(200);
-    status = { ...atLevel(13), legacyHttp: { hasPorts: false, uses: [] } };
+    status = { ...atLevel(13), legacyHttp: { kinds: ['host'], hasPorts: false, uses: [] } };
     for (const host of ['alpha.example.org', 'metrics.example.org', 'bravo.example.org:9617']) {
       expect(await ask(host)).toBe(200);
     }

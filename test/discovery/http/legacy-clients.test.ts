@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import type { StatusReport } from '../../../src/api/requests.ts';
 import { LegacyClients } from '../../../src/features/services/process/http/legacy-clients.ts';
+import { acceptedKinds, legacyKinds } from '../../../src/model/legacy-http.ts';
 import { calm } from '../../cli/support/status-fixture.ts';
 import { ServedNode } from '../support/served-node.ts';
 
@@ -8,8 +9,8 @@ const curl = { 'user-agent': 'curl/7.88.1' };
 const beat = '/v1/agent/check/pass/service:cart';
 const health = '/v1/agent/health/service/id/cart';
 
-async function start(legacyHttp: boolean): Promise<ServedNode> {
-  const node = await ServedNode.start(undefined, { legacyHttp });
+async function start(): Promise<ServedNode> {
+  const node = await ServedNode.start(undefined, { legacyHttp: legacyKinds });
   onTestFinished(() => node.stop());
   await node.put('/v1/agent/service/register', {
     Name: 'cart',
@@ -19,7 +20,7 @@ async function start(legacyHttp: boolean): Promise<ServedNode> {
 }
 
 test('with legacy-http the clients of 0.1.0 get its answers, and each use is reported once', async () => {
-  const node = await start(true);
+  const node = await start();
   const answers = (): Promise<readonly string[]> =>
     Promise.all(
       [
@@ -38,12 +39,14 @@ test('with legacy-http the clients of 0.1.0 get its answers, and each use is rep
     .toEqual(['datacenter dc1', 'get-change ', 'health-text ', 'host consul.example.org']);
   expect(await node.json(`${health}?format=json`)).toMatchObject({ AggregatedStatus: 'passing' });
 
-  node.discovery.follow({ ...node.file, legacyHttp: false });
+  node.discovery.follow({ ...node.file, legacyHttp: acceptedKinds(11) });
+  expect(await answers()).toEqual(['403', 'JSON', '405', 'passing']);
+  node.discovery.follow({ ...node.file, legacyHttp: [] });
   expect(await answers()).toEqual(['403', '500', '405', 'JSON']);
 });
 
 test('with legacy-http a web page still changes nothing', async () => {
-  const node = await start(true);
+  const node = await start();
   const host = 'local.example:8500';
   const cases: readonly (readonly [string, Record<string, string>, number])[] = [
     ['PUT', { host }, 403],

@@ -53,7 +53,7 @@ export class ServedNode {
       domain: 'consul',
       tokens: [],
       page: false,
-      legacyHttp: false,
+      legacyHttp: [],
       runDirectory: join(this.directory, 'run'),
       ownDirectory: join(this.directory, 'run-discovery'),
       ...more,

@@ -3,8 +3,8 @@ import { problemsOf } from '../../../src/api/problems.ts';
 import type { StatusProblem } from '../../../src/api/status-problem.ts';
 import { ControlClient } from '../../../src/client/control-client.ts';
 import { ClusterState } from '../../../src/core/store/cluster-state.ts';
-import { hasLegacyHttp, legacy } from '../../../src/features/legacy/state.ts';
-import { LEGACY_USES_MAX } from '../../../src/model/legacy-http.ts';
+import { legacy, legacyHttpOf } from '../../../src/features/legacy/state.ts';
+import { LEGACY_USES_MAX, legacyKinds } from '../../../src/model/legacy-http.ts';
 import { ServedCluster } from '../../cli/support/served-cluster.ts';
 import { StoreWorld } from '../../core/store/store-world.ts';
 
@@ -21,14 +21,21 @@ function raisedThrough(...levels: readonly number[]): ClusterState {
 }
 
 test.each([
-  [[10], true],
-  [[10, 13], true],
-  [[10, 13, 14], true],
-  [[10, 11], false],
-  [[10, 12, 13], false],
-])('after the levels %j the HTTP ports are as in 0.1.0: %s', (levels, expected) => {
+  [[10], legacyKinds],
+  [[10, 13], legacyKinds],
+  [[10, 13, 14], legacyKinds],
+  [
+    [10, 11],
+    ['datacenter', 'health-text'],
+  ],
+  [
+    [10, 11, 13],
+    ['datacenter', 'health-text'],
+  ],
+  [[10, 12, 13], []],
+])('after the levels %j the HTTP ports still accept %j', (levels, expected) => {
   const state = raisedThrough(...levels);
-  expect(hasLegacyHttp(state.sections.of(legacy), state)).toBe(expected);
+  expect(legacyHttpOf(state.sections.of(legacy), state)).toEqual(expected);
 });
 
 test('a snapshot has the section only when all nodes can read it', () => {
@@ -79,6 +86,15 @@ test('status lists what clients of 0.1.0 rely on, until the user ends it', async
   await run('set legacy-http=false');
   expect(await seen('host', 'd.example.org')).toBe(false);
   expect(note()).toBeUndefined();
+});
+
+test('a cluster of level 11 keeps only its answers of Consul', async () => {
+  const { seen, note } = await upgradedFrom(11);
+  expect([await seen('host', 'a.example.org'), await seen('datacenter', 'dc1')]).toEqual([
+    false,
+    true,
+  ]);
+  expect(note()?.text).toMatch(/^Consul's API takes every data center .* dc=dc1/);
 });
 
 test('clients can neither fill the state nor put words into the proposed command', async () => {

@@ -1,5 +1,6 @@
 import type { AccessRole } from '../../../model/access.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import type { LegacyKind } from '../../../model/legacy-http.ts';
 import type { NodeDirectories } from '../../../model/node-directories.ts';
 import type { Complete } from '../../../model/settings/setting.ts';
 import { readSettingsFile, settingsFileText } from '../../../model/settings-file.ts';
@@ -40,8 +41,8 @@ export interface DiscoveryFile extends Omit<DiscoveryConfig, 'tokens' | 'etcd'> 
   readonly etcd?: EtcdFile | undefined;
   /** The option `http-names`. */
   readonly httpNames?: string | undefined;
-  /** The option `legacy-http` with its default; undefined: the agent is older than that option. */
-  readonly legacyHttp?: boolean | undefined;
+  /** What `legacy-http` allows; undefined: the agent is older than that option. */
+  readonly legacyHttp?: readonly LegacyKind[] | undefined;
   /** Port of the coordination service on its nodes, which keeps keys and locks; undefined: the cluster does not have it. */
   readonly coordinationPort?: number | undefined;
   /** The other clusters whose services clients can ask for. */

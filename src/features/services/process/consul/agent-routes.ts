@@ -163,7 +163,7 @@ function healthOf(call: HttpCall, instances: readonly ServiceInstance[], json: o
   return has('warning') ? answer(429, 'warning') : answer(200, 'passing');
 }
 
-/** Consul answers JSON to a client that names no format, and 0.1.0 answered text. */
+/** Consul answers JSON to a client that names no format, and older releases answered text. */
 function wantsText({ query, headers, acceptsLegacy }: HttpCall): boolean {
   const accept = String(headers.accept);
   if (query.get('format') === 'text' || accept.startsWith('text/plain')) return true;

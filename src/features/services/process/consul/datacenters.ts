@@ -36,7 +36,7 @@ export function datacentersPart(
       return noPath(`${other} has sent no services since this node booted: holdfast site status`);
     }
     if (site === undefined) {
-      // 0.1.0 ignored the data center.
+      // Older releases ignored the data center.
       if (own !== undefined && call.acceptsLegacy?.({ kind: 'datacenter', name: other }))
         return undefined;
       const unknown = 'this node does not know its cluster yet';

@@ -13,7 +13,7 @@ export interface HttpCall {
   readonly role: AccessRole;
   /** The request cannot come from a web page, so it may change something with GET, as old clients do. */
   readonly mayWriteByGet?: boolean;
-  /** Whether the client may rely on this behaviour of 0.1.0. Ask only if it does: the cluster lists each use. */
+  /** Whether the client may rely on this behaviour of an older release. Ask only if it does: the cluster lists each use. */
   readonly acceptsLegacy?: ((use: LegacyUse) => boolean) | undefined;
   /** Aborted when the client is gone: its request need not be answered. */
   readonly signal: AbortSignal;

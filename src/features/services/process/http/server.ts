@@ -72,7 +72,7 @@ export interface DiscoveryHttpOptions {
   /** The tokens that are valid now. */
   readonly tokens: () => readonly TokenRole[];
   readonly names: () => Omit<OwnNames, 'read'>;
-  /** Whether a client may rely on a behaviour of 0.1.0. */
+  /** Whether a client may rely on a behaviour of an older release. */
   readonly acceptsLegacy?: ((use: LegacyUse) => boolean) | undefined;
   readonly journal: RareJournal;
   /** Begins the wait for requests that wait for news. */
