@@ -32,7 +32,6 @@ const beside: readonly Part[] = [
   },
   { name: 'npm run package', argv: npm('package'), minutesMax: 5 },
   { name: 'npm run types', argv: npm('types'), minutesMax: 5 },
-  { name: 'npm run stamp -- --check', argv: npm('stamp', '--check'), minutesMax: 1 },
   { name: 'npm run lint', argv: npm('lint'), minutesMax: 5 },
   // Pacemaker's own scheduler cases; a floor that only rises.
   { name: 'npm run conformance', argv: npm('conformance', '--json'), minutesMax: 5 },

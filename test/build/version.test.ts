@@ -33,13 +33,14 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-test('each commit has a version that dpkg sorts after the one before, and after the first release', async () => {
+test('each commit has a version that dpkg sorts after the one before, and after the former releases', async () => {
   const before = await buildVersion(clone, '0.2.5');
   await commit();
   const after = await buildVersion(clone, '0.2.5');
   expect([before, after]).toEqual(['0.2.9', '0.2.10']);
   for (const [older, newer] of [
-    ['0.1.0-2', VERSION],
+    ['0.1.0-2', '0.2.1642'],
+    ['0.2.1642', VERSION],
     [before, after],
   ] as const) {
     expect((await run(['dpkg', '--compare-versions', older, 'lt', newer])).exitCode).toBe(0);
