@@ -80,7 +80,7 @@ async function writeCompressed(at: (path: string) => string, options: TreeOption
   const changes = readFileSync(join(root, 'CHANGELOG.md'), 'utf8');
   writeFileSync(at(`${documentation}/changelog.gz`), gzip(changes));
   const rfc5322 = date.toUTCString().replace('GMT', '+0000');
-  const debian = debianChangelog(changes, version, maintainer, rfc5322);
+  const debian = debianChangelog(changes, version.debian, maintainer, rfc5322);
   writeFileSync(at(`${documentation}/changelog.Debian.gz`), gzip(debian));
 }
 
