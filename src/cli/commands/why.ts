@@ -10,18 +10,22 @@ import { resourceId } from '../../model/ids.ts';
 import type { Candidate, Placement } from '../../model/plan.ts';
 import { lackNotices, lacksAbout, type NodeLack } from '../../model/readiness/lacks.ts';
 import { reasonText } from '../../model/reason-text.ts';
-import { primitivesOf, resourceById } from '../../model/resources.ts';
+import { allPrimitives, primitivesOf, resourceById } from '../../model/resources.ts';
+import { nodeViews } from '../../screen/node-view.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { commandFeatures } from '../feature-commands.ts';
 import { switchFlag } from '../flags.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
+import { explainNode, verdictText } from '../why-node.ts';
 
 interface WhyResult extends Pick<WhyAnswer, 'resource' | 'explanation' | 'placements'> {
   /** The verdicts by instance: each node, whether it could run it, and what keeps it from there. */
   readonly nodes: Readonly<Record<string, readonly NodeVerdict[]>>;
   /** What nodes lack for it; absent: nothing. */
   readonly lacks?: readonly NodeLack[];
+  /** Only if a node was named: its verdict for each resource. */
+  readonly verdicts?: Readonly<Record<string, NodeVerdict>>;
 }
 
 /** The additions of `holdfast why` to its sentence. */
@@ -35,9 +39,17 @@ interface WhyMore {
 
 export default class Why extends ClusterCommand {
   static override summary = 'Explain why a resource or task runs where it does.';
-  static override examples: string[] = ['why web', 'why web --all-nodes', 'why web --scores'];
+  static override examples: string[] = [
+    'why web',
+    'why web --all-nodes',
+    'why web --scores',
+    'why alpha',
+  ];
   static override args: ArgInput<{ resource: string }> = {
-    resource: string({ description: 'resource, group, clone or task', required: true }),
+    resource: string({
+      description: 'resource, group, clone, task, systemd unit or node',
+      required: true,
+    }),
   };
   static override flags: FlagInput<{ 'all-nodes': boolean; scores: boolean }> = {
     'all-nodes': switchFlag('for each node: what excludes it, and what would change that'),
@@ -51,9 +63,13 @@ export default class Why extends ClusterCommand {
     const isResource = resourceNames(resources).includes(args.resource);
     const other = isResource ? undefined : await this.#whyOther(args.resource, status);
     if (other !== undefined) return other;
-    checkKnown('resource', args.resource, resourceNames(resources));
-    const answer = withRepair(await this.client.ask('why', { resource: args.resource }), status);
-    const found = resourceById(status, resourceId(args.resource));
+    const name = isResource
+      ? args.resource
+      : (resourceOfUnit(status, args.resource) ?? args.resource);
+    checkKnown('resource', name, resourceNames(resources));
+    if (name !== args.resource) this.log(safeText(`${args.resource} is the unit of ${name}`));
+    const answer = withRepair(await this.client.ask('why', { resource: name }), status);
+    const found = resourceById(status, resourceId(name));
     const parts = found === undefined ? [] : primitivesOf(found).map(({ id }) => id);
     const lacks = lacksAbout(lacksThatMatter(status), (id) => parts.includes(id));
     const more = { allNodes: flags['all-nodes'], scores: flags.scores, width: this.width, lacks };
@@ -65,7 +81,7 @@ export default class Why extends ClusterCommand {
     return { resource, explanation, placements, nodes, ...(lacks.length > 0 && { lacks }) };
   }
 
-  /** Explains what a feature places, such as a task. Undefined: no feature knows the name. */
+  /** Explains a node, or what a feature places, such as a task. Undefined: the name is neither. */
   async #whyOther(name: string, status: StatusReport): Promise<WhyResult | undefined> {
     for (const feature of commandFeatures) {
       const found = await feature.why?.(this.client, status, name);
@@ -74,8 +90,20 @@ export default class Why extends ClusterCommand {
       const { resource, explanation, placements } = found.answer;
       return { resource, explanation, placements, nodes: {} };
     }
-    return undefined;
+    const view = nodeViews(status).find(({ node }) => node === name);
+    if (view === undefined) return undefined;
+    const { verdicts, lines } = await explainNode(this.client, status, view);
+    for (const line of lines) this.log(safeText(line));
+    const resource = resourceId(name);
+    return { resource, explanation: undefined, placements: [], nodes: {}, verdicts };
   }
+}
+
+function resourceOfUnit(status: StatusReport, name: string): string | undefined {
+  const short = (unit: string): string => unit.replace(/\.service$/, '');
+  return allPrimitives(status).find(
+    ({ agent }) => agent.kind === 'systemd' && short(agent.unit) === short(name),
+  )?.id;
 }
 
 function withRepair(answer: WhyAnswer, status: StatusReport): WhyAnswer {
@@ -136,12 +164,6 @@ function nodeLines(
     const isDoubted = lack !== undefined && verdict.possible && !verdict.chosen;
     return `${verdict.node.padEnd(width)}  ${isDoubted ? `is not ready: ${lack.text}` : verdictText(verdict)}`;
   });
-}
-
-function verdictText({ possible, chosen, text, command }: NodeVerdict): string {
-  const head = chosen ? 'is chosen' : possible ? 'could run it' : 'cannot run it';
-  const next = command === undefined ? '' : `; next: ${command}`;
-  return `${head}${text === '' ? '' : `: ${text}`}${next}`;
 }
 
 function scoreLines({ candidates }: Placement): readonly string[] {
