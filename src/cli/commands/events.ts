@@ -1,40 +1,77 @@
-import { integer } from '@oclif/core/flags';
+import { integer, string } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
 import type { EventsAnswer } from '../../client/control-client.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { inOrderOfTime } from '../../model/event-order.ts';
+import { eventText } from '../../model/event-text.ts';
+import { primitiveOf } from '../../model/ids.ts';
+import { namesOneOf } from '../../model/names-in-text.ts';
 import { knownEvents } from '../../model/timeline.ts';
+import { partsOf } from '../../screen/resource-view.ts';
 import { safeJson } from '../../screen/safe-text.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { linesFlag, switchFlag } from '../flags.ts';
 import { followEvents } from '../follow-events.ts';
+import { checkKnown, resourceNames } from '../known-names.ts';
+import { sinceFlag } from '../moment-flag.ts';
 import { eventLine } from '../render/event-line.ts';
+
+/** More than the cluster keeps. */
+const EVENTS_MAX = 10_000;
 
 export default class Events extends ClusterCommand {
   static override summary = 'Show what happened in the cluster, oldest first.';
-  static override examples: string[] = ['events', 'events --follow', 'events --lines 200 --json'];
+  static override examples: string[] = [
+    'events',
+    'events --follow',
+    'events --since=2h --resource=web',
+    'events --lines 200 --json',
+  ];
   static override flags: FlagInput<{
     follow: boolean;
     lines: number;
     after: number | undefined;
+    since: number | undefined;
+    resource: string | undefined;
   }> = {
     follow: switchFlag('keep showing new events until interrupted', 'f'),
-    lines: linesFlag(40, 10_000),
+    lines: linesFlag(40, EVENTS_MAX, ', without --since and --after'),
     after: integer({ description: 'only events after this number', min: 0 }),
+    since: sinceFlag('start at this time: 2h (ago), or 2026-11-20T14:00:00Z'),
+    resource: string({ description: 'only events about this resource, group or clone' }),
   };
 
   async run(): Promise<Omit<EventsAnswer, 'kind'>> {
     const { flags } = await this.parse(Events);
+    const { since, resource, lines, follow } = flags;
     const { last } = await this.client.events(Number.MAX_SAFE_INTEGER, 1, 0);
-    const after = flags.after ?? Math.max(0, last - flags.lines);
-    const answer = await this.client.events(after, 10_000, 0);
-    const { events, unreported } = answer;
-    this.#show(this.jsonEnabled() ? events : inOrderOfTime(knownEvents(answer)), flags.follow);
-    if (flags.follow) {
-      const from = events.at(-1)?.number ?? after;
-      await followEvents(this.client, from, (news) => this.#show(news, true));
+    const isFiltered = since !== undefined || resource !== undefined;
+    const after = flags.after ?? (isFiltered ? 0 : Math.max(0, last - lines));
+    const answer = await this.client.events(after, EVENTS_MAX, 0);
+    const isAbout = resource === undefined ? () => true : await this.#about(resource, answer);
+    const wanted = (all: readonly ClusterEvent[]): readonly ClusterEvent[] =>
+      all.filter((event) => event.atMs >= (since ?? 0) && isAbout(event));
+    const isOpen = since === undefined && flags.after === undefined;
+    const events = wanted(answer.events).slice(isOpen && isFiltered ? -lines : 0);
+    const unreported = answer.unreported && wanted(answer.unreported);
+    const shown = this.jsonEnabled() ? events : inOrderOfTime(knownEvents({ events, unreported }));
+    this.#show(shown, follow);
+    if (follow) {
+      const from = answer.events.at(-1)?.number ?? after;
+      await followEvents(this.client, from, (news) => this.#show(wanted(news), true));
     }
     return { events, last: answer.last, ...(unreported === undefined ? {} : { unreported }) };
+  }
+
+  /** Selects the events that name a resource or one of its parts. A deleted resource has events too. */
+  async #about(name: string, answer: EventsAnswer): Promise<(event: ClusterEvent) => boolean> {
+    const status = await this.client.status();
+    const past = knownEvents(answer).flatMap(({ what }) =>
+      'instance' in what ? [primitiveOf(what.instance)] : [],
+    );
+    checkKnown('resource', name, [...resourceNames(status.resources), ...past]);
+    const names = [name, ...partsOf(status, name)];
+    return (event) => namesOneOf(eventText(event), names);
   }
 
   /** With --json and --follow: one object a line, as there is no end to print one result at. */
