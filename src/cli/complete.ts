@@ -8,8 +8,8 @@ import { type Candidate, completions, fileCompletion } from './completions.ts';
 import { invoker } from './invoker.ts';
 import { nodeNames, resourceNames } from './known-names.ts';
 
-/** The user waits for the completion. */
-const answerTimeoutMs = 120;
+/** Long enough for the agent of a busy host, and short enough that one that hangs does not block the shell. */
+const answerTimeoutMs = 1000;
 /** Beside the bundled command: the table, ready. */
 const completionFile = 'completion.json';
 const agentsDirectory = '/usr/lib/ocf/resource.d';
