@@ -2,7 +2,7 @@ import { Config } from '@oclif/core/config';
 import { nearestWord } from '../base/nearest-word.ts';
 import { parseDuration } from '../model/duration.ts';
 import { VERSION } from '../model/version.ts';
-import { aliases, type CommandClass, commandTable } from './command-table.ts';
+import { aliases, type CommandClass, commandTable, flagsOf } from './command-table.ts';
 import { commandFeatures } from './feature-commands.ts';
 import { WAIT_DEFAULT } from './flags.ts';
 import { commandLine } from './invoker.ts';
@@ -139,8 +139,18 @@ export async function loadCommand(words: string): Promise<CommandClass> {
 
 async function runCommand(words: string, rest: readonly string[]): Promise<void> {
   const Command = await loadCommand(words);
-  const command = new Command([...rest], new OwnConfig());
+  const command = new Command(withoutNeedlessYes(rest, Command), new OwnConfig());
   await command.perform();
+}
+
+/** A script may give `--yes` to every command, also to one that never asks. */
+function withoutNeedlessYes(rest: readonly string[], command: CommandClass): string[] {
+  const flags = flagsOf(command);
+  const end = rest.includes('--') ? rest.indexOf('--') : rest.length;
+  const isValue = (at: number): boolean => flags[rest[at - 1]?.slice(2) ?? '']?.type === 'option';
+  const isNeedless = (word: string, at: number): boolean =>
+    flags.yes === undefined && ['--yes', '-y'].includes(word) && at < end && !isValue(at);
+  return rest.filter((word, at) => !isNeedless(word, at));
 }
 
 /**

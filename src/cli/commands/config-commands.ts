@@ -108,6 +108,9 @@ class ConfigHistory extends ClusterCommand {
       hasText ? what : `${what} (without its text)`,
     ]);
     this.table(['REVISION', 'SINCE', 'BY', 'COMMAND'], rows, 'no revisions');
+    if (revisions.length > 1) {
+      this.log(this.paint('dim', 'numbers are positions in the log: a gap is not a lost change'));
+    }
     return { revisions };
   }
 }
