@@ -143,13 +143,14 @@ async function runCommand(words: string, rest: readonly string[]): Promise<void>
   await command.perform();
 }
 
-/** A script may give `--yes` to every command, also to one that never asks. */
+/** A script may give `--yes` to every command, also to one that never asks. It never replaces a name that must be typed. */
 function withoutNeedlessYes(rest: readonly string[], command: CommandClass): string[] {
   const flags = flagsOf(command);
+  if ('yes' in flags || 'typed' in flags) return [...rest];
   const end = rest.includes('--') ? rest.indexOf('--') : rest.length;
   const isValue = (at: number): boolean => flags[rest[at - 1]?.slice(2) ?? '']?.type === 'option';
   const isNeedless = (word: string, at: number): boolean =>
-    flags.yes === undefined && ['--yes', '-y'].includes(word) && at < end && !isValue(at);
+    ['--yes', '-y'].includes(word) && at < end && !isValue(at);
   return rest.filter((word, at) => !isNeedless(word, at));
 }
 

@@ -33,7 +33,7 @@ export async function explainNode(
     ([id, verdict]) => `${id.padEnd(width)}  ${view.node} ${verdictText(verdict)}`,
   );
   const more = resources.length - RESOURCES_MAX;
-  const rest = more > 0 ? [`and ${more} more: holdfast why RESOURCE --all-nodes`] : [];
+  const rest = more > 0 ? [`and ${more} more resources`] : [];
   return { verdicts, lines: [stateLine(view), ...rows, ...rest] };
 }
 
