@@ -1,5 +1,4 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { SourceCutter, type SourceText } from './source-text.ts';
 
@@ -22,17 +21,18 @@ export interface SourceFile extends SourceText {
   readonly imports: readonly Import[];
 }
 
+/** What .gitignore names, and git's own directory. The list needs no git, because a copy may have no history. */
+const madeByTools = /^(?:\.git|\.cache|node_modules|dist|coverage|.*\.tsbuildinfo)$/;
+
 /** All files of the project but what its tools make, by their paths from the root, in order. */
-export function projectFiles(): readonly string[] {
-  const listed = execFileSync('git', ['ls-files', '-co', '--exclude-standard', '-z'], {
-    cwd: root,
-    encoding: 'utf8',
-    maxBuffer: 2 ** 26,
-  });
-  return listed
-    .split('\0')
-    .filter((path) => path !== '' && existsSync(join(root, path)))
-    .filter((path) => statSync(join(root, path)).isFile())
+export function projectFiles(directory = ''): readonly string[] {
+  return readdirSync(join(root, directory), { withFileTypes: true })
+    .filter(({ name }) => !madeByTools.test(name))
+    .flatMap((entry) => {
+      const path = join(directory, entry.name);
+      if (entry.isDirectory()) return projectFiles(path);
+      return entry.isFile() ? [path] : [];
+    })
     .toSorted();
 }
 
