@@ -1,8 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Lab } from '../test/lab/lab.ts';
+import { failovers, leftToSoak, measuring } from './host-tests.ts';
 import { countBugs, countByLastLine } from './outcomes.ts';
-import { type Part, type PartResult, PartRunner, summary } from './parts.ts';
-import { modelPackages, prepare } from './prepare.ts';
+import { inIdleTime, type Part, type PartResult, PartRunner, summary } from './parts.ts';
+import { modelPackages, prepare, testPackages } from './prepare.ts';
+import {
+  hostFiles,
+  hostPart,
+  QUICK_SEEDS,
+  reasonAgainstHosts,
+  seedsPart,
+  unitPart,
+} from './test-parts.ts';
+import { unitFiles } from './unit-tests.ts';
 
 /*
  * The rest of .ci/run after `npm ci`, whose seconds are the argument, and `npm test`: what else must hold before a
@@ -10,41 +21,72 @@ import { modelPackages, prepare } from './prepare.ts';
  */
 const root: string = join(import.meta.dirname, '..');
 
-/** Runs a script of package.json. */
-const npm = (script: string, ...flags: readonly string[]): readonly string[] => [
-  ...['npm', 'run', '--silent', script],
-  ...(flags.length === 0 ? [] : ['--', ...flags]),
-];
+const reports: string = join(root, '.cache/ci');
+const SEEDS = 60;
 
-/** None of them needs more than one processor. The longest come first, so that both processors are done together. */
-const beside: readonly Part[] = [
+/** Runs a script of package.json. */
+function npm(script: string, ...flags: readonly string[]): readonly string[] {
+  return ['npm', 'run', '--silent', script, '--', ...flags];
+}
+
+/**
+ * Parts that only compute, each on one processor; their results do not depend on their speed. They run in the time that
+ * the other tests leave. The longest come first, so that both processors are done together.
+ */
+const computing: readonly Part[] = [
   {
     name: 'deliberate bugs that the simulator must find',
     argv: npm('sim', '--bugs'),
-    minutesMax: 30,
+    minutesMax: 45,
     count: countBugs,
   },
+  seedsPart('more seeds of the simulator', [
+    `--seed=${QUICK_SEEDS + 1}`,
+    `--seeds=${SEEDS - QUICK_SEEDS}`,
+  ]),
   {
     name: 'models of the lease protocol',
     argv: ['docs/dev/model/check.sh', '-q'],
-    minutesMax: 30,
+    minutesMax: 45,
     count: countByLastLine,
   },
-  { name: 'npm run package', argv: npm('package'), minutesMax: 5 },
-  { name: 'npm run types', argv: npm('types'), minutesMax: 5 },
-  { name: 'npm run lint', argv: npm('lint'), minutesMax: 5 },
+  seedsPart('simulated nights', ['--seed=1642000', '--seeds=20', '--profile=night']),
+  { name: 'npm run package', argv: npm('package'), minutesMax: 30 },
+  { name: 'npm run types:source', argv: npm('types:source'), minutesMax: 30 },
+  { name: 'npm run lint', argv: npm('lint'), minutesMax: 30 },
   // Pacemaker's own scheduler cases; a floor that only rises.
-  { name: 'npm run conformance', argv: npm('conformance', '--json'), minutesMax: 5 },
+  { name: 'npm run conformance', argv: npm('conformance', '--json'), minutesMax: 30 },
   // The same by way of the YAML that the import makes of each.
   {
     name: 'npm run conformance (imported)',
     argv: npm('conformance', '--json', '--imported'),
-    minutesMax: 5,
+    minutesMax: 30,
   },
 ];
 
-/** It measures, so nothing runs beside it. */
-const demo: Part = { name: 'npm run demo', argv: npm('demo'), minutesMax: 10 };
+const slowUnitTests: Part = unitPart(
+  'slow unit tests',
+  join(reports, 'unit.json'),
+  unitFiles().slow,
+);
+
+const sharingHosts: Part = hostPart({
+  name: 'tests on hosts',
+  report: join(reports, 'lab.json'),
+  files: hostFiles().filter((it) => ![failovers, measuring, leftToSoak].flat().includes(it)),
+  places: 2,
+});
+
+/** These measure times, so nothing runs beside them. */
+const measuringParts: readonly Part[] = [
+  hostPart({
+    name: 'tests on hosts that measure',
+    report: join(reports, 'lab-alone.json'),
+    files: measuring,
+    places: 1,
+  }),
+  { name: 'npm run demo', argv: npm('demo'), minutesMax: 10 },
+];
 
 /** What `npm test` has written of its parts; where it did not come to that, one failure. */
 function tested(): readonly PartResult[] {
@@ -63,9 +105,21 @@ const results: PartResult[] = [
 ];
 const before = results.reduce((sum, { seconds }) => sum + seconds, 0);
 const began = performance.now();
-await prepare({ packages: modelPackages });
-const runner = new PartRunner(join(root, '.cache/ci'));
-results.push(...(await runner.runBeside(beside, 2)));
-results.push(await runner.run(demo));
+const missing = await prepare({ packages: [...testPackages, ...modelPackages] });
+const against = await reasonAgainstHosts(missing);
+const runner = new PartRunner(reports);
+const together = await Promise.all([
+  runner.runBeside(against === undefined ? [sharingHosts, slowUnitTests] : [slowUnitTests], 1),
+  runner.runBeside(computing.map(inIdleTime), 2),
+]);
+results.push(...together.flat());
+if (against === undefined) {
+  // A file that was ended leaves its hosts behind.
+  await Lab.downStale();
+  results.push(...(await runner.runBeside(measuringParts, 1)));
+  await Lab.downStale();
+} else {
+  results.push({ name: 'tests on hosts', seconds: 0, passed: 0, failed: 1, details: against });
+}
 console.log(summary(results, before + (performance.now() - began) / 1000));
 process.exitCode = results.some(({ failed }) => failed > 0) ? 1 : 0;

@@ -1,3 +1,10 @@
+/** The tests on hosts of `npm test`: losses of power and cuts, in a pair, with fence devices, and with a promoted copy. */
+export const failovers: readonly string[] = [
+  'test/e2e/alone.test.ts',
+  'test/e2e/promotion.test.ts',
+  'test/e2e/two-nodes.test.ts',
+];
+
 /** Tests on hosts that measure how long something takes, so that nothing runs beside them. */
 export const measuring: readonly string[] = [
   'test/e2e/bad-input.test.ts',
@@ -11,7 +18,7 @@ export const measuring: readonly string[] = [
 export const sapHanaTest = 'test/e2e/sap-hana/sap-hana.test.ts';
 
 /**
- * Tests on hosts that `npm run soak` runs instead of `npm test`:
+ * Tests on hosts that `npm run soak` runs instead of `.ci/run`:
  * - the lab itself, whose faults show in the tests that use it;
  * - programs of Debian, which a change of holdfast seldom affects, and a server of ZooKeeper to compare with;
  * - the installation by npm, which a change of the package seldom affects;

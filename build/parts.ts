@@ -1,5 +1,6 @@
 import { createWriteStream, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { finished } from 'node:stream/promises';
 import { howEnded } from '../src/base/program-end.ts';
 import { runProgram } from '../src/programs/run-program.ts';
 
@@ -60,16 +61,20 @@ export class PartRunner {
     return result;
   }
 
-  /** Runs parts side by side, so many at a time, in their order. The output of each is shown when it has ended. */
+  /** Runs a part, and shows only its result. */
+  async runQuietly(part: Part): Promise<PartResult> {
+    const result = await this.#perform(part, () => {});
+    console.log(resultLine(result));
+    return result;
+  }
+
+  /** Runs parts quietly in their order, `places` of them side by side. */
   async runBeside(parts: readonly Part[], places: number): Promise<readonly PartResult[]> {
     const left = [...parts];
     const results: PartResult[] = [];
     const work = async (): Promise<void> => {
       for (let part = left.shift(); part !== undefined; part = left.shift()) {
-        const said: string[] = [];
-        const result = await this.#perform(part, (text) => void said.push(text));
-        console.log(`${heading(part.name)}\n${said.join('')}${resultLine(result)}`);
-        results.push(result);
+        results.push(await this.runQuietly(part));
       }
     };
     await Promise.all(Array.from({ length: places }, work));
@@ -91,13 +96,22 @@ export class PartRunner {
     const end = await runProgram(argv, { env, ...limits, onLine: take });
     stopWatching?.();
     if (end.exitCode === undefined) take(`${name} ${howEnded(end)}\n`);
-    log.end();
+    await finished(log.end());
     const seconds = (performance.now() - began) / 1000;
     return { name, seconds, note, ...count({ exitCode: end.exitCode, output }) };
   }
 }
 
 const killDelayMs = 15_000;
+
+/**
+ * The same part with only the processor time that other parts leave: for pure computation beside tests that mostly wait.
+ * Each part is a session of its own, and Linux shares the time between sessions first, so the session is lowered too.
+ */
+export function inIdleTime(part: Part): Part {
+  const lower = 'echo 19 2>/dev/null >/proc/self/autogroup; exec nice -n 19 "$@"';
+  return { ...part, argv: ['sh', '-c', lower, 'sh', ...part.argv] };
+}
 
 function countOne({ exitCode, output }: PartEnd): Outcome {
   if (exitCode === 0) return { passed: 1, failed: 0 };
@@ -120,14 +134,21 @@ export function resultLine({ name, passed, failed, seconds, note }: PartResult):
  * @param seconds of the whole run, which is less than the sum of its parts where they ran side by side
  */
 export function summary(results: readonly PartResult[], seconds: number): string {
-  const sum = (key: 'passed' | 'failed'): number =>
-    results.reduce((total, result) => total + result[key], 0);
-  const bad = results.filter(({ failed }) => failed > 0);
   return [
     heading('Time of each part'),
     ...results.map(resultLine),
     `${timeText(seconds).padStart(7)}  in all`,
     heading('Result'),
+    verdict(results),
+  ].join('\n');
+}
+
+/** What failed, and a last line with the sums. */
+export function verdict(results: readonly PartResult[]): string {
+  const sum = (key: 'passed' | 'failed'): number =>
+    results.reduce((total, result) => total + result[key], 0);
+  const bad = results.filter(({ failed }) => failed > 0);
+  return [
     ...bad.flatMap(({ name, details = '' }) => [`--- ${name}`, details, '']),
     ...bad.map(({ name, failed }) => `failed: ${name} (${failed})`),
     `${sum('passed')} passed, ${sum('failed')} failed`,

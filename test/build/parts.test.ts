@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { PartRunner, summary } from '../../build/parts.ts';
+import { inIdleTime, PartRunner, summary } from '../../build/parts.ts';
 import { isAlive } from '../lab/processes.ts';
 
 describe('parts of a check', () => {
@@ -40,6 +40,15 @@ describe('parts of a check', () => {
     expect(result?.details).toContain('d did not end within 1.2 s');
     const pid = Number(readFileSync(started, 'utf8'));
     await expect.poll(() => isAlive(pid)).toBe(false);
+  });
+
+  it('run with the lowest priority if asked, and leave that of this process alone', async () => {
+    const own = () => readFileSync('/proc/self/stat', 'utf8').split(' ');
+    const argv = ['cut', '-d', ' ', '-f', '6,19', '/proc/self/stat'];
+    await runner.runQuietly(inIdleTime({ name: 'idle', argv, minutesMax: 1 }));
+    const [session, nice] = readFileSync(join(directory, 'idle.txt'), 'utf8').trim().split(' ');
+    expect(nice).toBe('19');
+    expect(session).not.toBe(own()[5]);
   });
 
   it('that cannot be started have failed', async () => {

@@ -1,0 +1,66 @@
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
+
+const root: string = join(import.meta.dirname, '..');
+
+/**
+ * Unit tests that `.ci/run` runs after `npm test`: whole simulated clusters, and files that take more than about 2.5 s.
+ * `.cache/test/unit.json` has the time of each file.
+ */
+export const slowUnitPatterns: readonly string[] = [
+  'test/sim/{scenarios,tasks,why}/*.test.ts',
+  'test/build/hung-tests.test.ts',
+  'test/cli/apply-again.test.ts',
+  'test/cli/apply.test.ts',
+  'test/cli/command-tree.test.ts',
+  'test/cli/config-commands.test.ts',
+  'test/cli/drill/two-nodes.test.ts',
+  'test/cli/dry-run.test.ts',
+  'test/cli/hostile-text.test.ts',
+  'test/cli/packaged-command.test.ts',
+  'test/cli/process.test.ts',
+  'test/cli/shared-config.test.ts',
+  'test/cli/tasks.test.ts',
+  'test/cli/two-nodes.test.ts',
+  'test/cli/upgrade-run.test.ts',
+  'test/cli/wait-for-result.test.ts',
+  'test/compatibility/released.test.ts',
+  'test/coordination/run-number.test.ts',
+  'test/coordination/three-servers.test.ts',
+  'test/core/farms/farm-controller.test.ts',
+  'test/core/membership/loss-schedule.test.ts',
+  'test/core/membership/promise-schedule.test.ts',
+  'test/core/membership/workers.test.ts',
+  'test/core/raft/chaos.test.ts',
+  'test/core/scheduler/properties.test.ts',
+  'test/core/scheduler/stability.test.ts',
+  'test/daemon/read-config-text.test.ts',
+  'test/daemon/stand-ins.test.ts',
+  'test/discovery/kv/kv.test.ts',
+  'test/example/new-feature.test.ts',
+  'test/farms/real-haproxy.test.ts',
+  'test/forecast/comes-true.test.ts',
+  'test/import/keepalived/import-keepalived.test.ts',
+  'test/model/config-file/write-config.test.ts',
+  'test/remedies/hints.test.ts',
+  'test/remedies/remedies.test.ts',
+  'test/runtime/gate/ip-batch.test.ts',
+  'test/runtime/net/streams.test.ts',
+  'test/runtime/tasks/task-runner.test.ts',
+  'test/sections/real-agent.test.ts',
+  'test/sections/simulated.test.ts',
+  'test/sim/coordination/run-group.test.ts',
+  'test/sim/run-seed.test.ts',
+  'test/witness/witness.test.ts',
+];
+
+/** The paths of all unit tests, by the run that has them. */
+export function unitFiles(): {
+  readonly quick: readonly string[];
+  readonly slow: readonly string[];
+} {
+  const exclude = ['test/{lab,e2e,packaging,machines}/**'];
+  const all = globSync('test/**/*.test.ts', { cwd: root, exclude }).toSorted();
+  const slow = new Set(globSync(slowUnitPatterns, { cwd: root }));
+  return { quick: all.filter((it) => !slow.has(it)), slow: all.filter((it) => slow.has(it)) };
+}
