@@ -33,11 +33,14 @@ export function interimProblem(status: StatusReport): StatusProblem | undefined 
 
 /** Problems of the asked node itself. `status`: with its own knowledge (`seenStatus`). */
 export function ownProblems(status: StatusReport): readonly StatusProblem[] {
-  const { trouble, self } = status;
-  const found = trouble.map((text) =>
+  return [...troubleProblems(status), ...leaseProblems(status), ...outdatedProblems(status)];
+}
+
+/** What the agent reports about its disk and its ports. */
+export function troubleProblems({ trouble, self }: StatusReport): readonly StatusProblem[] {
+  return trouble.map((text) =>
     problem('critical', 'own-trouble', self, `${self}: ${text}`, 'journalctl -u holdfast -e'),
   );
-  return [...found, ...leaseProblems(status), ...outdatedProblems(status)];
 }
 
 function leaseProblems(status: StatusReport): readonly StatusProblem[] {

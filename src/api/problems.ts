@@ -14,11 +14,19 @@ import { clockProblems } from './clock-problems.ts';
 import { featureStatuses } from './feature-status.ts';
 import { fencingProblems } from './fencing-problems.ts';
 import { linkProblems, singlePathProblems } from './link-problems.ts';
+import { abstentionProblem, logProblems } from './log-problems.ts';
 import { memberProblems, partialCutText } from './member-problems.ts';
-import { interimProblem, ownProblems } from './own-problems.ts';
+import { interimProblem, ownProblems, troubleProblems } from './own-problems.ts';
 import { survivalProblems } from './present-survival.ts';
 import { promotionProblems } from './primary-problems.ts';
-import { isStalled, muteVoters, quorumState, votersInReach, votersText } from './quorum.ts';
+import {
+  abstainingNodes,
+  isStalled,
+  muteVoters,
+  quorumState,
+  votersInReach,
+  votersText,
+} from './quorum.ts';
 import { readinessProblems } from './readiness-problems.ts';
 import { missingNodeProblems } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';
@@ -62,8 +70,13 @@ function waitsForAnother(reason: Reason): boolean {
 /** Everything that a person should know about the cluster, worst first. */
 export function problemsOf(report: StatusReport): readonly StatusProblem[] {
   const status = seenStatus(report);
+  // Its state says nothing about the cluster.
+  if (abstainingNodes(status).includes(status.self)) {
+    return [...logProblems(status), ...troubleProblems(status)];
+  }
   const found = [
     ...quorumProblems(status),
+    ...logProblems(status),
     ...haltProblems(status),
     ...ownProblems(status),
     ...survivalProblems(status),
@@ -88,8 +101,8 @@ function quorumProblems(status: StatusReport): readonly StatusProblem[] {
   const alone = twoNodeProblem(status);
   if (alone !== undefined) return [alone];
   const state = quorumState(status);
-  const interim = interimProblem(status);
-  if (interim !== undefined) return [interim];
+  const special = abstentionProblem(status) ?? interimProblem(status);
+  if (special !== undefined) return [special];
   if (state === 'quorate') return [];
   if (state === 'electing') {
     const text = 'no leader: the voters are electing one; this status may be out of date';

@@ -16,7 +16,8 @@ export function quorumState(status: StatusReport): QuorumState {
   const { reached, needed } = votersInReach(status);
   // With all voters in reach, what is written shows it better: the report of a full disk may be old.
   const isReduced = reached.length < raft.voters.length;
-  const mute = isReduced ? muteVoters(status).length : 0;
+  const mute = isReduced ? muteVoters(status).length : abstainingVoters(status).length;
+  if (abstainingNodes(status).includes(status.self)) return 'lost';
   if (isStalled(status) || (mute > 0 && reached.length - mute < needed)) return 'lost';
   if (raft.quorate && !isLeaderCutOff(status)) return 'quorate';
   return reached.length < needed ? 'lost' : 'electing';
@@ -27,19 +28,32 @@ export function isStalled({ raft }: StatusReport): boolean {
   return (raft.stalledMs ?? 0) >= STALL_MAX_MS;
 }
 
-/** Voters in reach whose disks take no writes, so that they confirm nothing. */
+/** Nodes that take no part, because their log is damaged or has another history. */
+export function abstainingNodes({ logTroubles = [] }: StatusReport): readonly NodeId[] {
+  return logTroubles.filter(({ condition }) => condition !== 'disputed').map(({ node }) => node);
+}
+
+export function abstainingVoters(status: StatusReport): readonly NodeId[] {
+  return abstainingNodes(status).filter((node) => status.raft.voters.includes(node));
+}
+
+/** Voters in reach that confirm nothing: their disks take no writes, or their logs are not whole. */
 export function muteVoters(status: StatusReport): readonly NodeId[] {
   const { members } = status.facts;
   const mute = members.filter(({ diskTrouble }) => diskTrouble !== undefined);
-  return votersInReach(status).reached.filter((voter) => mute.some(({ node }) => node === voter));
+  const all = [...mute.map(({ node }) => node), ...abstainingNodes(status)];
+  return votersInReach(status).reached.filter((voter) => all.includes(voter));
 }
 
 /** Voters that the asked node reaches, itself included, and how many are a majority. */
-export function votersInReach({ raft, self, peers }: StatusReport): {
+export function votersInReach(status: StatusReport): {
   readonly reached: readonly NodeId[];
   readonly needed: number;
 } {
+  const { raft, self, peers } = status;
   const heard = new Set<string>([self, ...peers.filter((peer) => peer.heard).map((p) => p.node)]);
+  // They send no heartbeats after a boot, but they have reported their condition.
+  for (const node of abstainingNodes(status)) heard.add(node);
   return {
     reached: raft.voters.filter((voter) => heard.has(voter)),
     needed: Math.floor(raft.voters.length / 2) + 1,

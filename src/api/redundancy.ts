@@ -2,7 +2,7 @@ import { spanText } from '../model/duration.ts';
 import { listText } from '../model/reason-text.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { VOTERS_MIN } from '../model/survival.ts';
-import { quorumState, votersInReach } from './quorum.ts';
+import { abstainingNodes, quorumState, votersInReach } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
@@ -10,7 +10,7 @@ import { problem, type StatusProblem } from './status-problem.ts';
 export interface Redundancy {
   /** Voters that the asked node reaches, itself included. */
   readonly reached: readonly string[];
-  /** Those of them that neither leave nor have left, and whose disk takes writes. */
+  /** Those of them that neither leave nor have left, whose disk takes writes, and whose log is whole. */
   readonly staying: readonly string[];
   readonly needed: number;
   /** Number of voters that may fail while the others keep a quorum. */
@@ -21,7 +21,8 @@ export function redundancyOf(status: StatusReport): Redundancy {
   const mute = status.facts.members.filter(({ diskTrouble }) => diskTrouble !== undefined);
   const gone = new Set([...goneNodes(status), ...mute].map(({ node }) => node));
   const { reached, needed } = votersInReach(status);
-  const staying = reached.filter((voter) => !gone.has(voter));
+  const abstaining = abstainingNodes(status);
+  const staying = reached.filter((voter) => !gone.has(voter) && !abstaining.includes(voter));
   return { reached, staying, needed, survives: Math.max(0, staying.length - needed) };
 }
 
@@ -35,6 +36,7 @@ export function survivedInTurn(status: StatusReport): number {
   const successors = presentNodes(status).filter(
     ({ node, diskTrouble }) =>
       status.raft.learners.includes(node) &&
+      !abstainingNodes(status).includes(node) &&
       status.nodes[node]?.role !== 'learner' &&
       diskTrouble === undefined,
   );

@@ -300,6 +300,8 @@ export interface StatusReport {
     /** The facts may be old: this node has not caught up since its start, or nothing was committed for seconds. */
     readonly outdated?: true;
   };
+  /** The nodes whose log is not in order, as far as this node is in contact with them; absent: none. */
+  readonly logTroubles?: readonly LogTrouble[];
   readonly lease: {
     readonly standing: boolean;
     readonly incarnation: number;
@@ -346,6 +348,16 @@ export interface StatusReport {
   readonly trouble: readonly string[];
   /** The present time by the clock of the leader, as all times of the facts; ms since 1970. */
   readonly wallMs: number;
+}
+
+export interface LogTrouble {
+  readonly node: NodeId;
+  /**
+   * - damaged: it does not vote until the leader has repaired its log.
+   * - differs: it has stopped, because the majority has another history.
+   * - disputed: it has another history than the leader, and no majority has confirmed either. It still votes.
+   */
+  readonly condition: 'damaged' | 'differs' | 'disputed';
 }
 
 export interface PeerReport {

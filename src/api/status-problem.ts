@@ -34,6 +34,8 @@ export type CoreProblemCode =
   | 'lease-lost'
   | 'node-lost'
   | 'disk-trouble'
+  | 'log-damaged'
+  | 'log-differs'
   | 'node-silent'
   | 'reports-late'
   | 'resource-blocked'

@@ -82,6 +82,9 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'lease-lost': 'this node holds no lease and has stopped its exclusive resources.',
   'node-lost': 'a node is lost or down, or has restarted and not joined again.',
   'disk-trouble': 'a node cannot write to its disk, so it does not vote.',
+  'log-damaged':
+    'the log of a node is damaged or in an older state; it does not vote until it is repaired.',
+  'log-differs': 'the log of a node has another history than that of other nodes.',
   'node-silent': 'this node receives no heartbeats from another one.',
   'reports-late': 'the reports of a node do not reach the log, so its resources are unknown.',
   'resource-blocked': 'a resource could not be stopped and may still be running.',

@@ -300,9 +300,11 @@ export class Agent {
       const offsetMs = this.#wall.look();
       if (offsetMs !== undefined) this.#driver.feed({ kind: 'wall-clock', offsetMs });
       this.#peerGate.look();
+      this.#load.look();
+      // The state of a log that is not whole may be empty or old: secrets and services of this host must not follow it.
+      if (this.#machine.raft.condition !== 'whole') return;
       this.#peerRequests.look();
       this.#ports.look();
-      this.#load.look();
       this.#fenceDevices.look();
       this.#readiness.look();
     });

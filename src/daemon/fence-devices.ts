@@ -43,7 +43,8 @@ export class FenceDevices {
 
   /** Informs the heart about its slot. Also called before each stop plan, so it knows of a resource before its start. */
   look(): void {
-    const { state } = this.#options.node();
+    const { state, raft } = this.#options.node();
+    if (raft.condition !== 'whole') return; // The state may have an order of long ago.
     if (state.fencing.disksSince === undefined || state.index === this.#reported) return;
     this.#reported = state.index;
     this.#options.toHeart({ kind: 'disk-duty', duty: dutyOf(state, this.#options.self) });

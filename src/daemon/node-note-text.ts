@@ -83,7 +83,11 @@ const givenUp = {
   heard: 'other voters receive its heartbeats',
   stale: 'it has joined again or left',
   late: 'too few voters answered; retrying',
+  forgotten: 'a voter has lost its log; asking again',
 } as const;
+
+const NEVER_RESTORE =
+  'Never restore the disk of a node: a voter that forgets its promises can cause a split brain (docs/troubleshooting.md)';
 
 function raftNoteText(note: RaftNote): Line | undefined {
   switch (note.kind) {
@@ -107,9 +111,30 @@ function raftNoteText(note: RaftNote): Line | undefined {
     case 'peer-set-back':
       return {
         urgency: 'error',
+        text: `${note.peer} came back with an older state of its disk; the missing entries are sent to it. ${NEVER_RESTORE}`,
+      };
+    case 'set-back':
+      return {
+        urgency: 'error',
         text:
-          `${note.peer} came back with an older state of its disk; the missing entries are sent to it. Never restore the disk of a ` +
-          'node: a voter that forgets its promises can cause a split brain (docs/troubleshooting.md)',
+          `the disk of this node is in an older state: ${note.peer} knows that it had entry ${note.index} of the log. ` +
+          `It does not vote until the leader has repaired its log. ${NEVER_RESTORE}`,
+      };
+    case 'peer-damaged':
+      return { urgency: 'warning', text: `repairing the log of ${note.peer}` };
+    case 'repaired':
+      return { urgency: 'notice', text: 'the log is repaired: this node takes part again' };
+    case 'peer-differs':
+      return {
+        urgency: 'error',
+        text: `${note.peer} has another history than this node, in entries ${note.after} to ${note.to} of the log`,
+      };
+    case 'outvoted':
+      return {
+        urgency: 'error',
+        text:
+          `this node has another history than the majority, in entries ${note.after} to ${note.to} of the log: it no longer ` +
+          'votes, and stops its resources. A restart of holdfast moves its log aside and fetches that of the majority',
       };
     case 'snapshot-installed':
       return { urgency: 'notice', text: `installed a snapshot up to index ${note.index}` };

@@ -197,6 +197,7 @@ export class PeerGate {
       case 'pair':
       case 'clock':
       case 'distances':
+      case 'log-health':
       case 'read-request':
       case 'package-offer':
         return message;
@@ -206,7 +207,19 @@ export class PeerGate {
   }
 
   #raftForWitness(to: NodeId, message: RaftMessage): Message | SnapshotLine | undefined {
-    if (message.kind === 'snapshot') return this.#snapshotLine(to, 0);
+    if (message.kind === 'snapshot') {
+      const { term, acknowledged } = message;
+      // The lines of a sealed snapshot have no place for the reminder of R18.
+      const reminder = { kind: 'heartbeat', term, commit: 0, round: 0, acknowledged } as const;
+      if (acknowledged !== undefined)
+        this.#options.transmit(to, { kind: 'raft', message: reminder });
+      return this.#snapshotLine(to, 0);
+    }
+    if (message.kind === 'heartbeat-reply' && message.history !== undefined) {
+      // With a hash of whole commands, a witness could test guesses of a password.
+      const history = { ...message.history, content: undefined };
+      return { kind: 'raft', message: { ...message, history } };
+    }
     if (message.kind !== 'append') return { kind: 'raft', message };
     const cipher = this.#options.cipher();
     if (cipher === undefined) return undefined;

@@ -30,6 +30,7 @@ const senders: Readonly<Record<IncomingMessage['kind'], readonly PeerKind[]>> = 
   'term-request': nodes,
   'term-reply': nodes,
   distances: members,
+  'log-health': members,
   'feed-request': nodes,
   feed: nodes,
   'feed-end': nodes,

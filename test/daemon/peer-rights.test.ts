@@ -32,6 +32,7 @@ const allowed: Readonly<Record<IncomingMessage['kind'] | 'sealed-snapshot' | 'un
   'term-request': 'voter learner',
   'term-reply': 'voter learner',
   distances: 'voter learner witness',
+  'log-health': 'voter learner witness',
   'feed-request': 'voter learner',
   feed: 'voter learner',
   'feed-end': 'voter learner',

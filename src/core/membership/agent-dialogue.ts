@@ -163,6 +163,7 @@ export class AgentDialogue {
 
   #takeApplied(message: AgentToHeart & { readonly kind: 'applied' }, now: Instant): void {
     const { peers, sends, guard, voter } = this.#parts;
+    voter.abstains = message.abstains === true;
     voter.setApplied(message.index, message.members);
     if (message.alone !== undefined) guard.openAlone(message.alone, now);
     const own = voter.fact(this.#parts.self);

@@ -126,6 +126,8 @@ export type AgentToHeart =
        * without a lease, under this number.
        */
       readonly alone?: Incarnation;
+      /** R17: the log is not whole. The voter grants nothing until a message without this. */
+      readonly abstains?: true;
     }
   /** R4: promise as soon as the whole grant has passed in silence. Answered by `promised` or `heard`. */
   | ({ readonly kind: 'promise' } & HeldPromise)

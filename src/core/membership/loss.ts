@@ -30,6 +30,8 @@ export type LossInput =
   /** This node became leader. */
   | { readonly kind: 'lead'; readonly term: number }
   | { readonly kind: 'follow' }
+  /** R17: a voter has forgotten its promises, also those that are still on their way. */
+  | { readonly kind: 'forgotten' }
   /** The newest voter set in this node's log, committed or not (R6). */
   | { readonly kind: 'voters'; readonly voters: readonly NodeId[] }
   /** All incarnations that are joined according to the applied log. */
@@ -61,9 +63,9 @@ export type LossNote =
 
 /**
  * heard: a majority hears the node again, or too many voters refused. stale:
- * its incarnation is over. late: too few answered.
+ * its incarnation is over. late: too few answered. forgotten: a voter has lost its log.
  */
-export type GiveUpReason = 'heard' | 'stale' | 'late';
+export type GiveUpReason = 'heard' | 'stale' | 'late' | 'forgotten';
 
 interface Round extends HeldPromise {
   readonly begunAt: Instant;
@@ -158,6 +160,11 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
         break;
       case 'follow':
         this.#begin(undefined);
+        break;
+      case 'forgotten':
+        for (const round of [...this.#rounds.values()]) {
+          if (!round.appended) this.#giveUp(round, 'forgotten', now);
+        }
         break;
       case 'voters':
         this.#voters = input.voters;

@@ -46,6 +46,8 @@ export class Voter {
   #configuration: ConfigurationIndex = 0;
   #isVoter = false;
   #isAlone = false;
+  /** R17: the log of this node is not whole, so promises may be missing. */
+  abstains = false;
   /** R14: the answer to nodes that use an older set. */
   #newer: AckRefusal = starting;
   #dmaxMs: number | undefined;
@@ -67,7 +69,7 @@ export class Voter {
 
   /** Undefined while the next run must wait for the disk. */
   get note(): VoterNote | undefined {
-    const isReady = this.#floor !== undefined && this.#applied >= this.#floor;
+    const isReady = this.#floor !== undefined && this.#applied >= this.#floor && !this.abstains;
     const said = this.#promises.size + this.#asked.size + this.#drains.length;
     if (!isReady || !this.#isAlone || said > 0) return undefined;
     const facts = [...this.#facts.values()];
@@ -143,7 +145,7 @@ export class Voter {
   /** Why a heartbeat gets no grant; undefined if it gets one (R3). */
   refusal(from: NodeId, packet: HeartbeatPacket): AckRefusal | undefined {
     if (this.#floor === undefined || this.#applied < this.#floor) return starting; // R8.
-    if (this.#configuration === 0) return starting;
+    if (this.#configuration === 0 || this.abstains) return starting;
     if (packet.configuration < this.#configuration) return this.#newer; // R14.
     if (!this.#isVoter) return notVoter;
     if (packet.incarnation === 0 || this.#settled(from, packet.incarnation)) return lost;

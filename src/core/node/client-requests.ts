@@ -9,6 +9,7 @@ import type { InterimWork } from './interim-work.ts';
 import type { Leadership } from './leadership.ts';
 import { whyNotLeave } from './leave-check.ts';
 import type { LocalHistory } from './local-history.ts';
+import type { LogHealth } from './log-health.ts';
 import { isLookUp, type LookUps } from './look-ups.ts';
 import type { NodePart } from './node-part.ts';
 import type { OwnMembership } from './own-membership.ts';
@@ -29,6 +30,7 @@ export interface AnsweringParts {
   readonly commits: CommitWatch;
   readonly currentReads: CurrentReads;
   readonly gates: GateWatch;
+  readonly health: LogHealth;
   readonly heard: HeardPeers;
   readonly history: LocalHistory;
   readonly interim: InterimWork;
@@ -77,6 +79,7 @@ export class ClientRequests {
       interim: interim.report(context),
       own: ownReport(this.#parts, context),
       isOutdated: commits.isOutdated(context.now),
+      logTroubles: this.#parts.health.troubles(context),
       assumed: interim.state,
       peersLateMs: heard.lateMs(context.now),
       hearsForMs: (node) => heard.hearsForMs(node, context.now),

@@ -52,6 +52,11 @@ export function isHeard(context: NodeContext, node: NodeId): boolean {
   return peerView(context, node)?.heard ?? false;
 }
 
+/** R17, R19: the log of this node is not whole, so it votes on nothing, and does not act on its state. */
+export function abstains({ raft }: Pick<NodeContext, 'raft'>): boolean {
+  return raft.condition === 'damaged' || raft.condition === 'differs';
+}
+
 export function isLarge({ state }: Pick<NodeContext, 'state'>): boolean {
   return isLargeCluster(state.level, state.memberCount);
 }

@@ -108,6 +108,17 @@ export class HeartLink implements NodePart {
     });
   }
 
+  /** R17: in place of `report` while the log is not whole. A heart that is running keeps all that it knows. */
+  reportAbstention(context: NodeContext): void {
+    const message = { kind: 'applied', index: 0, members: [], abstains: true } as const;
+    this.#sayOnce('applied', message, () => context.toHeart(message));
+  }
+
+  /** R17: this voter may have granted with this Dmax before it lost its log. Call it with growing values. */
+  mayHaveGranted(detectMaxMs: number, context: NodeContext): void {
+    this.#detection.allows(detectMaxMs, context);
+  }
+
   /** R8: a starting heart first gets the greatest recent Dmax, and then the present one. */
   #reportDetection(peers: readonly PeerAddress[], context: NodeContext): void {
     const { detectMaxMs } = context.state.config?.options ?? defaultOptions;

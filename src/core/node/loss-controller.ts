@@ -139,6 +139,11 @@ export class LossController implements NodePart {
     this.#voterChangeStep({ kind: isLeader ? 'lead' : 'follow' }, context);
   }
 
+  /** R17: this leader begins to repair a peer, whose promises count no longer. */
+  promisesForgotten(context: NodeContext): void {
+    this.#roundsStep({ kind: 'forgotten' }, context);
+  }
+
   /** The log shows that the incarnation has no power any more. A repetition has no effect. */
   fenced(node: NodeId, incarnation: number, context: NodeContext): void {
     this.#takeoverStep({ kind: 'fenced', node, incarnation }, context);

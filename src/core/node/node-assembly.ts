@@ -1,4 +1,5 @@
 import { defaultOptions } from '../../model/config.ts';
+import type { LogCondition } from '../raft/contract.ts';
 import { AppliedLog } from './applied-log.ts';
 import { Attributes } from './attributes.ts';
 import { ClusterClock } from './cluster-clock.ts';
@@ -21,6 +22,7 @@ import { InterimWork } from './interim-work.ts';
 import { LateReports } from './late-reports.ts';
 import { Leadership } from './leadership.ts';
 import { LocalHistory } from './local-history.ts';
+import { LogHealth } from './log-health.ts';
 import { LogRelay } from './log-relay.ts';
 import { LogSource } from './log-source.ts';
 import { LookUps } from './look-ups.ts';
@@ -78,6 +80,7 @@ export class NodeAssembly {
   readonly distances: Distances = new Distances();
   readonly heartLink: HeartLink;
   readonly deadlines: HeartDeadlines;
+  readonly health: LogHealth;
   readonly work: OwnWork;
   readonly interim: InterimWork;
   readonly formerInterim: FormerInterim;
@@ -89,6 +92,8 @@ export class NodeAssembly {
   readonly sections: SectionController;
   /** The parts, in the order in which they act. */
   readonly all: readonly NodePart[];
+  /** Those that may act with a log in each condition. The others only follow the applied entries. */
+  readonly acting: Readonly<Record<LogCondition, readonly NodePart[]>>;
 
   /** `context`: that of the machine, which is made after its parts. */
   constructor(start: NodeStart, context: () => NodeContext) {
@@ -112,6 +117,7 @@ export class NodeAssembly {
     this.membership = new OwnMembership(this.links, this.proposals, formerJoins, start);
     this.heartLink = new HeartLink(disk.floor, disk.detectMaxMs);
     this.deadlines = new HeartDeadlines(this.heartLink);
+    this.health = new LogHealth(this.heartLink, this.membership);
     this.history = new LocalHistory(start, this.proposals, this.heard);
     this.interim = new InterimWork(start.firstOperation, {
       record: (what) => this.history.add(what, context()),
@@ -144,7 +150,7 @@ export class NodeAssembly {
       (this.log.state.config?.options ?? defaultOptions).detectMaxMs,
       now,
     );
-    this.pair = new PairController(prng);
+    this.pair = new PairController(prng, this.health);
     this.fencing = new FenceController(
       { self, prng, firstRun: start.firstOperation },
       this.proposals,
@@ -185,7 +191,15 @@ export class NodeAssembly {
       this.lateReports,
       this.heartLink,
       this.log,
+      this.health,
     ];
+    const answering = [this.clock, this.currentReads, this.requests, this.health];
+    this.acting = {
+      whole: this.all,
+      damaged: [...answering, this.log],
+      // It has given up its membership, so its only work is to stop resources.
+      differs: start.isSharedWitness ? answering : [...answering, this.work],
+    };
     this.work.obey(this.all);
   }
 }

@@ -9,10 +9,12 @@ import type { Entry } from '../raft/entry.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { ClientRequests } from './client-requests.ts';
-import type { NodeContext, Unstamped } from './context.ts';
+import { abstains, type NodeContext, type Unstamped } from './context.ts';
 import { DiskQueue } from './disk-queue.ts';
+import { needsWholeLog } from './log-health.ts';
 import { NodeAssembly } from './node-assembly.ts';
 import type { NodeEffect, NodeInput, NodeStart } from './node-io.ts';
+import type { NodePart } from './node-part.ts';
 import { openRaft } from './open-raft.ts';
 import type { PeerMessage } from './peer-message.ts';
 import { mayWrite } from './shared-witness-work.ts';
@@ -35,6 +37,7 @@ import { TRANSIT_LEVEL } from './transit-times.ts';
  * After its start a node goes through these states:
  * - The heart has not answered the agent's `hello`: it gets no reports.
  * - The applied state is older than this node's admission: peers come from the admission, and the node does not join.
+ * - The log is not whole: the same, and only the parts that answer clients act (`LogHealth`).
  * - Otherwise `OwnMembership` decides when the node joins and leaves.
  */
 export class NodeMachine implements Machine<NodeInput, NodeEffect> {
@@ -48,6 +51,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   #out: NodeEffect[] = [];
   #trouble: readonly string[] = [];
   #hasSentHello = false;
+  /** The log was damaged at the start, and still is: the state may be so old that it lacks the leader which refills it. */
+  #isRefilling: boolean;
   #heartIsThere = false;
   /** Something has changed in this step: the parts act on it at the end. */
   #isDirty = true;
@@ -62,6 +67,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#start = others; // Without the log as it was then, which may be large.
     this.#now = start.now;
     this.#raft = openRaft(start);
+    this.#isRefilling = this.#raft.condition === 'damaged';
     this.#parts = new NodeAssembly(start, () => this.#context);
     this.#clients = new ClientRequests({ ...this.#parts, trouble: () => this.#trouble });
     this.#context = this.#makeContext();
@@ -69,7 +75,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   deadline(): Instant | undefined {
     const context = this.#context;
-    return this.#parts.all.reduce(
+    return this.#acting.reduce(
       (first, part) => earliest(first, part.deadline?.(context)),
       this.#raft.deadline(),
     );
@@ -127,6 +133,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'message':
         return takePeerMessage(input.from, input.message, this.#parts, this.#context);
       case 'stream':
+        this.#parts.health.streamChanged(input.peer, input.up);
         this.#parts.relay.forget(input.peer);
         this.#parts.source.streamChanged(input.peer, input.up, this.#context);
         if (!input.up) return;
@@ -193,7 +200,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     const context = this.#context;
     if (isDue(this.#raft.deadline(), this.#now)) this.#raftStep({ kind: 'wake' });
     else this.#hasNews = true; // A part is due, or was when it was last asked.
-    for (const part of this.#parts.all) {
+    for (const part of this.#acting) {
       if (!isDue(part.deadline?.(context), this.#now)) continue;
       this.#hasNews = true;
       part.wake?.(context);
@@ -229,7 +236,13 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   // --- Raft ------------------------------------------------------------------------------------------------------
 
   #raftStep(input: RaftInput): void {
-    for (const effect of this.#raft.step(input, this.#now)) {
+    const { condition } = this.#raft;
+    const effects = this.#raft.step(input, this.#now);
+    if (this.#raft.condition !== condition) {
+      this.#isDirty = true;
+      this.#isRefilling = false;
+    }
+    for (const effect of effects) {
       if (effect.kind !== 'send') this.#hasNews = true;
       this.#raftEffect(effect);
     }
@@ -265,6 +278,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         return;
       case 'refused':
         return;
+      case 'repairing':
+        return this.#parts.loss.promisesForgotten(this.#context);
       case 'send-piece':
       case 'release-file':
         return; // Only of snapshots in files.
@@ -310,6 +325,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   }
 
   #send(to: NodeId, message: PeerMessage): void {
+    if (abstains(this.#context) && needsWholeLog(message)) return;
     const isTimed = message.kind === 'propose' || message.kind === 'clock';
     if (isTimed && this.#parts.log.state.level >= TRANSIT_LEVEL) {
       const clock = Math.round(this.#start.wallOffsetMs / 1000);
@@ -329,12 +345,15 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       this.#isDirty = false;
       this.#parts.proposals.settle(this.#parts.log.state);
       this.#checkLevel();
-      if (this.#isAdmitted) {
+      const isAbstaining = abstains(this.#context);
+      if (this.#isAdmitted && !isAbstaining) {
         this.#parts.links.advance(this.#context);
         this.#parts.membership.advance(this.#context);
       }
-      this.#parts.peers.advance(this.#isAdmitted, this.#context);
-      if (this.#heartIsThere) {
+      this.#parts.peers.advance(this.#isAdmitted && !this.#isRefilling, this.#context);
+      if (this.#heartIsThere && isAbstaining) {
+        this.#parts.heartLink.reportAbstention(this.#context);
+      } else if (this.#heartIsThere) {
         const membership = this.#isAdmitted ? this.#parts.membership : undefined;
         const peers = this.#parts.peers.sharedPaths(this.#parts.links.addresses, this.#start.self);
         this.#parts.heartLink.report(peers, membership, this.#parts.interim, this.#context);
@@ -342,7 +361,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       this.#advance();
     }
     this.#advance();
-    this.#parts.topics.look(this.#context);
+    if (!this.#isRefilling) this.#parts.topics.look(this.#context);
     const snapshot = this.#parts.log.dueSnapshot(this.#now);
     if (snapshot !== undefined) this.#raftStep(snapshot);
     this.#parts.commits.look(this.#raft, this.#now);
@@ -357,7 +376,11 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   }
 
   #advance(): void {
-    for (const part of this.#parts.all) part.advance?.(this.#context);
+    for (const part of this.#acting) part.advance?.(this.#context);
+  }
+
+  get #acting(): readonly NodePart[] {
+    return this.#parts.acting[this.#raft.condition];
   }
 
   /**

@@ -1,10 +1,24 @@
+import type { Command } from '../../model/command.ts';
+import { isSealed } from '../../model/witness-view.ts';
 import { noConfiguration } from '../raft/configuration.ts';
+import type { CommandView } from '../raft/contract.ts';
 import { Raft } from '../raft/raft.ts';
 import { defaultRaftSettings } from '../raft/settings.ts';
 import { type DiskState, defaultLogLimits, type NodeStart } from './node-io.ts';
 
 /** The heart notices a dead leader long before: this is for one that hangs, and costs little when idle. */
 const RAFT_HEARTBEAT_MS = 400;
+
+/** A shared witness sees these commands as they are. Other versions compare by the same list, so it must not change. */
+const outlined: readonly string[] = ['lead', 'join', 'leave', 'lost', 'down'];
+
+const commandView: CommandView = {
+  isReadable: (command) => !isSealed(command),
+  outlineOf: (command) => {
+    const shown = isSealed(command) ? command.shown : (command as Command);
+    return shown !== undefined && outlined.includes(shown.kind) ? [shown.kind, shown.atMs] : 0;
+  },
+};
 
 export function openRaft({ self, disk, admittedAt, prng, now, logLimits }: NodeStart): Raft {
   const { tailEntries } = logLimits ?? defaultLogLimits;
@@ -17,6 +31,7 @@ export function openRaft({ self, disk, admittedAt, prng, now, logLimits }: NodeS
       configuration: disk.snapshot?.configuration ?? noConfiguration,
       admittedAt,
       condition: disk.condition,
+      commandView,
       settings: { ...defaultRaftSettings, heartbeatMs: RAFT_HEARTBEAT_MS, tailEntries },
       prng,
       ...(disk.votedFor === undefined ? {} : { votedFor: disk.votedFor }),

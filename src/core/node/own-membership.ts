@@ -7,7 +7,7 @@ import { isBeingFenced } from '../../model/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import type { MemberFact } from '../membership/heart-protocol.ts';
-import { isWorker, type NodeContext } from './context.ts';
+import { abstains, isWorker, type NodeContext } from './context.ts';
 import { featureNodes } from './feature-node.ts';
 import type { FormerJoins } from './former-joins.ts';
 import { mayStop } from './leave-check.ts';
@@ -139,6 +139,14 @@ export class OwnMembership {
     return true;
   }
 
+  /** Stops everything that this node runs for the cluster, so that other nodes can take over. */
+  giveUp(context: NodeContext): void {
+    const phase = this.#phase;
+    if (phase.kind === 'alone') this.endAlone(context);
+    else if ('incarnation' in phase && phase.incarnation !== 0)
+      this.rejoin(phase.incarnation, context);
+  }
+
   endAlone(context: NodeContext): void {
     this.#putDown('join', 0, context);
   }
@@ -173,7 +181,7 @@ export class OwnMembership {
   /** Compares with the applied state after every change. */
   advance(context: NodeContext): void {
     const member = context.state.member(context.self);
-    if (member === undefined || context.state.config === undefined) return;
+    if (member === undefined || context.state.config === undefined || abstains(context)) return;
     switch (this.#phase.kind) {
       case 'waiting-for-heart':
         return;

@@ -9,7 +9,8 @@ import { settingsOf } from '../../model/resource-settings.ts';
 import { twoNodeLack } from '../../model/two-node.ts';
 import { PairRace, type RaceEffect } from '../fencing/pair-race.ts';
 import { Pair, type PairEffect, type PairFacts, type PairMessage } from '../membership/pair.ts';
-import { isHeard, type NodeContext } from './context.ts';
+import { abstains, isHeard, type NodeContext } from './context.ts';
+import type { LogHealth } from './log-health.ts';
 import { errorResponse } from './next-command.ts';
 import type { NodePart } from './node-part.ts';
 
@@ -35,6 +36,7 @@ interface Claim {
 export class PairController implements NodePart {
   readonly #pair: Pair;
   readonly #race = new PairRace();
+  readonly #health: Pick<LogHealth, 'abstains'>;
   #silentSince: Instant | undefined;
   #agentGoneSince: Instant | undefined;
   #lookAt: Instant | undefined;
@@ -44,7 +46,8 @@ export class PairController implements NodePart {
   #aloneAsk: number;
   #aloneAskAt: Instant | undefined;
 
-  constructor(prng: Prng) {
+  constructor(prng: Prng, health: Pick<LogHealth, 'abstains'>) {
+    this.#health = health;
     this.#pair = new Pair(prng.uint32());
     this.#aloneAsk = prng.uint32();
   }
@@ -172,6 +175,10 @@ export class PairController implements NodePart {
     const { voters } = context.raft.configurationStatus().configuration;
     const isHeld = this.#held === 'waits' || this.#held === 'other-history';
     const isPair = voters.length === 2 && voters.includes(context.self) && voters.includes(peer);
+    if (abstains(context)) {
+      const text = `the log of ${context.self} is damaged, so it cannot continue alone`;
+      return errorResponse('unsafe', text, 'see "holdfast status"');
+    }
     if (isHeard(context, peer)) {
       return errorResponse(
         'unsafe',
@@ -211,8 +218,12 @@ export class PairController implements NodePart {
     this.#raced(this.#race.step({ kind: 'look', facts: race }, now), context);
   }
 
-  /** Silent for as long as its lease could last, or without a working agent for longer than its heart waits for one. */
+  /**
+   * Silent for as long as its lease could last, or without a working agent for longer than its heart waits for one. A peer
+   * with a damaged log counts too: it can be repaired only after this node has continued alone (R17).
+   */
   #isSilent(peer: NodeId, context: NodeContext): boolean {
+    if (this.#health.abstains(peer, context)) return true;
     const { now, view, state } = context;
     const options = state.config?.options ?? defaultOptions;
     const grantMs = view?.peers.find(({ node }) => node === peer)?.grantMs ?? 0;

@@ -6,6 +6,7 @@ import type { RaftMessage } from '../raft/messages.ts';
 import type { ClockMessage } from './cluster-clock.ts';
 import type { ReadMessage } from './current-reads.ts';
 import type { DistanceMessage } from './distances.ts';
+import type { LogHealthMessage } from './log-health.ts';
 import type { FeedMessage } from './log-relay.ts';
 import type { Sent } from './transit-times.ts';
 
@@ -29,4 +30,5 @@ export type PeerMessage =
   | ReadMessage
   | DistanceMessage
   | FeedMessage
+  | LogHealthMessage
   | ClockMessage;

@@ -2,6 +2,7 @@ import type { FencingReport } from '../../api/fencing-report.ts';
 import {
   API_VERSION,
   type LinkReport,
+  type LogTrouble,
   type PeerReport,
   type StatusReport,
 } from '../../api/requests.ts';
@@ -27,6 +28,7 @@ import { isWitness } from './witness-role.ts';
 /** What a node knows beside its applied state. */
 export interface OwnKnowledge extends Pick<StatusReport, 'twoNode' | 'interim' | 'own'> {
   readonly isOutdated: boolean;
+  readonly logTroubles: readonly LogTrouble[];
   readonly peersLateMs: number | undefined;
   /** The state by which it acts while it continues alone. */
   readonly assumed: ClusterState | undefined;
@@ -38,7 +40,7 @@ export function statusReport(
   context: NodeContext,
   incarnation: number,
   trouble: readonly string[],
-  { twoNode, interim, own, isOutdated, peersLateMs, hearsForMs }: OwnKnowledge,
+  { twoNode, interim, own, isOutdated, logTroubles, peersLateMs, hearsForMs }: OwnKnowledge,
 ): StatusReport {
   const { state, view } = context;
   const planned = planNow(context);
@@ -54,6 +56,7 @@ export function statusReport(
     self: context.self,
     configVersion: state.configVersion,
     raft: { ...raftReport(context), ...(isOutdated ? { outdated: true } : {}) },
+    ...(logTroubles.length === 0 ? {} : { logTroubles }),
     lease: {
       standing: view?.leaseMs !== undefined,
       incarnation,

@@ -3,7 +3,8 @@
 import { unreachable } from '../../base/assert.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { HeartToAgent, HeartView } from '../membership/heart-protocol.ts';
-import type { NodeContext } from './context.ts';
+import { abstains, type NodeContext } from './context.ts';
+import { needsWholeLog } from './log-health.ts';
 import { isLookUp } from './look-ups.ts';
 import type { NodeAssembly } from './node-assembly.ts';
 import type { PeerMessage } from './peer-message.ts';
@@ -15,8 +16,10 @@ export function takePeerMessage(
   parts: NodeAssembly,
   context: NodeContext,
 ): void {
+  if (abstains(context) && needsWholeLog(message)) return;
   switch (message.kind) {
     case 'raft':
+      if (message.message.kind === 'heartbeat') parts.health.leaderHeard(context.now);
       context.raftStep({ kind: 'message', from, message: message.message });
       if (from === context.raft.leader) parts.commits.leaderHeard(context.now, commitIn(message));
       return doubtLeader(from, parts, context);
@@ -45,6 +48,8 @@ export function takePeerMessage(
     case 'term-request':
     case 'term-reply':
       return parts.currentReads.receive(from, message, context);
+    case 'log-health':
+      return parts.health.receive(from, message, context);
     case 'distances':
       return parts.distances.receive(from, message, context);
     case 'clock':

@@ -1,15 +1,20 @@
 import type { NodeId } from '../../model/ids.ts';
 import type { RaftCore } from './core.ts';
 import type { Entry } from './entry.ts';
+import type { LogPosition } from './log.ts';
 import type { AppendMessage } from './messages.ts';
 
 /**
  * A follower accepts entries from its leader (3.5). It reports "accepted" when they are on its disk. The leader's log
- * contains everything that is committed here, so entries up to there need no comparison.
+ * contains everything that is committed here, unless it has another history: then nothing is answered (R19).
  */
 export function acceptAppend(core: RaftCore, leader: NodeId, message: AppendMessage): void {
   const { log, outbox, term } = core;
   const { previousIndex, entries } = message;
+  const contradicts = ({ index, term: theirs }: LogPosition): boolean =>
+    index <= log.commit && (log.termAt(index) ?? theirs) !== theirs;
+  const previous = { index: previousIndex, term: message.previousTerm };
+  if (contradicts(previous) || entries.some(contradicts)) return;
   if (previousIndex >= log.commit && log.termAt(previousIndex) !== message.previousTerm) {
     const hint = log.lastNotAfter(Math.min(previousIndex, log.lastIndex), message.previousTerm);
     outbox.send(leader, {

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../model/ids.ts';
 import type { RaftCore } from './core.ts';
+import type { VoteMessage } from './messages.ts';
 import { type VoteOutcome, VoteTally } from './quorum.ts';
 
 /** Asks whether an election could be won, before the term is raised for it (9.6). */
@@ -15,7 +16,8 @@ export class PreCandidacy {
     outbox.note({ kind: 'pre-vote-started', term: term + 1 });
     const { lastIndex, lastTerm } = log;
     for (const voter of core.otherVoters) {
-      outbox.send(voter, { kind: 'pre-vote', term: term + 1, lastIndex, lastTerm });
+      const about = aboutVoter(core, voter);
+      outbox.send(voter, { kind: 'pre-vote', term: term + 1, lastIndex, lastTerm, ...about });
     }
   }
 
@@ -64,7 +66,8 @@ export class Candidacy {
     const transfer = this.#isTransfer;
     for (const voter of this.#core.otherVoters) {
       if (voter === this.claimed) continue;
-      outbox.send(voter, { kind: 'vote', term, lastIndex, lastTerm, transfer });
+      const about = aboutVoter(this.#core, voter);
+      outbox.send(voter, { kind: 'vote', term, lastIndex, lastTerm, transfer, ...about });
     }
     return this.record(self, true);
   }
@@ -73,4 +76,9 @@ export class Candidacy {
     this.#tally.record(voter, granted);
     return this.#tally.outcome(this.#core.log.configuration.configuration.voters);
   }
+}
+
+function aboutVoter(core: RaftCore, voter: NodeId): Pick<VoteMessage, 'acknowledged' | 'isPair'> {
+  const reminder = core.acknowledgements.reminderFor(voter);
+  return core.isPair ? { ...reminder, isPair: true } : reminder;
 }

@@ -19,6 +19,13 @@ import type { RaftSettings } from './settings.ts';
  */
 export type LogCondition = 'whole' | 'damaged' | 'differs';
 
+/** How commands are compared in a group with members that cannot read all of them. */
+export interface CommandView {
+  isReadable(command: unknown): boolean;
+  /** A JSON value that is the same on all members and in all versions. */
+  outlineOf(command: unknown): unknown;
+}
+
 /** What a node has on its disk, and its settings. */
 export interface RaftStart<Data extends SnapshotData = string> {
   readonly self: NodeId;
@@ -43,6 +50,8 @@ export interface RaftStart<Data extends SnapshotData = string> {
   readonly admittedAt?: number | undefined;
   /** That of the last write that had one, or what the driver has found; undefined: `whole`. */
   readonly condition?: LogCondition | undefined;
+  /** Undefined: all members can read all commands. */
+  readonly commandView?: CommandView | undefined;
   readonly settings: RaftSettings;
   readonly prng: Prng;
 }
@@ -215,4 +224,6 @@ export type RaftEffect<Data extends SnapshotData = string> =
    */
   | { readonly kind: 'leadership-confirmed'; readonly id: number; readonly index: number }
   | { readonly kind: 'leadership-unconfirmed'; readonly id: number }
+  /** This leader repairs the log of a peer: nothing that the peer has promised may lead to a later entry (R17). */
+  | { readonly kind: 'repairing'; readonly peer: NodeId }
   | { readonly kind: 'note'; readonly note: RaftNote };

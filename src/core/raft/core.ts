@@ -1,10 +1,13 @@
 import { assert } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { Acknowledgements } from './acknowledgements.ts';
 import type { RaftStart } from './contract.ts';
 import type { Entry, RaftSnapshot, SnapshotData } from './entry.ts';
-import { RaftLog } from './log.ts';
+import { History } from './history.ts';
+import { type LogPosition, RaftLog } from './log.ts';
 import { Outbox } from './outbox.ts';
+import { Repair } from './repair.ts';
 import type { RaftSettings } from './settings.ts';
 
 /** Shared by all roles: the durable state of one node, and the outbox of the present step. */
@@ -14,6 +17,9 @@ export class RaftCore {
   readonly prng: Prng;
   readonly log: RaftLog;
   readonly outbox: Outbox = new Outbox();
+  readonly repair: Repair;
+  readonly history: History;
+  readonly acknowledgements: Acknowledgements = new Acknowledgements();
   readonly #admittedAt: number;
   #term: number;
   #votedFor: NodeId | undefined;
@@ -39,6 +45,8 @@ export class RaftCore {
       entries: start.entries,
       configuration: start.configuration,
     });
+    this.repair = new Repair(start.condition ?? 'whole', this.log, this.outbox, start.prng);
+    this.history = new History(this.log, start.settings, start.commandView);
     this.diskIsFull(false);
     assert(this.log.lastTerm <= this.#term, 'raft: the disk has lost the term of its entries');
   }
@@ -55,7 +63,7 @@ export class RaftCore {
 
   /** Whether this node votes in the configuration in force. */
   get isVoter(): boolean {
-    return this.#isAdmitted && this.log.configuration.configuration.voters.includes(this.self);
+    return this.#counts && this.log.configuration.configuration.voters.includes(this.self);
   }
 
   /** The voters of the configuration in force, except this node. */
@@ -66,7 +74,7 @@ export class RaftCore {
   /** Whether this node is the only voter, so that it has to wait for no other. */
   get isLoneVoter(): boolean {
     const { voters } = this.log.configuration.configuration;
-    return this.#isAdmitted && voters.length === 1 && voters[0] === this.self;
+    return this.#counts && voters.length === 1 && voters[0] === this.self;
   }
 
   /**
@@ -74,12 +82,29 @@ export class RaftCore {
    * removed voter may be the only one with enough of the log (4.2.2). But it does not count its own vote.
    */
   get mayCampaign(): boolean {
-    if (!this.#isAdmitted) return false;
+    if (!this.#counts) return false;
     return this.isVoter || this.log.committedConfiguration.configuration.voters.includes(this.self);
   }
 
-  get #isAdmitted(): boolean {
-    return this.log.lastIndex >= this.#admittedAt;
+  /** Whether it may repair its only peer without a commit (`RaftSettings.repairsPairs`). */
+  get isPair(): boolean {
+    const { voters, learners } = this.log.configuration.configuration;
+    const isTwo = voters.length === 2 && learners.length === 0;
+    return this.settings.repairsPairs === true && isTwo && this.isVoter;
+  }
+
+  /** Its log is whole, and has the entry that admitted it. */
+  get #counts(): boolean {
+    return this.repair.condition === 'whole' && this.log.lastIndex >= this.#admittedAt;
+  }
+
+  /**
+   * R18: a peer knows that this node had an entry. Returns true if that shows a whole log to be damaged. The only voter
+   * could not be repaired, so it continues.
+   */
+  isSetBack(acknowledged: LogPosition): boolean {
+    if (this.repair.condition !== 'whole' || this.isLoneVoter) return false;
+    return acknowledged.index >= this.#admittedAt && this.log.endsBefore(acknowledged);
   }
 
   /**
@@ -187,6 +212,7 @@ export class RaftCore {
 
   /** Passes entries that are committed and on disk to the state machine. */
   apply(): void {
+    if (this.repair.condition === 'differs') return;
     const snapshot = this.log.takeRestorable();
     if (snapshot !== undefined) this.outbox.emit({ kind: 'restore', snapshot });
     const entries = this.log.takeApplicable();

@@ -92,6 +92,7 @@ export class Leadership {
       this.#ended = 'quorum-silent';
       return;
     }
+    this.#replication.noteAcknowledgements();
     this.#sparePatient(now);
     const { commit } = this.#core.log;
     const isDue = (peer: NodeId): boolean =>
@@ -121,18 +122,10 @@ export class Leadership {
   }
 
   propose(commands: readonly unknown[]): void {
-    const { log, settings } = this.#core;
     assert(commands.length > 0, 'raft: a proposal without a command');
-    if (this.#transfer !== undefined) {
-      this.#refuse('propose', 'transferring');
-      return;
-    }
-    const uncommitted = log.lastIndex - log.commit + commands.length;
-    if (uncommitted > settings.maxUncommittedEntries && commands.length < uncommitted) {
-      this.#refuse('propose', 'busy');
-      return;
-    }
-    this.#propose(commands.map((command) => ({ kind: 'command', command })));
+    const refusal = this.#appendRefusal(commands.length);
+    if (refusal !== undefined) this.#refuse('propose', refusal);
+    else this.#propose(commands.map((command) => ({ kind: 'command', command })));
   }
 
   changeConfiguration(next: RaftConfiguration, now: Instant): void {
@@ -184,6 +177,10 @@ export class Leadership {
   receive(from: NodeId, reply: FollowerMessage, now: Instant): void {
     const progress = this.#replication.progressOf(from);
     if (progress === undefined) return; // Removed in the meantime.
+    if (reply.kind === 'heartbeat-reply' && reply.repair !== undefined) {
+      if (reply.repair !== progress.repair?.request) this.#beginRepair(from, reply.repair);
+      return;
+    }
     progress.heardAt = now;
     switch (reply.kind) {
       case 'append-accepted':
@@ -228,6 +225,7 @@ export class Leadership {
 
   /** Answers the reads that still wait: leadership can no longer be confirmed. */
   end(): void {
+    this.#replication.noteAcknowledgements();
     for (const question of this.#confirmations.takeAll()) {
       // A follower notices by itself that it has no leader any more.
       if (question.kind === 'follower') continue;
@@ -266,6 +264,28 @@ export class Leadership {
     const firstIndex = log.lastIndex + 1;
     this.#append(...contents);
     outbox.emit({ kind: 'proposed', term, firstIndex, lastIndex: log.lastIndex });
+    this.#replication.replicateAll();
+  }
+
+  #appendRefusal(count: number): RaftRefusal | undefined {
+    const { log, settings } = this.#core;
+    if (this.#transfer !== undefined) return 'transferring';
+    const uncommitted = log.lastIndex - log.commit + count;
+    return uncommitted > settings.maxUncommittedEntries && count < uncommitted ? 'busy' : undefined;
+  }
+
+  /**
+   * R17: appends the entry that must be committed without the peer. It does not overtake proposals that are refused at
+   * present, which may rest on a promise of that peer; the request is repeated.
+   */
+  #beginRepair(peer: NodeId, request: number): void {
+    if (this.#appendRefusal(1) !== undefined) return;
+    const { log, outbox } = this.#core;
+    const index = log.lastIndex + 1;
+    this.#replication.beginRepair(peer, request, index);
+    this.#append({ kind: 'no-op' });
+    outbox.emit({ kind: 'repairing', peer });
+    outbox.note({ kind: 'peer-damaged', peer });
     this.#replication.replicateAll();
   }
 
@@ -330,6 +350,7 @@ export class Leadership {
     for (const voter of this.#replication.peers) {
       const progress = this.#replication.progressOf(voter);
       if (progress === undefined || !voters.includes(voter) || !isFit(progress)) continue;
+      if (progress.isDamaged) continue;
       if (best === undefined || progress.match > best.match)
         best = { voter, match: progress.match };
     }

@@ -139,6 +139,11 @@ export class RaftLog {
     return candidate.index >= this.lastIndex;
   }
 
+  /** Whether this log is too old to contain that entry. */
+  endsBefore({ index, term }: LogPosition): boolean {
+    return term === this.lastTerm ? this.lastIndex < index : this.lastTerm < term;
+  }
+
   /**
    * The last position at or before `index` whose term is at most `term`: another log with such an entry may still
    * agree with this one up to there. Undefined if that is before the base.

@@ -1,4 +1,6 @@
+import type { NodeId } from '../../model/ids.ts';
 import type { Entry, RaftConfiguration } from './entry.ts';
+import type { LogPosition } from './log.ts';
 
 /**
  * Messages between nodes. Any of them may be lost, duplicated or reordered. `term` is the sender's term, except in a
@@ -20,15 +22,41 @@ export type RaftMessage =
   | CommitReply
   | TimeoutNowMessage;
 
+/** Shows a member that its disk is in an older state than it was (R18). Older versions ignore it. */
+interface Reminder {
+  /** The receiver had this entry on its disk. */
+  readonly acknowledged?: LogPosition | undefined;
+}
+
+interface VoteRequest extends Reminder {
+  /** The receiver may vote also with a damaged log (`RaftSettings.repairsPairs`). */
+  readonly isPair?: true | undefined;
+}
+
+/** A committed entry that a voter has had on its disk. */
+export interface Acknowledgement extends LogPosition {
+  readonly voter: NodeId;
+}
+
+/** Hashes of the committed entries after `after`, up to `to`. */
+export interface HistoryHash {
+  readonly after: number;
+  readonly to: number;
+  /** Of the parts that every member can read. */
+  readonly outline: string;
+  /** Of the whole commands. A shared witness neither has nor gets it. */
+  readonly content?: string | undefined;
+}
+
 /** "Would you vote for me in this coming term?" Changes nothing at the receiver (dissertation 9.6). */
-export interface PreVoteMessage {
+export interface PreVoteMessage extends VoteRequest {
   readonly kind: 'pre-vote';
   readonly term: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
 }
 
-export interface PreVoteReply {
+export interface PreVoteReply extends Reminder {
   readonly kind: 'pre-vote-reply';
   /** The coming term if granted, otherwise the term of the node that answers. */
   readonly term: number;
@@ -36,7 +64,7 @@ export interface PreVoteReply {
 }
 
 /** RequestVote (3.4). */
-export interface VoteMessage {
+export interface VoteMessage extends VoteRequest {
   readonly kind: 'vote';
   readonly term: number;
   readonly lastIndex: number;
@@ -52,7 +80,7 @@ export interface VoteReply {
 }
 
 /** AppendEntries (3.5). */
-export interface AppendMessage {
+export interface AppendMessage extends Reminder {
   readonly kind: 'append';
   readonly term: number;
   readonly previousIndex: number;
@@ -88,12 +116,20 @@ export interface CommitMessage {
 }
 
 /** Proof of leadership while there is nothing to append. It never waits for a disk. */
-export interface HeartbeatMessage {
+export interface HeartbeatMessage extends Reminder {
   readonly kind: 'heartbeat';
   readonly term: number;
   readonly commit: number;
   /** Returned in the reply, so that the leader knows which round was answered (6.4). */
   readonly round: number;
+  /** Answers `HeartbeatReply.repair`: the entry at `index` is newer than that request, and committed (R17). */
+  readonly repair?: { readonly request: number; readonly index: number } | undefined;
+  /** For the next leader, if this one fails (R18). */
+  readonly acknowledgements?: readonly Acknowledgement[] | undefined;
+  /** Asks for a hash of the committed entries that follow this index. */
+  readonly compareAfter?: number | undefined;
+  /** The receiver has reported this hash, and a majority of the voters has other entries there (R19). */
+  readonly outvoted?: HistoryHash | undefined;
 }
 
 export interface HeartbeatReply {
@@ -112,10 +148,14 @@ export interface HeartbeatReply {
   readonly patienceMs?: number;
   /** Set while another node passes the committed entries on to the sender: it has them up to here. */
   readonly fedTo?: number;
+  /** The sender's log is damaged, and this random number names its request for a repair. The reply counts for nothing else. */
+  readonly repair?: number | undefined;
+  /** Answers `compareAfter`. */
+  readonly history?: HistoryHash | undefined;
 }
 
 /** One piece of a snapshot (InstallSnapshot, 5.1). The last one is answered by `append-accepted`. */
-export interface SnapshotMessage {
+export interface SnapshotMessage extends Reminder {
   readonly kind: 'snapshot';
   readonly term: number;
   readonly index: number;

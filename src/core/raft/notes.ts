@@ -4,7 +4,7 @@ import type { NodeId } from '../../model/ids.ts';
 export type VoteRefusal = 'hears-leader' | 'voted-otherwise' | 'log-behind' | 'term-behind';
 
 /** Why a leader stepped down. */
-export type StepDownReason = 'newer-term' | 'quorum-silent' | 'no-longer-voter';
+export type StepDownReason = 'newer-term' | 'quorum-silent' | 'no-longer-voter' | 'log-in-doubt';
 
 /** Events for the log and marks for the tests. Nothing depends on them. */
 export type RaftNote =
@@ -31,6 +31,19 @@ export type RaftNote =
   | { readonly kind: 'peer-behind'; readonly peer: NodeId; readonly index: number }
   /** The peer has lost entries that it had acknowledged: its disk is in an older state. */
   | { readonly kind: 'peer-set-back'; readonly peer: NodeId; readonly index: number }
+  /** The peer knows that this node had the entry at `index`, and the log lacks it. */
+  | { readonly kind: 'set-back'; readonly peer: NodeId; readonly index: number }
+  | { readonly kind: 'peer-damaged'; readonly peer: NodeId }
+  | { readonly kind: 'repaired'; readonly index: number }
+  /** The peer has committed other entries than this leader has, between these indexes. */
+  | {
+      readonly kind: 'peer-differs';
+      readonly peer: NodeId;
+      readonly after: number;
+      readonly to: number;
+    }
+  /** This node has stopped, because the majority has other entries between these indexes. */
+  | { readonly kind: 'outvoted'; readonly after: number; readonly to: number }
   | { readonly kind: 'snapshot-sending'; readonly peer: NodeId; readonly index: number }
   | { readonly kind: 'snapshot-installed'; readonly index: number }
   | { readonly kind: 'log-compacted'; readonly index: number }

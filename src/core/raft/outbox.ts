@@ -1,7 +1,7 @@
 import { assert } from '../../base/assert.ts';
 import { type Instant, msBetween } from '../../base/instant.ts';
 import type { NodeId } from '../../model/ids.ts';
-import type { RaftEffect, RaftWrite, SnapshotPiece } from './contract.ts';
+import type { LogCondition, RaftEffect, RaftWrite, SnapshotPiece } from './contract.ts';
 import type { Entry, RaftSnapshot, SnapshotData } from './entry.ts';
 import type { RaftLog } from './log.ts';
 import type { RaftMessage } from './messages.ts';
@@ -38,6 +38,7 @@ export class Outbox {
   #append: Entry[] = [];
   #truncateFrom: number | undefined;
   #piece: SnapshotPiece | undefined;
+  #condition: LogCondition | undefined;
   #snapshot:
     | { readonly snapshot: RaftSnapshot<SnapshotData>; readonly discardBefore: number }
     | undefined;
@@ -90,6 +91,11 @@ export class Outbox {
     this.#isDirty = true;
     this.#truncateFrom = index;
     for (const pending of this.#pending) pending.stableTo = Math.min(pending.stableTo, index - 1);
+  }
+
+  writeCondition(condition: LogCondition): void {
+    this.#isDirty = true;
+    this.#condition = condition;
   }
 
   writePiece(piece: SnapshotPiece): void {
@@ -158,6 +164,7 @@ export class Outbox {
       ...this.#snapshot,
       ...(this.#truncateFrom === undefined ? {} : { truncateFrom: this.#truncateFrom }),
       ...(this.#append.length === 0 ? {} : { append: this.#append }),
+      ...(this.#condition === undefined ? {} : { condition: this.#condition }),
     };
     this.#writtenCommit = log.commit;
     const ticket = this.#nextTicket;
@@ -167,6 +174,7 @@ export class Outbox {
     this.#append = [];
     this.#truncateFrom = undefined;
     this.#piece = undefined;
+    this.#condition = undefined;
     this.#snapshot = undefined;
     return { kind: 'persist', ticket, write };
   }

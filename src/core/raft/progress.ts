@@ -2,6 +2,8 @@ import { assert } from '../../base/assert.ts';
 import { type Instant, msBetween } from '../../base/instant.ts';
 import type { RaftSnapshot, SnapshotData } from './entry.ts';
 import { Feeding } from './feeding.ts';
+import type { LogPosition } from './log.ts';
+import type { Acknowledgement, HeartbeatMessage } from './messages.ts';
 
 /**
  * How entries are sent to one follower.
@@ -52,6 +54,12 @@ export class Progress {
   /** The follower is not needed at present: no heartbeat goes to it before this time. */
   sparedUntil: Instant | undefined;
   readonly feeding: Feeding = new Feeding();
+  /** R17: its last request for a repair, and the entry that this leader has appended for it. */
+  repair: HeartbeatMessage['repair'];
+  /** R18: the newest entry that it has acknowledged in this term, also if it has lost that since. */
+  acknowledged: LogPosition | undefined;
+  /** R18: what it was last sent about all voters. */
+  acknowledgementsSent: readonly Acknowledgement[] | undefined;
 
   constructor(next: number, heardAt: Instant) {
     this.#next = next;
@@ -73,6 +81,11 @@ export class Progress {
 
   get state(): ProgressState {
     return this.#state;
+  }
+
+  /** It has asked for a repair, and does not have the entry yet that completes it. */
+  get isDamaged(): boolean {
+    return this.repair !== undefined && this.#match < this.repair.index;
   }
 
   /** Whether another append may go out now. */
@@ -149,6 +162,7 @@ export class Progress {
   /** Forgets what is in flight, and probes again from the last match. */
   restart(): void {
     this.patienceMs = 0; // Another process may be at the other end.
+    this.acknowledgementsSent = undefined;
     if (this.#state.kind !== 'snapshot') this.probeFrom(this.#match + 1);
   }
 

@@ -1,11 +1,18 @@
 import { assert, unreachable } from '../../base/assert.ts';
-import { type Instant, msBetween } from '../../base/instant.ts';
+import { addMs, type Instant, msBetween } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { acceptAppend, acceptCommitted } from './acceptance.ts';
 import { Candidacy, PreCandidacy } from './candidacy.ts';
 import { CommitQuestions } from './commit-questions.ts';
-import type { RaftEffect, RaftInput, RaftRequest, RaftRole, RaftStart } from './contract.ts';
+import type {
+  LogCondition,
+  RaftEffect,
+  RaftInput,
+  RaftRequest,
+  RaftRole,
+  RaftStart,
+} from './contract.ts';
 import { RaftCore } from './core.ts';
 import type { Entry, RaftConfiguration, RaftSnapshot, SnapshotData } from './entry.ts';
 import { LeaderWatch } from './leader-watch.ts';
@@ -16,6 +23,7 @@ import type {
   CommitMessage,
   CommitReply,
   HeartbeatMessage,
+  HistoryHash,
   PreVoteMessage,
   PreVoteReply,
   RaftMessage,
@@ -34,6 +42,11 @@ type RoleState =
   | PreCandidacy
   | Candidacy
   | { readonly kind: 'leader'; readonly leadership: Leadership };
+
+/** R19: a leader whose history is in doubt leaves the elections to others for this number of timeouts, … */
+const YIELD_TIMEOUTS = 3;
+/** … and only once in this number, so that a false alarm cannot keep the group without a leader. */
+const YIELD_EVERY_TIMEOUTS = 60;
 
 /** Messages that only the leader of a term sends. */
 type LeaderMessage =
@@ -60,6 +73,8 @@ export class Raft<Data extends SnapshotData = string>
   #isHeld = false;
   /** The leader that this node has followed last, also if it has given up waiting for it. */
   #lastLeader: NodeId | undefined;
+  /** When it last stepped down because most voters have another history. */
+  #yieldedAt: Instant | undefined;
   /** The state as last reported by a `role` effect. */
   #reported: {
     readonly role: RaftRole;
@@ -90,6 +105,7 @@ export class Raft<Data extends SnapshotData = string>
 
   step(input: RaftInput<Data>, now: Instant): readonly RaftEffect<Data>[] {
     this.#noticeStall(now);
+    this.#core.repair.advance();
     this.#take(input, now);
     // All data came from the same state machine, here or on another node.
     return this.#finish(now) as readonly RaftEffect<Data>[];
@@ -108,6 +124,18 @@ export class Raft<Data extends SnapshotData = string>
   get leader(): NodeId | undefined {
     if (this.#role.kind === 'leader') return this.#core.self;
     return this.#role.kind === 'follower' ? this.#role.leader : undefined;
+  }
+
+  /** While its log is not whole, a member must not vote on anything else either. */
+  get condition(): LogCondition {
+    return this.#core.repair.condition;
+  }
+
+  /** If this node leads: the peers that have committed other entries than it has. */
+  get disputed(): readonly NodeId[] {
+    return this.#role.kind === 'leader'
+      ? this.#role.leadership.replication.comparison.disputed
+      : [];
   }
 
   get term(): number {
@@ -200,6 +228,7 @@ export class Raft<Data extends SnapshotData = string>
         this.#watch.setDistance(input.rank, input.roundTripMs);
         return;
       case 'committed':
+        if (this.condition !== 'whole') return;
         if (input.term > this.#core.term) this.#enterTerm(input.term, now);
         if (this.#role.kind !== 'leader') acceptCommitted(this.#core, input.entries);
         return;
@@ -242,6 +271,7 @@ export class Raft<Data extends SnapshotData = string>
     if (this.#role.kind === 'leader' && this.#role.leadership.ended !== undefined) {
       this.#stepDown(this.#role.leadership.ended, now);
     }
+    this.#yieldIfOutnumbered(now);
     this.#core.apply();
     const leadership = this.#role.kind === 'leader' ? this.#role.leadership : undefined;
     leadership?.answerReads();
@@ -308,7 +338,8 @@ export class Raft<Data extends SnapshotData = string>
     const lagMs = outbox.diskLagMs(now);
     const isDiskSlow = lagMs >= settings.electionMinMs;
     if (isDiskSlow) outbox.note({ kind: 'disk-slow', waitedMs: lagMs });
-    if (mayCampaign && !isDiskSlow) this.#startPreVote(now);
+    if (mayCampaign && !isDiskSlow && !this.#hasYielded(YIELD_TIMEOUTS, now))
+      this.#startPreVote(now);
     else this.#role = { kind: 'follower', leader: undefined };
   }
 
@@ -357,15 +388,16 @@ export class Raft<Data extends SnapshotData = string>
 
   #onPreVote(from: NodeId, message: PreVoteMessage, now: Instant): void {
     const { outbox, term } = this.#core;
+    const reminder = this.#core.acknowledgements.reminderFor(from);
     const refusal =
       message.term <= term ? 'term-behind' : this.#voteRefusal(positionOf(message), now);
     if (refusal === undefined) {
       if (this.#role.kind === 'follower') this.#watch.giveWay(now);
-      outbox.send(from, { kind: 'pre-vote-reply', term: message.term, granted: true });
+      outbox.send(from, { kind: 'pre-vote-reply', term: message.term, granted: true, ...reminder });
       return;
     }
     this.#noteRefusal(from, refusal);
-    outbox.send(from, { kind: 'pre-vote-reply', term, granted: false });
+    outbox.send(from, { kind: 'pre-vote-reply', term, granted: false, ...reminder });
     if (this.#role.kind === 'leader') this.#role.leadership.missedBy(from);
     // Both have lost the leader, and only this one of them can win.
     if (refusal === 'log-behind' && this.#role.kind === 'follower') this.#watch.hurry(now);
@@ -439,6 +471,8 @@ export class Raft<Data extends SnapshotData = string>
   // Messages
 
   #receive(from: NodeId, message: RaftMessage, now: Instant): void {
+    this.#checkReminder(from, message, now);
+    if (!this.#listensTo(message)) return;
     const { term } = this.#core;
     const isCandidate = message.kind === 'pre-vote' || message.kind === 'vote';
     // A leader that campaigns no longer leads: it has restarted, and there is no reason to wait for it.
@@ -462,6 +496,24 @@ export class Raft<Data extends SnapshotData = string>
     }
     if (message.term < this.#core.term) this.#onStale(from, message, now);
     else this.#onCurrent(from, message, now);
+  }
+
+  /** R18. A later leader may have replaced entries that a former one reminds of. */
+  #checkReminder(from: NodeId, message: RaftMessage, now: Instant): void {
+    const acknowledged = 'acknowledged' in message ? message.acknowledged : undefined;
+    if (acknowledged === undefined || !this.#core.isSetBack(acknowledged)) return;
+    if (isOfLeader(message) && message.term < this.#core.term) return;
+    this.#core.outbox.note({ kind: 'set-back', peer: from, index: acknowledged.index });
+    this.#withdraw(now);
+    this.#core.repair.begin();
+  }
+
+  /** R17: a damaged member takes no part in elections, and follows a leader only when its request is answered. */
+  #listensTo(message: RaftMessage): boolean {
+    const { condition, request } = this.#core.repair;
+    if (condition !== 'damaged') return condition === 'whole';
+    if (message.kind === 'pre-vote' || message.kind === 'vote') return message.isPair === true;
+    return request === undefined ? isOfLeader(message) : message.kind === 'heartbeat';
   }
 
   /**
@@ -528,6 +580,7 @@ export class Raft<Data extends SnapshotData = string>
 
   #onLeader(from: NodeId, message: LeaderMessage, now: Instant): void {
     assert(this.#role.kind !== 'leader', 'raft: a second leader in one term');
+    if (message.kind === 'heartbeat' && !this.#mayFollow(from, message, now)) return;
     if (this.leader !== from) {
       this.#role = { kind: 'follower', leader: from };
       this.#lastLeader = from;
@@ -543,7 +596,11 @@ export class Raft<Data extends SnapshotData = string>
         return;
       case 'heartbeat':
         this.#core.followCommit(message.commit);
-        this.#answerHeartbeat(from, message.round);
+        this.#core.acknowledgements.merge(
+          message.acknowledgements ?? [],
+          this.#core.log.configuration.configuration.voters,
+        );
+        this.#answerHeartbeat(from, message.round, this.#historyFor(message));
         this.#repeatQuestion(from, now);
         return;
       case 'commit':
@@ -558,7 +615,29 @@ export class Raft<Data extends SnapshotData = string>
     }
   }
 
-  #answerHeartbeat(leader: NodeId, round: number): void {
+  /** False while this member asks for a repair (R17), and if the heartbeat stops it (R19). */
+  #mayFollow(leader: NodeId, heartbeat: HeartbeatMessage, now: Instant): boolean {
+    const { history, outbox, repair, term, votedFor } = this.#core;
+    // It may have voted in this term, and then for this leader or in vain.
+    if (repair.answered(heartbeat) && votedFor === undefined) this.#core.voteFor(leader);
+    if (repair.request !== undefined) {
+      outbox.send(leader, { kind: 'heartbeat-reply', term, round: 0, repair: repair.request });
+      return false;
+    }
+    const { outvoted } = heartbeat;
+    // The hash may be that of a log which has been replaced since.
+    if (outvoted === undefined || history.compare(outvoted) !== 'same') return true;
+    outbox.note({ kind: 'outvoted', after: outvoted.after, to: outvoted.to });
+    this.#withdraw(now);
+    repair.stop();
+    return false;
+  }
+
+  #historyFor({ compareAfter }: HeartbeatMessage): HistoryHash | undefined {
+    return compareAfter === undefined ? undefined : this.#core.history.next(compareAfter);
+  }
+
+  #answerHeartbeat(leader: NodeId, round: number, history?: HistoryHash): void {
     const { log, outbox, received, term } = this.#core;
     const { patienceMs, isFed } = this.#watch;
     outbox.send(leader, {
@@ -568,6 +647,7 @@ export class Raft<Data extends SnapshotData = string>
       ...(received === undefined ? {} : { received }),
       ...(patienceMs > 0 ? { patienceMs } : {}),
       ...(isFed ? { fedTo: log.commit } : {}),
+      ...(history === undefined ? {} : { history }),
     });
   }
 
@@ -601,9 +681,30 @@ export class Raft<Data extends SnapshotData = string>
     this.#watch.rearm(now);
   }
 
+  /** This log cannot be trusted: the member neither leads, campaigns nor follows. */
+  #withdraw(now: Instant): void {
+    this.#stepDown('log-in-doubt', now);
+    this.#role = { kind: 'follower', leader: undefined };
+    this.#lastLeader = undefined;
+  }
+
+  /** R19: another leader finds out whether the other voters agree with each other. */
+  #yieldIfOutnumbered(now: Instant): void {
+    if (this.#role.kind !== 'leader' || this.#hasYielded(YIELD_EVERY_TIMEOUTS, now)) return;
+    if (!this.#role.leadership.replication.comparison.isOutnumbered) return;
+    this.#yieldedAt = now;
+    this.#stepDown('log-in-doubt', now);
+  }
+
+  #hasYielded(timeouts: number, now: Instant): boolean {
+    const withinMs = timeouts * this.#core.settings.electionMaxMs;
+    return this.#yieldedAt !== undefined && now < addMs(this.#yieldedAt, withinMs);
+  }
+
   #persisted(ticket: number, now: Instant): void {
-    const { log, outbox, term } = this.#core;
+    const { log, outbox, repair, term } = this.#core;
     log.stableTo(outbox.persisted(ticket, term));
+    repair.persisted(ticket);
     if (this.#role.kind === 'leader') {
       this.#role.leadership.persisted();
     } else if (this.#role.kind === 'candidate') {

@@ -2,14 +2,22 @@ import { defined } from '../../base/assert.ts';
 import type { Instant } from '../../base/instant.ts';
 import { sortedTexts } from '../../base/order.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { Comparison } from './comparison.ts';
 import { membersOf } from './configuration.ts';
 import type { RaftCore } from './core.ts';
-import type { AppendRejected, HeartbeatReply, SnapshotMessage, SnapshotReply } from './messages.ts';
+import type {
+  AppendRejected,
+  HeartbeatMessage,
+  HeartbeatReply,
+  SnapshotMessage,
+  SnapshotReply,
+} from './messages.ts';
 import { Progress } from './progress.ts';
 import { pieceOf } from './size.ts';
 
 /** A leader's sending side: entries, commits and snapshots to each peer (3.5, 5, 10.2.1). */
 export class Replication {
+  readonly comparison: Comparison;
   readonly #core: RaftCore;
   readonly #progress = new Map<NodeId, Progress>();
   /** The keys of `#progress`, sorted. */
@@ -17,6 +25,7 @@ export class Replication {
 
   constructor(core: RaftCore) {
     this.#core = core;
+    this.comparison = new Comparison(core);
   }
 
   /** All members except this one, and removed ones that do not know of their removal yet. */
@@ -48,6 +57,7 @@ export class Replication {
       if (members.has(peer)) continue;
       this.#sendCommit(peer, this.#known(peer));
       this.#progress.delete(peer);
+      this.comparison.forget(peer);
     }
     this.#peers = sortedTexts(this.#progress.keys());
   }
@@ -77,14 +87,48 @@ export class Replication {
 
   heartbeat(peer: NodeId, round: number): void {
     const { log, outbox, term } = this.#core;
-    const commit = Math.min(log.commit, this.#known(peer).known);
-    outbox.send(peer, { kind: 'heartbeat', term, commit, round });
+    const progress = this.#known(peer);
+    const { repair } = progress;
+    const isAnswered =
+      progress.isDamaged && (this.#core.isPair || (repair?.index ?? 0) <= log.commit);
+    outbox.send(peer, {
+      kind: 'heartbeat',
+      term,
+      commit: Math.min(log.commit, progress.known),
+      round,
+      ...(isAnswered ? { repair } : {}),
+      ...this.#reminder(peer, progress),
+      ...this.#newAcknowledgements(peer, progress),
+      ...this.comparison.question(peer),
+    });
+  }
+
+  /** R18: notes which committed entries the voters have on their disks. */
+  noteAcknowledgements(): void {
+    const { acknowledgements, log, self } = this.#core;
+    const { voters } = log.configuration.configuration;
+    const news = voters.flatMap((voter) => {
+      const held = voter === self ? log.stable : (this.#progress.get(voter)?.match ?? 0);
+      const index = Math.min(held, log.commit);
+      const term = log.termAt(index);
+      return term === undefined ? [] : [{ voter, index, term }];
+    });
+    acknowledgements.merge(news, voters);
+  }
+
+  /** R17: forgets all that a damaged peer has reported. The entry at `index` is appended next. */
+  beginRepair(peer: NodeId, request: number, index: number): void {
+    const progress = new Progress(index, this.#known(peer).heardAt);
+    progress.repair = { request, index };
+    this.#progress.set(peer, progress);
+    this.comparison.forget(peer);
   }
 
   /** There is a new stream: messages in flight may be lost. */
   streamUp(peer: NodeId): void {
     const progress = this.#progress.get(peer);
     if (progress === undefined) return;
+    this.comparison.forget(peer);
     if (progress.feeding.isFed) {
       progress.feeding.end();
       this.#resume(peer, progress);
@@ -105,8 +149,14 @@ export class Replication {
   /** Returns true if the peer has acknowledged something new. */
   accepted(peer: NodeId, match: number): boolean {
     const progress = this.#known(peer);
+    const { log } = this.#core;
+    if (match > log.lastIndex) return false; // It has committed entries of another history.
     const before = progress.match;
     progress.accepted(match);
+    const term = log.termAt(match);
+    if (term !== undefined && match > (progress.acknowledged?.index ?? 0)) {
+      progress.acknowledged = { index: match, term };
+    }
     this.replicate(peer);
     this.#announceCommitTo(peer, progress);
     return progress.match > before;
@@ -129,8 +179,9 @@ export class Replication {
     const { log, settings } = this.#core;
     const { round, received, patienceMs = 0 } = reply;
     const progress = this.#known(peer);
+    if (reply.history !== undefined) this.comparison.answered(peer, reply.history);
     progress.patienceMs = patienceMs;
-    progress.hasReceived(received);
+    progress.hasReceived(received === undefined ? received : Math.min(received, log.lastIndex));
     if (received !== undefined) this.replicate(peer);
     const isStuck = progress.heartbeatAnswered(round, now);
     const wasFed = progress.feeding.isFed;
@@ -170,6 +221,28 @@ export class Replication {
     return defined(this.#progress.get(peer), 'progress of a raft peer');
   }
 
+  /** R18: a peer that accepts entries has the earlier ones, and needs no reminder. */
+  #reminder(peer: NodeId, progress: Progress): Pick<HeartbeatMessage, 'acknowledged'> {
+    if (progress.state.kind === 'replicate') return {};
+    const { acknowledged } = progress;
+    const earlier = this.#core.acknowledgements.reminderFor(peer);
+    const isNewer =
+      acknowledged !== undefined && acknowledged.index > (earlier.acknowledged?.index ?? 0);
+    return isNewer ? { acknowledged } : earlier;
+  }
+
+  #newAcknowledgements(
+    peer: NodeId,
+    progress: Progress,
+  ): Pick<HeartbeatMessage, 'acknowledgements'> {
+    const { all } = this.#core.acknowledgements;
+    const { voters } = this.#core.log.configuration.configuration;
+    if (all.length === 0 || progress.acknowledgementsSent === all || !voters.includes(peer))
+      return {};
+    progress.acknowledgementsSent = all;
+    return { acknowledgements: all };
+  }
+
   /** A peer that was fed has probably all that is committed. */
   #resume(peer: NodeId, progress: Progress): void {
     progress.probeFrom(this.#core.log.commit + 1);
@@ -198,7 +271,15 @@ export class Replication {
       ? log.messageFrom(progress.next, maxEntriesPerMessage, maxBytesPerMessage)
       : [];
     const { commit } = log;
-    outbox.send(peer, { kind: 'append', term, previousIndex, previousTerm, entries, commit });
+    outbox.send(peer, {
+      kind: 'append',
+      term,
+      previousIndex,
+      previousTerm,
+      entries,
+      commit,
+      ...this.#reminder(peer, progress),
+    });
     const last = previousIndex + entries.length;
     progress.commitSent = Math.max(progress.commitSent, Math.min(commit, last));
     progress.appendSent(last);
@@ -232,7 +313,13 @@ export class Replication {
     if (state.kind !== 'snapshot') return;
     const { index, data, configuration, configurationIndex, term: snapshotTerm } = state.snapshot;
     const { offset } = state;
-    const of = { index, snapshotTerm, configuration, configurationIndex };
+    const of = {
+      index,
+      snapshotTerm,
+      configuration,
+      configurationIndex,
+      ...this.#reminder(peer, progress),
+    };
     if (typeof data === 'string') {
       const text = pieceOf(data, offset, settings.maxBytesPerMessage);
       const last = offset + text.length === data.length;

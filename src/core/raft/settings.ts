@@ -30,6 +30,11 @@ export interface RaftSettings {
    * its own disk. A majority has the entries on disk by then.
    */
   readonly appliesEarly?: boolean;
+  /**
+   * Of only two members that both vote, an intact one repairs a damaged one: it has every entry that they have committed
+   * together. Not for groups in which one of the two may continue alone.
+   */
+  readonly repairsPairs?: boolean | undefined;
 }
 
 export const defaultRaftSettings: RaftSettings = {

@@ -1,6 +1,6 @@
 import { type Instant, msBetween } from '../../base/instant.ts';
 import type { NodeId } from '../../model/ids.ts';
-import type { RaftRole } from './contract.ts';
+import type { LogCondition, RaftRole } from './contract.ts';
 import type { RaftCore } from './core.ts';
 import type { RaftConfiguration } from './entry.ts';
 import type { ProgressState } from './progress.ts';
@@ -15,6 +15,8 @@ export interface PeerStatus {
   readonly silentMs: number;
   /** Another node passes the log on to it: `match` is old, and it answers rarely. */
   readonly isFed?: true;
+  /** Absent: its log is whole, as far as the leader knows. One that differs may still vote. */
+  readonly condition?: Exclude<LogCondition, 'whole'>;
 }
 
 export interface RaftStatus {
@@ -59,11 +61,13 @@ export function statusOf(
 }
 
 function peersOf(replication: Replication, now: Instant): readonly PeerStatus[] {
-  return replication.peers.flatMap((peer) => {
+  return replication.peers.flatMap((peer): PeerStatus[] => {
     const progress = replication.progressOf(peer);
     if (progress === undefined) return [];
     const { match, state, heardAt, feeding } = progress;
     const fed = feeding.isFed ? { isFed: true as const } : {};
-    return [{ peer, match, state: state.kind, silentMs: msBetween(heardAt, now), ...fed }];
+    const status = { peer, match, state: state.kind, silentMs: msBetween(heardAt, now), ...fed };
+    if (progress.isDamaged) return [{ ...status, condition: 'damaged' }];
+    return [replication.comparison.differs(peer) ? { ...status, condition: 'differs' } : status];
   });
 }

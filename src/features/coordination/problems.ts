@@ -9,6 +9,7 @@ import {
   NO_DATA,
   NO_DATA_REMEDY,
   NO_LEADER,
+  OTHER_HISTORY,
   serves,
 } from './model/coordination-status.ts';
 
@@ -81,17 +82,18 @@ export function coordinationProblems(status: StatusReport): readonly StatusProbl
       running < needed
         ? `it runs on ${running} of ${counted(count, 'voting node', 'voting nodes')} and needs ${needed} (not on ${missing})`
         : `${running} of its servers run, but have no leader. Does a firewall block the traffic between them?`;
-    const next = journalOf(running < needed ? (stopped[0] ?? first) : first);
+    const next = remedyOf(running < needed ? (stopped[0] ?? first) : first);
     return [problem('critical', 'coordination-down', undefined, `${text}${why}`, next)];
   }
   const rest =
     present === needed ? 'it stops if one more node fails' : 'the other nodes continue without it';
   const why = first.reason === undefined ? '' : ` (${first.reason})`;
   const text = `the coordination service does not serve clients on ${listText(away.map(({ node }) => node))}${why}: ${rest}`;
-  return [problem('warning', 'coordination-server', first.node, text, journalOf(first))];
+  return [problem('warning', 'coordination-server', first.node, text, remedyOf(first))];
 }
 
-function journalOf({ node }: CoordinationServerReport): string {
+function remedyOf({ node, reason }: CoordinationServerReport): string {
+  if (reason === OTHER_HISTORY) return `on ${node}: systemctl restart holdfast-coordination`;
   return `on ${node}: journalctl -u holdfast-coordination -e`;
 }
 

@@ -31,6 +31,17 @@ const KINDS = [
   'timeout-now',
 ] as const satisfies readonly RaftMessage['kind'][];
 
+/** These fields follow the others as JSON, if a message has any. Older versions do not read that far. */
+const EXTRAS = [
+  'acknowledged',
+  'acknowledgements',
+  'isPair',
+  'repair',
+  'compareAfter',
+  'history',
+  'outvoted',
+];
+
 /** Most messages are smaller. */
 const BYTES = 128;
 
@@ -93,17 +104,30 @@ export function encodeRaftMessage(message: RaftMessage): Buffer {
     case 'timeout-now':
       break;
   }
+  const extras = extrasOf(message);
+  if (extras !== undefined) writer.text(JSON.stringify(extras));
   return writer.finish();
 }
 
 /** Undefined if these bytes are no message of Raft. Commands and pieces are views of them. */
 export function decodeRaftMessage(bytes: Uint8Array): RaftMessage | undefined {
   try {
-    return readMessage(new ByteReader(bytes));
+    const reader = new ByteReader(bytes);
+    const message = readMessage(reader);
+    if (message === undefined || reader.isAtEnd) return message;
+    return { ...message, ...extrasOf(JSON.parse(reader.text()) ?? {}) };
   } catch (error) {
     if (error instanceof RangeError || error instanceof SyntaxError) return undefined;
     throw error;
   }
+}
+
+function extrasOf(message: object): object | undefined {
+  const fields = message as Readonly<Record<string, unknown>>;
+  const names = EXTRAS.filter((name) => fields[name] !== undefined);
+  return names.length === 0
+    ? undefined
+    : Object.fromEntries(names.map((name) => [name, fields[name]]));
 }
 
 function readMessage(reader: ByteReader): RaftMessage | undefined {

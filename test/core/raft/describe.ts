@@ -117,6 +117,8 @@ export function describeEffect(effect: RaftEffect<SnapshotData>): string {
       return `leadership confirmed for read ${effect.id} at ${effect.index}`;
     case 'leadership-unconfirmed':
       return `leadership unconfirmed for read ${effect.id}`;
+    case 'repairing':
+      return `repairing ${effect.peer}`;
     case 'note':
       return `note ${describeNote(effect.note)}`;
     default:

@@ -138,8 +138,10 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
   }
 
   get #offer(): Offer {
+    if (this.#state.raft.condition === 'differs') return 'nothing';
     if (!this.#isCutOff) return 'all';
-    const { isLoading, tree } = this.#state;
+    const { isLoading, tree, raft } = this.#state;
+    if (raft.condition === 'damaged') return 'nothing';
     // A server that has nothing yet must not show an empty tree.
     return this.#settings.readOnly === true && !isLoading && tree.zxid > 0 ? 'reads' : 'nothing';
   }
@@ -272,6 +274,8 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
       this.#leading?.entries.add(message.group);
     } else if (message.kind === 'members-version') this.#memberChanges.heard(from, message.version);
     else this.#state.feed({ kind: 'message', from, message }, this.#now);
+    // Its clients would read a tree that the majority does not have.
+    if (this.#state.raft.condition === 'differs') this.#clients.closeAll();
   }
 
   #sendVersion(to: NodeId): void {

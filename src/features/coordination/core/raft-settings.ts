@@ -16,4 +16,5 @@ export const coordinationRaftSettings: RaftSettings = {
   tailBytes: 8 << 20,
   // A client that hears of a write from another one expects to read it at its own server.
   appliesEarly: true,
+  repairsPairs: true,
 };

@@ -173,6 +173,8 @@ export class ReplicatedState {
       case 'note':
         this.#parts.emit({ kind: 'note', note: { kind: 'raft', note: effect.note } });
         return;
+      case 'repairing':
+        return; // A server makes no promises outside Raft.
       case 'persist':
       case 'send':
       case 'send-piece':

@@ -1,4 +1,5 @@
 import { type Instant, msBetween } from '../../../base/instant.ts';
+import type { LogCondition } from '../../../core/raft/contract.ts';
 import type { RaftStatus } from '../../../core/raft/status.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { TreeCounts } from '../tree/contract.ts';
@@ -41,6 +42,7 @@ export interface ServerReport {
   readonly zxid: number;
   readonly counts: TreeCounts;
   readonly raft: RaftStatus;
+  readonly condition: LogCondition;
   readonly outstanding: number;
   readonly connections: number;
   readonly received: number;
@@ -63,6 +65,7 @@ export function serverReport(
     zxid: state.tree.zxid,
     counts: state.tree.counts(),
     raft,
+    condition: state.raft.condition,
     outstanding,
     connections: count,
     received,

@@ -61,6 +61,11 @@ export const ZXID_JUMP: number = 2 ** 40;
 /** The `reason` of a server whose directory is empty, and to which no leader sends the data. */
 export const NO_DATA = 'its data directory is empty';
 
+/** The reasons of a server whose log is not whole. */
+export const DAMAGED = 'its log is damaged, so it does not vote until the leader has repaired it';
+export const OTHER_HISTORY =
+  'it has another history than the majority, and has stopped; a restart fetches their data';
+
 /** The `reason` of a server that works, and cannot serve without the others. */
 export const NO_LEADER = 'its server runs, and waits for a leader';
 

@@ -91,6 +91,27 @@ function raftText(note: RaftNote): JournalLine | undefined {
         urgency: 'error',
         text: `${note.peer} has lost entries that it had confirmed: its disk is in an older state`,
       };
+    case 'set-back':
+      return {
+        urgency: 'error',
+        text: `the disk of this server is in an older state: ${note.peer} knows that it had entry ${note.index}. It does not vote until the leader has repaired its log`,
+      };
+    case 'peer-damaged':
+      return { urgency: 'warning', text: `repairing the log of ${note.peer}` };
+    case 'repaired':
+      return { urgency: 'notice', text: 'the log is repaired: this server takes part again' };
+    case 'peer-differs':
+      return {
+        urgency: 'error',
+        text: `${note.peer} has another history than this server, in entries ${note.after} to ${note.to} of the log`,
+      };
+    case 'outvoted':
+      return {
+        urgency: 'error',
+        text:
+          `this server has another history than the majority, in entries ${note.after} to ${note.to} of the log: it neither votes ` +
+          'nor serves clients. "systemctl restart holdfast-coordination" moves its data aside and fetches that of the majority',
+      };
     case 'snapshot-sending':
       return { urgency: 'info', text: `sending the whole state to ${note.peer}` };
     default:
@@ -102,4 +123,5 @@ const stepDownTexts = {
   'newer-term': 'another election has begun',
   'quorum-silent': 'no majority of the servers answers',
   'no-longer-voter': 'it has no vote any more',
+  'log-in-doubt': 'other servers contradict its log',
 } as const;

@@ -1,7 +1,7 @@
 import { journal } from '../../../runtime/journal.ts';
 import type { Around } from '../../../runtime/service/file-program.ts';
 import type { ServerReport } from '../core/report.ts';
-import { NO_DATA, NO_DATA_REMEDY } from '../model/coordination-status.ts';
+import { DAMAGED, NO_DATA, NO_DATA_REMEDY, OTHER_HISTORY } from '../model/coordination-status.ts';
 
 /** A majority that runs has a leader within this time. */
 const LEADER_WITHIN_MS = 5000;
@@ -16,6 +16,7 @@ export class StartWatch {
   readonly #beganAtMs = performance.now();
   #status: string | undefined;
   #hasNoData = false;
+  #condition: ServerReport['condition'] = 'whole';
 
   constructor(onReady: Around['onReady'], dataDirectory: string) {
     this.#onReady = onReady;
@@ -23,11 +24,14 @@ export class StartWatch {
   }
 
   get trouble(): string | undefined {
-    return this.#hasNoData ? NO_DATA : undefined;
+    if (this.#condition === 'differs') return OTHER_HISTORY;
+    if (this.#hasNoData) return NO_DATA;
+    return this.#condition === 'damaged' ? DAMAGED : undefined;
   }
 
   /** Call it every second. */
-  look({ mode, raft }: ServerReport): void {
+  look({ mode, raft, condition }: ServerReport): void {
+    this.#condition = condition;
     const isOverdue =
       raft.leader === undefined && performance.now() - this.#beganAtMs >= LEADER_WITHIN_MS;
     const hasNoData = isOverdue && raft.configuration.voters.length === 0;

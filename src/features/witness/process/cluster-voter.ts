@@ -256,13 +256,24 @@ export class ClusterVoter {
 
   /** Whether it votes and is a member at present. */
   get isVoting(): boolean {
-    const { configuration } = this.#machine.raft.configurationStatus();
-    return this.#machine.incarnation > 0 && configuration.voters.includes(this.node.node);
+    const { raft, incarnation } = this.#machine;
+    const { configuration } = raft.configurationStatus();
+    return (
+      raft.condition === 'whole' && incarnation > 0 && configuration.voters.includes(this.node.node)
+    );
   }
 
   /** Why it has no vote although everything here works. */
   get trouble(): string | undefined {
-    if (!this.#isRefused) return undefined;
+    const { condition } = this.#machine.raft;
+    if (condition === 'differs') {
+      return 'it has another history than its nodes: "systemctl restart holdfast-witness" fetches theirs';
+    }
+    if (!this.#isRefused) {
+      return condition === 'damaged'
+        ? 'its log is damaged, and waits for a repair by the leader'
+        : undefined;
+    }
     const { cluster, clusterId } = this.node;
     return `its nodes refuse this witness: if it was removed there, run "holdfast witness leave ${cluster ?? clusterId}"`;
   }
