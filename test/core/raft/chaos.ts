@@ -31,6 +31,7 @@ export function runChaos(
   mutation?: Mutation,
   snapshots: 'texts' | 'files' = 'texts',
   more: Partial<RaftSettings> = {},
+  damagesLogs = false,
 ): ChaosResult {
   const voters = [3, 3, 5, 1, 2, 4][seed % 6] ?? 3;
   const cluster = new TestCluster({
@@ -50,14 +51,18 @@ export function runChaos(
     delayed: prng.pick([0.1, 0.3, 1]),
     diskMaxMs: prng.pick([1, 5, 40]),
   };
+  const firstVoters = cluster.nodes.slice(0, voters).map(({ id }) => id);
   const chaos = new Chaos(cluster, snapshots);
   for (let i = 0; i < 250; i += 1) {
     chaos.act();
+    if (damagesLogs && prng.chance(0.03)) chaos.damage();
     cluster.runFor(prng.integer(0, 40));
     if (i % 25 === 0) compareAllLogs(cluster);
   }
-  recover(cluster, chaos);
+  if (isRepairable(cluster, firstVoters)) recover(cluster, chaos);
   compareAllLogs(cluster);
+  must(!cluster.marks.has('set-back'), 'a whole log was taken for an older one');
+  must(!cluster.marks.has('peer-differs'), 'the same history was taken for another one');
   return { commands: cluster.oracle.commands, marks: cluster.marks };
 }
 
@@ -103,6 +108,16 @@ class Chaos {
     const commands = Array.from({ length: count }, (_, i) => this.#nextCommand + i);
     this.#nextCommand += count;
     this.#cluster.input(node, { kind: 'propose', commands });
+  }
+
+  /** Mostly one node at a time, so that the others can repair it. */
+  damage(): void {
+    const cluster = this.#cluster;
+    const isSecond = cluster.nodes.some(({ disk }) => disk.condition === 'damaged');
+    if (isSecond && cluster.prng.chance(0.9)) return;
+    const node = this.#anyone();
+    cluster.damage(node);
+    cluster.start(node);
   }
 
   /** Mostly the leader, or one who takes itself for it. */
@@ -232,6 +247,22 @@ function moved(current: RaftConfiguration, node: NodeId, to: number): RaftConfig
   return { voters, learners: to === 1 ? [...learners, node] : learners };
 }
 
+/** Whether the voters with whole logs are a majority, in every configuration that a node has. */
+function isRepairable({ nodes }: TestCluster, firstVoters: readonly NodeId[]): boolean {
+  const damaged = nodes.filter(({ disk }) => disk.condition === 'damaged').map(({ id }) => id);
+  if (damaged.length === 0) return true;
+  const sets = nodes.flatMap(({ disk }) =>
+    [...disk.entries.filter((entry) => entry.kind === 'configuration'), disk.snapshot].map(
+      (holder) => holder?.configuration.voters ?? [],
+    ),
+  );
+  return [firstVoters, ...sets].every(
+    (voters) =>
+      voters.length === 0 ||
+      2 * voters.filter((voter) => damaged.includes(voter)).length < voters.length,
+  );
+}
+
 function compareAllLogs(cluster: TestCluster): void {
   for (const a of cluster.nodes) {
     for (const b of cluster.nodes) if (a !== b) cluster.oracle.compareLogs(a.disk, b.disk);
@@ -272,7 +303,8 @@ function recover(cluster: TestCluster, chaos: Chaos): void {
     const { voters, learners } = status.configuration;
     return cluster.nodes.every(
       (node) =>
-        node.machine.index === cluster.oracle.commit || ![...voters, ...learners].includes(node.id),
+        (node.machine.index === cluster.oracle.commit && node.raft?.condition === 'whole') ||
+        ![...voters, ...learners].includes(node.id),
     );
   }, 5000);
   must(hasSpread, 'liveness: a member does not catch up');

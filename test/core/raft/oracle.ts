@@ -25,6 +25,8 @@ export class Oracle {
   #latestElected = 0;
   /** `voter/term` to the one candidate that has its vote, the own vote too. */
   readonly #votes = new Map<string, NodeId>();
+  /** Votes of nodes that have lost their disks since. They may give another one; still only one candidate may win. */
+  readonly #forgotten = new Set<string>();
   readonly #reads = new Map<number, Read>();
   /** What was committed, by index; entry 1 is at 0. */
   readonly #committed: Entry[] = [];
@@ -53,7 +55,11 @@ export class Oracle {
     must(other === node, `one leader per term: ${other} and ${node} in ${term}`);
     this.#leaders.set(term, node);
     this.#latestElected = Math.max(this.#latestElected, term);
-    const granted = voters.filter((voter) => this.#votes.get(`${voter}/${term}`) === node);
+    const granted = voters.filter(
+      (voter) =>
+        this.#votes.get(`${voter}/${term}`) === node ||
+        this.#forgotten.has(`${voter}/${term}/${node}`),
+    );
     must(2 * granted.length > voters.length, `${node} leads in ${term} without a majority`);
     const held = new Map(disk.entries.map((entry) => [entry.index, entry.term]));
     for (let index = (disk.snapshot?.index ?? 0) + 1; index <= this.commit; index += 1) {
@@ -79,6 +85,14 @@ export class Oracle {
       `one vote per term: ${node} for ${other} and ${candidate} in ${term}`,
     );
     this.#votes.set(key, candidate);
+  }
+
+  damaged(node: NodeId): void {
+    for (const [key, candidate] of this.#votes) {
+      if (!key.startsWith(`${node}/`)) continue;
+      this.#votes.delete(key);
+      this.#forgotten.add(`${key}/${candidate}`);
+    }
   }
 
   asked(id: number): void {

@@ -121,6 +121,13 @@ export class TestCluster {
     node.crash(this.prng.integer(0, node.writes.length));
   }
 
+  /** The node crashes, and loses its log. */
+  damage(node: TestNode): void {
+    this.crash(node);
+    node.disk.replace();
+    this.oracle.damaged(node.id);
+  }
+
   /** A read at this moment must see all that is committed now. */
   read(node: TestNode, id: number): void {
     this.oracle.asked(id);

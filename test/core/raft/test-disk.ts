@@ -1,4 +1,9 @@
-import type { RaftStart, RaftWrite, SnapshotPiece } from '../../../src/core/raft/contract.ts';
+import type {
+  LogCondition,
+  RaftStart,
+  RaftWrite,
+  SnapshotPiece,
+} from '../../../src/core/raft/contract.ts';
 import type {
   Entry,
   RaftSnapshot,
@@ -10,7 +15,7 @@ import { must } from './oracle.ts';
 
 export type DiskContents = Pick<
   RaftStart<SnapshotData>,
-  'term' | 'votedFor' | 'commit' | 'snapshot' | 'entries'
+  'term' | 'votedFor' | 'commit' | 'snapshot' | 'entries' | 'condition'
 >;
 
 /** A disk that does what `RaftWrite<SnapshotData>` says, write by write. What was not written, a crash loses. */
@@ -20,6 +25,7 @@ export class TestDisk {
   commit = 0;
   snapshot: RaftSnapshot<SnapshotData> | undefined;
   entries: Entry[] = [];
+  condition: LogCondition | undefined;
   /** Of snapshots: the present one, others that are still sent, and parts of one that is received. */
   readonly files: Map<string, Buffer> = new Map();
   #created = 0;
@@ -28,6 +34,7 @@ export class TestDisk {
     this.term = write.term;
     this.votedFor = write.votedFor;
     this.commit = write.commit;
+    this.condition = write.condition ?? this.condition;
     if (write.piece !== undefined) this.#writePiece(write.piece);
     if (write.snapshot !== undefined) this.snapshot = write.snapshot;
     const { discardBefore, truncateFrom } = write;
@@ -52,7 +59,18 @@ export class TestDisk {
       commit: this.commit,
       ...(this.snapshot === undefined ? {} : { snapshot: this.snapshot }),
       entries: [...this.entries],
+      condition: this.condition,
     };
+  }
+
+  /** Replaces everything: by an earlier state, or by the empty log that follows a damaged one. */
+  replace(contents: DiskContents = { term: 0, entries: [], condition: 'damaged' }): void {
+    this.term = contents.term;
+    this.votedFor = contents.votedFor;
+    this.commit = contents.commit ?? 0;
+    this.snapshot = contents.snapshot;
+    this.entries = [...contents.entries];
+    this.condition = contents.condition;
   }
 
   createFile(text: string): SnapshotFile {
