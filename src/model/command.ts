@@ -327,6 +327,8 @@ export type Command = (
       readonly ticket: string;
       readonly granted: boolean;
       readonly standby: boolean;
+      /** As in `TicketStatus`. Since feature level 13. */
+      readonly elsewhere?: { readonly site?: string | undefined } | undefined;
       readonly by: string;
     }
   | {

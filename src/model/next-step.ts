@@ -61,7 +61,8 @@ const steps: Steps = {
   'not-joined': nodeStatus,
   'remote-offline': ({ connection }) => look(`why ${connection}`),
   witness: nodeStatus,
-  ticket: ({ ticket }) => fix(`ticket grant ${ticket}`),
+  ticket: ({ ticket, elsewhere }) =>
+    elsewhere ? look('site status') : fix(`ticket grant ${ticket}`),
   'shutdown-lock': ({ resource }) => fix(`resource cleanup ${resource}`),
 
   'stop-all': () => fix('set stop-all=false'),

@@ -141,7 +141,11 @@ function noQuorumText({ policy }: ReasonOf<'no-quorum'>): string {
   return `there is no quorum, and without quorum ${what}`;
 }
 
-function ticketText({ resource, ticket, state }: ReasonOf<'ticket'>): string {
+function ticketText({ resource, ticket, state, elsewhere }: ReasonOf<'ticket'>): string {
+  if (elsewhere !== undefined) {
+    const where = elsewhere.site === undefined ? 'not on this site' : `on site ${elsewhere.site}`;
+    return `${resource} needs ticket ${ticket}, which is ${where}`;
+  }
   const how = { revoked: 'is revoked', standby: 'is on standby', unknown: 'was never granted' };
   return `${resource} needs ticket ${ticket}, which ${how[state]}`;
 }

@@ -207,6 +207,8 @@ export type Reason =
       readonly ticket: string;
       /** unknown: it was never granted. */
       readonly state: 'revoked' | 'standby' | 'unknown';
+      /** No person has revoked it: it belongs to that site, or to none that answers. */
+      readonly elsewhere?: { readonly site?: string | undefined } | undefined;
     }
   | {
       readonly rule: 'node-health';

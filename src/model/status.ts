@@ -60,6 +60,13 @@ export interface TicketStatus {
   /** Granted, and not to be used: what depends on it behaves as after a loss without haste. */
   readonly standby: boolean;
   readonly sinceMs: number;
+  /** Present if it is not granted because the sites have decided so. Since feature level 13. */
+  readonly elsewhere?: TicketElsewhere | undefined;
+}
+
+export interface TicketElsewhere {
+  /** The site that has the ticket; undefined: none that answers. */
+  readonly site?: string | undefined;
 }
 
 export interface MemberStatus {

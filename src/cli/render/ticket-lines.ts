@@ -1,7 +1,7 @@
 import { sortedTexts } from '../../base/order.ts';
 import type { Rule } from '../../model/config.ts';
 import { spanText } from '../../model/duration.ts';
-import type { TicketStatus } from '../../model/status.ts';
+import type { TicketElsewhere, TicketStatus } from '../../model/status.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { tableLines } from '../../screen/table.ts';
 
@@ -11,6 +11,8 @@ export interface TicketView {
   /** Wall clock, ms since 1970; undefined: it was never granted. */
   readonly sinceMs: number | undefined;
   readonly resources: readonly string[];
+  /** Present if it is revoked here because the sites have decided so. */
+  readonly elsewhere?: TicketElsewhere | undefined;
 }
 
 /** Every ticket that a rule names or that was granted once, by name. */
@@ -25,7 +27,8 @@ export function ticketViews(
     const resources = named
       .filter((rule) => rule.ticket === ticket)
       .flatMap((rule) => rule.resources.map(({ resource }) => resource));
-    return { ticket, state: stateOf(status), sinceMs: status?.sinceMs, resources };
+    const { sinceMs, elsewhere } = status ?? {};
+    return { ticket, state: stateOf(status), sinceMs, resources, ...(elsewhere && { elsewhere }) };
   });
 }
 
@@ -35,17 +38,26 @@ function stateOf(status: TicketStatus | undefined): TicketView['state'] {
   return status.standby ? 'standby' : 'granted';
 }
 
+function stateText({ state, elsewhere }: TicketView): string {
+  if (elsewhere === undefined) return state;
+  return elsewhere.site === undefined ? 'not on this site' : `on site ${elsewhere.site}`;
+}
+
 export function ticketLines(
   tickets: readonly TicketView[],
   wallMs: number,
   { width, paint }: Pick<Screen, 'width' | 'paint'>,
 ): readonly string[] {
   if (tickets.length === 0) return [paint('dim', 'no rule names a ticket')];
-  const rows = tickets.map(({ ticket, state, sinceMs, resources }) => [
-    ticket,
-    { text: state, mood: state === 'granted' ? ('good' as const) : ('warn' as const) },
-    sinceMs === undefined ? '-' : spanText(wallMs - sinceMs),
-    resources.length === 0 ? '-' : resources.join(' '),
-  ]);
+  const rows = tickets.map((view) => {
+    const { ticket, state, sinceMs, resources, elsewhere } = view;
+    const isWell = state === 'granted' || elsewhere?.site !== undefined;
+    return [
+      ticket,
+      { text: stateText(view), mood: isWell ? ('good' as const) : ('warn' as const) },
+      sinceMs === undefined ? '-' : spanText(wallMs - sinceMs),
+      resources.length === 0 ? '-' : resources.join(' '),
+    ];
+  });
   return tableLines(['TICKET', 'STATE', 'SINCE', 'NEEDED BY'], rows, width, paint);
 }

@@ -1,7 +1,7 @@
 import { didYouMean } from '../../base/nearest-word.ts';
 import { sortedEntries } from '../../base/order.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
-import type { TicketStatus } from '../../model/status.ts';
+import type { TicketElsewhere, TicketStatus } from '../../model/status.ts';
 import type { Section, SectionEntry } from '../section.ts';
 import { type SectionWrite, type WriteAround, writeRequest } from '../section-request.ts';
 
@@ -14,6 +14,7 @@ interface SetTicket {
   readonly ticket: string;
   readonly granted: boolean;
   readonly standby: boolean;
+  readonly elsewhere?: TicketElsewhere | undefined;
   readonly by: string;
 }
 
@@ -65,12 +66,17 @@ function set(
 
 function apply(
   state: Tickets,
-  { ticket, granted, standby, by }: SetTicket,
-  { atMs: sinceMs, record }: SectionEntry,
+  { ticket, granted, standby, elsewhere, by }: SetTicket,
+  { atMs, record }: SectionEntry,
 ): Outcome {
   const before = state.get(ticket);
-  if (before?.granted === granted && before.standby === standby) return unchanged;
-  state.set(ticket, { ticket, granted, standby, sinceMs });
+  const isSame = before?.granted === granted && before.standby === standby;
+  const isNote = elsewhere !== undefined || before?.elsewhere !== undefined;
+  if (isSame && !isNote) return unchanged;
+  const sinceMs = isSame ? before.sinceMs : atMs;
+  state.set(ticket, { ticket, granted, standby, sinceMs, ...(elsewhere && { elsewhere }) });
+  // A change of the other site is no event of this cluster.
+  if (isSame || elsewhere !== undefined) return applied;
   const kind = granted ? (standby ? 'ticket-standby' : 'ticket-granted') : 'ticket-revoked';
   record({ kind, ticket, by });
   return applied;

@@ -54,10 +54,11 @@ export function statusPart(source: StatusSource): StatusPart {
       ...withKept(ownInput(node, configured.get(node.id)), kept?.[node.id]),
       refusal: node.refusal,
     })),
-    tickets: tickets.map(({ ticket, granted, standby }) => ({
+    tickets: tickets.map(({ ticket, granted, standby, elsewhere }) => ({
       id: ticket,
       isGranted: granted,
       isStandby: standby,
+      ...(elsewhere && { elsewhere }),
     })),
     states: known.map((node) => nodeState(node, instances[node.index] ?? [])),
     wishes: wishedPlaces(source),

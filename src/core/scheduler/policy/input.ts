@@ -227,6 +227,8 @@ export interface TicketInput {
   readonly id: string;
   readonly isGranted: boolean;
   readonly isStandby: boolean;
+  /** For the reason only. */
+  readonly elsewhere?: { readonly site?: string | undefined } | undefined;
 }
 
 export interface NodeStateInput {

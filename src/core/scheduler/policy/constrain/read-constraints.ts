@@ -1,6 +1,6 @@
 import { nodeId, resourceId } from '../../../../model/ids.ts';
 import type { Reason } from '../../../../model/reason.ts';
-import type { ColocationInput, ResourceSet, TicketRuleInput } from '../input.ts';
+import type { ColocationInput, ResourceSet, TicketInput, TicketRuleInput } from '../input.ts';
 import type { Cluster, Node, Resource } from '../read/cluster.ts';
 import { constraintRole, type Role, roles } from '../roles.ts';
 import { addScores, INFINITE } from '../scores.ts';
@@ -22,10 +22,8 @@ interface Rule {
   readonly state: TicketState;
 }
 
-interface TicketState {
+interface TicketState extends Omit<TicketInput, 'id'> {
   readonly isKnown: boolean;
-  readonly isGranted: boolean;
-  readonly isStandby: boolean;
 }
 
 interface Loss {
@@ -223,6 +221,7 @@ function reasonFor(resource: Resource, ticket: string, state: TicketState): Reas
     resource: resourceId(resource.config.id),
     ticket,
     state: state.isKnown ? word : 'unknown',
+    ...(state.elsewhere && { elsewhere: state.elsewhere }),
   };
 }
 
