@@ -10,7 +10,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
-  writeSync,
+  writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
@@ -52,7 +52,7 @@ export function writeAtomically(path: string, text: string, mode: 0o600 | 0o644)
   const { O_CREAT, O_EXCL, O_NOFOLLOW, O_WRONLY } = constants;
   const file = openSync(temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600);
   try {
-    writeSync(file, text);
+    writeFileSync(file, text); // On a full disk, `writeSync` may write only a part and succeed.
     fchmodSync(file, mode);
     fsyncSync(file);
   } finally {
