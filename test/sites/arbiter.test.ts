@@ -1,4 +1,4 @@
-import { mkdtempSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
@@ -102,10 +102,54 @@ test('it refuses malformed ballots and other questions, and keeps answering', as
   expect(await isGranted('paris')).toBe(true);
 });
 
-test('with a damaged file it does not start, and its commands say that it does not run', async () => {
+/** Starts it again with other files, while its vote belongs to paris, and checks that it still does. */
+async function restartWith(change: (main: string, copy: string) => void): Promise<string> {
+  arbiter.close();
+  change(join(directory, 'arbiter.json'), join(directory, 'arbiter-copy.json'));
+  arbiter = await serveArbiter({ directory, port: 0, address });
+  expect([await isGranted('oslo'), await isGranted('paris')]).toEqual([false, true]);
+  return (await command('status')).out;
+}
+
+test('it repairs a damaged or missing file, names it, and keeps its key and its vote', async () => {
+  for (const site of ['paris', 'oslo'] as const) await show(site, await tokenFor(site));
+  await isGranted('paris');
+  const flip = (path: string): void =>
+    writeFileSync(path, readFileSync(path, 'utf8').replace('"holdMs":6', '"holdMs":4'));
+  expect(await restartWith(flip)).toContain('arbiter.json is damaged');
+  expect(await restartWith((_, copy) => rmSync(copy))).toContain('arbiter-copy.json is missing');
+  expect(await restartWith((main) => rmSync(main))).toContain('arbiter.json is missing');
+  expect(await restartWith(() => undefined)).not.toContain('.json');
+});
+
+test('it opens format 1, and protects it from then on', async () => {
+  for (const site of ['paris', 'oslo'] as const) await show(site, await tokenFor(site));
+  await isGranted('paris');
+  const toFirstFormat = (main: string, copy: string): void => {
+    const { identity, trusted, invitations, records } = JSON.parse(readFileSync(main, 'utf8'));
+    writeFileSync(
+      main,
+      `${JSON.stringify({ format: 1, identity, trusted, invitations, records })}\n`,
+    );
+    rmSync(copy);
+  };
+  expect(await restartWith(toFirstFormat)).not.toContain('.json');
+  expect(await restartWith((main) => rmSync(main))).toContain('arbiter.json is missing');
+});
+
+test('it does not start with a key that others can read', async () => {
+  arbiter.close();
+  chmodSync(join(directory, 'arbiter.json'), 0o644);
+  await expect(serveArbiter({ directory, port: 0, address })).rejects.toThrow('others can read');
+});
+
+test('with both files damaged it does not start, and its commands say that it does not run', async () => {
   arbiter.close();
   writeFileSync(join(directory, 'arbiter.json'), '{"format":');
-  await expect(serveArbiter({ directory, port: 0, address })).rejects.toThrow('is damaged');
+  rmSync(join(directory, 'arbiter-copy.json'));
+  await expect(serveArbiter({ directory, port: 0, address })).rejects.toThrow(
+    /arbiter.json is damaged.*arbiter-copy.json is missing: restore/,
+  );
   const { exitCode, error } = await command('status');
   expect([exitCode, error]).toEqual([69, expect.stringContaining('systemctl enable --now')]);
 });

@@ -1,7 +1,13 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import { spanText } from '../../model/duration.ts';
-import type { ClaimPhase, Readiness, Tenure } from './model/records.ts';
+import {
+  type ClaimPhase,
+  hasNewestData,
+  isUnbacked,
+  type Readiness,
+  type Tenure,
+} from './model/records.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
@@ -21,6 +27,7 @@ type SiteProblemCode =
   | 'site-silent'
   | 'sites-differ'
   | 'site-unfit'
+  | 'ticket-unbacked'
   | 'ticket-unheld';
 
 export interface SitesReport {
@@ -55,6 +62,12 @@ export interface SharedTicket {
   readonly isGranted: boolean;
   /** For how long the others wait after the loss of this site, in ms. */
   readonly takeoverMs: number | undefined;
+  /** This site takes the ticket only after every cluster has answered, or is confirmed to be off. */
+  readonly isUninformed?: boolean | undefined;
+  /** A site may return at any time after `--is-off`. Otherwise it must reach this one before it starts anything. */
+  readonly isReturnSafe?: boolean | undefined;
+  /** The sites that a person has confirmed to be off, and that may not know yet that this site has the ticket. */
+  readonly keepOff?: readonly string[] | undefined;
   /** The clusters that know the ticket, as they last reported. */
   readonly sites: readonly (Omit<Readiness, 'ticket'> & { readonly site: string })[];
 }
@@ -75,6 +88,8 @@ export const featureStatus: FeatureStatus<SiteProblemCode> = {
     'site-silent': 'another site or an arbiter does not answer.',
     'sites-differ': 'the clusters do not have the same `sites:` and `tickets:`.',
     'site-unfit': 'no other site could take an automatic ticket over.',
+    'ticket-unbacked':
+      'this site took a ticket with `--is-off`, and the site that was off may start the resources too if it returns without a line to this one.',
     'ticket-unheld': 'no site that answers has a ticket, so its resources may run nowhere.',
   },
   line: ({ otherSites: report }) =>
@@ -128,7 +143,7 @@ function ticketProblems(shared: SharedTicket, report: SitesReport): readonly Sta
     const text = `${site} does not have ticket ${ticket} with failover: ${failover} in its tickets:`;
     return problem('warning', 'sites-differ', site, text, 'holdfast config edit');
   });
-  const unheld = unheldProblem(shared, report);
+  const unheld = unheldProblem(shared, report) ?? unbackedProblem(shared, report);
   if (unheld !== undefined) return [unheld, ...problems];
   const spare = sites.filter(({ site }) => site !== holder && !isSilent(site, report));
   const [first] = spare;
@@ -136,6 +151,20 @@ function ticketProblems(shared: SharedTicket, report: SitesReport): readonly Sta
   if (spare.some(({ unfit }) => unfit === undefined)) return problems;
   const text = `${first.site} would not take ticket ${ticket} over: ${first.unfit}`;
   return [problem('warning', 'site-unfit', ticket, text, STATUS), ...problems];
+}
+
+function unbackedProblem(
+  { ticket, keepOff = [] }: SharedTicket,
+  { self }: SitesReport,
+): StatusProblem | undefined {
+  if (keepOff.length === 0) return undefined;
+  const text = `ticket ${ticket} was taken with --is-off: ${keepOffText(keepOff, self)}`;
+  return problem('warning', 'ticket-unbacked', ticket, text, STATUS);
+}
+
+/** The warning about a confirmation after which the sites cannot prevent a split brain. */
+export function keepOffText(off: readonly string[], self: string): string {
+  return `keep ${off.join(' and ')} off until the line to ${self} works, or both sites may run the resources`;
 }
 
 function unheldProblem(shared: SharedTicket, report: SitesReport): StatusProblem | undefined {
@@ -153,7 +182,14 @@ function unheldProblem(shared: SharedTicket, report: SitesReport): StatusProblem
   if (2 * silent.length > report.others.length) {
     return unheld(`${state}; this site reaches no majority, and another one may have it`, STATUS);
   }
-  const unfit = last.site === report.self ? undefined : sites[0]?.unfit;
+  const clusters = silent.filter(({ isArbiter }) => !isArbiter).map(({ site }) => site);
+  if (clusters.length > 0 && (shared.isUninformed === true || isUnbacked(last))) {
+    const why = isUnbacked(last)
+      ? `${last.site} took it with --is-off, and may still run it`
+      : `the sites that answer were all down, and ${clusters.join(' or ')} may have taken it meanwhile`;
+    return unheld(`${state}; this site does not take it by itself: ${why}`, grant);
+  }
+  const unfit = hasNewestData(last, report.self) ? undefined : sites[0]?.unfit;
   if (unfit !== undefined) return unheld(`${state}; this site does not take it: ${unfit}`, grant);
   return unheld(`${state}; a site takes it as soon as that is safe`, STATUS);
 }

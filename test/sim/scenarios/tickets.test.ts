@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
+import type { StatusReport } from '../../../src/api/requests.ts';
 import { GIVE_UP_MS } from '../../../src/features/sites/node/ticket-course.ts';
-import { instanceId } from '../../../src/model/ids.ts';
+import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { FitHost } from '../features/fit.ts';
 import { goodAgents } from '../operation-script.ts';
 import type { Cluster } from '../support/cluster.ts';
-import { SiteClusters } from '../tickets/site-clusters.ts';
+import { SiteClusters, type SiteName } from '../tickets/site-clusters.ts';
 
 /** Heartbeats are rare, so that a minute is cheap. */
 const options = 'options: { loss-limit: 0, detect: { min: 2s } }\n';
@@ -70,6 +71,26 @@ describe('an automatic ticket', () => {
     const { otherSites } = sites.paris.status(sites.paris.leader().index) ?? {};
     expect(otherSites?.tickets[0]).toMatchObject({ phase: 'holding', last: { epoch: 1 } });
     expect(runsWeb(sites.paris)).toBe(true);
+  });
+
+  it('is explained by its place on a site that does not have it, and as revoked only if it is', () => {
+    const sites = started(front + automatic());
+    const why = (site: SiteName): string | undefined => {
+      const answer = sites.ask(site, { kind: 'why', resource: resourceId('front') });
+      return answer?.kind === 'why' ? answer.explanation?.sentence : undefined;
+    };
+    expect(why('oslo')).toMatch(/ticket shop, which is on site paris, .*holdfast site status$/);
+    const severities = problemsOf(sites.oslo.status(0) as StatusReport).map((it) => it.severity);
+    expect(new Set(severities)).toEqual(new Set(['note']));
+    sites.cutOff.add('paris');
+    sites.untilUsing('oslo', 27_000);
+    expect(why('paris')).toMatch(/which is not on this site, .*holdfast site status$/);
+    sites.cutOff.clear();
+    sites.request('oslo', 'revoke', { ticket: 'shop' });
+    sites.run(3000);
+    for (const site of ['paris', 'oslo'] as const) {
+      expect(why(site)).toMatch(/which is revoked, .*holdfast ticket grant shop$/);
+    }
   });
 
   it('ends on a site that is cut off, whose log takes no entries, and whose agent restarts', () => {

@@ -1,9 +1,10 @@
 import { sortedTexts } from '../../../src/base/order.ts';
 import type { Electorate } from '../../../src/features/sites/model/records.ts';
 import type { TicketConfig } from '../../../src/features/sites/model.ts';
+import { FOREVER_MS } from '../../../src/model/config.ts';
 import { SimArbiter } from './sim-arbiter.ts';
 import { SimSite } from './sim-site.ts';
-import { DriftingClock, TICKET, type TicketWorld } from './ticket-world.ts';
+import { DriftingClock, type Excuse, TICKET, type TicketWorld } from './ticket-world.ts';
 
 export interface GroupShape {
   readonly clusters: number;
@@ -22,6 +23,7 @@ export class SimGroup {
   readonly arbiters: readonly SimArbiter[];
   /** What a person has last written into `sites:`. */
   electorate: Electorate;
+  readonly isManual: boolean;
 
   constructor(world: TicketWorld, shape: GroupShape) {
     this.world = world;
@@ -35,10 +37,11 @@ export class SimGroup {
       prefer: 'paris',
     } as const;
     const config = { ...usual, ...shape.ticket };
+    this.isManual = config.failover === 'manual';
     this.sites = clusters.map((name) => new SimSite(world, name, this.electorate, config));
     this.arbiters = arbiterNames.map((name) => {
       const clock = new DriftingClock(world);
-      return new SimArbiter(name, () => clock.now);
+      return new SimArbiter(name, () => clock.now, world);
     });
     for (const voter of [...this.sites, ...this.arbiters]) {
       world.voters.set(voter.name, voter);
@@ -51,6 +54,45 @@ export class SimGroup {
     const site = this.sites.find((item) => item.name === name);
     if (site === undefined) throw new Error(`no site ${name}`);
     return site;
+  }
+
+  get names(): readonly string[] {
+    return [...this.world.voters.keys()];
+  }
+
+  /** The site loses its power, and starts with another disk. */
+  replaceDisk(site: SimSite, replace: () => void): void {
+    site.powerOff();
+    replace();
+    // It may run the resource by its log; or it has forgotten a vote without end, and takes the ticket by its own settings.
+    const isExposed = (it: SimSite): boolean =>
+      it.needsNoMajority && (it === site || !this.isManual);
+    if (this.sites.some(isExposed)) this.excuse('snapshot');
+    site.powerOn();
+  }
+
+  /** Two sites may be active until the sites agree again, and one claim is left, with the votes that it needs. */
+  excuse(reason: Excuse): void {
+    const { world, sites } = this;
+    const isWatched = world.excuse !== undefined;
+    world.excuse = reason;
+    if (isWatched) return;
+    world.note(() => `-- two sites are excused: ${reason}`);
+    const watch = (): void => {
+      const claims = sites.flatMap(({ record }) => record?.claim ?? []);
+      const tenures = sites.map(({ record }) => `${record?.last?.epoch} ${record?.last?.site}`);
+      const isCalm = sites.every((it) => it.state.wishes.size === 0 && it.isIdle);
+      const isAgreed = new Set(tenures).size === 1 && world.activeSites.length < 2;
+      const isBound = ({ record }: SimSite): boolean =>
+        record?.claim !== undefined || record?.vote?.holdMs === FOREVER_MS;
+      const isBacked = claims.every((it) => (it.isManual ? sites.every(isBound) : !it.off.length));
+      if (!isCalm || !isAgreed || claims.length > 1 || !isBacked) {
+        return world.queue.after(1000, watch);
+      }
+      world.note(() => '-- two sites are no longer excused');
+      world.excuse = undefined;
+    };
+    world.queue.after(1000, watch);
   }
 
   /** The site on which the resource is active. */

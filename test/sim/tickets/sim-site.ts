@@ -1,8 +1,10 @@
+import { addMs } from '../../../src/base/instant.ts';
 import type { Ballot, BallotAnswer } from '../../../src/features/sites/model/messages.ts';
 import type { LeaseAnswer, LeaseQuestion } from '../../../src/features/sites/model/protocol.ts';
 import type {
   Claim,
   Electorate,
+  TicketRecord,
   TicketWish,
   Vote,
 } from '../../../src/features/sites/model/records.ts';
@@ -11,7 +13,9 @@ import type { TicketConfig } from '../../../src/features/sites/model.ts';
 import { type LeaderEffect, SiteLeader } from '../../../src/features/sites/node/site-leader.ts';
 import type { LocalState, SiteView } from '../../../src/features/sites/node/site-view.ts';
 import { applyCommand, type SiteState } from '../../../src/features/sites/state/site-state.ts';
+import { isReturnSafe, wishWrite } from '../../../src/features/sites/state/wishes.ts';
 import { sites } from '../../../src/features/sites/state.ts';
+import type { ClusterConfig } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
 import { between } from '../random-streams.ts';
 import { primitive, sampleConfig } from '../sample-cluster.ts';
@@ -62,6 +66,7 @@ export class SimSite implements Voter {
   readonly nodes: readonly SimNode[];
   readonly state: SiteState = sites.empty();
   isOn = true;
+  run = 0;
   /** Why its data is not fit. */
   unfit: string | undefined;
   /** The number of entries that were committed. */
@@ -78,6 +83,9 @@ export class SimSite implements Voter {
   #view: SiteView | undefined;
   #term: Term | undefined;
   #former: Term | undefined;
+  /** The leaders since the last loss of power. */
+  #terms: Term[] = [];
+  #onSinceMs = 0;
   #entries: { readonly term: Term | undefined; readonly apply: () => void }[] = [];
   #stuckUntilMs = 0;
   #isCommitting = false;
@@ -95,6 +103,65 @@ export class SimSite implements Voter {
 
   get times(): TicketTimes {
     return ticketTimes(cluster, this.#config);
+  }
+
+  get record(): TicketRecord | undefined {
+    return this.state.records.get(TICKET);
+  }
+
+  /** Its claim is manual, or counts sites that are off. */
+  get needsNoMajority(): boolean {
+    const claim = this.record?.claim;
+    return claim !== undefined && (claim.isManual || claim.off.length > 0);
+  }
+
+  /** All its entries are committed. */
+  get isIdle(): boolean {
+    return this.#entries.length === 0;
+  }
+
+  /** The sites whose votes count here. */
+  get voters(): readonly string[] {
+    return [this.#electorate, ...this.state.electorates].flatMap(({ voters }) => voters);
+  }
+
+  /** `ticket grant` with the checks of the product. Returns whether it was accepted. */
+  grant(off: readonly string[] = []): boolean {
+    if (this.#term === undefined || this.#isStuck) return false;
+    const usual = { ticket: TICKET, action: 'grant', isForced: false, by: 'a person' } as const;
+    const atMs = this.#viewOf(this.#term).wallMs;
+    const write = wishWrite(this.state, this.#clusterConfig(), { ...usual, off, atMs });
+    if (write.kind !== 'append') return false;
+    this.#append(undefined, () => applyCommand(this.state, write.command, 0));
+    return true;
+  }
+
+  /** `ticket grant` with `--is-off` for each silent cluster; undefined: there is none, or it is refused. */
+  confirmSilentSites():
+    | { off: readonly string[]; isWarned: boolean; isManual: boolean }
+    | undefined {
+    const { contacts } = this.state;
+    const off = this.#electorate.clusters.filter((site) => contacts.get(site)?.trouble);
+    const isWarned = !isReturnSafe(this.state, this.#clusterConfig(), TICKET);
+    const isManual = this.#config.failover === 'manual';
+    return off.length > 0 && this.grant(off) ? { off, isWarned, isManual } : undefined;
+  }
+
+  /** Returns what gives it the log of this moment, while it is off. Its configuration stays. */
+  snapshot(): () => void {
+    const [state, local] = [structuredClone(this.state), this.#local];
+    return () => this.#replaceLog(state, local);
+  }
+
+  /** While it is off: a new cluster with its name and configuration, which has joined the others. */
+  rebuild(): void {
+    this.#replaceLog({ ...sites.empty(), trusted: this.state.trusted }, 'revoked');
+  }
+
+  /** That site has a new key. */
+  trust(site: string): void {
+    const trusted = { site, fingerprint: `${this.#world.queue.now}` };
+    this.#append(undefined, () => applyCommand(this.state, { kind: 'trust', trusted }, 0));
   }
 
   configure(change: Partial<TicketConfig>, electorate?: Electorate): void {
@@ -128,10 +195,13 @@ export class SimSite implements Voter {
       if (!this.isOn || this.#term !== undefined) return;
       if (this.#isStuck || this.#entries.length > 0) return queue.after(200, elect);
       const clock = new DriftingClock(this.#world);
-      const leader = new SiteLeader(clock.now, 0);
+      // Its agent has run since the site started, or has only just started.
+      const upMs = this.#nextId % 4 === 0 ? 0 : 0.999 * (queue.now - this.#onSinceMs);
+      const leader = new SiteLeader(clock.now, addMs(clock.now, -upMs), 0);
       const alarm = new Alarm(queue, () => this.#step(term));
       const term: Term = { leader, clock, alarm, replies: new Map(), writing: 0 };
       this.#term = term;
+      this.#terms.push(term);
       this.#step(term);
       this.schedule();
     };
@@ -146,12 +216,15 @@ export class SimSite implements Voter {
   powerOff(): void {
     this.isOn = false;
     this.changeLeader(0, 0);
+    for (const term of this.#terms.splice(0)) term.isOver = true;
     for (const node of this.nodes) node.powerOff();
   }
 
   powerOn(): void {
     if (this.isOn) return;
     this.isOn = true;
+    this.run += 1;
+    this.#onSinceMs = this.#world.queue.now;
     for (const node of this.nodes) node.powerOn();
     this.changeLeader(between(this.#world.prng, 100, 3000), 0);
   }
@@ -211,6 +284,20 @@ export class SimSite implements Voter {
     return this.#world.queue.now < this.#stuckUntilMs;
   }
 
+  #replaceLog(state: SiteState, local: LocalState): void {
+    Object.assign(this.state, state);
+    this.#local = local;
+    this.#place = undefined;
+    this.#view = undefined;
+    this.#entries = this.#entries.filter(({ term }) => term === undefined);
+  }
+
+  #clusterConfig(): ClusterConfig {
+    const { voters, clusters } = this.#electorate;
+    const all = voters.map((id) => ({ id, at: [], arbiter: !clusters.includes(id) }));
+    return { ...cluster, name: this.name, sites: all, tickets: [this.#config] };
+  }
+
   /** The node that takes itself for the leader. */
   #reached(from?: string): Term | undefined {
     const former = this.#former?.isOver ? undefined : this.#former;
@@ -236,7 +323,13 @@ export class SimSite implements Voter {
     const facts = {
       ...{ ticket: TICKET, config, local, times: this.times, isActive: place !== undefined },
       ...{ isFailing: false, isBusy: false, canRun: true },
-      readiness: { ticket: TICKET, isManual, unfit: this.unfit, isRunning },
+      readiness: {
+        ticket: TICKET,
+        isManual,
+        unfit: this.unfit,
+        holdMs: this.times.holdMs,
+        isRunning,
+      },
     };
     const { name: self, state } = this;
     this.#view = { self, state, electorate: this.#electorate, tickets: [facts], wallMs: 0 };
@@ -264,7 +357,9 @@ export class SimSite implements Voter {
       case 'append':
         this.#append(term, () => {
           this.#world.note(() => `${this.name}: ${JSON.stringify(effect.command)}`);
+          const before = this.record;
           applyCommand(this.state, effect.command, 0);
+          if (this.record !== undefined) this.#world.recorded(this.name, before, this.record);
         });
         if (effect.command.kind === 'records') this.#voting(term, effect.command.records[0]?.vote);
         return;

@@ -11,10 +11,13 @@ Lets sites fail that share an automatic ticket: ${FAILURES_PER_SEED} failures in
 
 function runSeeds(first: number, seeds: number, isTraced: boolean): number {
   const began = process.cpuUsage();
-  let [takeovers, virtualMs, failed, doubles] = [0, 0, 0, 0];
+  let [takeovers, confirmations, virtualMs, failed, doubles] = [0, 0, 0, 0, 0];
+  const excused = { false: 0, warned: 0, snapshot: 0 };
   for (let seed = first; seed < first + seeds; seed += 1) {
     const run = runTickets(seed, undefined, isTraced ? console.log : undefined);
     takeovers += run.takeovers;
+    confirmations += run.confirmations;
+    for (const excuse of run.excused) excused[excuse] += 1;
     virtualMs += run.virtualMs;
     if (run.failure === undefined) continue;
     failed += 1;
@@ -26,6 +29,10 @@ function runSeeds(first: number, seeds: number, isTraced: boolean): number {
   console.log(`${seeds} seeds, ${failed} with a failure`);
   console.log(
     `${seeds * FAILURES_PER_SEED} failures of sites, ${takeovers} takeovers, ${doubles} times two sites; ${hours} h in ${seconds} s of a processor`,
+  );
+  console.log(
+    `${confirmations} times --is-off. Not counted above, two sites: ${excused.false} times after a false one, ${excused.warned} after its warning, ` +
+      `${excused.snapshot} after the restore of a site while a claim needed no majority`,
   );
   if (doubles > 0) return exitCodes.safety;
   return failed > 0 ? exitCodes.liveness : exitCodes.ok;

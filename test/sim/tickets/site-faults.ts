@@ -5,7 +5,7 @@ import type { SimSite } from './sim-site.ts';
 
 type Repair = (() => void) | undefined;
 /** Begins a fault at a site. `ms`: the time until its repair. */
-type Fault = (group: SimGroup, site: SimSite, ms: number) => Repair;
+export type Fault = (group: SimGroup, site: SimSite, ms: number) => Repair;
 
 const everyone = ({ world }: SimGroup): readonly string[] => [...world.voters.keys()];
 

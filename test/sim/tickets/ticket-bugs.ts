@@ -6,6 +6,7 @@ import { TicketCourse } from '../../../src/features/sites/node/ticket-course.ts'
 import { TicketGuard } from '../../../src/features/sites/node/ticket-guard.ts';
 import { Votes } from '../../../src/features/sites/node/votes.ts';
 import { replaceMethod } from '../bugs/bug.ts';
+import { returnBugs } from './return-bugs.ts';
 import { runTickets } from './run-tickets.ts';
 import { type PortBug, STOP_MS } from './ticket-world.ts';
 
@@ -16,6 +17,8 @@ export interface TicketBug {
   /** A seed that finds it at present, so that the search is quick. */
   readonly firstSeed: number;
   readonly port?: PortBug;
+  /** The beginning of the failure that shows it; by default `two sites`. */
+  readonly leadsTo?: string | undefined;
   /** Returns the undo. */
   readonly install?: () => () => void;
 }
@@ -40,7 +43,7 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'a vote counts from the latest moment at which it can arrive',
     rule: 'K1',
-    firstSeed: 2,
+    firstSeed: 4,
     install: () =>
       replaceMethod(Votes, 'add', (add, [site, sentAt, ...rest]) =>
         add(site, addMs(sentAt, 5000), ...rest),
@@ -49,13 +52,13 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'a site votes for another one while it has the ticket',
     rule: 'K2',
-    firstSeed: 2,
+    firstSeed: 7,
     install: judging((known, from, ballot, _user, now) => [known, from, ballot, undefined, now]),
   },
   {
     name: 'the hold ignores the stop timeouts',
     rule: 'K2',
-    firstSeed: 1,
+    firstSeed: 7,
     install: shorterHold(STOP_MS),
   },
   {
@@ -67,7 +70,7 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'a new leader or a restarted arbiter is bound to no site',
     rule: 'K3',
-    firstSeed: 2,
+    firstSeed: 56,
     install() {
       const renewed = new WeakSet<TicketVoter>();
       const undos = [
@@ -86,14 +89,14 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'a vote leaves before its entry is applied',
     rule: 'K3',
-    firstSeed: 6,
+    firstSeed: 46,
     port: 'answer-before-write',
   },
-  { name: 'a replaced leader votes', rule: 'K3', firstSeed: 3, port: 'unconfirmed-leader' },
+  { name: 'a replaced leader votes', rule: 'K3', firstSeed: 23, port: 'unconfirmed-leader' },
   {
     name: 'the takeover counts from the revocation, not from the stop',
     rule: 'K4',
-    firstSeed: 2,
+    firstSeed: 4,
     install: () =>
       replaceMethod(TicketCourse, 'next', (next, [situation]) => {
         const isActive = situation.facts.isActive && situation.facts.local !== 'revoked';
@@ -103,7 +106,7 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'a late release frees a newer vote',
     rule: 'K4',
-    firstSeed: 10,
+    firstSeed: 49,
     install: judging((known, from, ballot, ...rest) => {
       const serial = Math.max(ballot.serial, known?.vote?.site === from ? known.vote.serial : 0);
       return [known, from, { ...ballot, serial }, ...rest];
@@ -112,7 +115,7 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'a node starts without a lease',
     rule: 'K5',
-    firstSeed: 1,
+    firstSeed: 2,
     install: () => replaceMethod(TicketGuard, 'veto', () => undefined),
   },
   {
@@ -140,13 +143,13 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'a restarted agent forgets its deadline',
     rule: 'K5',
-    firstSeed: 52,
+    firstSeed: 76,
     port: 'deadline-forgotten',
   },
   {
     name: 'only the newest list of sites counts',
     rule: 'K6',
-    firstSeed: 47,
+    firstSeed: 61,
     install: () =>
       replaceMethod(SiteLeader, 'advance', (advance, [view, ...rest]) => {
         if (view.state.electorates.length > 0) view.state.electorates = [view.electorate];
@@ -156,7 +159,7 @@ export const ticketBugs: readonly TicketBug[] = [
   {
     name: 'an arbiter without its disk votes immediately',
     rule: 'K7',
-    firstSeed: 53,
+    firstSeed: 239,
     install: judging((known, from, ballot, ...rest) => [
       known ?? { ...emptyRecord(ballot.ticket), epoch: 1 },
       from,
@@ -164,14 +167,15 @@ export const ticketBugs: readonly TicketBug[] = [
       ...rest,
     ]),
   },
+  ...returnBugs,
 ];
 
-/** The first seed in which the bug leads to two sites with the ticket; undefined: none of them. */
+/** The first seed in which the bug leads to its failure; undefined: none of them. */
 export function huntTicketBug(bug: TicketBug, seeds: number): number | undefined {
   const undo = bug.install?.();
   try {
     for (let seed = bug.firstSeed; seed < bug.firstSeed + seeds; seed += 1) {
-      if (runTickets(seed, bug.port).failure?.startsWith('two sites')) return seed;
+      if (runTickets(seed, bug.port).failure?.startsWith(bug.leadsTo ?? 'two sites')) return seed;
     }
     return undefined;
   } finally {

@@ -1,35 +1,36 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Instant } from '../../../base/instant.ts';
 import { isName } from '../../../model/ids.ts';
-import { readSecurely, writeAtomically } from '../../../runtime/pki/secure-files.ts';
+import { journal } from '../../../runtime/journal.ts';
+import {
+  CredentialError,
+  readSecurely,
+  writeAtomically,
+} from '../../../runtime/pki/secure-files.ts';
 import { createIdentity } from '../host/site-identity.ts';
-import { SiteRefusal } from '../host/site-wire.ts';
+import { reasonOf, SiteRefusal } from '../host/site-wire.ts';
 import type { Ballot, BallotAnswer } from '../model/messages.ts';
-import { holderOf, type TicketRecord } from '../model/records.ts';
-import { TicketVoter, withoutSerial } from '../model/ticket-voter.ts';
+import { holderOf } from '../model/records.ts';
+import { withoutSerial } from '../model/ticket-voter.ts';
 import {
   BAD_TOKEN,
   hashOf,
   INVITATION_MS,
-  type Invitation,
   isInvited,
   type JoinRequest,
   type SiteIdentity,
   siteTokenText,
-  type TrustedSite,
 } from '../model/trust.ts';
-import { SITES_MAX, TICKETS_MAX } from '../model.ts';
-
-/** All that an arbiter keeps. It knows nothing of the clusters but their names and public certificates. */
-interface ArbiterFile {
-  readonly format: 1;
-  readonly identity: SiteIdentity;
-  readonly trusted: readonly TrustedSite[];
-  readonly invitations: readonly Invitation[];
-  readonly records: readonly TicketRecord[];
-}
+import { SITES_MAX } from '../model.ts';
+import {
+  ARBITER_FILES,
+  type ArbiterDisk,
+  type ArbiterState,
+  readState,
+  writeState,
+} from './arbiter-file.ts';
+import { ArbiterVotes } from './arbiter-votes.ts';
 
 export interface ArbiterReport {
   readonly sites: readonly { readonly site: string; readonly silentMs: number | undefined }[];
@@ -39,33 +40,52 @@ export interface ArbiterReport {
     /** The site for which it votes at present. */
     readonly vote: string | undefined;
   }[];
+  /** What was wrong with its files at the start; absent in older versions. */
+  readonly warnings?: readonly string[] | undefined;
 }
 
-/** Also the tickets that were used once. */
-const RECORDS_MAX = 10 * TICKETS_MAX;
-
-/** The third vote for the tickets of two clusters. It only answers, and writes its file only when a vote changes. */
+/** The third vote for the tickets of two clusters. It only answers, and writes its files only when a vote changes. */
 export class Arbiter {
-  readonly #path: string;
+  /** What was wrong with its files at the start. */
+  readonly warnings: string[] = [];
+  readonly #disk: ArbiterDisk;
   readonly #now: () => Instant;
   readonly #heardAt = new Map<string, Instant>();
-  #voter: TicketVoter;
-  #file: ArbiterFile;
+  readonly #votes: ArbiterVotes;
+  #file: ArbiterState;
 
-  private constructor(path: string, file: ArbiterFile, now: () => Instant) {
-    this.#path = path;
+  private constructor(disk: ArbiterDisk, file: ArbiterState, now: () => Instant) {
+    this.#disk = disk;
     this.#file = file;
     this.#now = now;
-    this.#voter = new TicketVoter(now());
+    this.#votes = new ArbiterVotes(now());
   }
 
+  /** Throws if it has files, and none is intact. */
   static async open(directory: string, now: () => Instant): Promise<Arbiter> {
-    const path = join(directory, 'arbiter.json');
-    if (existsSync(path)) return new Arbiter(path, readFile(path), now);
-    const identity = await createIdentity();
-    const file = { format: 1, identity, trusted: [], invitations: [], records: [] } as const;
-    const arbiter = new Arbiter(path, file, now);
-    arbiter.#write({});
+    const disk = diskIn(directory);
+    const { state, faults, isUneven } = readState(disk);
+    const found = `in ${directory}, ${faults.join(', and ')}`;
+    if (state === undefined && faults.length > 0) {
+      const fix = 'restore one of them from a backup; or delete both, and join the sites again';
+      throw new Error(`${found}: ${fix}`);
+    }
+    if (state === undefined) {
+      const empty = { identity: await createIdentity(), trusted: [], invitations: [], records: [] };
+      writeState(disk, empty);
+      const text = `${directory} had no ${ARBITER_FILES.join(' and no ')}: this is a new arbiter, which each site must join`;
+      journal('info', `arbiter: ${text}`);
+      return new Arbiter(disk, empty, now);
+    }
+    const arbiter = new Arbiter(disk, state, now);
+    if (faults.length > 0) arbiter.warnings.push(`${found}; the other file had the whole state`);
+    try {
+      if (isUneven) writeState(disk, state);
+    } catch (error) {
+      // It can still renew its votes, which needs no write.
+      arbiter.warnings.push(`cannot write to ${directory}: ${reasonOf(error)}`);
+    }
+    for (const warning of arbiter.warnings) journal('warning', `arbiter: ${warning}`);
     return arbiter;
   }
 
@@ -112,23 +132,8 @@ export class Arbiter {
   vote(from: string, ballot: Ballot): BallotAnswer {
     const now = this.#now();
     this.#heardAt.set(from, now);
-    const records = new Map(this.#file.records.map((record) => [record.ticket, record]));
-    let isChanged = false;
-    const tickets = ballot.tickets.flatMap((asked) => {
-      const known = records.get(asked.ticket);
-      if (known === undefined && records.size >= RECORDS_MAX) return [];
-      const { write, answer } = this.#voter.judge(known, from, asked, undefined, now);
-      if (write !== undefined) records.set(asked.ticket, write);
-      isChanged ||= write !== undefined;
-      return [answer];
-    });
-    try {
-      if (isChanged) this.#write({ records: [...records.values()] });
-    } catch (error) {
-      this.#voter = new TicketVoter(now); // Its memory is ahead of the file.
-      throw error;
-    }
-    return { tickets };
+    const write = (records: ArbiterState['records']): void => this.#write({ records });
+    return this.#votes.answer(this.#file.records, from, ballot, now, write);
   }
 
   report(): ArbiterReport {
@@ -141,27 +146,29 @@ export class Arbiter {
       tickets: this.#file.records.map((record) => ({
         ticket: record.ticket,
         holder: holderOf(record.last),
-        vote: this.#voter.boundTo(record, now) || undefined,
+        vote: this.#votes.boundTo(record, now) || undefined,
       })),
+      warnings: this.warnings,
     };
   }
 
-  #write(change: Partial<ArbiterFile>): void {
+  #write(change: Partial<ArbiterState>): void {
     const file = { ...this.#file, ...change };
-    writeAtomically(this.#path, `${JSON.stringify(file)}\n`, 0o600);
+    writeState(this.#disk, file);
     this.#file = file;
   }
 }
 
-function readFile(path: string): ArbiterFile {
-  const text = readSecurely(path, 'secret');
-  try {
-    const file = JSON.parse(text) as ArbiterFile;
-    if (file.format === 1 && Array.isArray(file.records)) return file;
-  } catch {
-    // The same message.
-  }
-  throw new Error(
-    `${path} is damaged or from a newer version: delete it, and join the sites again`,
-  );
+function diskIn(directory: string): ArbiterDisk {
+  return {
+    read(name) {
+      try {
+        return readSecurely(join(directory, name), 'secret');
+      } catch (error) {
+        if (error instanceof CredentialError && error.kind === 'missing') return undefined;
+        throw error;
+      }
+    },
+    write: (name, text) => writeAtomically(join(directory, name), text, 0o600),
+  };
 }

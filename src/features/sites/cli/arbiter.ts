@@ -64,10 +64,12 @@ class ArbiterStatus extends ClusterCommand {
       silentMs === undefined ? 'none since the start' : `${spanText(silentMs)} ago`,
     ]);
     this.table(['SITE', 'LAST CONTACT'], sites, 'no site has joined: holdfast arbiter token SITE');
-    if (report.tickets.length === 0) return report;
-    this.log();
     const tickets = report.tickets.map((it) => [it.ticket, it.holder ?? '-', it.vote ?? '-']);
-    this.table(['TICKET', 'LAST ON', 'VOTE FOR'], tickets, '');
+    if (tickets.length > 0) {
+      this.log();
+      this.table(['TICKET', 'LAST ON', 'VOTE FOR'], tickets, '');
+    }
+    for (const warning of report.warnings ?? []) this.log(`\nat its start: ${safeText(warning)}`);
     return report;
   }
 }

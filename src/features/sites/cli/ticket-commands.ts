@@ -11,9 +11,17 @@ import { UserError } from '../../../cli/user-error.ts';
 import { spanText } from '../../../model/duration.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { WISH_MS } from '../model/records.ts';
-import type { SharedTicket } from '../problems.ts';
+import { keepOffText, type SharedTicket } from '../problems.ts';
 import { dataText } from './site-lines.ts';
-import { MOVE_MS, type Move, moveText, moveTicket, untilTicket } from './ticket-waits.ts';
+import {
+  MOVE_MS,
+  type Move,
+  moveText,
+  moveTicket,
+  sitesOf,
+  ticketIn,
+  untilTicket,
+} from './ticket-waits.ts';
 
 class TicketGrant extends TicketCommand {
   static override summary = 'Grant a ticket: resources that need it may run here.';
@@ -59,8 +67,25 @@ class TicketGrant extends TicketCommand {
       ...contacts.slice(0, 1).map((ms) => `the last contact was ${spanText(ms)} ago`),
       `what was not copied to ${report.self} is lost (${safeText(dataText(shared, report.self))})`,
     ].join('; ');
-    if (off.length > 0) await confirmOff(off.join(), typed, question, 'site');
+    if (off.length > 0) await this.#confirm(shared, report.self, { off, typed, question });
     return await this.#ask(shared, off, options);
+  }
+
+  async #confirm(
+    { ticket, isReturnSafe }: SharedTicket,
+    self: string,
+    asked: {
+      readonly off: readonly string[];
+      readonly typed: string | undefined;
+      readonly question: string;
+    },
+  ): Promise<void> {
+    const { off, typed, question } = asked;
+    if (isReturnSafe !== true) this.logToStderr(`warning: ${safeText(keepOffText(off, self))}`);
+    await confirmOff(off.join(), typed, question, 'site');
+    if (isReturnSafe !== true || ticketIn(await sitesOf(this.client), ticket).isReturnSafe) return;
+    const message = 'this site has lost its majority meanwhile: nothing was changed';
+    throw new UserError('conflict', message, 'run the command again');
   }
 
   async #ask(

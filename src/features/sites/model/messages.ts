@@ -20,6 +20,8 @@ export interface TicketBallot {
   readonly epoch: number;
   readonly off: readonly string[];
   readonly last?: Tenure | undefined;
+  /** The sender may not know of a tenure that began while it was off (K10). */
+  readonly isUninformed?: boolean | undefined;
 }
 
 export interface BallotAnswer {
@@ -38,6 +40,12 @@ export interface TicketAnswer {
   /** The highest epoch that it knows. */
   readonly epoch: number;
   readonly last?: Tenure | undefined;
+  /** The serial of its vote for the asking site, if the ballot had a lower one (K12). */
+  readonly serial?: number | undefined;
+  /** For how long the voter has run, in ms (K9). */
+  readonly upMs?: number | undefined;
+  /** As in a ballot. */
+  readonly isUninformed?: boolean | undefined;
   readonly readiness?: Readiness | undefined;
   /** A person there wants the holder of this epoch to give the ticket away. */
   readonly move?: RemoteMove | undefined;
@@ -90,7 +98,10 @@ const tenure = mapOf<Tenure>({
   epoch: whole,
   site: name,
   sinceMs: whole,
-  end: optional(mapOf({ next: optional(name), isRevoked: optional(flag) })),
+  basis: optional(checked((value) => value === 'confirmation' || value === 'majority')),
+  end: optional(
+    mapOf({ next: optional(name), isRevoked: optional(flag), isForgotten: optional(flag) }),
+  ),
 });
 
 export const readBallot: Reader<Ballot> = mapOf<Ballot>({
@@ -103,6 +114,7 @@ export const readBallot: Reader<Ballot> = mapOf<Ballot>({
       epoch: whole,
       off: names,
       last: optional(tenure),
+      isUninformed: optional(flag),
     }),
     2 * TICKETS_MAX,
   ),
@@ -116,12 +128,16 @@ export const readBallotAnswer: Reader<BallotAnswer> = mapOf<BallotAnswer>({
       boundTo: optional(text),
       epoch: whole,
       last: optional(tenure),
+      serial: optional(whole),
+      upMs: optional(whole),
+      isUninformed: optional(flag),
       readiness: optional(
         mapOf<Readiness>({
           ticket: name,
           isManual: flag,
           unfit: optional(text),
           lag: optional(text),
+          holdMs: optional(whole),
           isRunning: flag,
         }),
       ),

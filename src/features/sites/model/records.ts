@@ -1,5 +1,5 @@
 /*
- * What a site or an arbiter keeps on disk. The rules K1 to K8 that these records serve are in docs/dev/model/tickets.md.
+ * What a site or an arbiter keeps on disk. The rules K1 to K12 that these records serve are in docs/dev/model/tickets.md.
  */
 
 /** A time for which one site has, or had, a ticket. Every site passes on the newest one that it knows. */
@@ -9,6 +9,8 @@ export interface Tenure {
   readonly site: string;
   /** Wall clock of that site, for display. */
   readonly sinceMs: number;
+  /** Present if it began without a majority (K8). confirmation: the site still needs none. majority: now it does. */
+  readonly basis?: 'confirmation' | 'majority' | undefined;
   /** Present once the site has stopped everything and given the ticket up. */
   readonly end?: TenureEnd | undefined;
 }
@@ -18,6 +20,8 @@ export interface TenureEnd {
   readonly next?: string | undefined;
   /** No site takes the ticket until a person grants it. */
   readonly isRevoked?: boolean | undefined;
+  /** The site has lost its log, or has an old one: its data may not be that of this tenure (K12). */
+  readonly isForgotten?: boolean | undefined;
 }
 
 /**
@@ -36,6 +40,8 @@ export interface Claim {
   readonly isLeased: boolean;
   /** Sites of which a person has confirmed that they are off: they count as votes (K8). */
   readonly off: readonly string[];
+  /** As in the wish. */
+  readonly withMajority?: boolean | undefined;
   /** Who or what caused this phase, for the history. */
   readonly by: string;
   readonly end?: TenureEnd | undefined;
@@ -62,6 +68,8 @@ export interface TicketRecord {
   readonly last?: Tenure | undefined;
   /** When this site gave the ticket away because its resources did not run; wall clock. */
   readonly gaveUpMs?: number | undefined;
+  /** The site takes the ticket only after every cluster has answered (K10). For display and advice. */
+  readonly isUninformed?: boolean | undefined;
 }
 
 /** What a person has asked for. It is void after `WISH_MS`. */
@@ -72,6 +80,8 @@ export interface TicketWish {
   readonly epoch: number;
   readonly to?: string | undefined;
   readonly off: readonly string[];
+  /** The sites in `off` are no votes, and only free the votes that they had. So they may return at any time (K8). */
+  readonly withMajority?: boolean | undefined;
   /** Also to a site that is not fit. */
   readonly isForced: boolean;
   readonly by: string;
@@ -94,6 +104,8 @@ export interface Readiness {
   readonly unfit?: string | undefined;
   /** How far its copy of the data may be behind while it is fit, as configured: `16MB`. */
   readonly lag?: string | undefined;
+  /** How long the others wait after its loss, in ms; undefined below feature level 13. */
+  readonly holdMs?: number | undefined;
   /** It has the ticket, and the resources run. */
   readonly isRunning: boolean;
 }
@@ -119,7 +131,31 @@ export function laterTenure(a: Tenure | undefined, b: Tenure | undefined): Tenur
   if (a === undefined || b === undefined) return a ?? b;
   if (a.epoch !== b.epoch) return a.epoch > b.epoch ? a : b;
   if (a.site !== b.site) return a.site < b.site ? a : b;
-  return a.end === undefined && b.end !== undefined ? b : a;
+  return progressOf(b) > progressOf(a) ? b : a;
+}
+
+/** A site of feature level 12 passes a tenure on without its basis, so that is the earliest form. */
+function progressOf({ basis, end }: Tenure): number {
+  if (end !== undefined) return 3;
+  return [undefined, 'confirmation', 'majority'].indexOf(basis);
+}
+
+/** No copy of the data is newer than that of the last holder, unless that site was restored or set up again. */
+export function hasNewestData(last: Tenure, site: string): boolean {
+  return last.site === site && last.end?.isForgotten !== true;
+}
+
+/** The site of this tenure runs the resources whether or not it reaches a majority. */
+export function isUnbacked(last: Tenure | undefined): boolean {
+  return last?.basis === 'confirmation' && last.end === undefined;
+}
+
+/** More than the steps that a counter makes unnoticed. */
+const LEAP = 1_000_000;
+
+/** K11: a number above all that a counter may have reached elsewhere. Of two leaps the later one is higher, if the clocks are right. */
+export function leap(known: number, wallMs: number): number {
+  return Math.max(known + LEAP, Math.round(wallMs));
 }
 
 /** The site that has the ticket, as far as is known. */

@@ -1,7 +1,10 @@
-import { addMs, type Instant, latest } from '../../../base/instant.ts';
+import { addMs, type Instant, latest, msBetween } from '../../../base/instant.ts';
 import { FOREVER_MS } from '../../../model/config.ts';
 import type { TicketAnswer, TicketBallot } from './messages.ts';
 import { emptyRecord, laterTenure, type TicketRecord, type Vote } from './records.ts';
+
+/** K8: a voter that has heard a site within this time, two of its rounds, does not believe that it is off. */
+const HEARD_MS = 3000;
 
 /** What a voter does with the ballot for one ticket. */
 export interface Verdict {
@@ -22,10 +25,14 @@ export function withoutSerial(record: TicketRecord, site: string): TicketRecord 
  */
 export class TicketVoter {
   readonly #startedAt: Instant;
+  readonly #upSince: Instant;
   readonly #boundUntil = new Map<string, Instant>();
+  readonly #heardAt = new Map<string, Instant>();
 
-  constructor(now: Instant) {
+  /** `upSince`: the start of the process. Its disk may have been replaced by an old one before that (K9). */
+  constructor(now: Instant, upSince: Instant) {
     this.#startedAt = now;
+    this.#upSince = upSince;
   }
 
   /** The site to which the vote still belongs; undefined: it is free. */
@@ -48,7 +55,8 @@ export class TicketVoter {
     const last = laterTenure(before.last, ballot.last);
     const isLate = before.vote?.site === from && ballot.serial < before.vote.serial;
     const bound = this.boundTo(before, now);
-    const isOff = bound === '' ? ballot.off.length > 0 : ballot.off.includes(bound ?? '');
+    this.#heardAt.set(from, now);
+    const isOff = bound !== undefined && this.isOff(bound, ballot.off, now);
     const boundTo = user ?? (bound === from || isOff ? undefined : bound);
     const isOver = last !== undefined && ballot.epoch < last.epoch;
     const isGranted = ballot.stand === 'asks' && boundTo === undefined && !isLate && !isOver;
@@ -57,10 +65,19 @@ export class TicketVoter {
     const vote = isGranted ? this.#renew(before, from, ballot, now) : kept;
     const epoch = Math.max(before.epoch, last?.epoch ?? 0, isGranted ? ballot.epoch : 0);
     const isSame = vote === before.vote && last === before.last && epoch === before.epoch;
+    const serial = isLate ? before.vote?.serial : undefined;
+    const upMs = Math.floor(msBetween(this.#upSince, now));
     return {
       write: isSame && before === known ? undefined : { ...before, vote, last, epoch },
-      answer: { ticket: before.ticket, isGranted, boundTo, epoch, last },
+      answer: { ticket: before.ticket, isGranted, boundTo, epoch, last, serial, upMs },
     };
+  }
+
+  /** Whether a confirmation frees the vote for this site. */
+  isOff(site: string, off: readonly string[], now: Instant): boolean {
+    if (site === '') return off.length > 0;
+    const heardAt = this.#heardAt.get(site) ?? this.#startedAt;
+    return off.includes(site) && msBetween(heardAt, now) >= HEARD_MS;
   }
 
   /** K7: a voter that hears of a ticket in use for the first time may replace one that has lost its disk. */

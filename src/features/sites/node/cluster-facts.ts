@@ -82,8 +82,12 @@ export function ticketFacts(
     obstacle ??
     (written && staleData(config, facts, written)) ??
     (hasGivenUp ? 'the resources did not run there in the last 10 minutes' : undefined);
+  const times = timesOf(config, facts, ticket);
   return {
-    ...{ ticket, config: written, local, times: timesOf(config, facts, ticket) },
+    ticket,
+    config: written,
+    local,
+    times,
     isActive: using.length > 0 || outlasts || facts.orders.some((it) => beginsUse(users, it)),
     isFailing: local === 'granted' && !isComplete && !config.options.maintenance,
     isBusy: facts.orders.some(({ instance }) => users.has(primitiveOf(instance))),
@@ -93,6 +97,7 @@ export function ticketFacts(
       isManual: written?.failover !== 'automatic',
       unfit: unfit?.slice(0, TEXT_MAX),
       lag: written && allowedLag(config, written),
+      holdMs: times.holdMs,
       isRunning: local === 'granted' && isComplete,
     },
   };

@@ -11,6 +11,7 @@ import type { SiteIdentity } from '../model/trust.ts';
 import { SITES_LEVEL } from '../model.ts';
 import { sites } from '../state.ts';
 import { electorateOf, sharedTickets, ticketFacts } from './cluster-facts.ts';
+import { outdatedNotes } from './elsewhere.ts';
 import { type LeaderEffect, SiteLeader } from './site-leader.ts';
 import type { SiteView } from './site-view.ts';
 
@@ -24,8 +25,11 @@ export class LeaderPart implements NodePart {
   readonly #reads: PartAround['currentReads'];
   #leader: SiteLeader | undefined;
   #lastId = 0;
+  #upSince: Instant | undefined;
   /** Index of its last entry. */
   #awaited = 0;
+  /** The index at which the scheduler had the right explanation of each ticket. */
+  #explained = 0;
   #retryAt: Instant | undefined;
   #announced: NodeId | undefined;
   #identity: SiteIdentity | 'ordered' | undefined;
@@ -53,6 +57,7 @@ export class LeaderPart implements NodePart {
   advance(context: NodeContext): void {
     const { state, raft, now } = context;
     const { config } = state;
+    this.#upSince ??= now;
     const isSite = config?.sites !== undefined || state.sections.of(sites).records.size > 0;
     if (config === undefined || !isSite || state.level < SITES_LEVEL) return this.#resign();
     if (raft.leader !== this.#announced) {
@@ -60,7 +65,7 @@ export class LeaderPart implements NodePart {
       call({ kind: 'leader', leader: raft.leader }, context);
     }
     if (!context.isLeading) return this.#resign();
-    this.#leader ??= new SiteLeader(now, this.#lastId);
+    this.#leader ??= new SiteLeader(now, this.#upSince, this.#lastId);
     if (this.#retryAt !== undefined && this.#retryAt <= now) this.#retryAt = undefined;
     this.#provideIdentity(context);
     const effects = this.#leader.advance(
@@ -69,6 +74,17 @@ export class LeaderPart implements NodePart {
       now,
     );
     for (const effect of effects) this.#perform(effect, context);
+    this.#explain(context);
+  }
+
+  /** Tells the scheduler why the site does not have a ticket, for `why` and `status`. */
+  #explain(context: NodeContext): void {
+    const { state } = context;
+    if (this.#isWriting(context) || this.#explained === state.index) return;
+    const notes = outdatedNotes(state);
+    if (notes.length === 0) this.#explained = state.index;
+    const revoked = { kind: 'ticket', granted: false, standby: false, by: 'the sites' } as const;
+    for (const note of notes) this.#append({ ...revoked, ...note }, context);
   }
 
   #resign(): void {
@@ -121,7 +137,11 @@ export class LeaderPart implements NodePart {
 
   #perform(effect: LeaderEffect, context: NodeContext): void {
     if (effect.kind === 'ballot' || effect.kind === 'reply') return call(effect, context);
-    const index = context.append(commandOf(effect, context.self));
+    this.#append(commandOf(effect, context.self), context);
+  }
+
+  #append(command: Unstamped<Command>, context: NodeContext): void {
+    const index = context.append(command);
     if (index === undefined) this.#retryAt = addMs(context.now, RETRY_MS);
     else this.#awaited = index;
   }

@@ -123,4 +123,4 @@ function isSameReport(a: Contact, b: Contact): boolean {
   );
 }
 
-const readinessKeys = ['ticket', 'isManual', 'unfit', 'lag', 'isRunning'] as const;
+const readinessKeys = ['ticket', 'isManual', 'unfit', 'lag', 'holdMs', 'isRunning'] as const;

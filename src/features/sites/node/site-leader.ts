@@ -2,13 +2,20 @@ import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.
 import { FOREVER_MS } from '../../../model/config.ts';
 import type { Ballot, BallotAnswer, TicketAnswer, TicketBallot } from '../model/messages.ts';
 import type { LeaseAnswer, LeaseQuestion, SiteCall } from '../model/protocol.ts';
-import { emptyRecord, type TicketRecord, type TicketWish, WISH_MS } from '../model/records.ts';
+import {
+  emptyRecord,
+  holderOf,
+  type TicketRecord,
+  type TicketWish,
+  WISH_MS,
+} from '../model/records.ts';
 import { LEASE_MS, ROUNDS_PER_LEASE, type TicketTimes } from '../model/ticket-times.ts';
 import { TicketVoter } from '../model/ticket-voter.ts';
 import type { SiteCommand } from '../state/site-state.ts';
 import { SILENT_MS, SiteContacts } from './site-contacts.ts';
 import type { LocalState, SiteView, TicketFacts } from './site-view.ts';
-import { type Situation, TicketCourse } from './ticket-course.ts';
+import { newestTenure, type Situation } from './situation.ts';
+import { TicketCourse } from './ticket-course.ts';
 
 export type LeaderEffect =
   | Extract<SiteCall, { kind: 'ballot' | 'reply' }>
@@ -43,6 +50,7 @@ const RECEIVED_MAX = 64;
 export class SiteLeader {
   readonly #voter: TicketVoter;
   readonly #contacts: SiteContacts;
+  readonly #upSince: Instant;
   readonly #courses = new Map<string, TicketCourse>();
   readonly #sent = new Map<number, Sent>();
   #received: readonly Received[] = [];
@@ -51,8 +59,10 @@ export class SiteLeader {
   /** The claims and tenures in the last round. When they change, the next round is immediate. */
   #announced = '';
 
-  constructor(now: Instant, firstId: number) {
-    this.#voter = new TicketVoter(now);
+  /** `upSince`: the start of this agent. */
+  constructor(now: Instant, upSince: Instant, firstId: number) {
+    this.#voter = new TicketVoter(now, upSince);
+    this.#upSince = upSince;
     this.#contacts = new SiteContacts(now);
     this.#nextId = firstId;
     this.#roundAt = now;
@@ -88,7 +98,6 @@ export class SiteLeader {
   }
 
   lease(question: LeaseQuestion, view: SiteView, now: Instant): LeaseAnswer {
-    const others = view.electorate.clusters.filter((site) => site !== view.self);
     const tickets = question.tickets.flatMap(({ ticket, leftMs }): LeaseAnswer['tickets'] => {
       const facts = view.tickets.find((item) => item.ticket === ticket);
       const situation = facts && this.#situation(view, facts, now);
@@ -97,13 +106,13 @@ export class SiteLeader {
       const { epoch } = claim;
       if (!claim.isLeased) {
         // A site that returns asks first whether a person has given its manual ticket to another one.
-        const isOver = others.some((site) => (situation.answerOf(site)?.last?.epoch ?? 0) > epoch);
-        const isSure = this.#contacts.hasAsked(others, now) && !isOver;
+        const last = newestTenure(situation);
+        const isSure = situation.hasAsked && last?.epoch === epoch && holderOf(last) === view.self;
         const startWithinMs = isSure ? situation.facts.times.leaseMs : 0;
         return [{ ticket, epoch, startWithinMs, stopWithinMs: undefined }];
       }
       const course = this.#courseOf(ticket);
-      if (leftMs !== undefined) course.nodeKnows(addMs(now, leftMs));
+      if (leftMs !== undefined) course.nodeKnows(leftMs, now);
       const { leaseUntil, stopBy } = course.term(situation, claim);
       if (leaseUntil <= now) return [];
       const [startWithinMs, stopWithinMs] = [msBetween(now, leaseUntil), msBetween(now, stopBy)];
@@ -152,7 +161,9 @@ export class SiteLeader {
         const user = isUsed ? view.self : undefined;
         const { write, answer } = this.#voter.judge(record, from, asked, user, now);
         if (write !== undefined) records.push(write);
-        return [{ ...answer, readiness: facts.readiness, move: moveOf(view, asked.ticket) }];
+        const isUninformed = this.#isUninformed(view, asked.ticket);
+        const move = moveOf(view, asked.ticket);
+        return [{ ...answer, isUninformed, readiness: facts.readiness, move }];
       });
       if (records.length > 0) {
         return [...effects, { kind: 'append', command: { kind: 'records', records } }];
@@ -167,7 +178,7 @@ export class SiteLeader {
   #round(view: SiteView, now: Instant): readonly LeaderEffect[] {
     const { self, state, electorate } = view;
     const asked = view.tickets.map((facts) => ({
-      ballot: ballotOf(state.records.get(facts.ticket) ?? emptyRecord(facts.ticket), facts),
+      ballot: { ...ballotOf(view, facts), isUninformed: this.#isUninformed(view, facts.ticket) },
       times: facts.times,
     }));
     const announced = asked
@@ -193,12 +204,25 @@ export class SiteLeader {
   #situation(view: SiteView, facts: TicketFacts, now: Instant): Situation {
     const { ticket } = facts;
     const record = view.state.records.get(ticket) ?? emptyRecord(ticket);
+    const others = view.electorate.clusters.filter((site) => site !== view.self);
     return {
-      ...{ view, facts, record, now },
+      view,
+      facts,
+      record,
+      now,
+      upSince: this.#upSince,
+      hasAsked: this.#contacts.hasAsked(others, now),
       wish: openWish(view, ticket),
       boundTo: this.#voter.boundTo(record, now),
       answerOf: (site) => this.#contacts.about(site, ticket, now),
     };
+  }
+
+  /** K10. A tenure by confirmation that is about to begin is not in its ballots yet, so they inform no voter. */
+  #isUninformed({ state }: SiteView, ticket: string): true | undefined {
+    const claim = state.records.get(ticket)?.claim;
+    const isSeizing = claim?.phase === 'claiming' && claim.off.length > 0;
+    return isSeizing || !this.#courseOf(ticket).isInformed || undefined;
   }
 
   #courseOf(ticket: string): TicketCourse {
@@ -208,11 +232,16 @@ export class SiteLeader {
   }
 }
 
-function ballotOf({ ticket, serial, claim, last }: TicketRecord, facts: TicketFacts): TicketBallot {
+function ballotOf(view: SiteView, facts: TicketFacts): TicketBallot {
+  const { ticket } = facts;
+  const { serial, claim, last } = view.state.records.get(ticket) ?? emptyRecord(ticket);
   const isManual = claim?.isManual ?? facts.config?.failover === 'manual';
   const holdMs = isManual ? FOREVER_MS : facts.times.holdMs;
   const stand = claim === undefined ? 'none' : claim.phase === 'lapsed' ? 'keeps' : 'asks';
-  return { ticket, serial, holdMs, stand, epoch: claim?.epoch ?? 0, off: claim?.off ?? [], last };
+  // K8: a confirmation that has not led to a tenure ends with its wish, also while the log takes no entries.
+  const isVoid = claim?.phase === 'claiming' && openWish(view, ticket) === undefined;
+  const off = claim === undefined || isVoid ? [] : claim.off;
+  return { ticket, serial, holdMs, stand, epoch: claim?.epoch ?? 0, off, last };
 }
 
 /** Makes the scheduler follow the claim. */

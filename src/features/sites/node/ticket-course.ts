@@ -1,17 +1,19 @@
 import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.ts';
-import type { TicketAnswer } from '../model/messages.ts';
 import {
   type Claim,
-  type Electorate,
-  laterTenure,
+  hasNewestData,
+  holderOf,
+  isUnbacked,
+  leap,
+  type Tenure,
   type TenureEnd,
   type TicketRecord,
-  type TicketWish,
 } from '../model/records.ts';
 import { ROUNDS_PER_LEASE } from '../model/ticket-times.ts';
+import { LeaseStart } from './lease-start.ts';
 import { SILENT_MS } from './site-contacts.ts';
-import type { SiteView, TicketFacts } from './site-view.ts';
-import { isQuorum, type Quorum, type Term, Votes } from './votes.ts';
+import { clustersOf, electoratesOf, newestTenure, type Situation } from './situation.ts';
+import { isQuorum, noTerm, type Quorum, type Term, Votes } from './votes.ts';
 
 /** A site whose resources have not run for this long gives an automatic ticket to a fit one. */
 export const GIVE_UP_MS = 60_000;
@@ -20,26 +22,16 @@ export const GAVE_UP_MS = 600_000;
 /** A new leader tries for at least this long to renew a lease. */
 const RENEW_MS = 2000;
 
-/** All that one decision about a ticket depends on. */
-export interface Situation {
-  readonly view: SiteView;
-  readonly facts: TicketFacts;
-  readonly record: TicketRecord;
-  readonly wish: TicketWish | undefined;
-  /** The site to which the vote of this one belongs. */
-  readonly boundTo: string | undefined;
-  /** The newest answer of another site; undefined: it is silent, or does not know the ticket. */
-  answerOf(site: string): TicketAnswer | undefined;
-  readonly now: Instant;
-}
-
 /**
  * The way of one ticket at one site, as its leader steers it. Each step is an entry of the log:
  *
  *   no claim -> claiming -> holding -> stopping or lapsed -> no claim
  */
 export class TicketCourse {
+  readonly #start = new LeaseStart();
   #votes = new Votes();
+  /** A majority has voted for the claim, so the sites that were confirmed to be off count no longer (K8). */
+  #isBacked = false;
   /** The claim for which the votes are, and since when this leader has needed a lease for it. */
   #followed: { readonly key: string; readonly epoch: number; readonly since: Instant } | undefined;
   /** The end of the lease as the nodes know it from an earlier leader. */
@@ -54,17 +46,40 @@ export class TicketCourse {
     return this.#deadline;
   }
 
+  /** K10 */
+  get isInformed(): boolean {
+    return this.#start.isInformed;
+  }
+
   votesFor(epoch: number): Votes | undefined {
     return this.#followed?.epoch === epoch ? this.#votes : undefined;
   }
 
-  nodeKnows(leaseUntil: Instant): void {
+  /** A node has this much left of the lease. */
+  nodeKnows(leftMs: number, now: Instant): void {
+    const leaseUntil = addMs(now, leftMs);
     this.#reportedEnd = earliest(this.#reportedEnd, leaseUntil);
+    if (leftMs > 0) this.#start.hold(leaseUntil);
   }
 
-  term({ view, facts, now }: Situation, claim: Claim, off: readonly string[] = claim.off): Term {
-    const votes = this.votesFor(claim.epoch) ?? new Votes();
-    return votes.term(electoratesOf(view), [view.self, ...off], facts.times, now);
+  /** The lease of a claim. It begins or is extended with this call. */
+  term(situation: Situation, claim: Claim): Term {
+    const { view, facts, record, now } = situation;
+    const votes = this.votesFor(claim.epoch);
+    if (votes === undefined) return noTerm;
+    const termWith = (off: readonly string[]): Term =>
+      votes.term(electoratesOf(view), [view.self, ...off], facts.times, now);
+    const backed = termWith([]);
+    this.#isBacked ||= now < backed.leaseUntil;
+    const term = this.#isBacked ? backed : termWith(votingOff(claim));
+    if (term.leaseUntil <= now) return term;
+    const isCurrent = claim.phase === 'claiming' || isTenureOf(claim, view.self, record.last);
+    const mayHold =
+      this.#start.isHeld(now) ||
+      (isCurrent && this.#start.mayBegin(situation, claim, (site) => votes.isValid(site, now)));
+    if (!mayHold) return noTerm;
+    this.#start.hold(term.leaseUntil);
+    return term;
   }
 
   /** The next record; the same object if nothing is to be done. */
@@ -72,16 +87,18 @@ export class TicketCourse {
     const { view, record, facts, now } = situation;
     const { claim } = record;
     this.#follow(claim, now);
-    const heard = view.electorate.voters.map((site) => situation.answerOf(site)?.last);
-    const last = heard.reduce(laterTenure, record.last);
+    const last = newestTenure(situation);
     // K7: a site that is new to a ticket learns of it as a voter first.
     if (last !== undefined && record.epoch === 0) return record;
     if (last !== record.last) return { ...record, last };
+    this.#start.listen(situation);
+    const repaired = afterRestore(situation) ?? this.#withNotice(situation);
+    if (repaired !== undefined) return repaired;
     if (claim === undefined) return this.#claim(situation);
     if (claim.phase === 'claiming') return this.#acquire(situation, claim);
     if (claim.phase !== 'holding' && !facts.isActive && facts.local === 'revoked') {
       // K4: only now the voters learn that they are free.
-      const isOwn = last?.epoch === claim.epoch && last.site === view.self;
+      const isOwn = last !== undefined && isTenureOf(claim, view.self, last);
       return withClaim(isOwn ? { ...record, last: { ...last, end: claim.end ?? {} } } : record);
     }
     if (claim.phase === 'lapsed') return record;
@@ -94,31 +111,44 @@ export class TicketCourse {
     this.#deadline = undefined;
     const key = `${claim?.epoch} ${claim?.isLeased}`;
     if (key === this.#followed?.key) return;
-    if (claim?.epoch !== this.#followed?.epoch) this.#votes = new Votes();
+    if (claim?.epoch !== this.#followed?.epoch) {
+      this.#votes = new Votes();
+      this.#isBacked = false;
+      this.#start.release();
+    }
     this.#followed = { key, epoch: claim?.epoch ?? -1, since: now };
     this.#reportedEnd = undefined;
     this.#freeSince = undefined;
     this.#failingSince = undefined;
   }
 
+  /** Notes for `status` whether the site waits for every cluster (K10); undefined: the log is up to date. */
+  #withNotice({ facts, record, hasAsked }: Situation): TicketRecord | undefined {
+    const isIdle = facts.config?.failover === 'automatic' && record.claim === undefined;
+    const isWaiting = isIdle && record.last !== undefined && !this.#start.isInformed;
+    if (isWaiting === (record.isUninformed === true) || (isWaiting && !hasAsked)) return undefined;
+    return { ...record, isUninformed: isWaiting || undefined };
+  }
+
   #claim(situation: Situation): TicketRecord {
     const { view, facts, record, wish, boundTo, now } = situation;
-    const off = wish?.action === 'grant' ? wish.off : [];
+    const { off = [], withMajority } = wish?.action === 'grant' ? wish : {};
     const by = reasonToClaim(situation);
     const isManual = facts.config?.failover === 'manual';
     // It asks only if it would win: a vote for a claim that fails is blocked for a while.
     const wouldVote = (site: string): boolean => {
-      if (off.includes(site)) return true;
       const answer = site === view.self ? { boundTo } : situation.answerOf(site);
       const bound = answer?.boundTo;
       const isOff = bound === '' ? off.length > 0 : off.includes(bound ?? '');
       return answer !== undefined && (bound === undefined || isOff);
     };
     const isFree =
+      by !== undefined &&
       view.state.electorates.length > 0 &&
       wouldVote(view.self) &&
-      isQuorum(quorumOf(situation, isManual), wouldVote);
-    if (by === undefined || !isFree) {
+      isElected(situation, { isManual, off, withMajority }, wouldVote) &&
+      (isManual || this.#start.mayBegin(situation, { off, withMajority }, wouldVote));
+    if (!isFree) {
       this.#freeSince = undefined;
       return record;
     }
@@ -127,19 +157,24 @@ export class TicketCourse {
     if (now < (this.#pausedUntil ?? now)) return record;
     if (isPatient && wish?.action !== 'grant' && hasBetterSite(situation)) return record;
     const epochs = view.electorate.voters.map((site) => situation.answerOf(site)?.epoch ?? 0);
-    const epoch = Math.max(record.epoch, record.last?.epoch ?? 0, ...epochs) + 1;
-    const claim: Claim = { epoch, phase: 'claiming', isManual, isLeased: false, off, by };
-    return withClaim({ ...record, epoch, vote: undefined }, claim);
+    const known = Math.max(record.epoch, record.last?.epoch ?? 0, ...epochs);
+    const epoch = off.length > 0 ? leap(known, view.wallMs) : known + 1;
+    return withClaim(
+      { ...record, epoch, vote: undefined },
+      { epoch, phase: 'claiming', isManual, isLeased: false, off, withMajority, by },
+    );
   }
 
   #acquire(situation: Situation, claim: Claim): TicketRecord {
-    const { view, facts, record, now } = situation;
+    const { view, facts, record, wish, now } = situation;
     const { epoch, isManual } = claim;
     const hasLease = isManual || now < this.term(situation, claim).leaseUntil;
-    const isOver = (record.last?.epoch ?? 0) >= epoch || facts.config === undefined;
+    const isVoid = claim.off.length > 0 && wish === undefined;
+    const isOver = (record.last?.epoch ?? 0) >= epoch || facts.config === undefined || isVoid;
     if (!isOver && hasLease && this.#isElected(situation, claim)) {
-      const last = { epoch, site: view.self, sinceMs: Math.round(view.wallMs) };
-      const off = isManual ? [] : claim.off;
+      const off = isManual || this.#isBacked ? [] : votingOff(claim);
+      const basis = off.length > 0 ? 'confirmation' : undefined;
+      const last: Tenure = { epoch, site: view.self, sinceMs: Math.round(view.wallMs), basis };
       return withClaim(
         { ...record, last },
         { ...claim, phase: 'holding', isLeased: !isManual, off },
@@ -152,19 +187,15 @@ export class TicketCourse {
     return withClaim(record);
   }
 
-  #isElected(situation: Situation, { isManual, off }: Claim): boolean {
-    const { view, record } = situation;
-    return isQuorum(
-      quorumOf(situation, isManual),
-      (site) => site === view.self || off.includes(site) || this.#votes.has(site, record.serial),
-    );
+  #isElected(situation: Situation, claim: Claim): boolean {
+    return isElected(situation, claim, (site) => this.#votes.has(site, situation.record.serial));
   }
 
   /** Why the site has lost the ticket; undefined: it has not. */
   #loss(situation: Situation, claim: Claim): string | undefined {
     const { view, facts, record, now } = situation;
     const { last } = record;
-    if (last?.epoch !== claim.epoch || last.site !== view.self) return `site ${last?.site}`;
+    if (!isTenureOf(claim, view.self, last)) return `site ${last?.site}`;
     if (!claim.isLeased) return undefined;
     const { leaseUntil } = this.term(situation, claim);
     const since = this.#followed?.since ?? now;
@@ -177,7 +208,7 @@ export class TicketCourse {
   }
 
   #hold(situation: Situation, claim: Claim): TicketRecord {
-    const { view, facts, record, wish, now } = situation;
+    const { view, facts, record, wish } = situation;
     const stop = (end: TenureEnd, by: string): TicketRecord =>
       withClaim(record, { ...claim, phase: 'stopping', end, by });
     if (facts.config === undefined) return stop({}, 'its removal from tickets:');
@@ -189,8 +220,9 @@ export class TicketCourse {
       const stopping = stop({ next: heir }, 'the cluster, because the resources do not run');
       return { ...stopping, gaveUpMs: view.wallMs };
     }
-    if (claim.off.length > 0 && now < this.term(situation, claim, []).leaseUntil) {
-      return withClaim(record, { ...claim, off: [] }); // K8: a majority answers again.
+    const { last } = record;
+    if (last !== undefined && this.#isBacked && (claim.off.length > 0 || isUnbacked(last))) {
+      return withClaim({ ...record, last: { ...last, basis: 'majority' } }, { ...claim, off: [] });
     }
     return this.#changeFailover(situation, claim);
   }
@@ -222,19 +254,44 @@ function withClaim(record: TicketRecord, claim?: Claim): TicketRecord {
   return { ...record, claim, serial: record.serial + 1 };
 }
 
-function electoratesOf({ state, electorate }: SiteView): readonly Electorate[] {
-  return electorate.voters.length === 0 ? state.electorates : [...state.electorates, electorate];
+function isTenureOf({ epoch }: Claim, self: string, last: Tenure | undefined): boolean {
+  return last?.epoch === epoch && holderOf(last) === self;
+}
+
+/** K12: the record of a site that finds that its log is older than what the others know of it; undefined: it is not. */
+function afterRestore({ view, facts, record, answerOf }: Situation): TicketRecord | undefined {
+  const { claim, last, serial } = record;
+  const counted = Math.max(...view.electorate.voters.map((site) => answerOf(site)?.serial ?? 0));
+  if (counted > serial) return { ...record, serial: counted + 1 };
+  if (claim !== undefined || last === undefined || holderOf(last) !== view.self) return undefined;
+  if (facts.isActive || facts.local !== 'revoked') return undefined;
+  // Voters of feature level 12 do not say which serial they have.
+  const ended = { ...last, end: { isForgotten: true } };
+  return { ...record, last: ended, serial: leap(serial, view.wallMs) };
+}
+
+/** The sites that are off and count as votes (K8). */
+function votingOff({ off, withMajority }: Pick<Claim, 'off' | 'withMajority'>): readonly string[] {
+  return withMajority === true ? [] : off;
+}
+
+/** `votes`: whether another site votes for the claim, or would. */
+function isElected(
+  situation: Situation,
+  claim: Pick<Claim, 'isManual' | 'off' | 'withMajority'>,
+  votes: (site: string) => boolean,
+): boolean {
+  const given = [situation.view.self, ...votingOff(claim)];
+  return isQuorum(quorumOf(situation, claim.isManual), (it) => given.includes(it) || votes(it));
 }
 
 /** A manual ticket needs every cluster. So does the first tenure: a cluster may have been granted the ticket by hand. */
 function quorumOf({ view, record }: Situation, isManual: boolean): Quorum {
   const needsAll = isManual || record.last === undefined;
-  const former = view.state.electorates.flatMap(({ clusters }) => clusters);
-  const all = [...view.electorate.clusters, ...former.filter((it) => view.state.trusted.has(it))];
   return {
     electorates: electoratesOf(view),
     needsMajority: !isManual,
-    clusters: needsAll ? all : [],
+    clusters: needsAll ? clustersOf(view) : [],
   };
 }
 
@@ -248,8 +305,7 @@ function reasonToClaim({ view, facts, record, wish }: Situation): string | undef
   if (last === undefined && facts.local !== 'revoked') return 'the sites';
   if (config.failover === 'manual' || last?.end?.isRevoked === true) return undefined;
   if (last === undefined) return config.prefer === view.self ? 'the sites' : undefined;
-  // No copy of the data is newer than that of the last holder.
-  const isReady = last.site === view.self ? canRun : readiness.unfit === undefined;
+  const isReady = hasNewestData(last, view.self) ? canRun : readiness.unfit === undefined;
   return isReady ? 'the sites' : undefined;
 }
 

@@ -29,6 +29,8 @@ interface Granted extends Term {
 
 const past = instant(Number.NEGATIVE_INFINITY);
 
+export const noTerm: Term = { leaseUntil: past, stopBy: past };
+
 /** The votes that a leader has collected for one claim. */
 export class Votes {
   readonly #granted = new Map<string, Granted>();
@@ -46,6 +48,11 @@ export class Votes {
   /** Whether that site has voted for the claim in this form. */
   has(site: string, serial: number): boolean {
     return (this.#granted.get(site)?.serial ?? -1) >= serial;
+  }
+
+  /** Whether the vote of that site still counts. */
+  isValid(site: string, now: Instant): boolean {
+    return now < (this.#granted.get(site)?.leaseUntil ?? past);
   }
 
   /**

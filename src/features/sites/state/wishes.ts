@@ -1,9 +1,9 @@
 import { didYouMean } from '../../../base/nearest-word.ts';
-import type { ClusterConfig } from '../../../model/config.ts';
+import { type ClusterConfig, FOREVER_MS } from '../../../model/config.ts';
 import { spanText } from '../../../model/duration.ts';
 import type { SectionWrite } from '../../../sections/section-request.ts';
-import { type Contact, holderOf, type TicketWish } from '../model/records.ts';
-import { otherSites, type TicketConfig } from '../model.ts';
+import { type Contact, holderOf, isUnbacked, type TicketWish } from '../model/records.ts';
+import { otherSites, type SiteConfig, type TicketConfig } from '../model.ts';
 import type { SiteCommand, SiteState } from './site-state.ts';
 
 type Write = SectionWrite<SiteCommand>;
@@ -27,8 +27,31 @@ export function wishWrite(state: SiteState, config: ClusterConfig, asked: Asked)
   if (ticket === undefined) return unknownName('entry in tickets: for', asked.ticket, names);
   const last = state.records.get(ticket.id)?.last;
   const objection = checks[asked.action]({ state, config, ticket, asked, holder: holderOf(last) });
-  const wish = { ...asked, epoch: last?.epoch ?? 0 };
+  const withMajority =
+    (asked.off.length > 0 && isReturnSafe(state, config, ticket.id)) || undefined;
+  const wish = { ...asked, epoch: last?.epoch ?? 0, withMajority };
   return objection ?? { kind: 'append', command: { kind: 'wish', wish } };
+}
+
+/** Whether a site may return at any time after a confirmation that it is off, because a majority takes part in that (K8). */
+export function isReturnSafe(state: SiteState, config: ClusterConfig, ticket: string): boolean {
+  const { last, vote } = state.records.get(ticket) ?? {};
+  const reported = [...state.contacts.values()].flatMap(({ tickets }) => tickets);
+  const isManualElsewhere =
+    (vote?.holdMs ?? 0) >= FOREVER_MS || reported.some((it) => it.ticket === ticket && it.isManual);
+  if (isManualElsewhere || isUnbacked(last) || state.electorates.length !== 1) return false;
+  return !needsEveryCluster(state, config, ticket);
+}
+
+function needsEveryCluster(state: SiteState, config: ClusterConfig, ticket: string): boolean {
+  const { last, isUninformed = false } = state.records.get(ticket) ?? {};
+  const isManual = config.tickets?.find(({ id }) => id === ticket)?.failover !== 'automatic';
+  const hasMajority = 2 * silentSites(state, config).length < (config.sites?.length ?? 0);
+  return isManual || last === undefined || isUninformed || !hasMajority;
+}
+
+function silentSites(state: SiteState, config: ClusterConfig): readonly SiteConfig[] {
+  return otherSites(config).filter(({ id }) => !isHeard(state.contacts.get(id)));
 }
 
 interface Case {
@@ -83,11 +106,8 @@ function checkGrant(given: Case): Write | undefined {
 
 /** The sites that do not answer, and without which this one cannot get the ticket now. */
 function neededButSilent({ state, config, ticket, holder }: Case): readonly string[] {
-  const silent = otherSites(config).filter(({ id }) => !isHeard(state.contacts.get(id)));
-  const isFirst = state.records.get(ticket.id)?.last === undefined;
-  const hasMajority = 2 * silent.length < (config.sites?.length ?? 0);
-  const needsAll = ticket.failover === 'manual' || isFirst || !hasMajority;
-  return silent
+  const needsAll = needsEveryCluster(state, config, ticket.id);
+  return silentSites(state, config)
     .filter(({ id, arbiter }) => (needsAll ? !arbiter : id === holder))
     .map(({ id }) => id);
 }
