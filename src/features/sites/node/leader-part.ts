@@ -77,7 +77,7 @@ export class LeaderPart implements NodePart {
     this.#explain(context);
   }
 
-  /** Tells the scheduler why the site does not have a ticket, for `why` and `status`. */
+  /** Notes for the scheduler why the site does not have a ticket, for `why` and `status`. */
   #explain(context: NodeContext): void {
     const { state } = context;
     if (this.#isWriting(context) || this.#explained === state.index) return;

@@ -62,7 +62,7 @@ export class LeaseStart {
   }
 }
 
-/** K9: whether a voter has run for so long that any vote which it has forgotten is over. */
+/** K9: whether a voter has run for the longest hold, so that any vote which it has forgotten is over. */
 function isSettled({ view, facts, answerOf, upSince, now }: Situation, site: string): boolean {
   const holds = [...view.state.contacts.values()].map(
     ({ tickets }) => tickets.find(({ ticket }) => ticket === facts.ticket)?.holdMs ?? 0,
