@@ -29,7 +29,7 @@ export function needsWholeLog({ kind }: PeerMessage): boolean {
 }
 
 /**
- * What follows for a node from the condition of its log (R17 to R19 in docs/dev/model); Raft does the repair. Nodes report
+ * What follows for a node from the condition of its log (R17 to R19 in docs/dev/model/repair.md); Raft does the repair. Nodes report
  * their condition to each other directly, because the cluster may have no quorum without them.
  */
 export class LogHealth implements NodePart {

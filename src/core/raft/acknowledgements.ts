@@ -3,7 +3,7 @@ import type { LogPosition } from './log.ts';
 import type { Acknowledgement } from './messages.ts';
 
 /**
- * The newest committed entry that each voter is known to have had on its disk (R18 in docs/dev/model). The leader passes
+ * The newest committed entry that each voter is known to have had on its disk (R18 in docs/dev/model/repair.md). The leader passes
  * this on to the other voters, so it outlives a leadership. It is only in memory.
  */
 export class Acknowledgements {

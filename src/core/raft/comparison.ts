@@ -4,7 +4,7 @@ import type { HeartbeatMessage, HistoryHash } from './messages.ts';
 import { majority } from './quorum.ts';
 
 /**
- * A leader compares its log with the committed entries of each peer, piece by piece (R19 in docs/dev/model). A peer stops
+ * A leader compares its log with the committed entries of each peer, piece by piece (R19 in docs/dev/model/repair.md). A peer stops
  * only if a majority of the voters has confirmed the leader's entries, so no mistake here can take the quorum away.
  */
 export class Comparison {

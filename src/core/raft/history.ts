@@ -12,7 +12,7 @@ const HASH_CHARACTERS = 22;
 const plainView: CommandView = { isReadable: () => true, outlineOf: () => 0 };
 
 /**
- * Hashes of parts of the log, by which members compare their histories (R19 in docs/dev/model). They depend on the entries
+ * Hashes of parts of the log, by which members compare their histories (R19 in docs/dev/model/repair.md). They depend on the entries
  * alone, not on the state that a version makes of them. All versions must compute them in the same way.
  */
 export class History {

@@ -14,7 +14,7 @@ type Stage =
   | { readonly kind: 'differs' };
 
 /**
- * How a member with a damaged log becomes whole (R17 in docs/dev/model). It answers nothing until a leader has committed an
+ * How a member with a damaged log becomes whole (R17 in docs/dev/model/repair.md). It answers nothing until a leader has committed an
  * entry without it that is newer than its request. That entry follows all that the member has acknowledged, and no
  * candidate for which it has voted has it, so none of them can win any more.
  *

@@ -296,20 +296,21 @@ function recover(cluster: TestCluster, chaos: Chaos): void {
   }, 5000);
   must(hasCommitted, 'liveness: nothing can be committed');
   const connect = streamsOfRestarts(cluster);
+  let members = cluster.nodes;
   const hasSpread = cluster.runUntil(() => {
     connect();
     const status = cluster.leader?.raft?.status(cluster.now);
     if (status === undefined) return false;
     const { voters, learners } = status.configuration;
-    return cluster.nodes.every(
-      (node) =>
-        (node.machine.index === cluster.oracle.commit && node.raft?.condition === 'whole') ||
-        ![...voters, ...learners].includes(node.id),
+    members = cluster.nodes.filter(({ id }) => voters.includes(id) || learners.includes(id));
+    return members.every(
+      ({ machine, raft }) => machine.index === cluster.oracle.commit && raft?.condition === 'whole',
     );
   }, 5000);
   must(hasSpread, 'liveness: a member does not catch up');
   const areFilesRemoved = cluster.runUntil(
-    () => cluster.nodes.every(({ disk }) => disk.files.size <= 1),
+    // A node that was removed while it received a snapshot keeps the part until its next start.
+    () => members.every(({ disk }) => disk.files.size <= 1),
     5000,
   );
   must(areFilesRemoved, 'files of former snapshots are left');
