@@ -29,6 +29,7 @@ import { journal } from '../runtime/journal.ts';
 import { LoadMeter } from '../runtime/load-meter.ts';
 import { PairSecrets } from '../runtime/net/pair-secrets.ts';
 import { Streams } from '../runtime/net/streams.ts';
+import { LogKeyFile } from '../runtime/pki/log-key-file.ts';
 import type { LoadedCredentials } from '../runtime/pki/node-credentials.ts';
 import { Resources } from '../runtime/resources/resources.ts';
 import { RareJournal } from '../runtime/service/rare-journal.ts';
@@ -198,6 +199,12 @@ export class Agent {
       state: () => this.#machine.state,
       voters: () => this.#voters(),
       peers: () => this.#membership.peers,
+      logKeys: {
+        number: node.number,
+        node: () => this.#machine,
+        pairSecret: (number) => this.#pairs.secretWith(number),
+        store: new LogKeyFile(directories.etc, options.credentials.certificatePem),
+      },
       send: (to, message) => this.#peerGate.send(to, message),
       ask: (request) => this.#ask(request),
     });
@@ -341,7 +348,7 @@ export class Agent {
       node: () => this.#machine,
       peers: () => this.#membership.peers,
       voters: () => this.#voters(),
-      cipher: () => this.#peerRequests.logKey.cipher,
+      cipher: () => this.#peerRequests.logKeys.boxes,
       transmit: (to, message) => this.#streams.send(to, message),
       onRefused: (witness, kind) =>
         rare.warn(witness, `agent: refused "${kind}" from the shared witness ${witness}`),

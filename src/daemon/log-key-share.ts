@@ -25,7 +25,7 @@ const KEY_BYTES = 32;
 const PATIENT_LOOKS = 10;
 
 /**
- * Keeps the key with which nodes seal the log for a shared witness on every node (docs/dev/adr/0069). Voters derive it
+ * Keeps the first key with which nodes seal the log for a shared witness on every node (docs/dev/adr/0069). Voters derive it
  * from the CA key, so all have the same one without an agreement; other nodes ask for it.
  */
 export class LogKeyShare {

@@ -6,7 +6,7 @@ import type { Command } from '../model/command.ts';
 import type { NodeId } from '../model/ids.ts';
 import { isVoterSet, isWitnessCommand } from '../model/witness-commands.ts';
 import { isSealed, type SealedCommand, shownCommand } from '../model/witness-view.ts';
-import type { LogCipher } from '../runtime/pki/log-cipher.ts';
+import type { LogBoxes } from '../runtime/pki/log-cipher.ts';
 import type { AgentMessage } from './peer-requests.ts';
 import { type IncomingMessage, type PeerKind, sendersOf } from './peer-rights.ts';
 import { SealedSnapshots, type SealingNode, type SnapshotLine } from './sealed-snapshots.ts';
@@ -19,7 +19,7 @@ export interface PeerGateOptions {
   readonly peers: () => readonly PeerAddress[];
   readonly voters: () => readonly NodeId[];
   /** Undefined while this node lacks the log key: then no entries pass between it and a shared witness. */
-  readonly cipher: () => LogCipher | undefined;
+  readonly cipher: () => LogBoxes | undefined;
   /** Puts a message on the stream to a peer. */
   readonly transmit: (to: NodeId, message: Message | SnapshotLine) => boolean;
   /** A shared witness has sent a message of this kind that it must not send. */
@@ -141,13 +141,14 @@ export class PeerGate {
 
   /** Without the key this node cannot know whether the witness is at fault. */
   #unreadable(from: NodeId, kind: string): undefined {
-    return this.#options.cipher() === undefined ? undefined : this.#refuse(from, kind);
+    const cipher = this.#options.cipher();
+    return cipher === undefined || cipher.lacksKey?.() ? undefined : this.#refuse(from, kind);
   }
 
   #openEntry(entry: Entry, isTrusted: boolean): Entry | undefined {
     if (entry?.kind === 'command' && isSealed(entry.command)) {
       const { index, term, kind } = entry;
-      const text = this.#options.cipher()?.open(entry.command.box, placeOf(entry));
+      const text = this.#options.cipher()?.open(entry.command.box, placeOf(entry), index);
       const isPlaced = Number.isInteger(index) && Number.isInteger(term);
       return text === undefined || !isPlaced
         ? undefined
@@ -173,7 +174,7 @@ export class PeerGate {
     if (cipher === undefined) return undefined;
     const isSound = isVoterSet(piece.configuration) && Number.isInteger(piece.configurationIndex);
     const message = isSound ? this.#snapshots.receive(from, piece, cipher) : undefined;
-    if (message === undefined) return this.#refuse(from, 'snapshot');
+    if (message === undefined) return this.#unreadable(from, 'snapshot');
     if (message.kind === 'snapshot') return { kind: 'raft', message };
     this.#options.transmit(from, { kind: 'raft', message });
     return undefined;
@@ -233,7 +234,7 @@ export class PeerGate {
   }
 }
 
-function sealedEntry(entry: Entry, cipher: LogCipher): Entry {
+function sealedEntry(entry: Entry, cipher: LogBoxes): Entry {
   if (entry.kind !== 'command') return entry;
   const command: SealedCommand = {
     kind: 'sealed',

@@ -24,6 +24,7 @@ import { type CertificateMessage, CoordinationCertificate } from './coordination
 import type { FeaturePorts } from './feature-ports.ts';
 import { installPackage } from './install-package.ts';
 import { type LogKeyMessage, LogKeyShare } from './log-key-share.ts';
+import { LogKeys, type LogKeysMessage, type LogKeysOptions } from './log-keys.ts';
 import { PackageCarrier, type PackageMessage } from './package-carrier.ts';
 import { PackageStore } from './package-store.ts';
 import {
@@ -39,6 +40,7 @@ export type AgentMessage =
   | AuthorityMessage
   | CertificateMessage
   | LogKeyMessage
+  | LogKeysMessage
   | PackageMessage
   | QuestionMessage;
 
@@ -55,6 +57,7 @@ export interface PeerRequestsOptions {
   readonly voters: () => readonly NodeId[];
   /** The members, also before this node has applied the log. */
   readonly peers: () => readonly PeerAddress[];
+  readonly logKeys: Pick<LogKeysOptions, 'number' | 'node' | 'pairSecret' | 'store'>;
   readonly send: (to: NodeId, message: AgentMessage) => boolean;
   /** Any request, as a client of this node would make it. */
   readonly ask: (request: ApiRequest) => Promise<ApiResponse>;
@@ -75,8 +78,9 @@ const HOST_ANSWER_MS = 20_000;
  */
 export class PeerRequests {
   readonly audit: Audit;
-  readonly logKey: LogKeyShare;
+  readonly logKeys: LogKeys;
   readonly #options: PeerRequestsOptions;
+  readonly #firstLogKey: LogKeyShare;
   readonly #authority: AuthorityShare;
   readonly #certificate: CoordinationCertificate;
   readonly #packages: PackageCarrier;
@@ -97,7 +101,10 @@ export class PeerRequests {
     const signers = (): readonly NodeId[] =>
       voters().filter((voter) => state().member(voter)?.isSharedWitness !== true);
     this.#authority = new AuthorityShare({ self, directory, voters: signers, send });
-    this.logKey = new LogKeyShare({ directory, holders: () => this.#logKeyHolders(), send });
+    const holders = (): readonly NodeId[] => this.#logKeyHolders();
+    this.#firstLogKey = new LogKeyShare({ directory, holders, send });
+    const first = (): LogKeyShare['cipher'] => this.#firstLogKey.cipher;
+    this.logKeys = new LogKeys({ ...options.logKeys, self, voters, holders, first, send });
     this.#certificate = new CoordinationCertificate({
       ...{ self, directory, signers, send },
       isNeeded: () =>
@@ -145,7 +152,8 @@ export class PeerRequests {
   /** Now and then: who signs newcomers may have changed. */
   look(): void {
     this.#authority.look();
-    this.logKey.look();
+    this.#firstLogKey.look();
+    this.logKeys.look();
     this.#certificate.look();
   }
 
@@ -155,8 +163,9 @@ export class PeerRequests {
     const ofKey = `this node lacks the log key, so it cannot exchange the log with ${witness?.node}: it waits for another node`;
     const ofCertificate =
       'the coordination service has no certificate on this node: it waits for a voter that has the CA key';
+    const lacksKey = this.#firstLogKey.isMissing || this.logKeys.isMissing;
     return [
-      ...(witness !== undefined && this.logKey.isMissing ? [ofKey] : []),
+      ...(witness !== undefined && lacksKey ? [ofKey] : []),
       ...(this.#certificate.isMissing ? [ofCertificate] : []),
     ];
   }
@@ -190,7 +199,8 @@ export class PeerRequests {
   receive(from: NodeId, message: PeerMessage | AgentMessage): boolean {
     if (AuthorityShare.isOne(message)) this.#authority.receive(from, message);
     else if (CoordinationCertificate.isOne(message)) this.#certificate.receive(from, message);
-    else if (LogKeyShare.isOne(message)) this.logKey.receive(from, message);
+    else if (LogKeyShare.isOne(message)) this.#firstLogKey.receive(from, message);
+    else if (LogKeys.isOne(message)) this.logKeys.receive(from, message);
     else if (PackageCarrier.isOne(message)) this.#packages.receive(from, message);
     else if (PeerQuestions.isOne(message)) this.#peers.receive(from, message);
     else return false;

@@ -50,6 +50,8 @@ const senders: Readonly<Record<IncomingMessage['kind'], readonly PeerKind[]>> = 
   certificate: nodes,
   'log-key-wanted': nodes,
   'log-key': nodes,
+  'log-keys-held': nodes,
+  'log-keys': nodes,
   'sealed-snapshot-wanted': ['shared-witness'],
 };
 

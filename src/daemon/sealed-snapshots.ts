@@ -6,7 +6,7 @@ import type { ClusterState } from '../core/store/cluster-state.ts';
 import type { SnapshotText } from '../core/store/snapshot-text.ts';
 import type { NodeId } from '../model/ids.ts';
 import { isSealedSnapshot, sealedLines } from '../model/witness-view.ts';
-import type { LogCipher } from '../runtime/pki/log-cipher.ts';
+import type { LogBoxes } from '../runtime/pki/log-cipher.ts';
 
 /** The place of a snapshot in the log. */
 export type SnapshotHead = Omit<RaftSnapshot, 'data'>;
@@ -73,7 +73,7 @@ export class SealedSnapshots {
   }
 
   /** The line that a witness asks for; undefined if there is none at present. */
-  line(witness: NodeId, line: number, cipher: LogCipher): SnapshotLine | undefined {
+  line(witness: NodeId, line: number, cipher: LogBoxes): SnapshotLine | undefined {
     const part = line === 0 ? this.#begin(witness, cipher) : this.#box(witness, line, cipher);
     if (part === undefined) return undefined;
     this.#sentAtMs.set(witness, this.#nowMs());
@@ -92,7 +92,7 @@ export class SealedSnapshots {
   receive(
     witness: NodeId,
     piece: SnapshotMessage,
-    cipher: LogCipher,
+    cipher: LogBoxes,
   ): SnapshotReply | SnapshotMessage | undefined {
     const { term, index, snapshotTerm, configuration, configurationIndex, offset } = piece;
     const key = `${term} ${index}`;
@@ -113,7 +113,7 @@ export class SealedSnapshots {
     return text === undefined ? text : { kind: 'snapshot', ...place, offset: 0, text, last: true };
   }
 
-  #begin(witness: NodeId, cipher: LogCipher): Part | undefined {
+  #begin(witness: NodeId, cipher: LogBoxes): Part | undefined {
     const { state, raft } = this.#node();
     const head = raft.snapshotHead(state.index);
     const pauseMs = this.#sending.has(witness) ? IDLE_MS : BEGIN_EVERY_MS;
@@ -122,7 +122,7 @@ export class SealedSnapshots {
     return { head, text: state.witnessView((text) => cipher.digest(text)), isLast: false };
   }
 
-  #box(witness: NodeId, line: number, cipher: LogCipher): Part | undefined {
+  #box(witness: NodeId, line: number, cipher: LogBoxes): Part | undefined {
     const sending = this.#sending.get(witness);
     if (sending === undefined || !Number.isInteger(line) || line < 1) return undefined;
     const { head } = sending;
@@ -146,11 +146,11 @@ export class SealedSnapshots {
 
 type Part = Pick<SnapshotLine, 'head' | 'text' | 'isLast'>;
 
-function opened(data: string, head: SnapshotHead, cipher: LogCipher): string | undefined {
+function opened(data: string, head: SnapshotHead, cipher: LogBoxes): string | undefined {
   const boxes = sealedLines(data)?.slice(1) ?? [];
   const parts: Buffer[] = [];
   for (const [at, box] of boxes.entries()) {
-    const part = cipher.open(box, placeOf(head, at + 1, at + 1 === boxes.length));
+    const part = cipher.open(box, placeOf(head, at + 1, at + 1 === boxes.length), head.index);
     if (part === undefined) return undefined;
     parts.push(Buffer.from(part, 'latin1'));
   }

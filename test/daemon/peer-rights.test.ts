@@ -52,6 +52,8 @@ const allowed: Readonly<Record<IncomingMessage['kind'] | 'sealed-snapshot' | 'un
   certificate: 'voter learner',
   'log-key-wanted': 'voter learner',
   'log-key': 'voter learner',
+  'log-keys-held': 'voter learner',
+  'log-keys': 'voter learner',
   'sealed-snapshot-wanted': 'witness',
   'sealed-snapshot': '',
   unknown: '',

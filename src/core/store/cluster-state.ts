@@ -169,6 +169,11 @@ export class ClusterState {
     return this.#state.members.list;
   }
 
+  /** The number of nodes that have ever been removed. */
+  get removedCount(): number {
+    return this.#state.nextNumber - 1 - this.#state.members.size;
+  }
+
   get memberCount(): number {
     return this.#state.members.size;
   }

@@ -80,6 +80,13 @@ export class PairSecrets {
     this.#timer ??= setTimeout(() => this.#report(), waitMs);
   }
 
+  /** The secret with a present member; undefined if this node has never met it. */
+  secretWith(number: number): Buffer | undefined {
+    const peer = this.#peers.find((item) => item.number === number);
+    const secret = peer && this.#secretOf(peer);
+    return secret === undefined ? undefined : Buffer.from(secret, 'base64');
+  }
+
   /** Waits until the file is written. */
   async close(): Promise<void> {
     this.#isClosed = true;

@@ -8,6 +8,14 @@ const NONCE = Buffer.alloc(12);
 /** A longer text is compressed: with a third more for base64, the largest entries would not fit into a message. */
 const PLAIN_BYTES_MAX = 64 * 1024;
 
+/** What a node needs to exchange the log with a shared witness. */
+export interface LogBoxes extends Pick<LogCipher, 'seal' | 'digest'> {
+  /** `index`: that of the entry or snapshot. Undefined if no node has sealed this box for that place. */
+  open(box: unknown, place: string, index: number): string | undefined;
+  /** Whether a box could not be opened recently because its key has not arrived. */
+  lacksKey?(): boolean;
+}
+
 /** Encrypts and authenticates the parts of the log that a shared witness keeps for the nodes, with AES-256-GCM. */
 export class LogCipher {
   readonly #key: Buffer;

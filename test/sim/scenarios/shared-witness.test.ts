@@ -88,6 +88,32 @@ describe('a shared witness with a sealed log', () => {
     expect(cluster.leader()).toBe(other);
   });
 
+  it.each([
+    ['entries', 1],
+    ['a snapshot', 45],
+  ])('hands %s under a new key to a node that was off during a removal', (_what, times) => {
+    const [owner, other, witness] = start(4, 4);
+    const removed = cluster.otherThan(owner, other, witness);
+    shutDown(removed);
+    cluster.run(15_000);
+    other.powerOff();
+    cluster.run(8000);
+    const removal = { node: removed.id, newDatagramSecret: undefined, by: 'test' };
+    const answer = cluster.askAndWait(owner.index, { kind: 'remove-node', ...removal }, 5000);
+    expect(answer).toMatchObject({ kind: 'done' });
+    cluster.run(100);
+    const seen = machines.seenByWitness.length;
+    change(owner, times);
+    cluster.run(3000);
+    expect(machines.seenByWitness.slice(seen).join()).not.toMatch(/"box":"[^".]*"/);
+    const { config, configVersion } = stateOf(owner) ?? {};
+    owner.powerOff();
+    other.powerOn();
+    cluster.untilActive(['db'], 30_000);
+    expect(stateOf(other)).toMatchObject({ config, configVersion });
+    expect([...machines.keys.keys()]).toEqual([owner.id, other.id]);
+  });
+
   it('catches up from a snapshot, and has neither resources nor passwords in its state', () => {
     const [owner, other, witness] = start(5);
     witness.powerOff();

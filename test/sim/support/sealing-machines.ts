@@ -7,14 +7,17 @@ import type {
 } from '../../../src/core/node/node-io.ts';
 import { NodeMachine } from '../../../src/core/node/node-machine.ts';
 import type { PeerMessage } from '../../../src/core/node/peer-message.ts';
+import { LogKeys } from '../../../src/daemon/log-keys.ts';
 import { PeerGate } from '../../../src/daemon/peer-gate.ts';
 import type { SnapshotLine } from '../../../src/daemon/sealed-snapshots.ts';
 import { SnapshotFetcher } from '../../../src/features/witness/process/snapshot-fetcher.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
 import { LogCipher } from '../../../src/runtime/pki/log-cipher.ts';
+import type { LogKey } from '../../../src/runtime/pki/log-key-file.ts';
 import type { AgentMachine, Machines } from '../machines.ts';
 import { realMachines } from '../real-machines.ts';
 
+/** The first log key, which every node has. */
 const cipher = new LogCipher(Buffer.alloc(32, 7));
 /** So that a few changes lead to snapshots. */
 const SNAPSHOT_EVERY = 20;
@@ -34,6 +37,8 @@ export class SealingMachines implements Machines {
   readonly newcomers: Set<NodeId> = new Set();
   /** The nodes do not get the report of the witness yet, so they send it plain text, as below feature level 11. */
   isReportHeld = false;
+  /** The later log keys on the disk of each node. */
+  readonly keys: Map<NodeId, readonly LogKey[]> = new Map();
   readonly #witness: string;
   readonly #tailEntries: number;
 
@@ -58,11 +63,33 @@ export class SealingMachines implements Machines {
     let now: Instant = start.now;
     let peers: readonly PeerAddress[] = start.seeds;
     const out: NodeEffect[] = [];
+    const voters = (): readonly NodeId[] => machine.raft.configurationStatus().configuration.voters;
+    const own = (): number => peers.find(({ node }) => node === start.self)?.number ?? 0;
+    const keys: LogKeys = new LogKeys({
+      self: start.self,
+      get number() {
+        return own();
+      },
+      node: () => machine,
+      voters,
+      holders: () => voters().filter((node) => node !== start.self),
+      first: () => cipher,
+      pairSecret: (number) =>
+        peers.some((peer) => peer.number === number)
+          ? Buffer.alloc(32, 2 ** number + 2 ** own())
+          : undefined,
+      store: {
+        load: () => this.keys.get(start.self) ?? [],
+        save: (all) => Boolean(this.keys.set(start.self, all)),
+      },
+      send: (to, message) => gate.send(to, message),
+    });
+    let lookedAt: Instant = now;
     const gate = new PeerGate({
       node: () => machine,
       peers: () => (this.newcomers.has(start.self) ? this.#withWitness(peers) : peers),
-      voters: () => machine.raft.configurationStatus().configuration.voters,
-      cipher: () => cipher,
+      voters,
+      cipher: () => keys.boxes,
       transmit: (to, message) => out.push(sending(to, message)) > 0,
       onRefused: (_witness, kind) => this.refused.push(kind),
       nowMs: () => now,
@@ -70,12 +97,19 @@ export class SealingMachines implements Machines {
     const passed = (input: NodeInput): NodeInput => {
       if (input.kind !== 'message') return input;
       if (this.isReportHeld && isReport(input.message)) return { kind: 'wake' };
-      const message = gate.receive(input.from, input.message) as PeerMessage | undefined;
-      return message === undefined ? { kind: 'wake' } : { ...input, message };
+      const message = gate.receive(input.from, input.message);
+      if (message === undefined) return { kind: 'wake' };
+      if (!LogKeys.isOne(message)) return { ...input, message: message as PeerMessage };
+      keys.receive(input.from, message);
+      return { kind: 'wake' };
     };
     return (input, at) => {
       now = at;
       gate.look();
+      if (now - lookedAt >= 1000) {
+        lookedAt = now;
+        keys.look();
+      }
       for (const effect of machine.step(passed(input), now)) {
         if (effect.kind === 'end') this.ended.push(start.self);
         if (effect.kind === 'peers') peers = effect.peers;
