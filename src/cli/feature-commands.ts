@@ -34,6 +34,12 @@ export interface FeatureCommands extends Ranked {
   upgradeChanges?(config: ClusterConfig): Promise<readonly UpgradeChange[]>;
   /** What a restored configuration needs and no backup has, as lines with the remedy. */
   missingFor?(client: ControlClient, config: ClusterConfig): Promise<readonly string[]>;
+  /** Stores the secrets that an import has found, by their names. */
+  storeSecrets?(
+    client: ControlClient,
+    values: ReadonlyMap<string, Buffer>,
+    report: (line: string) => void,
+  ): Promise<void>;
   /** Waits until the feature works after a change with `--wait`. Rejects with `timeout`. */
   waitAfterChange?(client: Pick<ControlClient, 'status'>, wait: SettledChange): Promise<void>;
   /** Warnings about the removal of a node that does not work any more. */

@@ -1,8 +1,9 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeDirectories } from '../model/node-directories.ts';
+import { passwordOf } from '../model/password-of.ts';
 import { secretOfEntry, secretsDirectory } from '../model/secret-names.ts';
-import { CredentialError, readSecurely } from './pki/secure-files.ts';
+import { CredentialError, readBytesSecurely } from './pki/secure-files.ts';
 
 const directory = (): string => secretsDirectory(nodeDirectories(process.env).etc);
 
@@ -11,10 +12,16 @@ export function secretFile(entry: string): string {
   return secretOfEntry(entry) === undefined ? entry : join(directory(), entry);
 }
 
-/** The value of a secret of `holdfast secret set`; undefined: this node does not have it. */
+/** A secret of `holdfast secret set` as a password; undefined: `missingSecretText` says why there is none. */
 export function storedSecret(name: string): string | undefined {
+  const bytes = storedBytes(name);
+  return bytes && passwordOf(bytes);
+}
+
+/** The same as the content of a file; undefined: this node does not have it. */
+export function storedBytes(name: string): Buffer | undefined {
   try {
-    return readSecurely(join(directory(), name), 'secret');
+    return readBytesSecurely(join(directory(), name), 'secret');
   } catch (error) {
     if (error instanceof CredentialError) return undefined;
     throw error;
@@ -22,10 +29,14 @@ export function storedSecret(name: string): string | undefined {
 }
 
 export function missingSecretText(name: string): string {
-  return `this node does not have the secret ${name}: holdfast secret set ${name}`;
+  const cause =
+    storedBytes(name) === undefined
+      ? `this node does not have the secret ${name}`
+      : `the secret ${name} is not text in UTF-8, so it can only be a file`;
+  return `${cause}: holdfast secret set ${name}`;
 }
 
-/** The values of all secrets on this node. */
+/** All secrets on this node that are text. */
 export function storedSecrets(): readonly string[] {
   try {
     return readdirSync(directory()).flatMap((name) => storedSecret(name) || []);

@@ -62,9 +62,10 @@ describe('the agent container', () => {
   it('passes variables, secrets, user and volumes, and no value in an argument', async () => {
     const [password, key] = ['Tr0ub4dor&3 "höret"', 'first line\nsecond line'];
     await holdfast(host, ['secret', 'set', 'db'], { input: password });
-    await holdfast(host, ['secret', 'set', 'key'], { input: key });
+    await holdfast(host, ['secret', 'set', 'key'], { input: `${key}\n` });
     const given = {
       ...{ 'env.PASSWORD': 'secret://db', 'env.KEY': 'secret://key', 'secret.db': 'secret://db' },
+      'secret.key': 'secret://key',
       ...{ 'env.PORT': '8080', user: '1000:1000', workdir: '/tmp', network: 'host' },
       ...{ volumes: '/var/www/site:/usr/share/nginx/html:ro data:/data', health: '8080' },
     };
@@ -72,6 +73,7 @@ describe('the agent container', () => {
     await untilRunning('app');
     const script = 'echo "$PASSWORD|$KEY|$(cat /run/secrets/db)|$PWD|$(busybox id -u)"';
     expect(await inside('app', script)).toBe(`${password}|${key}|${password}|/tmp|1000\n`);
+    expect(await inside('app', 'cat /run/secrets/key')).toBe(`${key}\n`);
     expect(await host.execOrThrow(['curl', '-s', '127.0.0.1:8080'])).toBe('alpha\n');
     const format = '--format={{.Config.CreateCommand}}';
     const command = await host.execOrThrow(['podman', 'inspect', format, 'holdfast-app']);

@@ -55,7 +55,7 @@ describe('secrets', { timeout: 180_000 }, () => {
     });
     expect(await read('beta')).toBe(first);
     expect(await set('beta', first)).toBe('the secret db is on all nodes\n');
-    for (const { name } of cluster.running) expect(await read(name)).toBe(first);
+    for (const { name } of cluster.running) expect(await read(name)).toBe(`${first}\r\n`);
     expect(await cluster.host('gamma').execOrThrow(['stat', '-c', '%a', file])).toBe('600\n');
     expect(await on('alpha', 'status', '--all')).not.toContain('secret');
     expect(await on('gamma', 'secret', 'list')).toMatch(/db +\d{4}-\d\d-\d\d +- +db/);
@@ -82,6 +82,23 @@ describe('secrets', { timeout: 180_000 }, () => {
     }
   });
 
+  it('keep their bytes, and a binary one is no password', async () => {
+    const alpha = cluster.host('alpha');
+    await alpha.execOrThrow(['sh', '-c', 'head -c 32768 /dev/urandom > /run/store']);
+    const cli = [nodePath, join(await builtPrograms(), 'cli.js')];
+    await alpha.execOrThrow(['sh', '-c', '"$@" secret set store < /run/store', 'sh', ...cli]);
+    const sumOf = async (host: Host, path: string): Promise<string> =>
+      (await host.execOrThrow(['sha256sum', path])).slice(0, 64);
+    for (const host of cluster.running) {
+      expect(await sumOf(host, `${dirname(file)}/store`)).toBe(await sumOf(alpha, '/run/store'));
+    }
+    await on('alpha', 'resource', 'set', 'db', 'with.fake=secret://store');
+    await expect.poll(() => on('alpha', 'events'), patience).toContain('store is not text');
+    await on('alpha', 'resource', 'set', 'db', 'with.fake=secret://db');
+    await on('alpha', 'resource', 'cleanup', 'db', '--wait');
+    await on('alpha', 'secret', 'remove', 'store');
+  });
+
   it('cannot be removed while they are used', async () => {
     await expect(on('alpha', 'secret', 'remove', 'db')).rejects.toThrow('is used by db');
   });
@@ -92,7 +109,7 @@ describe('secrets', { timeout: 180_000 }, () => {
     await cluster.until('gamma is down', ({ facts }) => facts.members[2]?.presence === 'down');
     expect(await set('alpha', second)).toContain('gamma will get it later');
     await gamma.powerOn();
-    await expect.poll(() => read('gamma'), patience).toBe(second);
+    await expect.poll(() => read('gamma'), patience).toBe(`${second}\r\n`);
     await expect.poll(() => gamma.execOrThrow(['ls', '-A', dirname(file)])).toMatch(/^\S+\ndb\n$/);
     await on('gamma', 'leave', '--wait');
     await gamma.stopUnit('holdfast');
@@ -103,7 +120,7 @@ describe('secrets', { timeout: 180_000 }, () => {
       'rm -rf /etc/holdfast/* /var/lib/holdfast/* /run/holdfast/*',
     ]);
     await cluster.join(gamma, cluster.host('alpha'));
-    await expect.poll(() => read('gamma'), patience).toBe(second);
+    await expect.poll(() => read('gamma'), patience).toBe(`${second}\r\n`);
   });
 
   it('leave all nodes when they are removed, and a restore names them', async () => {

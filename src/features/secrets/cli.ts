@@ -9,4 +9,8 @@ export const featureCommands: FeatureCommands = {
     const { missingLines } = await import('./cli/secret-views.ts');
     return await missingLines(client, config);
   },
+  async storeSecrets(client, values, report) {
+    const { storeNew } = await import('./cli/store-secret.ts');
+    await storeNew(client, values, report);
+  },
 };

@@ -1,4 +1,6 @@
+import { isUtf8 } from 'node:buffer';
 import { setTimeout as after } from 'node:timers/promises';
+import { apiError } from '../../api/api-error.ts';
 import type { Topic } from '../../api/declared/declaration.ts';
 import type { HostAnswer } from '../../api/host-questions.ts';
 import type { ApiResponse } from '../../api/requests.ts';
@@ -7,7 +9,7 @@ import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import type { Operation } from '../../model/operation.ts';
 import { secretOfParameter, secretsDirectory } from '../../model/secret-names.ts';
 import { SecretFiles } from './host/secret-files.ts';
-import type { Secret } from './model.ts';
+import { SECRET_BYTES_LEVEL, type Secret } from './model.ts';
 import { secrets } from './state.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new SecretPort(around) };
@@ -26,7 +28,7 @@ class SecretPort implements Port {
   readonly #around: PortAround;
   readonly #files: SecretFiles;
   /** Values for which `set` is yet to come, by their ids. */
-  readonly #offers = new Map<string, string>();
+  readonly #offers = new Map<string, Buffer>();
   /** The secrets with which the files are known to agree. */
   #agreed: readonly Secret[] | undefined;
   #working: Promise<void> | undefined;
@@ -61,14 +63,22 @@ class SecretPort implements Port {
       return { kind: 'host', node: this.#around.self, answer, clock: undefined };
     };
     if (question.kind === 'secret-offer') {
-      this.#offers.set(question.id, question.value);
+      if (question.base64 && this.#around.state().level < SECRET_BYTES_LEVEL) {
+        const message = `a value in base64 needs feature level ${SECRET_BYTES_LEVEL}`;
+        return Promise.resolve(apiError('conflict', message, 'holdfast cluster upgrade --finish'));
+      }
+      this.#offers.set(question.id, bytesOf(question.value, question.base64));
       setTimeout(() => this.#offers.delete(question.id), OFFER_MS).unref();
       return said({ kind: question.kind });
     }
     if (question.kind !== 'secret-value') return undefined;
     // The question must not lead to any other file.
     const secret = this.#applied().find(({ id }) => id === question.id);
-    return said({ kind: question.kind, value: secret && this.#files.value(secret) });
+    const bytes = secret && this.#files.value(secret);
+    // Older nodes know only text, and their cluster has no other value.
+    if (bytes === undefined || isUtf8(bytes))
+      return said({ kind: question.kind, value: bytes?.toString() });
+    return said({ kind: question.kind, value: bytes.toString('base64'), base64: true });
   }
 
   #applied(): readonly Secret[] {
@@ -142,7 +152,7 @@ class SecretPort implements Port {
     });
   }
 
-  async #valueOf(secret: Secret): Promise<string | undefined> {
+  async #valueOf(secret: Secret): Promise<Buffer | undefined> {
     const { self, state, ask } = this.#around;
     const { name, id } = secret;
     const own = this.#offers.get(id) ?? this.#files.value(secret);
@@ -157,9 +167,14 @@ class SecretPort implements Port {
         node,
         question: { kind: 'secret-value', name, id },
       });
-      const value = got.kind === 'host' && got.answer.kind === 'secret-value' && got.answer.value;
-      if (typeof value === 'string') return value;
+      if (got.kind !== 'host' || got.answer.kind !== 'secret-value') continue;
+      const { value, base64 } = got.answer;
+      if (typeof value === 'string') return bytesOf(value, base64);
     }
     return undefined;
   }
+}
+
+function bytesOf(value: string, base64: true | undefined): Buffer {
+  return Buffer.from(value, base64 ? 'base64' : 'utf8');
 }

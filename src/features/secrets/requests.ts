@@ -1,5 +1,5 @@
 import type { AskHost } from '../../api/declared/hosts.ts';
-import { ArgumentFault } from '../../model/arguments/argument.ts';
+import { ArgumentFault, type Values } from '../../model/arguments/argument.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { VALUE_MAX_BYTES } from './model.ts';
 
@@ -7,13 +7,22 @@ declare module '../../api/host-questions.ts' {
   interface HostQuestions {
     /** No route leads to `secret-value`: only agents ask it. */
     readonly secrets:
-      | { readonly kind: 'secret-offer'; readonly id: string; readonly value: string }
+      | {
+          readonly kind: 'secret-offer';
+          readonly id: string;
+          readonly value: string;
+          readonly base64?: true | undefined;
+        }
       | { readonly kind: 'secret-value'; readonly name: string; readonly id: string };
   }
   interface HostAnswers {
     readonly secrets:
       | { readonly kind: 'secret-offer' }
-      | { readonly kind: 'secret-value'; readonly value: string | undefined };
+      | {
+          readonly kind: 'secret-value';
+          readonly value: string | undefined;
+          readonly base64?: true | undefined;
+        };
   }
 }
 
@@ -25,11 +34,18 @@ export const requests = {
       node: { type: 'node' },
       id: { nameOf: 'value', means: 'random, and used once' },
       value: { read: readValue as typeof readValue },
+      base64: {
+        type: 'flag',
+        default: false,
+        means: '`value` has bytes in base64; from feature level 13 on',
+      },
     },
-    request: ({ node, id, value }: Offer): AskHost => ({
+    check: ({ value, base64 }: Values): string | undefined =>
+      valueFault(String(value), base64 === true),
+    request: ({ node, id, value, base64 }: Offer): AskHost => ({
       kind: 'ask-host',
       node,
-      question: { kind: 'secret-offer', id, value },
+      question: { kind: 'secret-offer', id, value, ...(base64 ? { base64 } : {}) },
     }),
     answer: 'host',
     means:
@@ -42,13 +58,21 @@ interface Offer {
   readonly node: NodeId;
   readonly id: string;
   readonly value: string;
+  readonly base64: boolean;
 }
+
+const sizeFault = `must be a text of 1 to ${VALUE_MAX_BYTES} bytes`;
 
 /** The message does not repeat the value. */
 function readValue(value: unknown, key: string): string {
-  const bytes = typeof value === 'string' ? new TextEncoder().encode(value) : [];
-  if (bytes.length > 0 && bytes.length <= VALUE_MAX_BYTES && !String(value).includes('\0')) {
-    return String(value);
+  if (typeof value === 'string' && value !== '' && !value.includes('\0')) return value;
+  throw new ArgumentFault(`${key} ${sizeFault}`);
+}
+
+function valueFault(value: string, isBase64: boolean): string | undefined {
+  if (isBase64 && (value.length % 4 !== 0 || !/^[A-Za-z\d+/]+={0,2}$/.test(value))) {
+    return 'value is not in base64';
   }
-  throw new ArgumentFault(`${key} must be a text of 1 to ${VALUE_MAX_BYTES} bytes`);
+  const { length } = isBase64 ? atob(value) : new TextEncoder().encode(value);
+  return length <= VALUE_MAX_BYTES ? undefined : `value ${sizeFault}`;
 }

@@ -14,7 +14,7 @@ import type { ReadyCheck } from '../resources/process-parameters.ts';
 import { programTrouble } from '../resources/program-trouble.ts';
 import { commandResult, gateShut, ocf, result } from '../resources/result.ts';
 import { servicePath } from '../resources/service-command.ts';
-import { missingSecretText, storedSecret, storedSecrets } from '../stored-secrets.ts';
+import { missingSecretText, storedBytes, storedSecret, storedSecrets } from '../stored-secrets.ts';
 import { ContainerFiles, type ContainerRecord } from './container-files.ts';
 import { causeInOutput, type ExitPlace, exitCodeOf, exitText, KILLED_CODE } from './end-cause.ts';
 import { isRunning, watchEnd } from './end-watch.ts';
@@ -28,7 +28,7 @@ import {
   podmanError,
   unifiedGroupsText,
 } from './podman.ts';
-import { prepareRun } from './run-arguments.ts';
+import { prepareRun, type RunSpec } from './run-arguments.ts';
 
 export interface ContainersOptions extends HealthAround {
   readonly runDirectory: string;
@@ -163,7 +163,7 @@ export class Containers {
   /** `podman run`, in a new cell. */
   async #run(
     operation: Operation,
-    spec: ContainerSpec,
+    spec: RunSpec,
     until: number,
     signal: AbortSignal,
   ): Promise<ContainerRecord | OperationResult> {
@@ -365,17 +365,25 @@ function definitionOf(operation: Operation): Definition | string {
 }
 
 /** The container with the values of its secrets, or which of them this node lacks. */
-function withSecrets(spec: ContainerSpec): ContainerSpec | string {
-  const [variables, secrets] = [{ ...spec.variables }, { ...spec.secrets }];
-  for (const texts of [variables, secrets]) {
-    for (const [key, text] of Object.entries(texts)) {
-      const name = secretOfParameter(text);
-      const value = name === undefined ? text : storedSecret(name);
-      if (value === undefined) return missingSecretText(name ?? '');
-      texts[key] = value;
-    }
+function withSecrets(spec: ContainerSpec): RunSpec | string {
+  const variables = withValues(spec.variables, storedSecret);
+  if (typeof variables === 'string') return variables;
+  const secrets = withValues(spec.secrets, storedBytes);
+  return typeof secrets === 'string' ? secrets : { ...spec, variables, secrets };
+}
+
+function withValues<Value>(
+  texts: ContainerSpec['variables'],
+  stored: (name: string) => Value | undefined,
+): Record<string, string | Value> | string {
+  const values: Record<string, string | Value> = {};
+  for (const [key, text] of Object.entries(texts)) {
+    const name = secretOfParameter(text);
+    const value = name === undefined ? text : stored(name);
+    if (value === undefined) return missingSecretText(name ?? '');
+    values[key] = value;
   }
-  return { ...spec, variables, secrets };
+  return values;
 }
 
 /** The longest time of the first health check of a start. Later ones get more, so that a slow check can pass. */

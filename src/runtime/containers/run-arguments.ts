@@ -6,11 +6,15 @@ import { journalName } from '../resources/service-command.ts';
 import type { ContainerFiles } from './container-files.ts';
 import { containerName, podmanEnvironment } from './podman.ts';
 
+/** A container with the values of its secrets. */
+export interface RunSpec extends Omit<ContainerSpec, 'secrets'> {
+  readonly secrets: Readonly<Record<string, string | Buffer>>;
+}
+
 export interface RunRequest {
   readonly instance: InstanceId;
   readonly node: string;
-  /** With the values of its secrets. */
-  readonly spec: ContainerSpec;
+  readonly spec: RunSpec;
   readonly files: ContainerFiles;
   /** The file for its output on a host without a journal. */
   readonly logPath: string;
@@ -34,9 +38,9 @@ export function prepareRun({ instance, node, spec, files, logPath }: RunRequest)
   const inherited = variables.filter((variable) => !inFile.includes(variable));
   const variablesPath = join(files.directory, 'variables');
   writeFileSync(variablesPath, inFile.map(([name, text]) => `${name}=${text}\n`).join(''));
-  const secrets = Object.entries(spec.secrets).map(([name, text]) => {
+  const secrets = Object.entries(spec.secrets).map(([name, content]) => {
     const path = join(files.directory, `secret-${name}`);
-    writeFileSync(path, text);
+    writeFileSync(path, content);
     // For any user in the container. On the host only root can enter the directory.
     chmodSync(path, 0o444);
     return `${path}:/run/secrets/${name}:ro,Z`;

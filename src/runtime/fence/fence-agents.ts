@@ -9,6 +9,7 @@ import {
   KDUMP_AGENT,
 } from '../../model/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { passwordOf } from '../../model/password-of.ts';
 import { Redactor } from '../../model/redactor.ts';
 import { isProgram, writableByOthers } from '../resources/find-agents.ts';
 import { runProgram } from '../run-program.ts';
@@ -276,7 +277,8 @@ function readSecret(file: string): string {
   try {
     const { mode } = statSync(file);
     if ((mode & 0o077) !== 0) throw new CannotRun(`${file} can be read by others: chmod 600 it`);
-    value = readFileSync(file, 'utf8').replace(/\r?\n$/, '');
+    const bytes = readFileSync(file);
+    value = passwordOf(bytes) ?? bytes.toString().replace(/\r?\n$/, '');
   } catch (error) {
     if (error instanceof CannotRun) throw error;
     const code = error instanceof Error && 'code' in error ? String(error.code) : 'unreadable';

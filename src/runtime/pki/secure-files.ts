@@ -44,7 +44,7 @@ export function secureDirectory(directory: string): void {
 }
 
 /** Writes a file so that after a crash there is the old one or the new one, whole. */
-export function writeAtomically(path: string, text: string, mode: 0o600 | 0o644): void {
+export function writeAtomically(path: string, content: string | Buffer, mode: 0o600 | 0o644): void {
   const directory = dirname(path);
   checkDirectory(directory);
   const temporary = join(directory, `.${basename(path)}.new`);
@@ -52,7 +52,7 @@ export function writeAtomically(path: string, text: string, mode: 0o600 | 0o644)
   const { O_CREAT, O_EXCL, O_NOFOLLOW, O_WRONLY } = constants;
   const file = openSync(temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600);
   try {
-    writeFileSync(file, text); // On a full disk, `writeSync` may write only a part and succeed.
+    writeFileSync(file, content); // On a full disk, `writeSync` may write only a part and succeed.
     fchmodSync(file, mode);
     fsyncSync(file);
   } finally {
@@ -66,6 +66,10 @@ export function writeAtomically(path: string, text: string, mode: 0o600 | 0o644)
 
 /** Reads a file that only its owner may read (`secret`) or write (`public`). */
 export function readSecurely(path: string, secrecy: 'secret' | 'public'): string {
+  return readBytesSecurely(path, secrecy).toString();
+}
+
+export function readBytesSecurely(path: string, secrecy: 'secret' | 'public'): Buffer {
   checkDirectory(dirname(path));
   const file = openFile(path);
   try {
@@ -83,7 +87,7 @@ export function readSecurely(path: string, secrecy: 'secret' | 'public'): string
       );
     }
     checkOwner(path, uid);
-    return readFileSync(file, 'utf8');
+    return readFileSync(file);
   } finally {
     closeSync(file);
   }

@@ -142,7 +142,10 @@ function readSecrets(secrets: Readonly<Record<string, string>>): Readonly<Record
   return Object.fromEntries(read);
 }
 
-const secretIn = (file: string): string => readSecurely(file, 'secret').trimEnd();
+const secretIn = (file: string): string =>
+  readSecurely(file, 'secret')
+    .replace(/^\ufeff/, '')
+    .trimEnd();
 
 function addressOf(webhook: string): string {
   return webhook.startsWith('/') ? secretIn(webhook) : webhook;

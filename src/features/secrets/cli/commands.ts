@@ -1,18 +1,19 @@
-import { randomUUID } from 'node:crypto';
-import { setTimeout as after } from 'node:timers/promises';
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
-import type { StatusReport } from '../../../api/requests.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { isName, type NodeId } from '../../../model/ids.ts';
-import { listText } from '../../../model/reason-text.ts';
-import { SECRETS_LEVEL, type Secret, secretUses, usersOf } from '../model.ts';
+import { secretUses, usersOf } from '../model.ts';
 import { readSecrets } from './secret-views.ts';
-
-const SPREAD_MS = 30_000;
-const POLL_MS = 100;
+import {
+  cutLines,
+  lacking,
+  offeredValue,
+  secretsLevel,
+  storedText,
+  storeSecret,
+} from './store-secret.ts';
 
 interface SecretView {
   readonly name: string;
@@ -53,7 +54,7 @@ class SecretList extends ClusterCommand {
 }
 
 class SecretSet extends ClusterCommand {
-  static override summary = 'Store a password on all nodes, also on those that join later.';
+  static override summary = 'Store a password or key on all nodes, also on those that join later.';
   static override description =
     'It asks for the value, or reads the standard input. Running resources get a new value with their next operation.';
   static override examples = ['secret set ipmi-alpha'];
@@ -61,40 +62,15 @@ class SecretSet extends ClusterCommand {
 
   async run(): Promise<{ readonly changed: true; readonly missingOn: readonly NodeId[] }> {
     const name = checkedName((await this.parse(SecretSet)).args.secret);
-    const { self, facts } = await this.client.status();
-    if ((facts.level ?? 1) < SECRETS_LEVEL) {
-      const message = `secrets need feature level ${SECRETS_LEVEL}, and the cluster has level ${facts.level ?? 1}`;
-      throw new UserError(
-        'conflict',
-        message,
-        'upgrade all nodes, then: holdfast cluster upgrade --finish',
-      );
-    }
+    const status = await this.client.status();
+    const level = secretsLevel(status);
     const { readValue } = await import('./read-value.ts');
-    const [id, value] = [randomUUID(), await readValue(name)];
-    await this.client.ask('secret-offer', { node: self, id, value });
-    await this.client.changeSection('secrets', 'set', { name, id });
-    const missingOn = await this.#untilSpread(name);
-    const later =
-      missingOn.length === 0 ? '' : ` that work; ${listText(missingOn)} will get it later`;
-    this.log(`the secret ${name} is on all nodes${later}`);
+    const bytes = await readValue(name);
+    const value = offeredValue(name, bytes, level);
+    const missingOn = await storeSecret(this.client, status.self, name, value);
+    this.log(storedText(name, missingOn));
+    for (const line of cutLines(name, bytes, value)) this.log(this.paint('warn', `! ${line}`));
     return { changed: true, missingOn };
-  }
-
-  /** Returns the nodes that are away. */
-  async #untilSpread(name: string): Promise<readonly NodeId[]> {
-    const endsAt = performance.now() + SPREAD_MS;
-    for (;;) {
-      const secret = (await readSecrets(this.client)).find((item) => item.name === name);
-      const missing = lacking(await this.client.status(), secret);
-      const late = missing.filter(({ presence }) => presence === 'joined').map(({ node }) => node);
-      if (late.length === 0) return missing.map(({ node }) => node);
-      if (performance.now() >= endsAt) {
-        const message = `the secret ${name} is set, and has not arrived on ${listText(late)} yet`;
-        throw new UserError('timeout', message, 'holdfast secret list');
-      }
-      await after(POLL_MS);
-    }
   }
 }
 
@@ -116,17 +92,6 @@ function checkedName(name: string): string {
   if (isName(name)) return name;
   const hint = 'use at most 64 letters, digits and `._-`; the value is asked for';
   throw new UserError('bad-request', 'the name of the secret is not valid', hint);
-}
-
-/** A shared witness gets no secrets. */
-function lacking(
-  { facts }: StatusReport,
-  secret: Secret | undefined,
-): StatusReport['facts']['members'] {
-  const holders = new Set(secret?.nodes);
-  return facts.members.filter(
-    ({ node, isSharedWitness }) => !isSharedWitness && !holders.has(node),
-  );
 }
 
 export const commands: Readonly<Record<string, CommandClass>> = {

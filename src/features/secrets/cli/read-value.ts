@@ -3,13 +3,9 @@ import { Writable } from 'node:stream';
 import { UserError } from '../../../cli/user-error.ts';
 import { VALUE_MAX_BYTES } from '../model.ts';
 
-/** Asks twice at a terminal; otherwise reads the standard input. Line breaks at the end are not part of the value. */
-export async function readValue(name: string): Promise<string> {
-  const value = process.stdin.isTTY ? await typedTwice(name) : await piped(name);
-  if (value === '') {
-    throw new UserError('bad-request', 'the value is empty', `holdfast secret set ${name} < FILE`);
-  }
-  return value;
+/** Asks twice at a terminal; otherwise reads the standard input. */
+export async function readValue(name: string): Promise<Buffer> {
+  return process.stdin.isTTY ? Buffer.from(await typedTwice(name)) : await piped();
 }
 
 async function typedTwice(name: string): Promise<string> {
@@ -32,18 +28,12 @@ async function typedTwice(name: string): Promise<string> {
   }
 }
 
-async function piped(name: string): Promise<string> {
+/** It ends as soon as it has more than a secret may have. */
+async function piped(): Promise<Buffer> {
   let bytes = Buffer.alloc(0);
   for await (const piece of process.stdin) {
     bytes = Buffer.concat([bytes, piece]);
-    if (bytes.length <= VALUE_MAX_BYTES) continue;
-    throw new UserError('bad-request', `a secret has at most ${VALUE_MAX_BYTES >> 10} KiB`);
+    if (bytes.length > VALUE_MAX_BYTES) break;
   }
-  // The decoder drops the byte order mark of Windows.
-  const text = new TextDecoder().decode(bytes);
-  if (/[\0\ufffd]/.test(text)) {
-    const hint = `save it as UTF-8; for other data: base64 FILE | holdfast secret set ${name}`;
-    throw new UserError('bad-request', 'the value is not text in UTF-8', hint);
-  }
-  return text.replace(/(?:\r?\n)+$/, '');
+  return bytes;
 }

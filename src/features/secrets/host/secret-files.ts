@@ -1,6 +1,6 @@
 import { linkSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { readSecurely, writeAtomically } from '../../../runtime/pki/secure-files.ts';
+import { readBytesSecurely, writeAtomically } from '../../../runtime/pki/secure-files.ts';
 import type { Secret } from '../model.ts';
 
 type Version = Pick<Secret, 'name' | 'id'>;
@@ -33,12 +33,12 @@ export class SecretFiles {
     return inode !== undefined && inode === inodeOf(join(this.#directory, version.name));
   }
 
-  value(version: Version): string | undefined {
+  value(version: Version): Buffer | undefined {
     const path = this.#hidden(version);
-    return inodeOf(path) === undefined ? undefined : readSecurely(path, 'secret');
+    return inodeOf(path) === undefined ? undefined : readBytesSecurely(path, 'secret');
   }
 
-  keep(version: Version, value: string): void {
+  keep(version: Version, value: Buffer): void {
     const fresh = join(this.#directory, '.new');
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
     writeAtomically(this.#hidden(version), value, 0o600);
