@@ -1,5 +1,5 @@
 const secretName =
-  /passw|passphrase|(?<!by|com)pass$|(?:^|[_.-])(?:pwd|salt)$|secret|token|credential|private|community|(?:^|[_-])(?:api_?)?key$/i;
+  /passw|passphrase|(?<!by|com)pass$|[_-]pwd$|(?:^|[_.-])salt$|secret|token|credential|private|community|(?:^|[_-])(?:api_?)?key$/i;
 
 export function isSecretName(name: string): boolean {
   return secretName.test(name);

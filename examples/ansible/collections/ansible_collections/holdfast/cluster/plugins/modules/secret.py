@@ -54,8 +54,8 @@ def without_line_breaks(text):
 
 def local_value(module, name):
     try:
-        with open(os.path.join(DIRECTORY, name), encoding="utf-8", newline="") as file:
-            return without_line_breaks(file.read())
+        with open(os.path.join(DIRECTORY, name), encoding="utf-8", errors="replace", newline="") as file:
+            return file.read()
     except FileNotFoundError:
         return None
     except PermissionError:
@@ -81,10 +81,11 @@ def main():
             holdfast(module, ["secret", "remove", name])
         module.exit_json(changed=stored is not None)
 
-    value = without_line_breaks(module.params["value"] or "")
-    if not value:
+    value = module.params["value"] or ""
+    if not without_line_breaks(value):
         module.fail_json(msg="value is empty")
-    if stored is not None and local_value(module, name) == value:
+    # Below feature level 13 the cluster stores a value without its last line breaks.
+    if stored is not None and local_value(module, name) in (value, without_line_breaks(value)):
         module.exit_json(changed=False, missing_on=stored["missingOn"])
     if module.check_mode:
         module.exit_json(changed=True)
