@@ -8,8 +8,8 @@ import { UserError } from './user-error.ts';
  */
 export async function readPacemaker<T>(file: string, read: (text: string) => T): Promise<T> {
   const { NotCib } = await import('../import/pacemaker/not-cib.ts');
-  const { unpacked } = await import('./unpack.ts');
-  const { name, bytes } = readBytes(file);
+  const { SIZE_MAX, unpacked } = await import('./unpack.ts');
+  const { name, bytes } = readBytes(file, SIZE_MAX);
   const text = decodeText(await unpacked(bytes, name), name).replace(/^\ufeff/, '');
   try {
     return read(text);

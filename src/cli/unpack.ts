@@ -1,11 +1,12 @@
 import { gunzipSync, zstdDecompressSync } from 'node:zlib';
 import { outputOf, ProgramError } from '../base/program-end.ts';
 import { runProgram } from '../programs/run-program.ts';
+import { tooLarge } from './config-input.ts';
 import { programHint } from './program-hint.ts';
 import { UserError } from './user-error.ts';
 
 /** Larger than any configuration with its status; a file that grows beyond it is none. */
-const SIZE_MAX = 512 * 1024 * 1024;
+export const SIZE_MAX = 100_000_000;
 
 interface Format {
   /** How such files begin, in latin1. */
@@ -39,6 +40,7 @@ export async function unpacked(bytes: Buffer, name: string): Promise<Buffer> {
         programHint(cause),
       );
     }
+    if (isTooLarge(cause)) throw tooLarge(`the content of ${name}`, SIZE_MAX);
     throw new UserError('invalid-config', `${name} is compressed, and damaged`, undefined, cause);
   }
 }
@@ -46,4 +48,9 @@ export async function unpacked(bytes: Buffer, name: string): Promise<Buffer> {
 async function byProgram(program: string, input: Buffer): Promise<Buffer> {
   const options = { input, outputMax: SIZE_MAX, encoding: 'latin1' } as const;
   return Buffer.from(outputOf(await runProgram([program, '-dc'], options)), 'latin1');
+}
+
+function isTooLarge(cause: unknown): boolean {
+  if (cause instanceof ProgramError) return cause.end.kind === 'output-limit';
+  return Object(cause).code === 'ERR_BUFFER_TOO_LARGE';
 }

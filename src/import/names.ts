@@ -48,6 +48,11 @@ export class Names {
     return name;
   }
 
+  /** Keeps the name of an id from being given by `another`. */
+  reserve(id: string): void {
+    this.#taken.add(this.of(id));
+  }
+
   /** One more name, for something that was a part of what has this id. */
   another(id: string): string {
     return this.#free(this.of(id));

@@ -3,10 +3,13 @@ import { stringify } from 'yaml';
 import type { ConfigProblem } from '../../model/config-file/config-problem.ts';
 import { readConfig } from '../../model/config-file/read-config.ts';
 import { importedText } from '../import-text.ts';
+import { TextBudget } from '../limits.ts';
 import { Names } from '../names.ts';
 import { type Note, Notes, type Place } from '../notes.ts';
 import { ComposeMistake } from './mistake.ts';
-import type { Project } from './project.ts';
+import { KnownPasswords } from './passwords.ts';
+import { type Project, sourceOf } from './project.ts';
+import { readEnvironment } from './read-environment.ts';
 import { readService } from './read-service.ts';
 import { type Dependency, dependenciesOf, inStartOrder } from './start-order.ts';
 import { flatHint, parseCompose, type Value } from './value.ts';
@@ -21,6 +24,8 @@ export interface ComposeInput {
   /** The file of variables; undefined: there is none. */
   readonly variables: { readonly name: string; readonly text: string } | undefined;
   readonly readFile: Project['readFile'];
+  readonly readSecret?: Project['readSecret'] | undefined;
+  readonly storesSecrets?: boolean | undefined;
   /** A floating IP address for the services. */
   readonly address: string | undefined;
 }
@@ -34,17 +39,29 @@ export interface ImportedCompose {
   readonly problems: readonly ConfigProblem[];
 }
 
+/** The result together with the secrets, which no output may contain. */
+export interface ComposeWithSecrets extends ImportedCompose {
+  readonly secrets: Project['secrets'];
+}
+
+/** All services run on one node. */
+const SERVICES_MAX = 500;
+
 const overrides: readonly string[] = ['compose', 'docker-compose'].flatMap((name) => [
   `${name}.override.yaml`,
   `${name}.override.yml`,
 ]);
 
 /** Makes one group of the services of a Compose file. Throws a `ComposeMistake` where a file has a mistake. */
-export function importCompose(input: ComposeInput): ImportedCompose {
+export function importCompose(input: ComposeInput): ComposeWithSecrets {
   const notes = new Notes();
   const whole = notes.at(undefined);
   const project = readProject(input, whole);
   const all = project.root.take('services')?.entries() ?? [];
+  const surplus = all[SERVICES_MAX];
+  if (surplus !== undefined) {
+    throw new ComposeMistake(surplus, `it has more than ${SERVICES_MAX} services`);
+  }
   const names = new Names([project.name], true);
   const ids = new Map(
     all.map((service) => [service, names.another(`${project.name}-${service.key}`)]),
@@ -63,12 +80,19 @@ export function importCompose(input: ComposeInput): ImportedCompose {
   });
   if (services.length === 0)
     throw new ComposeMistake(project.root, 'it has no service that keeps running');
-  const containers = services.map((service) => {
+  const environments = services.map((service) => {
+    const variables = readEnvironment(service, project, placeOf(service));
+    for (const [name, value] of variables) project.passwords.learn(name, value);
+    return { service, variables };
+  });
+  learnSecrets(project, names);
+  const containers = environments.map(({ service, variables }) => {
     const isAwaited = awaited.some(
       (it) => it.service === service.key && it.condition === 'service_healthy',
     );
     const place = placeOf(service);
-    return [ids.get(service), readService(service, { project, services, names, place, isAwaited })];
+    const context = { project, services, names, place, variables, isAwaited };
+    return [ids.get(service), readService(service, context)];
   });
   const { address: ip } = input;
   const address =
@@ -84,7 +108,7 @@ export function importCompose(input: ComposeInput): ImportedCompose {
   );
   const read = readConfig(plain);
   const list = notes.list();
-  const result = { notes: list, containers: containers.length };
+  const result = { notes: list, containers: containers.length, secrets: project.secrets };
   if (read.kind === 'valid') {
     return {
       ...result,
@@ -105,13 +129,28 @@ function readProject(input: ComposeInput, whole: Place): Project {
     place.adapted(`the variable ${name} has no value, and counts as empty`);
   const given = (name: string): string | undefined =>
     Object.hasOwn(environment, name) ? environment[name] : undefined;
+  const [budget, passwords] = [new TextBudget(), new KnownPasswords()];
   const inFile = new Map(
     variables &&
-      readVariables(variables.name, variables.text, { valueOf: given, onUnset: unset(whole) }),
+      readVariables(variables.name, variables.text, {
+        valueOf: given,
+        onUnset: unset(whole),
+        budget,
+      }),
   );
-  const valueFor = (name: string): string | undefined => given(name) ?? inFile.get(name);
+  for (const [name, value] of inFile) passwords.learn(name, value);
+  const valueFor = (name: string): string | undefined => {
+    const value = given(name) ?? inFile.get(name);
+    passwords.learn(name, value ?? '');
+    return value;
+  };
   const root = parseCompose(text, (part, line) =>
-    interpolate(part, { at: { line }, valueOf: valueFor, onUnset: unset(whole.line(line)) }),
+    interpolate(part, {
+      at: { line },
+      valueOf: valueFor,
+      onUnset: unset(whole.line(line)),
+      budget,
+    }),
   );
   const included = root.kind === 'map' ? root.take('include') : undefined;
   if (included !== undefined) throw included.mistake('is not supported', flatHint);
@@ -131,7 +170,29 @@ function readProject(input: ComposeInput, whole: Place): Project {
   for (const file of overrides.filter((it) => readFile(join(directory, it)) !== undefined)) {
     whole.leftOut(`${file}: only one file is read; ${flatHint}`);
   }
-  return { name: usable, root, directory, valueOf: valueFor, readFile, secrets: new Map() };
+  return {
+    name: usable,
+    root,
+    directory,
+    valueOf: valueFor,
+    readFile,
+    readSecret: input.readSecret ?? (() => undefined),
+    budget,
+    passwords,
+    variableSecrets: new Map(),
+    secrets: new Map(),
+    storesSecrets: input.storesSecrets === true,
+  };
+}
+
+/** The values under `secrets:` are passwords too, and no variable may get the name of one of these secrets. */
+function learnSecrets(project: Project, names: Names): void {
+  for (const definition of project.root.take('secrets')?.entries() ?? []) {
+    names.reserve(`${project.name}-${definition.key}`);
+    const source = sourceOf(definition, project);
+    const text = source && ('file' in source ? project.readSecret(source.file) : source.value);
+    project.passwords.add(text ?? '');
+  }
 }
 
 /** Undefined: the cluster runs it. */

@@ -3,7 +3,7 @@ import { isVolume, secretPrefix } from '../../model/container.ts';
 import type { Names } from '../names.ts';
 import type { Place } from '../notes.ts';
 import { quotedWord } from '../quoted-word.ts';
-import { definitionOf, type Project } from './project.ts';
+import { definitionOf, type Project, sourceOf } from './project.ts';
 import type { Value } from './value.ts';
 
 export interface Mounts {
@@ -54,13 +54,15 @@ export function readMounts(service: Value, project: Project, names: Names, place
   for (const item of service.take('secrets')?.items() ?? []) {
     const at = place.from(item);
     const { source, target = source } = reference(item, at);
-    const file = definitionOf(project, 'secrets', source, item).take('file')?.text();
+    const known = sourceOf(definitionOf(project, 'secrets', source, item), project);
     const inside = target.replace(/^\/run\/secrets\//, '');
     const own = /^\w[\w.-]*$/.test(inside) ? inside : source;
     if (own !== inside) at.adapted(`the secret is /run/secrets/${own}, not ${target}`);
     const secret = names.of(`${project.name}-${source}`);
-    const input = file === undefined ? '' : ` < ${quotedWord(resolve(project.directory, file))}`;
+    const input = known !== undefined && 'file' in known ? ` < ${quotedWord(known.file)}` : '';
     mounts.secrets[`${secretPrefix}${own}`] = `secret://${secret}`;
+    if (known !== undefined) project.secrets.set(secret, known);
+    if (known !== undefined && project.storesSecrets) continue;
     at.adapted(`store the secret first: holdfast secret set ${secret}${input}`);
   }
   return mounts;

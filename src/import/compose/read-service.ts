@@ -1,17 +1,14 @@
-import { resolve } from 'node:path';
-import { isTextKey } from '../../model/config-file/texts.ts';
-import { isImageName, variablePrefix } from '../../model/container.ts';
+import { isImageName } from '../../model/container.ts';
 import type { Names } from '../names.ts';
 import type { Place } from '../notes.ts';
 import { quotedWord } from '../quoted-word.ts';
-import { containsPassword, isPassword } from './passwords.ts';
 import type { Project } from './project.ts';
+import { type Variables, variableParameters } from './read-environment.ts';
 import { readHealth, readStop } from './read-health.ts';
 import { readMounts } from './read-mounts.ts';
 import { readNetwork } from './read-network.ts';
 import { readOptions, reasonOf } from './read-options.ts';
 import type { Value } from './value.ts';
-import { readVariables } from './variables.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -20,6 +17,7 @@ export interface ServiceContext {
   readonly services: readonly Value[];
   readonly names: Names;
   readonly place: Place;
+  readonly variables: Variables;
   /** Another service waits until this one is healthy. */
   readonly isAwaited: boolean;
 }
@@ -29,7 +27,7 @@ export function readService(
   service: Value,
   context: ServiceContext,
 ): Readonly<Record<string, unknown>> {
-  const { project, services, names, place, isAwaited } = context;
+  const { project, services, names, place, variables, isAwaited } = context;
   const image = readImage(service, project, place);
   const { network, aliases, ports } = readNetwork(service, services, project, place);
   const { volumes, secrets, options } = readMounts(service, project, names, place);
@@ -45,7 +43,7 @@ export function readService(
     user: service.take('user')?.text() || undefined,
     workdir: service.take('working_dir')?.text() || undefined,
     ...{ network, aliases: list(aliases), ports: list(ports), volumes: list(volumes) },
-    ...readEnvironment(service, context),
+    ...variableParameters(variables, project, names, place.from(service.take('environment'))),
     ...secrets,
     ...health.parameters,
     'stop-signal': service.take('stop_signal')?.text(),
@@ -55,7 +53,7 @@ export function readService(
     ['entrypoint', 'command', 'health', 'options'].includes(key),
   );
   for (const [key, text = ''] of lines) {
-    if (!containsPassword(text, [...project.secrets.keys()])) continue;
+    if (!project.passwords.isInCommand(text)) continue;
     place.adapted(
       `${key} seems to contain a password, which all users of the node can see: put it into env.NAME as a secret`,
     );
@@ -108,66 +106,4 @@ function fullName(image: string, isBuilt: boolean): string {
   if (/^(?:[^/]*[.:][^/]*|localhost)\//.test(image)) return image;
   if (isBuilt) return `localhost/${image}`;
   return `docker.io/${image.includes('/') ? '' : 'library/'}${image}`;
-}
-
-/** `env_file` and `environment` as parameters. Passwords become secrets of the cluster. */
-function readEnvironment(service: Value, { project, names, place }: ServiceContext): Texts {
-  const variables = new Map(
-    service
-      .take('env_file')
-      ?.items()
-      .flatMap((item) => [...variablesIn(item, project, place)]),
-  );
-  const environment = service.take('environment');
-  const at = place.from(environment);
-  for (const [name, given] of environment?.pairs() ?? []) {
-    const value = given ?? project.valueOf(name);
-    if (value === undefined) at.leftOut(`the variable ${name}: it has no value`);
-    else variables.set(name, value);
-  }
-  const parameters = [...variables].flatMap(([name, value]) => {
-    const key = `${variablePrefix}${name}`;
-    if (name === '' || !isTextKey(key)) {
-      at.leftOut(
-        `the variable '${name}': its name has other characters than letters, digits and _.:-`,
-      );
-      return [];
-    }
-    if (!isPassword(name, value)) return [[key, value]];
-    const { secret, variable } = project.secrets.get(value) ?? {
-      secret: names.another(`${project.name}-${name.toLowerCase()}`),
-      variable: name,
-    };
-    project.secrets.set(value, { secret, variable });
-    at.adapted(
-      variable === name
-        ? `store the value of ${name} first: holdfast secret set ${secret}`
-        : `${name} has the same value as ${variable}, and uses its secret`,
-    );
-    return [[key, `secret://${secret}`]];
-  });
-  return Object.fromEntries(parameters);
-}
-
-function variablesIn(item: Value, project: Project, place: Place): ReadonlyMap<string, string> {
-  const long = item.kind === 'map' ? item : undefined;
-  const file = long === undefined ? item.text() : (long.take('path')?.text() ?? '');
-  const isRequired = long?.take('required')?.flag() ?? true;
-  const isRaw = long?.take('format')?.text() === 'raw';
-  long?.noteRest(place);
-  const text = project.readFile(resolve(project.directory, file));
-  if (text === undefined && isRequired) throw item.mistake(`names ${file}, which does not exist`);
-  if (text === undefined)
-    place.from(item).leftOut(`the optional env_file ${file}: it does not exist`);
-  if (isRaw) {
-    return new Map(
-      [...(text ?? '').matchAll(/^([^#=\s]+)=(.*)$/gm)].map(([, name = '', value = '']) => [
-        name,
-        value,
-      ]),
-    );
-  }
-  const onUnset = (name: string): void =>
-    place.from(item).adapted(`${file} uses the variable ${name}, which has no value`);
-  return readVariables(file, text ?? '', { valueOf: project.valueOf, onUnset });
 }

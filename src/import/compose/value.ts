@@ -1,12 +1,23 @@
-import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
+import {
+  type Alias,
+  type Document,
+  isAlias,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  LineCounter,
+  visit,
+} from 'yaml';
 import { switchWord } from '../../model/config-file/switch-words.ts';
+import { parseShallow, tooDeepText, YAML_DEPTH_MAX } from '../../model/yaml-depth.ts';
 import type { Place } from '../notes.ts';
 import { ComposeMistake } from './mistake.ts';
 
 type Content = string | undefined | readonly Value[] | Map<string, Value>;
 
 /** Aliases of aliases could make a small file endless. */
-const [partsMax, depthMax] = [200_000, 50];
+const PARTS_MAX = 200_000;
 
 /** A part of a Compose file, with its line. Variables are replaced when it is read. Numbers keep their digits. */
 export class Value {
@@ -110,24 +121,29 @@ export class Value {
 /** Reads the YAML of a Compose file, with its anchors and merges. */
 export function parseCompose(text: string, expand: (text: string, line: number) => string): Value {
   const lines = new LineCounter();
-  const document = parseDocument(text, {
+  const document = parseShallow(text, {
     lineCounter: lines,
     prettyErrors: false,
-    uniqueKeys: isSameKey,
+    uniqueKeys: false, // Its own check takes a time that grows with the square of the keys.
   });
   const lineAt = (offset = 0): number => lines.linePos(offset).line;
+  if (typeof document === 'number')
+    throw new ComposeMistake({ line: lineAt(document) }, tooDeepText);
   const [error] = document.errors;
   if (error !== undefined) {
     const message =
       error.code === 'MULTIPLE_DOCS' ? 'it has more than one document' : error.message;
     throw new ComposeMistake({ line: lineAt(error.pos[0]) }, message, pastedHint(text));
   }
+  const targets = aliasTargets(document);
   let parts = 0;
   const read = (written: unknown, key: string, line: number, depth: number): Value => {
     parts += 1;
-    if (parts > partsMax || depth > depthMax)
-      throw new ComposeMistake({ line }, 'its aliases never end');
-    const node = isAlias(written) ? written.resolve(document) : written;
+    if (depth > YAML_DEPTH_MAX) throw new ComposeMistake({ line }, 'its aliases never end');
+    if (parts > PARTS_MAX) {
+      throw new ComposeMistake({ line }, `with its aliases it has more than ${PARTS_MAX} values`);
+    }
+    const node = isAlias(written) ? targets.get(written) : written;
     if (isAlias(written) && node === undefined) {
       throw new ComposeMistake({ line }, `there is no anchor ${written.source}`);
     }
@@ -144,8 +160,18 @@ export function parseCompose(text: string, expand: (text: string, line: number) 
       return new Value(key, line, isText ? (node.source ?? String(node.value)) : undefined, expand);
     }
     const map = new Map<string, Value>();
+    const own = new Set<string>();
     for (const pair of node.items) {
       const name = isScalar(pair.key) ? (pair.key.source ?? '') : String(pair.key);
+      // Older files have several merges in one map.
+      if (own.has(name) && name !== '<<') {
+        throw new ComposeMistake(
+          { line: lineOf(pair.key) },
+          'Map keys must be unique',
+          pastedHint(text),
+        );
+      }
+      own.add(name);
       const value = read(pair.value, name, lineOf(pair.key), depth + 1);
       const merged = name !== '<<' ? [] : value.kind === 'list' ? value.items() : [value];
       for (const it of merged.flatMap((each) => each.entries()))
@@ -163,9 +189,14 @@ function pastedHint(text: string): string | undefined {
   return text.includes('\u00a0') ? 'replace the no-break spaces (U+00A0) by blanks' : undefined;
 }
 
-/** Older files have several merges in one map. */
-function isSameKey(a: unknown, b: unknown): boolean {
-  return isScalar(a) && isScalar(b) && a.source === b.source && a.source !== '<<';
+/** The library would search the whole document for each alias. */
+function aliasTargets(document: Document): ReadonlyMap<Alias, unknown> {
+  const [anchors, targets] = [new Map<string, unknown>(), new Map<Alias, unknown>()];
+  visit(document, {
+    Alias: (_, alias) => void targets.set(alias, anchors.get(alias.source)),
+    Value: (_, node) => void (node.anchor && anchors.set(node.anchor, node)),
+  });
+  return targets;
 }
 
 export const flatHint = 'import the output of: docker compose config';

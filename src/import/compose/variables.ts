@@ -1,3 +1,4 @@
+import { DEPTH_MAX, grownText, type TextBudget } from '../limits.ts';
 import { ComposeMistake } from './mistake.ts';
 
 /** Where a text is, and the values of its variables. */
@@ -6,10 +7,15 @@ export interface Scope {
   readonly valueOf: (name: string) => string | undefined;
   /** Called for a variable without a value and without a default. */
   readonly onUnset: (name: string) => void;
+  readonly budget: TextBudget;
 }
 
 /** Replaces `$NAME`, `${NAME}` and its forms with `-`, `?` and `+`, as the Compose specification says. `$$` is `$`. */
-export function interpolate(text: string, scope: Scope): string {
+export function interpolate(text: string, scope: Scope, depth = 0): string {
+  if (depth > DEPTH_MAX) {
+    throw new ComposeMistake(scope.at, `variables are nested more than ${DEPTH_MAX} levels deep`);
+  }
+  count(text, scope);
   let done = '';
   let rest = text;
   for (;;) {
@@ -19,11 +25,11 @@ export function interpolate(text: string, scope: Scope): string {
     done += rest.slice(0, found.index);
     rest = rest.slice(found.index + whole.length);
     if (dollar !== undefined) done += dollar;
-    else if (name !== undefined) done += braced(name, scope);
+    else if (name !== undefined) done += braced(name, scope, depth);
     else {
       const end = closingBrace(rest);
       if (end < 0) throw new ComposeMistake(scope.at, "'${' has no closing brace", dollarHint);
-      done += braced(rest.slice(0, end), scope);
+      done += braced(rest.slice(0, end), scope, depth);
       rest = rest.slice(end + 1);
     }
   }
@@ -40,7 +46,12 @@ function closingBrace(text: string): number {
   return -1;
 }
 
-function braced(inner: string, scope: Scope): string {
+function count(text: string, { at, budget }: Scope): string {
+  if (budget.take(text.length)) return text;
+  throw new ComposeMistake(at, grownText);
+}
+
+function braced(inner: string, scope: Scope, depth: number): string {
   const [, name, colon, sign, other = ''] =
     /^([A-Za-z_]\w*)(?:(:?)([-?+])(.*))?$/s.exec(inner) ?? [];
   if (name === undefined) {
@@ -48,9 +59,9 @@ function braced(inner: string, scope: Scope): string {
   }
   const value = scope.valueOf(name);
   const isSet = value !== undefined && (colon !== ':' || value !== '');
-  if (sign === '+') return isSet ? interpolate(other, scope) : '';
-  if (isSet) return value;
-  if (sign === '-') return interpolate(other, scope);
+  if (sign === '+') return isSet ? interpolate(other, scope, depth + 1) : '';
+  if (isSet) return count(value, scope);
+  if (sign === '-') return interpolate(other, scope, depth + 1);
   if (sign === '?') {
     const why = other === '' ? '' : `: ${other}`;
     const hint = `set ${name} in .env or in the environment`;
@@ -61,7 +72,7 @@ function braced(inner: string, scope: Scope): string {
 }
 
 const entryPattern =
-  /[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*(?:[=:][ \t]*(?:'((?:[^'\\]|\\[\s\S])*)'|"((?:[^"\\]|\\[\s\S])*)"|((?![ \t]*['"]).*?)))?(?:[ \t]+#.*|(?<=['"])#.*|[ \t]*)(?:\n|$)/y;
+  /[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*(?:[=:][ \t]*(?:'((?:[^'\\]|\\[\s\S])*)'|"((?:[^"\\]|\\[\s\S])*)"|((?![ \t]*['"])(?:.*?[^ \t\n])??)))?(?:[ \t]+#.*|(?<=['"])#.*|[ \t]*)(?:\n|$)/y;
 const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', $: '$$' };
 
 /** Reads `.env` or an `env_file`. A name without a value takes that of the scope, if there is one. */

@@ -1,3 +1,4 @@
+import { DEPTH_MAX } from '../limits.ts';
 import { KeepalivedMistake, type Origin } from './mistake.ts';
 import type { Line } from './read-lines.ts';
 import { wordsOf } from './words.ts';
@@ -27,7 +28,9 @@ export function parse(lines: readonly Line[]): readonly Statement[] {
       if (brace === '{') {
         const owner = current ?? level().at(-1);
         if (owner === undefined) throw new KeepalivedMistake(at, "'{' belongs to no setting");
-        open.push(owner);
+        if (open.push(owner) > DEPTH_MAX) {
+          throw new KeepalivedMistake(at, `braces are nested more than ${DEPTH_MAX} levels deep`);
+        }
         current = undefined;
       } else if (brace === '}') {
         if (open.pop() === undefined) throw new KeepalivedMistake(at, "'}' closes nothing");

@@ -1,6 +1,7 @@
-import { globSync, readFileSync } from 'node:fs';
+import { globSync, readFileSync, statSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { utf16Of } from '../../model/utf16-of.ts';
+import { FILE_CHARS_MIN, grownText, TextBudget } from '../limits.ts';
 import { KeepalivedMistake, type Origin } from './mistake.ts';
 import { withoutComment } from './words.ts';
 
@@ -22,6 +23,8 @@ export interface ReadLines {
 }
 
 const DEPTH_MAX = 30;
+/** A parameter counts as at least this much, because it may become a line of its own. */
+const LINE_CHARS_MIN = 100;
 
 /**
  * The lines that keepalived would see on a node, as keepalived.conf(5) describes them: `include`, `@ID`, `$NAME=VALUE`.
@@ -38,6 +41,7 @@ class LineReader implements ReadLines {
   readonly skipped: SkippedLine[] = [];
   readonly #root: string;
   readonly #configId: string | undefined;
+  readonly #budget = new TextBudget();
   readonly #parameters = new Map<string, string>();
 
   constructor(path: string, configId: string | undefined) {
@@ -74,6 +78,7 @@ class LineReader implements ReadLines {
 
   #include(pattern: string, directory: string, at: Origin, depth: number): void {
     if (depth >= DEPTH_MAX) throw new KeepalivedMistake(at, `${pattern} includes itself`);
+    this.#count(FILE_CHARS_MIN, at);
     const paths = globSync(pattern, { cwd: directory }).toSorted();
     const isPattern = /[*?[{]/.test(pattern);
     if (paths.length === 0 && !isPattern) {
@@ -88,18 +93,29 @@ class LineReader implements ReadLines {
 
   #readIncluded(path: string, at: Origin): Buffer {
     try {
+      const status = statSync(path);
+      // A device or a pipe may have no end. The error of a directory comes from the system.
+      if (!status.isFile() && !status.isDirectory()) throw new Error('it is not a regular file');
+      this.#count(FILE_CHARS_MIN + status.size, at);
       return readFileSync(path);
     } catch (cause) {
+      if (cause instanceof KeepalivedMistake) throw cause;
       const reason = cause instanceof Error ? cause.message : String(cause);
       throw new KeepalivedMistake(at, `${path} cannot be read: ${reason}`, true);
     }
+  }
+
+  #count(chars: number, at: Origin): void {
+    if (!this.#budget.take(chars)) throw new KeepalivedMistake(at, grownText);
   }
 
   /** Adds a line, or the lines that its parameters expand to, which may have their own conditions. */
   #add(text: string, at: Origin, depth: number): void {
     const [, not, id, rest = ''] = /^\s*@(\^?)(\S+)\s*([\s\S]*)$/.exec(text) ?? [];
     if (id !== undefined) {
-      if ((id === this.#configId) !== (not === '^')) return this.#add(rest, at, depth);
+      if (depth >= DEPTH_MAX)
+        throw new KeepalivedMistake(at, `it has more than ${DEPTH_MAX} conditions`);
+      if ((id === this.#configId) !== (not === '^')) return this.#add(rest, at, depth + 1);
       this.skipped.push({ at, reason: `only for @${not}${id}` });
       return;
     }
@@ -115,8 +131,11 @@ class LineReader implements ReadLines {
     }
     const replaced = text.replaceAll(
       /\$(?:\{(\w+)\}|(\w+)(?=\s|$))/g,
-      (whole, inBraces?: string, plain?: string) =>
-        this.#parameters.get(inBraces ?? plain ?? '') ?? whole,
+      (whole, inBraces?: string, plain?: string) => {
+        const known = this.#parameters.get(inBraces ?? plain ?? '');
+        if (known !== undefined) this.#count(known.length + LINE_CHARS_MIN, at);
+        return known ?? whole;
+      },
     );
     if (replaced === text && !text.includes('\n')) this.lines.push({ text, at });
     else if (depth >= DEPTH_MAX) throw new KeepalivedMistake(at, 'a parameter contains itself');

@@ -1,12 +1,4 @@
-import {
-  type Document,
-  isScalar,
-  LineCounter,
-  type Node,
-  parseDocument,
-  visit,
-  type YAMLMap,
-} from 'yaml';
+import { type Document, isScalar, LineCounter, type Node, visit, type YAMLMap } from 'yaml';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type {
   ClusterConfig,
@@ -23,6 +15,7 @@ import { nodeSettings } from '../settings/nodes.ts';
 import { operationSettings } from '../settings/operations.ts';
 import { complete } from '../settings/setting.ts';
 import { writesSharedData } from '../shared-data.ts';
+import { parseShallow, tooDeepText } from '../yaml-depth.ts';
 import { checkLeaseLost, sectionOf } from './check-lease-lost.ts';
 import { checkWarmStandby } from './check-warm-standby.ts';
 import type { ConfigProblem } from './config-problem.ts';
@@ -78,12 +71,17 @@ export function readConfig(
     return { kind: 'invalid', problems: [{ ...place, message }] };
   }
   const lines = new LineCounter();
-  const document = parseDocument(text, {
+  const document = parseShallow(text, {
     lineCounter: lines,
     prettyErrors: false,
     logLevel: 'error',
     uniqueKeys: false, // Its own check takes a time that grows with the square of the keys.
   });
+  if (typeof document === 'number') {
+    const { line, col: column } = lines.linePos(document);
+    const problem = { file, line, column, path: '', message: tooDeepText, hint: undefined };
+    return { kind: 'invalid', problems: [problem] };
+  }
   const findings = new Findings(document, lines, file);
   // The parser misses the lines below a tab in the indentation: its other complaints follow from that.
   const tabs = document.errors.filter(({ code }) => code === 'TAB_AS_INDENT');

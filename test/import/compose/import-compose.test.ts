@@ -1,20 +1,19 @@
 import { describe, expect, test } from 'vitest';
-import { importCompose } from '../../../src/import/compose/import-compose.ts';
+import { type ComposeInput, importCompose } from '../../../src/import/compose/import-compose.ts';
 import { interpolate, readVariables } from '../../../src/import/compose/variables.ts';
+import { TextBudget } from '../../../src/import/limits.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { allPrimitives } from '../../../src/model/resources.ts';
 
 const dollar = '$';
 
+function inputOf(text: string, environment = {}): ComposeInput {
+  const absent = { variables: undefined, address: undefined, readFile: () => undefined };
+  return { text, directory: '/srv/Shop', environment, ...absent };
+}
+
 function imported(text: string, environment = {}) {
-  const input = {
-    text,
-    directory: '/srv/Shop',
-    environment,
-    variables: undefined,
-    address: undefined,
-  };
-  const result = importCompose({ ...input, readFile: () => undefined });
+  const result = importCompose(inputOf(text, environment));
   const read = readConfig(result.text);
   if (read.kind === 'invalid') throw new Error(result.text);
   const said = result.notes.map((note) => note.text).join('\n');
@@ -95,6 +94,32 @@ describe('a password', () => {
     },
   );
 
+  test('is a secret wherever it is, in any order of the services', () => {
+    const app = `  app:
+    image: a:1
+    environment:
+      { A: kiwi7lantern, DSN: "shop:kiwi7lantern@tcp(db)/shop", REDISPASS: otter4meadow, B: x-maple9,
+        C: a%2Fb%2Bc, D: from-a-file, PGDATA: /var/lib/postgresql, BYPASS: proxy }\n`;
+    const db = `  db:
+    image: b:1
+    environment: { MYSQL_PASSWORD: kiwi7lantern, URL: "redis://:maple9@c", PASS: a/b+c, DBPASS: postgres }\n`;
+    for (const services of [app + db, db + app]) {
+      const text = `services:\n${services}secrets: { key: { file: key.txt } }\n`;
+      const result = importCompose({ ...inputOf(text), readSecret: () => 'from-a-file' });
+      expect(result.text).not.toMatch(/kiwi|otter|maple|a.b.c\b|2Fb|from-a-file/);
+      expect(result.text).toMatch(/PGDATA: \/var\/lib\/postgresql[\s,]+env.BYPASS: proxy/);
+      expect(result.secrets.get('shop-dsn')).toEqual({ value: 'shop:kiwi7lantern@tcp(db)/shop' });
+    }
+  });
+
+  test('does not get the secret of a file with the name of its variable', () => {
+    const text = `${service('environment: [DB_PASS=horse], secrets: [db_pass]')}secrets: { db_pass: { file: a } }`;
+    expect(Object.fromEntries(importCompose(inputOf(text)).secrets)).toEqual({
+      'shop-db_pass': { file: '/srv/Shop/a' },
+      'shop-db_pass-2': { value: 'horse' },
+    });
+  });
+
   test('that two variables have is stored once', () => {
     const { said } = imported(service('environment: [A_PASSWORD=horse, B_PASSWORD=horse]'));
     expect(said.match(/secret set/g)).toHaveLength(1);
@@ -108,6 +133,7 @@ describe('a password', () => {
     ['healthcheck: { test: mysqladmin ping -phorse }, environment: [A_PASSWORD=horse]', 'health'],
     ['healthcheck: { test: mysqladmin ping --password=$$PASSWORD }', undefined],
     ['command: --default-authentication-plugin=mysql_native_password --a', undefined],
+    ['command: login horse77, environment: [A_PASSWORD=horse77]', 'command'],
     ['command: postgres -c a=1, environment: [A_PASSWORD=postgres]', undefined],
   ])('that remains in %s is named: %s', (keys, key) => {
     const { said } = imported(service(keys));
@@ -155,7 +181,12 @@ test.each([
 
 describe('variables', () => {
   const values: Readonly<Record<string, string>> = { A: 'a', EMPTY: '' };
-  const scope = { at: { line: 1 }, valueOf: (name: string) => values[name], onUnset: () => {} };
+  const scope = {
+    at: { line: 1 },
+    valueOf: (name: string) => values[name],
+    onUnset: () => {},
+    budget: new TextBudget(),
+  };
 
   test.each([
     ['%A %{A}b %%A % %1', 'a ab %A % %1'],

@@ -3,13 +3,22 @@ import { dirname, join, resolve } from 'node:path';
 import { string } from '@oclif/core/args';
 import { string as stringFlag } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
-import type { ImportedCompose } from '../../../import/compose/import-compose.ts';
+import type {
+  ComposeWithSecrets,
+  ImportedCompose,
+} from '../../../import/compose/import-compose.ts';
 import { isAddress } from '../../../model/ip-address.ts';
+import { passwordOf } from '../../../model/password-of.ts';
 import { counted } from '../../../model/reason-text.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
-import { readInput } from '../../config-input.ts';
+import { readBytes, readInput } from '../../config-input.ts';
+import { commandFeatures } from '../../feature-commands.ts';
+import { switchFlag } from '../../flags.ts';
 import { noteLines } from '../../import-notes.ts';
 import { UserError } from '../../user-error.ts';
+
+/** The configuration that comes from a larger file would be too long. */
+const FILE_BYTES_MAX = 1_000_000;
 
 export default class ImportCompose extends ClusterCommand {
   static override summary = 'Convert a Compose file to YAML.';
@@ -18,6 +27,7 @@ export default class ImportCompose extends ClusterCommand {
   static override examples: string[] = [
     'import compose compose.yaml > cluster.yaml',
     'import compose compose.yaml --address 192.0.2.100/24 --env-file prod.env',
+    'import compose compose.yaml --store-secrets > shop.yaml',
   ];
   static override args: ArgInput<{ file: string }> = {
     file: string({ description: 'Compose file; - for standard input', required: true }),
@@ -25,6 +35,7 @@ export default class ImportCompose extends ClusterCommand {
   static override flags: FlagInput<{
     address: string | undefined;
     'env-file': string | undefined;
+    'store-secrets': boolean;
   }> = {
     address: stringFlag({
       description: 'floating IP address that moves with the services',
@@ -34,6 +45,7 @@ export default class ImportCompose extends ClusterCommand {
       description: 'file of variables, instead of .env beside the file',
       helpValue: 'FILE',
     }),
+    'store-secrets': switchFlag('store its passwords as secrets of the cluster; on a node'),
   };
 
   async run(): Promise<ImportedCompose> {
@@ -46,34 +58,68 @@ export default class ImportCompose extends ClusterCommand {
         '--address 192.0.2.100/24',
       );
     }
-    const { name, text } = readInput(args.file);
+    const { name, text } = readInput(args.file, FILE_BYTES_MAX);
     const directory = dirname(resolve(args.file));
     const usual = join(directory, '.env');
     const hasUsual = existsSync(usual) && !statSync(usual).isDirectory();
     const variablesFile = flags['env-file'] ?? (hasUsual ? usual : undefined);
-    const variables = variablesFile === undefined ? undefined : readInput(variablesFile);
+    const variables =
+      variablesFile === undefined ? undefined : readInput(variablesFile, FILE_BYTES_MAX);
     const readFile = (path: string): string | undefined =>
-      existsSync(path) ? readInput(path).text : undefined;
+      existsSync(path) ? readInput(path, FILE_BYTES_MAX).text : undefined;
     const { importCompose } = await import('../../../import/compose/import-compose.ts');
     const { ComposeMistake } = await import('../../../import/compose/mistake.ts');
     try {
-      const result = importCompose({
+      const storesSecrets = flags['store-secrets'];
+      const { secrets, ...result } = importCompose({
         text,
         directory,
         environment: process.env,
         variables,
         readFile,
+        readSecret,
+        storesSecrets,
         address,
       });
+      if (storesSecrets) await this.#store(secrets);
       this.log(result.text.trimEnd());
       const count = `imported: ${counted(result.containers, 'container', 'containers')}`;
       const lines = [count, ...noteLines(result.notes, result.problems.length)];
-      if (!this.jsonEnabled()) for (const line of lines) process.stderr.write(`${line}\n`);
+      if (!storesSecrets && secrets.size > 0) lines.push(storeHint);
+      for (const line of lines) this.#report(line);
       return result;
     } catch (cause) {
       if (!(cause instanceof ComposeMistake)) throw cause;
       const message = `${cause.file ?? name}, line ${cause.line}: ${cause.message}`;
       throw new UserError('invalid-config', message, cause.hint, cause);
     }
+  }
+
+  /** All files are read first, so that a missing one changes nothing. */
+  async #store(secrets: ComposeWithSecrets['secrets']): Promise<void> {
+    const values = new Map<string, Buffer>();
+    for (const [name, source] of secrets) {
+      values.set(name, 'file' in source ? readBytes(source.file).bytes : Buffer.from(source.value));
+    }
+    for (const feature of values.size === 0 ? [] : commandFeatures) {
+      await feature.storeSecrets?.(this.client, values, (line) => this.#report(line));
+    }
+  }
+
+  #report(line: string): void {
+    if (!this.jsonEnabled()) process.stderr.write(`${line}\n`);
+  }
+}
+
+const storeHint = 'to store its secrets, run this on a node with --store-secrets';
+
+/** The import does not need the file, which may be on another machine or belong to root. */
+function readSecret(path: string): string | undefined {
+  try {
+    const status = statSync(path);
+    // A password is short, and a pipe can be read only once.
+    return status.isFile() && status.size <= 4096 ? passwordOf(readBytes(path).bytes) : undefined;
+  } catch {
+    return undefined;
   }
 }

@@ -15,7 +15,7 @@ const versionFlag = () =>
 const data = { description: 'the data; - for standard input', ignoreStdin: true };
 
 function dataOf(text: string): Buffer {
-  return text === '-' ? readBytes('-').bytes : Buffer.from(text);
+  return text === '-' ? readBytes('-', Number.POSITIVE_INFINITY).bytes : Buffer.from(text);
 }
 
 class TreeLs extends TreeCommand {
