@@ -27,7 +27,7 @@ import {
   type ChangeReport,
   changeOptions,
 } from '../change-command.ts';
-import { readConfigFile } from '../config-input.ts';
+import { readConfigFile, readInput } from '../config-input.ts';
 import { confirm, isAtTerminal } from '../confirm.ts';
 import { drbdWarnings } from '../drbd-warnings.ts';
 import { switchFlag, yesFlag } from '../flags.ts';
@@ -45,6 +45,7 @@ interface ApplyFlags {
   index: number | undefined;
   rename: boolean;
   exact: boolean;
+  add: boolean;
   yes: boolean;
 }
 
@@ -66,6 +67,7 @@ export default class Apply extends ChangeCommand {
     'apply -f cluster.yaml --dry-run',
     'apply cluster.yaml --wait',
     'apply -f cluster.yaml --index=41',
+    'apply shop.yaml --add',
   ];
   static override args: ArgInput<{ file: string | undefined }> = {
     file: stringArgument({
@@ -81,6 +83,7 @@ export default class Apply extends ChangeCommand {
     }),
     rename: switchFlag('accept a file with another cluster name, and take that name'),
     exact: switchFlag('also end the settings that commands have made'),
+    add: switchFlag('add the parts of the file, and remove nothing'),
     yes: yesFlag(),
   };
 
@@ -88,21 +91,26 @@ export default class Apply extends ChangeCommand {
     const { args, flags } = await this.parse(Apply);
     const file = onlyFile(args.file, flags.file);
     const name = file === '-' ? 'standard input' : file;
-    const { text: written, config: wanted } = await readConfigFile(file);
-    const { droppedMarks } = await import('../../model/config-file/dropped-marks.ts');
-    this.doubt(droppedMarks(written).map((it) => `line ${it.line}: ${it.message}; ${it.hint}`));
+    checkAdding(flags);
+    const input = flags.add ? readInput(file) : await readConfigFile(file);
     const present = await this.client.config();
-    checkName(name, wanted, present.config, flags.rename);
     const status = await this.client.status();
-    const { keptText, withKeptSettings } = await import('../keep-settings.ts');
     const target = { history: this.client, present, status };
+    const { text: written, config: wanted } =
+      'config' in input
+        ? input
+        : await (await import('../added-file.ts')).withAddedFile(target, input);
+    const { droppedMarks } = await import('../../model/config-file/dropped-marks.ts');
+    this.doubt(droppedMarks(input.text).map((it) => `line ${it.line}: ${it.message}; ${it.hint}`));
+    checkName(name, wanted, present.config, flags.rename);
+    const { keptText, withKeptSettings } = await import('../keep-settings.ts');
     const kept = await withKeptSettings(target, written, flags.exact);
     const isSame = present.source === kept.text;
     if (!isSame) {
       const { refuseLateProblems } = await import('../late-problems.ts');
       const { members } = status.facts;
       const { config } = present;
-      await refuseLateProblems(name, { text: written, config: wanted }, { members, config });
+      await refuseLateProblems(name, { text: input.text, config: wanted }, { members, config });
       checkRevision(flags.index, present.version);
     }
     this.doubt(ignoredRoles(wanted, status));
@@ -189,16 +197,17 @@ export default class Apply extends ChangeCommand {
 
   /** The command that applies the file after a dry run. */
   #next(
-    { file, exact, rename }: ApplyFlags & { file: string },
+    { file, exact, rename, add }: ApplyFlags & { file: string },
     version: number,
     { plan }: ChangeReport,
   ): void {
     if (file === '-') return;
     const from = `-f ${quoted(safeText(file))}${exact ? ' --exact' : ''}`;
-    if (plan.length > 0) {
+    if (plan.length > 0 && !add) {
       this.log(`for the reasons of these steps: holdfast simulate ${from}`);
     }
-    const command = `holdfast apply ${from}${rename ? ' --rename' : ''} --index=${version}`;
+    const more = `${rename ? ' --rename' : ''}${add ? ' --add' : ''}`;
+    const command = `holdfast apply ${from}${more} --index=${version}`;
     this.log(`to apply it, unless the configuration changes before that: ${command}`);
   }
 }
@@ -221,8 +230,14 @@ function checkName(
   throw new UserError(
     'conflict',
     `${file} is for cluster '${wanted.name}', and this is '${name}'`,
-    `write 'cluster: ${name}' into the file, or add --rename to rename this cluster`,
+    `write 'cluster: ${name}' into the file, or add --rename to rename this cluster; --add keeps its other resources`,
   );
+}
+
+function checkAdding({ add, exact, rename }: ApplyFlags): void {
+  if (!add || !(exact || rename)) return;
+  const message = `--add and ${exact ? '--exact' : '--rename'} cannot be combined`;
+  throw new UserError('bad-request', message, '--add changes only what the file has');
 }
 
 function ignoredRoles({ nodes }: ClusterConfig, { facts }: StatusReport): readonly string[] {

@@ -302,7 +302,7 @@ export function withoutRules(text: string): string {
   });
 }
 
-function writtenId(item: unknown): unknown {
+export function writtenId(item: unknown): unknown {
   const rule: unknown = isMap(item) ? item.toJSON() : undefined;
   const body: unknown = Object.values(rule ?? {})[0];
   return isRecord(body) ? body.id : undefined;

@@ -1,0 +1,80 @@
+import {
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  parseDocument,
+  visit,
+  type YAMLMap,
+  type YAMLSeq,
+} from 'yaml';
+import { canonicalJson } from '../../base/canonical-json.ts';
+import { parseShallow } from '../yaml-depth.ts';
+import { resourceSections, writtenId } from './edit-config.ts';
+import { editText } from './edit-text.ts';
+import { featureKeys } from './feature-config.ts';
+import { CONFIG_TEXT_MAX } from './read-config.ts';
+
+/** The places of the maps whose entries are named things. */
+const namedPlaces: ReadonlySet<string> = new Set([
+  ...resourceSections,
+  'templates',
+  'fencing.devices',
+  ...featureKeys.filter(({ kind }) => kind === 'named').map(({ key }) => key),
+]);
+
+/** Whether a text is a map in plain YAML. It may name resources of the cluster, so it need not be valid alone. */
+export function canBeAdded(text: string): boolean {
+  if (text.length > CONFIG_TEXT_MAX) return false;
+  const document = parseShallow(text, { logLevel: 'error' });
+  if (typeof document === 'number' || document.errors.length > 0) return false;
+  const aliases: unknown[] = [];
+  visit(document, { Alias: (_, alias) => void aliases.push(alias) });
+  return isMap(document.contents) && aliases.length === 0;
+}
+
+/**
+ * A text together with the parts of another one, and their comments. A thing of the same name is replaced as a whole, other
+ * maps are merged, and rules are appended. The name of the cluster stays. The added text must pass `canBeAdded`.
+ */
+export function withAdded(text: string, addedText: string): string {
+  const added = parseDocument(addedText, { logLevel: 'error' });
+  added.delete('cluster');
+  return editText(text, ({ contents }) => {
+    if (isMap(contents) && isMap(added.contents)) addMap(contents, added.contents, []);
+  });
+}
+
+function addMap(target: YAMLMap, added: YAMLMap, place: readonly string[]): void {
+  const isNamed = namedPlaces.has(place.join('.'));
+  for (const pair of added.items) {
+    const key = String(pair.key);
+    const at = target.items.findIndex((item) => String(item.key) === key);
+    const [old, value] = [target.items[at]?.value, pair.value];
+    const isEmpty = !isNode(value) || (isScalar(value) && value.value === null);
+    if (at >= 0 && (isSame(old, value) || isEmpty)) continue;
+    if (isMap(old) && isMap(value) && !isNamed) addMap(old, value, [...place, key]);
+    else if (isSeq(old) && isSeq(value) && key === 'rules') addRules(old, value);
+    else {
+      // The comment above the first entry belongs to the map.
+      if (pair === added.items[0] && isNode(pair.key) && added.commentBefore) {
+        pair.key.commentBefore = added.commentBefore;
+      }
+      target.items[at < 0 ? target.items.length : at] = pair;
+      if (added.flow !== true) target.flow = false;
+    }
+  }
+}
+
+function addRules(target: YAMLSeq, added: YAMLSeq): void {
+  for (const rule of added.items) {
+    if (target.items.some((item) => isSame(item, rule))) continue;
+    const id = writtenId(rule);
+    const at = id === undefined ? -1 : target.items.findIndex((item) => writtenId(item) === id);
+    target.items[at < 0 ? target.items.length : at] = rule;
+  }
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  return isNode(a) && isNode(b) && canonicalJson(a.toJSON()) === canonicalJson(b.toJSON());
+}
