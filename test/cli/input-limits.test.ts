@@ -70,6 +70,16 @@ test.each<[string, () => readonly string[], string]>([
     'nested more than 100 times',
   ],
   ['deep variables', () => compose(`${small}    user: "${nested('$\u007bA:-', 'x', '}')}"`), deep],
+  [
+    'a deep outline of pcs',
+    () => {
+      const rules = Array.from({ length: 60 }, (_, n) => `${' '.repeat(n + 2)}Rule: score=1\n`);
+      return pacemaker(
+        `Cluster Name: a\nResources:\n Resource: p (class=ocf provider=heartbeat type=Dummy)\n${rules.join('')}`,
+      );
+    },
+    deep,
+  ],
   ['deep braces', () => keepalived(nested('a {\n', '', '}\n')), deep],
   ['many conditions', () => keepalived(nested('@^a ', 'b', '')), 'more than 30 conditions'],
   [

@@ -99,6 +99,25 @@ describe('secrets', { timeout: 180_000 }, () => {
     await on('alpha', 'secret', 'remove', 'store');
   });
 
+  it('are stored by the import of Compose, which replaces none', async () => {
+    const alpha = cluster.host('alpha');
+    const compose = (password: string): string => `name: shop
+services: { app: { image: "a:1", environment: [DBPASS=${password}], secrets: [key] } }
+secrets: { key: { file: /run/key } }
+`;
+    await alpha.writeFile('/run/key', 'one\ntwo\n');
+    for (const password of [first, second]) {
+      const words = ['import', 'compose', '-', '--store-secrets', '--json'];
+      const printed = await holdfast(alpha, words, { input: compose(password.slice(0, 9)) });
+      expect(printed).not.toMatch(/Tr0ub4dor|correct|secret set/);
+    }
+    const stored = ['shop-dbpass', 'shop-key'].map((name) =>
+      read('gamma', join(dirname(file), name)),
+    );
+    expect(await Promise.all(stored)).toEqual(['Tr0ub4dor', 'one\ntwo\n']);
+    for (const name of ['shop-dbpass', 'shop-key']) await on('alpha', 'secret', 'remove', name);
+  });
+
   it('cannot be removed while they are used', async () => {
     await expect(on('alpha', 'secret', 'remove', 'db')).rejects.toThrow('is used by db');
   });

@@ -1,3 +1,6 @@
+import { DEPTH_MAX } from '../../limits.ts';
+import { NotCib } from '../not-cib.ts';
+
 /** A line with everything that is indented below it. */
 export interface Line {
   readonly text: string;
@@ -24,6 +27,9 @@ export function outlineOf(text: string): readonly Line[] {
     open = open.filter((above) => above.indent < indent);
     (open.at(-1)?.parts ?? top).push(line);
     open = [...open, line];
+    if (open.length > DEPTH_MAX) {
+      throw new NotCib(`line ${i + 1}: it is indented more than ${DEPTH_MAX} levels deep`, true);
+    }
   }
   return top;
 }
