@@ -10,6 +10,7 @@ const root: string = join(import.meta.dirname, '..');
 export const slowUnitPatterns: readonly string[] = [
   'test/sim/{scenarios,tasks,why}/*.test.ts',
   'test/build/hung-tests.test.ts',
+  'test/cli/apply-add.test.ts',
   'test/cli/apply-again.test.ts',
   'test/cli/apply.test.ts',
   'test/cli/command-tree.test.ts',
@@ -17,6 +18,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/cli/drill/two-nodes.test.ts',
   'test/cli/dry-run.test.ts',
   'test/cli/hostile-text.test.ts',
+  'test/cli/input-limits.test.ts',
   'test/cli/packaged-command.test.ts',
   'test/cli/process.test.ts',
   'test/cli/shared-config.test.ts',
