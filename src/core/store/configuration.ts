@@ -13,6 +13,7 @@ import { forgetChecks, noteDisks } from './fencing.ts';
 import { forgetLeftovers, recallCopies } from './instances.ts';
 import { pruneInterrupted } from './interrupted.ts';
 import { noteKeepers } from './members.ts';
+import { forgetOutdatedFailures } from './outdated-failures.ts';
 import { keepRevision, noteKept } from './revisions.ts';
 import { entryOf } from './section-entry.ts';
 import type { State } from './state.ts';
@@ -61,6 +62,7 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
   noteKept(state, command.kept);
   recallCopies(state, command.atMs);
   forgetLeftovers(state);
+  forgetOutdatedFailures(state, before);
   pruneInterrupted(state);
   forgetChecks(state, before);
   noteDisks(state, before);

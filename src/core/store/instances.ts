@@ -1,6 +1,6 @@
 import { cloneShapeOf } from '../../model/clone-shape.ts';
 import type { Command } from '../../model/command.ts';
-import { defaultSettings } from '../../model/config.ts';
+import { defaultSettings, type PrimitiveConfig } from '../../model/config.ts';
 import { mayFenceFor } from '../../model/failure-fencing.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../model/ids.ts';
 import { isLasting } from '../../model/on-fail.ts';
@@ -24,6 +24,7 @@ import {
   statusAfter,
   succeeded,
 } from './order-result.ts';
+import { isOutdated } from './outdated-failures.ts';
 import { endLocks } from './shutdown-locks.ts';
 import { mayRunOnce } from './single-owner.ts';
 import { fromInstanceKey, instanceKey, type State } from './state.ts';
@@ -97,6 +98,7 @@ export function result(state: State, command: Of<'result'>): Outcome {
 export function settleAnswer(state: State, answered: Order, command: StampedAnswer): Outcome {
   state.orders.delete(answered.id);
   const before = state.instances.get(instanceKey(answered.instance, answered.node));
+  const definition = state.definitions.get(instanceKey(answered.instance, answered.node));
   const next = statusAfter(answered, before, command);
   if (isWithdrawn(command)) {
     if (next !== undefined && answered.action !== 'promote') setInstance(state, next);
@@ -124,7 +126,8 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
       : (after.failed ?? after.blocked);
   if (failure !== undefined && failure !== before?.failed) {
     // An instance that was found running needs a repair; it is not a failure that counts.
-    if (answered.action !== 'probe' || failure.check === 'probe') addFailure(state, failure);
+    if (answered.action !== 'probe' || failure.check === 'probe')
+      addFailure(state, failure, definition);
     recordFailure(state, failure, command);
     voidAfter(state, answered, failure);
   } else {
@@ -182,7 +185,7 @@ export function failure(state: State, command: Of<'failure'>): Outcome {
   const found = marked(state, what, command);
   if (command.byLease === true) noteInterrupted(state, status);
   setInstance(state, { ...status, failed: found });
-  addFailure(state, found);
+  addFailure(state, found, state.definitions.get(instanceKey(instance, node)));
   recordFailure(state, found, command);
   return applied;
 }
@@ -366,7 +369,9 @@ function marked({ config }: State, found: Failure, { fences }: Pick<Failure, 'fe
     : found;
 }
 
-function addFailure(state: State, found: Failure): void {
+/** `definition`: the one with which the instance was started; the configuration may have changed since. */
+function addFailure(state: State, found: Failure, definition: PrimitiveConfig | undefined): void {
+  if (isOutdated(state, found, definition)) return;
   const window = (item: Failure): number =>
     state.config === undefined
       ? defaultSettings.failureWindowMs

@@ -1,0 +1,42 @@
+/** Failures belong to a definition: those of a removed or corrected resource must not delay its next start. */
+
+import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
+import { isLasting } from '../../model/on-fail.ts';
+import type { Failure } from '../../model/status.ts';
+import { changeOf, definitionOn } from './definition-on.ts';
+import type { State } from './state.ts';
+
+/** From this feature level on, failures end with their definition. */
+const OUTDATED_LEVEL = 13;
+
+/** Drops the failures that a new configuration has outdated. */
+export function forgetOutdatedFailures(state: State, before: ClusterConfig | undefined): void {
+  const former = { ...state, config: before };
+  state.failures = state.failures.filter((failure) => {
+    if (state.level < OUTDATED_LEVEL) return true;
+    const failed = definitionOn(former, failure.instance, failure.node);
+    // Below that level, the failures of a removed resource have stayed.
+    return failed !== undefined && !isOutdated(state, failure, failed);
+  });
+}
+
+/**
+ * Whether a failure says nothing about the present definition. `failed`: the one that has failed, if it is known. A failed
+ * stop, and a failure that has an effect until a cleanup (`on-fail`), end only with the resource.
+ */
+export function isOutdated(
+  state: State,
+  failure: Failure,
+  failed: PrimitiveConfig | undefined,
+): boolean {
+  const { config, level } = state;
+  const { instance, node, action, fences } = failure;
+  if (config === undefined || level < OUTDATED_LEVEL) return false;
+  const present = definitionOn(state, instance, node);
+  if (present === undefined) return true;
+  if (failed === undefined || action === 'stop' || fences === true || isLasting(config, failure))
+    return false;
+  const hasMoreTime =
+    action === 'start' && present.operations.startTimeoutMs > failed.operations.startTimeoutMs;
+  return hasMoreTime || changeOf(failed, present) !== 'none';
+}
