@@ -12,6 +12,7 @@ import type { Reason, ReasonOf } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
 import { chainTo, settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf } from '../model/resources.ts';
+import { sharedUnits } from '../model/shared-units.ts';
 import {
   type InstanceStatus,
   type MemberStatus,
@@ -43,7 +44,22 @@ export function resourceProblems(status: StatusReport): readonly StatusProblem[]
     ...instanceProblems(status),
     ...planned.filter(({ code }) => !isOld || code !== 'resource-not-running'),
     ...banProblems(status),
+    ...sharedUnitProblems(status),
   ];
+}
+
+/** Earlier versions have accepted such a configuration. */
+function sharedUnitProblems(status: StatusReport): readonly StatusProblem[] {
+  return sharedUnits(status).map(({ resource, first, unit }) => {
+    const text = `${first} and ${resource} are both the unit ${unit}: it may run on two nodes, and a stop of one resource stops the other`;
+    return problem(
+      'warning',
+      'unit-shared',
+      resource,
+      text,
+      `holdfast resource delete ${resource}`,
+    );
+  });
 }
 
 /** They come first, because their command also repairs the failures that are reported below them. */

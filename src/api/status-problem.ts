@@ -59,6 +59,7 @@ export type CoreProblemCode =
   | 'standby'
   | 'node-unsteady'
   | 'resource-stopped'
+  | 'unit-shared'
   | 'unprotected'
   | 'unstoppable'
   | 'single-path'

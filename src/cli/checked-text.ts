@@ -4,6 +4,7 @@ import type { ConfigProblem } from '../model/config-file/config-problem.ts';
 import { emptyParameters } from '../model/config-file/native-parameters.ts';
 import { problemsAt } from '../model/config-file/problem-at.ts';
 import { readConfig } from '../model/config-file/read-config.ts';
+import { unitProblems } from '../model/shared-units.ts';
 import { UserError } from './user-error.ts';
 
 /**
@@ -13,8 +14,9 @@ import { UserError } from './user-error.ts';
 export function checkedText(text: string, trouble: string, before?: ClusterConfig): string {
   const read = readConfig(text);
   if (read.kind === 'invalid') throw refusedText(read.problems, trouble);
-  const empty = before === undefined ? [] : emptyParameters(read.config, before);
-  if (empty.length > 0) throw refusedText(problemsAt(text, empty), trouble);
+  if (before === undefined) return text;
+  const late = [...emptyParameters(read.config, before), ...unitProblems(read.config, before)];
+  if (late.length > 0) throw refusedText(problemsAt(text, late), trouble);
   return text;
 }
 

@@ -115,6 +115,7 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'resource-unmanaged': 'a resource is monitored only.',
   standby: nodes.standby,
   'resource-stopped': 'a resource was stopped on request.',
+  'unit-shared': 'two resources are the same systemd unit or init script, so it may run twice.',
   unprotected:
     'no fence device or watchdog protects against a host that freezes and wakes up: holdfast help protection.',
   unstoppable:

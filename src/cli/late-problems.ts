@@ -7,6 +7,7 @@ import { addressProblems, type NodeAddresses } from '../model/config-file/check-
 import { masksForSecrets } from '../model/config-file/masks-for-secrets.ts';
 import { emptyParameters } from '../model/config-file/native-parameters.ts';
 import { problemsAt } from '../model/config-file/problem-at.ts';
+import { unitProblems } from '../model/shared-units.ts';
 import { invalidConfig } from './config-input.ts';
 import { commandLine, invoker } from './invoker.ts';
 import { mayAsk } from './own-role.ts';
@@ -21,7 +22,7 @@ export interface PresentCluster {
 }
 
 /**
- * Refuses a file with a floating address that is also that of a node or of another resource, with a mask in place of a
+ * Refuses a file with a floating address that is also that of a node or of another resource, with a unit in two resources, with a mask in place of a
  * secret, with an empty parameter that is required, or with an unknown time zone. `present`: undefined for a new cluster.
  */
 export async function refuseLateProblems(
@@ -35,6 +36,7 @@ export async function refuseLateProblems(
   const found = [
     ...masksForSecrets(config, seesSecrets ? present?.config : undefined),
     ...addressProblems(config, present?.members ?? [], present?.config),
+    ...unitProblems(config, present?.config),
     ...emptyParameters(config, present?.config),
     ...zoneProblems(config),
   ];
