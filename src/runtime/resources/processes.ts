@@ -40,6 +40,7 @@ import { programTrouble } from './program-trouble.ts';
 import { answerProblem } from './ready-checks.ts';
 import { leaseEnded, ocf, result } from './result.ts';
 import {
+  isPreparing,
   journalName,
   lookUpUser,
   type RunAs,
@@ -153,6 +154,9 @@ export class Processes {
     if (!isDirectory(parameters.directory)) {
       return [ocf.notConfigured, `there is no directory ${parameters.directory}`];
     }
+    // On a busy host the launcher may find that out only after the start has counted as done.
+    const trouble = await troubleOf(parameters);
+    if (trouble !== undefined) return [ocf.error, trouble];
     await this.#endLeftovers(instance);
     const { gate } = this.#options;
     const cell = gate.makeCell(gateOf(operation), instance, `start-${operation.id}`);
@@ -185,15 +189,14 @@ export class Processes {
 
   async #failedStart(
     instance: InstanceId,
-    { argv: [program = ''], environment, directory }: ProcessParameters,
+    parameters: ProcessParameters,
     how: string,
     sinceMs: number,
   ): Promise<Answer> {
     if (how === `exit code ${gateShutCode}`) return [ocf.error, leaseEnded, 'refused'];
     if (how === 'exit code 0')
       return [ocf.error, 'ended immediately: the command must stay in the foreground'];
-    const path = environment.PATH ?? servicePath;
-    const trouble = await programTrouble(program, { path, directory });
+    const trouble = await troubleOf(parameters);
     if (trouble !== undefined) return [ocf.error, trouble];
     const words = await this.#lastWords(instance, sinceMs);
     return [ocf.error, `ended immediately, ${how}${words === undefined ? '' : `: ${words}`}`];
@@ -256,7 +259,7 @@ export class Processes {
     });
     const over = signal === undefined ? end.signal : AbortSignal.any([signal, end.signal]);
     for (let last = 'not asked yet'; ; await Promise.race([ended, pause(readyPollMs)])) {
-      if (!isLaunching(child.pid)) {
+      if (!isLaunching(child.pid, parameters.argv)) {
         if (ready === undefined) await Promise.race([ended, pause(settleMs)]);
         const now = performance.now();
         const tryMs = Math.max(1, Math.min(Math.max(readyTryMs, 2 * (now - begun)), until - now));
@@ -385,9 +388,18 @@ export class Processes {
   }
 }
 
-/** Whether the process is still the command that enters the cell, before it executes the program. */
-function isLaunching(pid: number | undefined): boolean {
-  return readText(`/proc/${pid}/cmdline`)?.includes(gateShutText) ?? false;
+function troubleOf({
+  argv: [program = ''],
+  environment,
+  directory,
+}: ProcessParameters): Promise<string | undefined> {
+  return programTrouble(program, { path: environment.PATH ?? servicePath, directory });
+}
+
+/** Whether the process is still one of the commands that enter the cell and prepare the program. */
+function isLaunching(pid: number | undefined, argv: readonly string[]): boolean {
+  const line = readText(`/proc/${pid}/cmdline`) ?? '';
+  return line.includes(gateShutText) || isPreparing(line.split('\0').slice(0, -1), argv);
 }
 
 function isRunning(pid: number | undefined): boolean {

@@ -59,6 +59,12 @@ export function serviceCommand(
   return [...journal, ...limited, ...asUser(runAs, argv)];
 }
 
+/** Whether a command line is one of those that `serviceCommand` puts before the program `argv`. */
+export function isPreparing(line: readonly string[], argv: readonly string[]): boolean {
+  const isWrapper = [journalProgram, 'prlimit', 'setpriv'].includes(line[0] ?? '');
+  return isWrapper && line.at(-argv.length - 1) === '--' && line.at(-argv.length) === argv[0];
+}
+
 /** Under which the journal has the output of a service; undefined: this host has no journal. */
 export function journalName(instance: InstanceId): string | undefined {
   return existsSync(journalSocket) && existsSync(journalProgram)

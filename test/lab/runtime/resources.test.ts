@@ -465,6 +465,20 @@ for (const { kind, make } of gateKinds()) {
       expect(answer.reason).toBe('the program /nowhere/at-all does not exist');
     });
 
+    test('that is also so if the commands before the program are slow', async () => {
+      const slow = join(directory.path, 'prlimit');
+      writeFileSync(slow, '#!/bin/sh\n/bin/sleep 1\nexec /usr/bin/prlimit "$@"\n', { mode: 0o755 });
+      const parameters = {
+        command: '/nowhere/at-all',
+        limits: 'nofile=512',
+        environment: `PATH=${directory.path}`,
+      };
+      expect(await perform('start', process_, parameters)).toMatchObject({
+        exitCode: 1,
+        reason: 'the program /nowhere/at-all does not exist',
+      });
+    });
+
     test('a check and an agent say why their program cannot be executed', async () => {
       const missing = 'the program no-such-program does not exist';
       const check = { kind: 'check', program: '' } as const;
