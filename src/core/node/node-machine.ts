@@ -306,7 +306,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     // Of the contents of sections, this machine depends only on its own proposals.
     const isSettled = this.#parts.proposals.settle(this.#parts.log.state);
     if (isSettled || this.#parts.log.state.changed === entry.index) this.#isDirty = true;
-    if (done?.outcome.kind === 'refused') {
+    // Only the leader that has appended it: each start applies the log again.
+    const { role, term } = this.#context.raft;
+    if (done?.outcome.kind === 'refused' && role === 'leader' && entry.term === term) {
       this.#out.push({ kind: 'note', note: { kind: 'refused', text: done.outcome.message } });
     }
     for (const part of this.#parts.all) part.applied?.({ entry, done }, this.#context);
