@@ -100,6 +100,19 @@ describe('floating IPs while others change their link', () => {
     await untilWell(older);
   });
 
+  test('they fail immediately when their device is renamed, and start on the new one', async () => {
+    await host.renewed(2);
+    await left('link', 'set', 'net0', 'down');
+    await left('link', 'set', 'net0', 'name', 'lan0', 'up');
+    await expect
+      .poll(() => host.gone, { timeout: 5_000 })
+      .toContain(`net0, which had ${older}, is now lan0`);
+    expect(await host.perform('stop', `${older}, ${newer}`)).toMatchObject({ exitCode: 0 });
+    expect(await host.perform('start', older)).toMatchObject({ reason: `${older}/24 is on lan0` });
+    const ping = (): Promise<unknown> => say(networks.right, 'ping', '-c1', '-W1', older);
+    await expect.poll(ping, patience).toBeDefined();
+  });
+
   test('they stay when the MTU changes', async () => {
     for (const mtu of ['1400', '9000', '1500']) {
       await left('link', 'set', 'net0', 'mtu', mtu);
