@@ -62,6 +62,8 @@ export function isDown({ activeState }: Pick<UnitState, 'activeState'>): boolean
 
 export interface SystemdBusEvents {
   readonly onUnit: (path: string) => void;
+  /** A start of this unit has ended at one of its assertions. */
+  readonly onAssertion?: ((unit: string) => void) | undefined;
   /** systemd is there, for the first time or again: events may have been missed. */
   readonly onConnected: () => void;
 }
@@ -293,7 +295,8 @@ export class SystemdBus {
 
   #read({ member, path, body }: BusSignal): void {
     if (member === 'JobRemoved' && path === managerPath) {
-      const [, job, , result] = body;
+      const [, job, unit, result] = body;
+      if (result === 'assert') this.#events.onAssertion?.(String(unit));
       const waiting = this.#jobs.get(String(job));
       if (waiting !== undefined) waiting(String(result));
       else this.#remember(String(job), String(result));

@@ -76,6 +76,7 @@ export class SystemdUnits {
     this.#ties = new UnitTies({ gate, permitDirectory, unitDirectory: this.#unitDirectory });
     const events = {
       onUnit: (path: string) => void this.#changed(path),
+      onAssertion: (unit: string) => this.#protection.explainRefusal(unit),
       onConnected: () => {
         const paths = new Set([...this.#watched.keys(), ...this.#followed.keys()]);
         for (const path of paths) void this.#look(path);

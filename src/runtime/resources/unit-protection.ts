@@ -84,6 +84,14 @@ export class UnitProtection {
     if (isChanged || state.needsReload) await this.#reload(patience);
   }
 
+  /** systemctl(1) only says "Assertion failed", and no setting of a unit changes that text. So the journal gives the reason. */
+  explainRefusal(unit: string): void {
+    const { ties } = this.#options;
+    if (!ties.hasAddition(unit) || ties.isPermitted(ties.wholeOf(unit) ?? unit)) return;
+    const why = 'holdfast decides where it runs, and does not run it on this node';
+    journal('warning', `agent: the start of ${unit} was refused: ${why}; see holdfast status`);
+  }
+
   /** From now on the unit and its parts start only by an order. */
   revoke(unit: string): void {
     this.#ruled.add(unit);

@@ -22,6 +22,7 @@ describe('units of a booted systemd', () => {
   let machine: SystemdMachine;
   let worker: ChildProcess;
   let answers: unknown[];
+  let journal: string;
   let events: { instance?: string; detail?: string; appeared?: string }[];
 
   beforeAll(async () => {
@@ -58,7 +59,12 @@ describe('units of a booted systemd', () => {
     events = [];
     const script = join(import.meta.dirname, 'systemd-worker.ts');
     const [file, ...argv] = machine.in(process.execPath, script, root);
-    worker = spawn(file, argv, { stdio: ['pipe', 'pipe', 'inherit'] });
+    worker = spawn(file, argv, { stdio: ['pipe', 'pipe', 'pipe'] });
+    journal = '';
+    worker.stderr?.on('data', (text: Buffer) => {
+      journal += String(text);
+      process.stderr.write(text);
+    });
     if (worker.stdout === null) throw new Error('no output of the worker');
     createInterface({ input: worker.stdout }).on('line', (line) => {
       const { answer, event } = JSON.parse(line);
@@ -135,6 +141,15 @@ describe('units of a booted systemd', () => {
       await until(() => show('holdfast', 'ActiveState').trim() !== 'deactivating', 20_000);
       if (verb === 'restart') await perform('start', 'web');
     }
+  });
+
+  test('the journal says why a start by hand is refused', async () => {
+    await call('prepare', ['web'], 5);
+    await perform('stop', 'web');
+    expect(machine.tryRun('systemctl', 'start', 'web')).toBe(false);
+    await expect
+      .poll(() => journal, { timeout: busyMs })
+      .toContain('the start of web.service was refused: holdfast decides');
   });
 
   test('a restart that somebody else asks for is no failure', async () => {
