@@ -32,7 +32,7 @@ export interface FeatureCommands extends Ranked {
   doubts?(before: ClusterConfig | undefined, after: ClusterConfig): Promise<FeatureDoubts>;
   /** Its settings in a configuration that had another meaning in an older release, for `doctor`. */
   upgradeChanges?(config: ClusterConfig): Promise<readonly UpgradeChange[]>;
-  /** What a restored configuration needs and no backup has, as lines with the remedy. */
+  /** What a configuration needs and neither a file nor a backup has, as lines with the remedy. */
   missingFor?(client: ControlClient, config: ClusterConfig): Promise<readonly string[]>;
   /** Stores the secrets that an import has found, by their names. */
   storeSecrets?(

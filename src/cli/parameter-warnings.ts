@@ -35,6 +35,7 @@ export async function parameterWarnings(
     ...fencingWarnings(before, after),
     ...(await drbdWarnings(client, after)),
     ...ofFeatures.flatMap((found) => found.lines),
+    ...(await missingInCluster(client, after)),
     ...earlyAddressStops(after).map(({ message, hint }) => `${message}; ${hint}`),
   ];
   let members: readonly NodeId[] | undefined;
@@ -59,6 +60,19 @@ export async function parameterWarnings(
     lines.push(...doubts.map((doubt) => `${id}: ${doubt}`));
   }
   return [...lines, ...lackLines(await lacksWith(client, before, after))];
+}
+
+/** What the configuration needs and the cluster does not have, such as secrets. */
+async function missingInCluster(
+  client: ControlClient,
+  config: ClusterConfig,
+): Promise<readonly string[]> {
+  try {
+    const lines = commandFeatures.map((feature) => feature.missingFor?.(client, config) ?? []);
+    return (await Promise.all(lines)).flat();
+  } catch (error) {
+    return withoutDoubts(error).doubts;
+  }
 }
 
 function withoutDoubts(error: unknown): { readonly doubts: readonly string[] } {

@@ -2,6 +2,8 @@ import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
 import { sortedTexts } from '../../../base/order.ts';
+import { lacksIn, listeningIn } from '../../../model/readiness/lacks.ts';
+import { counted } from '../../../model/reason-text.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { checkKnown, nodeNames } from '../../known-names.ts';
 
@@ -28,15 +30,23 @@ export default class AttributeList extends ClusterCommand {
     const attributes = attributeViews(status).filter(
       ({ node }) => args.node === undefined || node === args.node,
     );
-    const rows = attributes.map(({ node, name, value, from }) => [
-      node ?? '(cluster)',
-      name,
-      value,
-      from,
-    ]);
+    const rows = attributes.flatMap((view) => {
+      const value = shownValue(view);
+      return value === undefined ? [] : [[view.node ?? '(cluster)', view.name, value, view.from]];
+    });
     this.table(['NODE', 'ATTRIBUTE', 'VALUE', 'FROM'], rows, 'no attributes');
     return { attributes };
   }
+}
+
+/** Two attributes contain JSON for the cluster itself; `--json` has them whole. Undefined: the table leaves it out. */
+function shownValue({ name, value }: AttributeView): string | undefined {
+  const own = { [name]: value };
+  if (listeningIn(own).length > 0) return undefined;
+  const lacking = new Set(lacksIn(own).flatMap(({ resources }) => resources));
+  return lacking.size === 0
+    ? value
+    : `for ${counted(lacking.size, 'resource', 'resources')}: see holdfast status`;
 }
 
 function attributeViews({ nodes, facts }: StatusReport): readonly AttributeView[] {
