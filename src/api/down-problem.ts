@@ -10,6 +10,16 @@ import type { StatusReport } from './requests.ts';
 import { isOutdated } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
+/** The beginning of the advice for a node that is away. A machine that sends no heartbeats may be off, and then takes no command. */
+export function switchOn({ peers }: StatusReport, node: string): string {
+  const isHeard = peers.some((peer) => peer.node === node && peer.heard);
+  return isHeard ? '' : 'switch it on if it is off; otherwise ';
+}
+
+export function awayAdvice(status: StatusReport, node: string): string {
+  return `${switchOn(status, node)}on ${node}: systemctl status holdfast`;
+}
+
 /**
  * Another node is down. Its silence does not show why, so the text says only as much about its resources as the proof
  * allows, and nothing about those that may run twice.
@@ -17,7 +27,7 @@ import { problem, type StatusProblem } from './status-problem.ts';
 export function downProblem(status: StatusReport, member: MemberStatus): StatusProblem {
   const { node, proof, watchdogMs, outlasting = [] } = member;
   const down = `${node} has been down for ${spanText(status.wallMs - member.sinceMs)}`;
-  const look = `on ${node}: systemctl status holdfast`;
+  const look = awayAdvice(status, node);
   const said = (text: string, next: string): StatusProblem =>
     problem('critical', 'node-lost', node, `${down}${text}`, next);
   // Of two nodes, the other one cannot join without this one.

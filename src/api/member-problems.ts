@@ -1,7 +1,8 @@
 import { spanText } from '../model/duration.ts';
 import type { NodeId } from '../model/ids.ts';
+import { loadIn } from '../model/load.ts';
 import type { MemberStatus } from '../model/status.ts';
-import { downProblem } from './down-problem.ts';
+import { awayAdvice, downProblem, switchOn } from './down-problem.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import { isJoinAwaited, isOutdated } from './seen-status.ts';
@@ -15,7 +16,22 @@ const BOOT_MS = 300_000;
 
 /** Nodes that are away, silent or unable to work. */
 export function memberProblems(status: StatusReport): readonly StatusProblem[] {
-  return status.facts.members.flatMap((member) => memberProblem(status, member));
+  return status.facts.members.flatMap((member) => [
+    ...memberProblem(status, member),
+    ...fullDiskProblem(status, member),
+  ]);
+}
+
+/** The node still works while its log has room in a file that exists already. */
+function fullDiskProblem(
+  { options }: StatusReport,
+  { node, presence, attributes, diskTrouble }: MemberStatus,
+): readonly StatusProblem[] {
+  const isFull = (loadIn(attributes).disk ?? 0) >= 100;
+  if (!isFull || presence !== 'joined' || diskTrouble !== undefined) return [];
+  const others = options.disks ? ` or of ${options.disks}` : '';
+  const text = `on ${node}, the disk of /var/lib/holdfast${others} is full, or was within the last 10 min: without free space the node cannot vote`;
+  return [problem('warning', 'disk-trouble', node, text, `on ${node}: df -h /var/lib/holdfast`)];
 }
 
 function memberProblem(status: StatusReport, member: MemberStatus): readonly StatusProblem[] {
@@ -28,7 +44,7 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
   const isAway = presence === 'lost' || presence === 'down';
   if (isAway && Object.hasOwn(status.nodes, node) && status.nodes[node]?.role === 'witness') {
     // Its unit has another name if it is a shared witness.
-    const look = `on ${node}: systemctl status 'holdfast*'`;
+    const look = `${switchOn(status, node)}on ${node}: systemctl status 'holdfast*'`;
     const text = `${node}, a witness, has been away for ${since}: nothing stops, but its vote is missing if a node fails`;
     return [problem('warning', 'node-lost', node, text, look)];
   }
@@ -42,7 +58,7 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
         ? 'its resources start elsewhere after a fence device or an operator has confirmed that it is off'
         : 'its resources start elsewhere as soon as its lease has ended';
     const text = `${node} was lost ${since} ago: ${how}`;
-    const look = `on ${node}: systemctl status holdfast`;
+    const look = awayAdvice(status, node);
     const next = isVouchedFor(status, node)
       ? `once it is off: holdfast fence confirm ${node}`
       : look;

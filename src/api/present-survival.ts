@@ -3,7 +3,7 @@ import type { NodeId } from '../model/ids.ts';
 import { type Survival, survivalOf } from '../model/survival.ts';
 import { cutsPower } from '../model/two-node.ts';
 import { quorumState } from './quorum.ts';
-import { presentNodes, redundancyOf } from './redundancy.ts';
+import { isVoteAwaited, presentNodes, redundancyOf } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
@@ -23,6 +23,8 @@ export function presentSurvival(status: StatusReport): Survival | undefined {
   // One of the two has just joined, and gets its vote in a moment; or it has a problem of its own.
   if (nodes.length === 0 || (isTwoNode && twoNode.why.kind !== 'pledged')) return undefined;
   const { staying, survives } = redundancyOf(status);
+  // The risk ends by itself, and no remedy would help.
+  if (survives === 0 && isVoteAwaited(status)) return undefined;
   // A voter that only this node does not hear may still vote for the others, so the risk may not exist.
   const isSilent = (node: NodeId): boolean => peers.some((p) => p.node === node && !p.heard);
   const isUnsure = nodes.some((node) => raft.voters.includes(node) && isSilent(node));

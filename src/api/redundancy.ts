@@ -33,14 +33,29 @@ const FOLLOWING_LEVEL = 11;
 export function survivedInTurn(status: StatusReport): number {
   const { survives, staying } = redundancyOf(status);
   if ((status.facts.level ?? 1) < FOLLOWING_LEVEL || survives === 0) return survives;
-  const successors = presentNodes(status).filter(
+  return staying.length + successorsOf(status).length - (VOTERS_MIN - 1);
+}
+
+/** Members without a vote that may get one. */
+function successorsOf(status: StatusReport): readonly MemberStatus[] {
+  return presentNodes(status).filter(
     ({ node, diskTrouble }) =>
-      status.raft.learners.includes(node) &&
       !abstainingNodes(status).includes(node) &&
+      !status.raft.voters.includes(node) &&
       status.nodes[node]?.role !== 'learner' &&
       diskTrouble === undefined,
   );
-  return staying.length + successors.length - (VOTERS_MIN - 1);
+}
+
+/** A node gets its vote when it has worked for 10 s and has the log. */
+const VOTE_AWAITED_MS = 30_000;
+
+/** Whether a node has just joined, and with its vote the cluster will survive a failure again. */
+export function isVoteAwaited(status: StatusReport): boolean {
+  const { staying } = redundancyOf(status);
+  const successors = successorsOf(status);
+  const isNew = successors.some(({ sinceMs }) => status.wallMs - sinceMs < VOTE_AWAITED_MS);
+  return isNew && staying.length < VOTERS_MIN && staying.length + successors.length >= VOTERS_MIN;
 }
 
 type Members = Pick<StatusReport, 'facts' | 'leaving'>;

@@ -26,6 +26,7 @@ export interface NodeView {
   readonly runs: readonly string[];
   /** It may run more than `runs`: the asked node has no news of it, or its copies have not been probed since its join. */
   readonly runsUnknown?: true;
+  /** When its state began; wall clock, ms since 1970. 0: unknown. */
   readonly sinceMs: number;
   /** Links to it that are up, of all; undefined for this node itself, and if the two exchange no heartbeats. */
   readonly links: { readonly up: number; readonly all: number } | undefined;
@@ -61,14 +62,15 @@ function nodeView(
 ): NodeView {
   const { node } = member;
   const here = sight === 'known';
+  const state = stateOf(status, member, sight);
   return {
     node,
     self: node === status.self,
-    state: stateOf(status, member, sight),
+    state,
     vote: voteOf(status, member),
     runs: here ? sortedTexts(new Set(started.map(runningName))) : [],
     ...(sight === 'unknown' || status.unprobed?.includes(node) ? { runsUnknown: true } : {}),
-    sinceMs: member.sinceMs,
+    sinceMs: state === 'silent' ? silentSinceMs(status, node) : member.sinceMs,
     links:
       node === status.self || isUnwatched(status, node)
         ? undefined
@@ -77,6 +79,12 @@ function nodeView(
     version: member.version,
     addresses: member.addresses.map(({ link, host, port }) => `${link}=${host}:${port}`),
   };
+}
+
+/** Unknown if only other nodes miss its heartbeats. */
+function silentSinceMs({ peers, wallMs }: StatusReport, node: string): number {
+  const peer = peers.find((item) => item.node === node);
+  return peer === undefined || peer.heard ? 0 : wallMs - peer.forMs;
 }
 
 function runningName({ instance, role }: InstanceStatus): string {

@@ -31,6 +31,8 @@ export interface ResourceView {
   readonly nodes: readonly string[];
   /** The nodes where it is known to run without a failure; of a group, with all its members. */
   readonly runningOn: readonly string[];
+  /** The state on those of `nodes` where it does not simply run; absent: all of them have its `state`. */
+  readonly stateOn?: Readonly<Record<string, ResourceState>> | undefined;
   /** The nodes where it is promoted. */
   readonly promoted: readonly string[];
   /** For a promotable clone and its parts: copies run, and the promoted one is missing. */
@@ -128,13 +130,20 @@ function primitiveView(
   const at = state === 'starting' ? [...starting, ...started] : started;
   const troubled = facts.filter((fact) => fact.blocked !== undefined || fact.failed !== undefined);
   const places = at.length === 0 && state !== 'stopped' ? troubled : at;
+  const nodes = sortedTexts(new Set(places.map(({ node }) => node)));
+  const stateAt = (node: string): ResourceState => {
+    const isHere = (item: { readonly node: NodeId }): boolean => item.node === node;
+    const here = facts.filter(isHere);
+    return stateOf(here, here.filter(isKnown), orders.filter(isHere), true);
+  };
   return {
     name: id,
     depth,
     kind: 'primitive',
     agent: agentName(agent),
     state,
-    nodes: sortedTexts(new Set(places.map(({ node }) => node))),
+    nodes,
+    ...differences(state, nodes, stateAt),
     runningOn: sortedTexts(
       new Set(
         facts
@@ -149,6 +158,18 @@ function primitiveView(
     sinceMs: newestOf(state === 'stopped' ? times : started.map(({ sinceMs }) => sinceMs)),
     ...held,
   };
+}
+
+/** Says which nodes the state is about, if that is not all of them. */
+function differences(
+  state: ResourceState,
+  nodes: readonly string[],
+  stateAt: (node: string) => ResourceState,
+): Pick<ResourceView, 'stateOn'> {
+  if (state === 'running' || nodes.length < 2) return {};
+  const states = nodes.map((node) => [node, stateAt(node)] as const);
+  if (states.every(([, own]) => own === state)) return {};
+  return { stateOn: Object.fromEntries(states.filter(([, own]) => own !== 'running')) };
 }
 
 function newestOf(times: readonly number[]): number | undefined {
@@ -189,14 +210,20 @@ function holderView(
   parts: readonly ResourceView[],
   held: Held,
 ): ResourceView {
-  const states = new Set(parts.map(({ state }) => state));
+  const worstOf = (states: readonly ResourceState[]): ResourceState =>
+    worst.find((state) => states.includes(state)) ?? 'stopped';
+  const state = worstOf(parts.map((part) => part.state));
+  const nodes = sortedTexts(new Set(parts.flatMap((part) => part.nodes)));
+  const stateAt = (node: string): ResourceState =>
+    worstOf(parts.map((part) => stateOfPartOn(part, node)));
   return {
     name: resource.id,
     depth,
     kind: resource.kind,
     agent: undefined,
-    state: worst.find((state) => states.has(state)) ?? 'stopped',
-    nodes: sortedTexts(new Set(parts.flatMap(({ nodes }) => nodes))),
+    state,
+    nodes,
+    ...(resource.kind === 'clone' ? differences(state, nodes, stateAt) : {}),
     runningOn: (parts[0]?.runningOn ?? []).filter((node) =>
       parts.every(({ runningOn }) => runningOn.includes(node)),
     ),
@@ -204,6 +231,12 @@ function holderView(
     sinceMs: undefined,
     ...held,
   };
+}
+
+function stateOfPartOn({ state, nodes, stateOn }: ResourceView, node: string): ResourceState {
+  if (!nodes.includes(node)) return 'stopped';
+  if (stateOn === undefined) return state;
+  return (Object.hasOwn(stateOn, node) ? stateOn[node] : undefined) ?? 'running';
 }
 
 /** A group with a warm standby is where its addresses are, and as well as its members are there. */
@@ -230,10 +263,19 @@ export function stateText(view: ResourceView): string {
   return state === 'stopped' && stoppedByWish ? 'stopped (on request)' : state;
 }
 
-/** The nodes of a resource as text, promoted ones first: `gamma (promoted), alpha`. */
-export function placesText({ nodes, promoted }: ResourceView, separator: string): string {
+/** The nodes of a resource as text, promoted ones first: `gamma (promoted), alpha, beta (starting)`. */
+export function placesText(
+  { nodes, promoted, stateOn = {} }: ResourceView,
+  separator: string,
+): string {
   const others = nodes.filter((node) => !promoted.includes(node));
-  const all = [...promoted.map((node) => `${node} (promoted)`), ...others];
+  const all = [...promoted, ...others].map((node) => {
+    const marks = [
+      promoted.includes(node) ? 'promoted' : '',
+      Object.hasOwn(stateOn, node) ? stateOn[node] : '',
+    ].filter(Boolean);
+    return [node, ...marks.map((mark) => `(${mark})`)].join(' ');
+  });
   return all.length === 0 ? '-' : all.join(separator);
 }
 

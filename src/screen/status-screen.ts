@@ -11,6 +11,7 @@ import { spanText } from '../model/duration.ts';
 import { highestLoad, loadText } from '../model/load.ts';
 import { counted, listText } from '../model/reason-text.ts';
 import { briefOf } from './brief-tables.ts';
+import { copyLines } from './copy-lines.ts';
 import { type NodeState, type NodeView, nodeViews } from './node-view.ts';
 import type { Mood, Paint } from './paint.ts';
 import {
@@ -58,7 +59,11 @@ export function statusScreen(status: StatusReport, screen: Screen): string {
     '',
     ...siteLines(status, isBrief, screen),
   ];
+  const shown = screen.all ? undefined : urgent.slice(0, problemsMax);
   const below = [
+    ...(isBrief ? [] : copyLines(status, shown, screen.width)).map((line) =>
+      screen.paint('dim', line),
+    ),
     '',
     ...notes
       .slice(0, notesMax)

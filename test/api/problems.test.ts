@@ -48,7 +48,7 @@ describe('problems', () => {
   test('each that a command can end names the command', () => {
     for (const report of [noQuorum(), oneNodeLost(), failedResource(), maintenance()]) {
       for (const { next, code } of problemsOf(report)) {
-        expect(next, code).toMatch(/^(holdfast|journalctl|on \w+:) /);
+        expect(next, code).toMatch(/^(holdfast|journalctl|on \w+:|switch it on) /);
       }
     }
   });
@@ -59,7 +59,9 @@ describe('problems', () => {
     const found = problemsOf({ ...down, nodes }).find(({ about }) => about === 'w');
     expect(found).toMatchObject({ severity: 'warning', code: 'node-lost' });
     expect(found?.text).toContain('nothing stops');
-    expect(found?.next).toBe("on w: systemctl status 'holdfast*'");
+    expect(found?.next).toBe(
+      "switch it on if it is off; otherwise on w: systemctl status 'holdfast*'",
+    );
   });
 
   test('an election is not a lost quorum', () => {

@@ -134,7 +134,7 @@ describe('status', () => {
     const others = base.facts.instances.filter(({ instance }) => instance !== start.instance);
     const facts = { ...base.facts, instances: others, orders: [start as never] };
     expect(statusScreen({ ...base, facts }, screen)).toMatch(
-      /^ {2}haproxy +starting +alpha bravo charlie/m,
+      /^ {2}haproxy +starting +alpha \(starting\) bravo charlie/m,
     );
   });
 });

@@ -339,7 +339,19 @@ export const ofStatus: readonly RemedyCase[] = [
   {
     status: 'node-lost',
     cause: powerOff('charlie'),
-    proposes: 'on charlie: systemctl status holdfast',
+    proposes: 'switch it on if it is off; otherwise on charlie: systemctl status holdfast',
+  },
+  {
+    status: 'unit-shared',
+    // As an earlier version has stored it.
+    cause: ({ cluster }) =>
+      cluster.configure(({ resources }) => ({
+        resources: [
+          ...resources,
+          primitive('twin', { kind: 'systemd', unit: 'postgresql.service' }),
+        ],
+      })),
+    proposes: 'holdfast resource delete twin',
   },
   {
     status: 'node-leaving',

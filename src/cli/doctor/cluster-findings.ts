@@ -1,3 +1,4 @@
+import { awayAdvice } from '../../api/down-problem.ts';
 import { problemsOf } from '../../api/problems.ts';
 import type { ProblemCode } from '../../api/status-problem.ts';
 import { sortedTexts } from '../../base/order.ts';
@@ -58,7 +59,7 @@ function statusFindings({ status, missing, trouble }: Examination): readonly Fin
       topic: 'node',
       node,
       text: isShared ? reason : `could not be checked: ${reason}`,
-      fix: isShared ? 'there: holdfast witness list' : `on ${node}: systemctl status holdfast`,
+      fix: isShared ? 'there: holdfast witness list' : awayAdvice(status, node),
     }),
   );
   return [...problems, ...unasked];

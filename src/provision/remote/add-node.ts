@@ -1,3 +1,4 @@
+import { isVoteAwaited } from '../../api/redundancy.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { nodeId } from '../../model/ids.ts';
 import { networkOf } from '../../model/networks.ts';
@@ -11,7 +12,7 @@ import type { SshOptions } from '../ssh/ssh-session.ts';
 import type { ClusterSide } from './cluster-side.ts';
 import type { Fault } from './fault.ts';
 import type { HostFacts } from './host-facts.ts';
-import { HostWork, type Progress } from './host-work.ts';
+import { HostWork, type Progress, until } from './host-work.ts';
 import {
   type InstallationPlan,
   installationSteps,
@@ -24,6 +25,9 @@ import { preflight, type SurveyedHost } from './preflight.ts';
 import { neededBy } from './probe-script.ts';
 import { RemoteCommandError } from './remote-host.ts';
 import { type OpenHost, openHosts, surveyHost, type WantedHost } from './survey.ts';
+
+/** Longest wait until a new node votes, if the cluster needs that to survive a failure. */
+const VOTE_MS = 30_000;
 
 export interface AddOptions {
   readonly cluster: ClusterSide;
@@ -118,6 +122,9 @@ async function build(
       await work.join(cluster);
     } else if (!work.facts.isActive) await work.start();
     await work.verify(cluster);
+    // The host is a member also if its vote is late; `status` then reports that.
+    const hasVote = async (): Promise<boolean> => !isVoteAwaited(await cluster.status());
+    await until('it has no vote', VOTE_MS, hasVote).catch(() => {});
     await work.cleanUp();
   } catch (error) {
     await work.abandon(error, cluster);

@@ -270,7 +270,7 @@ describe('the screens of the node that continues alone', () => {
     cluster.run(4500);
     expect(problemsOf(statusOf(cluster, voter))[0]).toMatchObject({
       text: 'bravo has been down for 3 s: switch it on, or repair its network',
-      next: 'on bravo: systemctl status holdfast',
+      next: 'switch it on if it is off; otherwise on bravo: systemctl status holdfast',
     });
   });
 });
