@@ -58,7 +58,11 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
         ? 'its resources start elsewhere after a fence device or an operator has confirmed that it is off'
         : 'its resources start elsewhere as soon as its lease has ended';
     const text = `${node} was lost ${since} ago: ${how}`;
-    const look = awayAdvice(status, node);
+    // While it is being fenced, it is meant to be off.
+    const look =
+      status.options.takeover === 'fencing'
+        ? `on ${node}: systemctl status holdfast`
+        : awayAdvice(status, node);
     const next = isVouchedFor(status, node)
       ? `once it is off: holdfast fence confirm ${node}`
       : look;
