@@ -3,6 +3,8 @@ import type { FlagInput } from '@oclif/core/interfaces';
 import { DEFAULT_PORT } from '../model/member-links.ts';
 import type { WantedHost } from '../provision/remote/survey.ts';
 import type { SshOptions } from '../provision/ssh/ssh-session.ts';
+import { hostKeyAsker } from './ask-host-key.ts';
+import { isAtTerminal } from './confirm.ts';
 import { switchFlag } from './flags.ts';
 import { UserError } from './user-error.ts';
 
@@ -48,7 +50,11 @@ export function packageFlags(): FlagInput<PackageFlags> {
 }
 
 export function sshOptions(flags: SshFlags): SshOptions {
-  return { configFile: flags['ssh-config'], acceptNewHostKeys: flags['accept-new-host-keys'] };
+  return {
+    configFile: flags['ssh-config'],
+    acceptNewHostKeys: flags['accept-new-host-keys'],
+    trusts: isAtTerminal() ? hostKeyAsker() : undefined,
+  };
 }
 
 export interface BuildFlags extends PackageFlags {

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { runProgram } from '../../programs/run-program.ts';
 import { OpenSshSession } from './openssh-session.ts';
 import { SshConnection } from './ssh-connection.ts';
-import { SshError, type SshProblem } from './ssh-error.ts';
+import { type NewHostKey, SshError, type SshProblem, UnknownHostKey } from './ssh-error.ts';
 import type { SshOptions, SshSession } from './ssh-session.ts';
 import { readSshSettings, type SshSettings, type SshTarget } from './ssh-settings.ts';
 
@@ -10,8 +10,32 @@ import { readSshSettings, type SshSettings, type SshTarget } from './ssh-setting
 const retried: readonly SshProblem[] = ['denied', 'unknown-host-key', 'handshake'];
 const agentMs = 5000;
 
-/** Logs in with ssh2, or with ssh(1) where ssh2 cannot. Throws a `SshError` that names the problem and its fix. */
+/**
+ * Logs in, and asks about unknown host keys between two attempts, because a login does not wait for a person. Throws a
+ * `SshError` that names the problem and its fix.
+ */
 export async function openSession(target: SshTarget, options: SshOptions): Promise<SshSession> {
+  const asked = new Set<string>();
+  for (;;) {
+    try {
+      return await logIn(target, options);
+    } catch (error) {
+      const key = newKeyIn(error);
+      if (key === undefined || asked.has(key.name) || !(await options.trusts?.(key))) throw error;
+      asked.add(key.name);
+      key.remember();
+    }
+  }
+}
+
+/** The error of a jump host is the cause of that of the host behind it. */
+function newKeyIn(error: unknown): NewHostKey | undefined {
+  if (error instanceof UnknownHostKey) return error.key;
+  return error instanceof SshError ? newKeyIn(error.cause) : undefined;
+}
+
+/** With ssh2, or with ssh(1) where ssh2 cannot. */
+async function logIn(target: SshTarget, options: SshOptions): Promise<SshSession> {
   const settings = await readSshSettings(target, options.configFile).catch((cause: unknown) => {
     const message = cause instanceof Error ? cause.message : String(cause);
     throw new SshError('configuration', message, 'correct the SSH configuration', cause);

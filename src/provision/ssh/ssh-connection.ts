@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { appendFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
@@ -14,7 +15,8 @@ import {
   knownKeyTypes,
   parseKnownHosts,
 } from './known-hosts.ts';
-import { SshError } from './ssh-error.ts';
+import { isOwnHostKey } from './own-host-key.ts';
+import { SshError, UnknownHostKey } from './ssh-error.ts';
 import { type Login, loginOf } from './ssh-login.ts';
 import {
   connectionLost,
@@ -212,14 +214,19 @@ class HostKeyCheck {
     if (isCertain && isCertified(await this.#scan(), key, certified, this.#entries, Date.now())) {
       return true;
     }
-    if (verdict === 'unknown' && this.#acceptsNew) {
+    const store = (): void =>
       remember(knownHostsFiles[0], knownHostLine(name, key, hashKnownHosts));
+    if (verdict === 'unknown' && this.#acceptsNew) {
+      store();
       return true;
     }
+    const isDirect = verdict === 'unknown' && this.#through === undefined;
+    if (isDirect && (await isOwnHostKey(host, key))) return true;
+    const fingerprint = `SHA256:${createHash('sha256').update(blob).digest('base64').replace(/=+$/, '')}`;
     this.#trouble =
       verdict === 'unknown'
-        ? new SshError(
-            'unknown-host-key',
+        ? new UnknownHostKey(
+            { name, type: key.type, fingerprint, remember: store },
             `its host key (${key.type}) is not known here as ${name}${isCertain ? ', and no known authority certifies it' : ''}`,
             `${isCertain ? `look what ssh ${this.#asked} says` : `ssh ${this.#asked} once and compare it`}, or --accept-new-host-keys`,
           )

@@ -1,11 +1,13 @@
 import type { Readable, Writable } from 'node:stream';
-import { SshError } from './ssh-error.ts';
+import { type NewHostKey, SshError } from './ssh-error.ts';
 
 export interface SshOptions {
   /** A file in place of the user's, as `ssh -F`. */
   readonly configFile: string | undefined;
   /** Unknown hosts are accepted and remembered; a changed key is still refused. */
   readonly acceptNewHostKeys: boolean;
+  /** Asks a person whether to trust an unknown host key. */
+  readonly trusts?: ((key: NewHostKey) => Promise<boolean>) | undefined;
 }
 
 export interface RemoteResult {
