@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { boolean, string } from '@oclif/core/flags';
 import type { FlagInput, OptionFlag } from '@oclif/core/interfaces';
@@ -6,6 +6,7 @@ import { socketPath } from '../client/socket-file.ts';
 import { nodeDirectories } from '../model/node-directories.ts';
 import type { AddReport } from '../provision/remote/add-node.ts';
 import type { ClusterSide } from '../provision/remote/cluster-side.ts';
+import type { PackageSource } from '../provision/remote/package-source.ts';
 import type { WantedHost } from '../provision/remote/survey.ts';
 import type { SshOptions } from '../provision/ssh/ssh-session.ts';
 import { safeText } from '../screen/safe-text.ts';
@@ -57,10 +58,17 @@ export abstract class AddCommand extends SshCommand {
     const source = readSource(flags);
     const ssh = sshOptions(flags);
     const { side, close } = await clusterBy(flags.via, ssh);
+    let scratch: string | undefined;
+    const ownPackage = async (): Promise<PackageSource | undefined> => {
+      const { repack } = await import('../provision/remote/repack.ts');
+      scratch = mkdtempSync('/var/tmp/holdfast.');
+      return repack(scratch);
+    };
     const report = await addNode({
       cluster: side,
       host,
       package: source,
+      ownPackage: flags.via === undefined ? ownPackage : undefined,
       ssh,
       dryRun: flags['dry-run'],
       installs: flags.install === undefined ? 'known' : flags.install ? 'all' : 'none',
@@ -68,7 +76,10 @@ export abstract class AddCommand extends SshCommand {
       say: (it) => {
         if (it.state !== 'doing') this.log(safeText(`${it.host}: ${it.text}`));
       },
-    }).finally(close);
+    }).finally(() => {
+      close();
+      if (scratch !== undefined) rmSync(scratch, { recursive: true, force: true });
+    });
     await this.showEnd(report, [endLine(report)]);
     return report;
   }

@@ -34,6 +34,8 @@ export interface AddOptions {
   readonly host: WantedHost;
   /** Undefined: the repository of the cluster, if it has one. */
   readonly package: PackageSource | undefined;
+  /** Makes a package of the one that the asked node has installed, for a host that has no other source. */
+  readonly ownPackage?: (() => Promise<PackageSource | undefined>) | undefined;
   readonly ssh: SshOptions;
   readonly dryRun: boolean;
   /** With `known`, which is the default, the host also joins if they cannot be installed. */
@@ -159,7 +161,7 @@ async function look(
   return { surveyed, plan, faults: [...known, ...faults, ...more, ...reached] };
 }
 
-/** Without flags, a new node gets the repository and the version of the node that is asked. */
+/** Without flags, a new node gets the repository and the version of the node that is asked, or else its package. */
 async function sourceOn(
   facts: HostFacts,
   { self, facts: { members } }: StatusReport,
@@ -172,7 +174,9 @@ async function sourceOn(
   const repository = isServed
     ? (facts.repository ?? (await options.cluster.repository()))
     : undefined;
-  return repository && { kind: 'repository', ...repository, version };
+  if (repository !== undefined) return { kind: 'repository', ...repository, version };
+  const takesDeb = managerOf(facts.distribution)?.format === 'deb';
+  return takesDeb && facts.installed === undefined ? options.ownPackage?.() : undefined;
 }
 
 /** The agents and programs of the resources that may run on a node. */
