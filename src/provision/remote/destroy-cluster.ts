@@ -1,10 +1,11 @@
+import { sharedWitnessesIn } from '../../model/shared-witness.ts';
 import type { SshOptions } from '../ssh/ssh-session.ts';
+import { errorWords, RemoteCluster } from './cluster-side.ts';
 import type { Fault } from './fault.ts';
-import { parseHostFacts } from './host-facts.ts';
+import { type HostFacts, parseHostFacts } from './host-facts.ts';
 import { type Progress, stateRemoval, until } from './host-work.ts';
 import { probeScript } from './probe-script.ts';
-import type { RemoteHost } from './remote-host.ts';
-import { openHosts, type WantedHost } from './survey.ts';
+import { type OpenHost, openHosts, type WantedHost } from './survey.ts';
 
 export interface DestroyOptions {
   readonly cluster: string;
@@ -23,64 +24,141 @@ export interface DestroyReport {
   readonly hosts: readonly { readonly host: string; readonly failure: string | undefined }[];
 }
 
+/** A node of the cluster, or a host with the remains of a node, which no longer name their cluster. */
+interface Doomed extends OpenHost {
+  readonly facts: HostFacts;
+}
+
 const endMs = 90_000;
+const haltMs = 300_000;
 
 /**
- * Without its node file the unit does not start again. The heart, when it is stopped, stops all that the cluster runs on this
+ * Without its node file the unit does not start again. The heart, when it is stopped, stops the exclusive resources of this
  * host, or resets it.
  */
 const endNode = `rm -f /etc/holdfast/node.json
 systemctl kill --kill-who=main --signal=TERM holdfast 2>/dev/null
 true`;
-const isOver =
-  '! systemctl is-active --quiet holdfast && ! pgrep -f "^/usr/lib/holdfast/node/bin/node" >/dev/null';
+const isOver = '! systemctl is-active --quiet holdfast';
+
+/** Copies of clones outlive the heart: in the units that are tied to the cluster, and in control groups below its own. */
+const endCopies = `systemctl stop holdfast
+for file in /run/systemd/system/*.d/50-holdfast.conf; do
+  unit=$(basename "$(dirname "$file")" .d)
+  case $(systemctl is-active "$unit") in inactive|failed|unknown) continue ;; esac
+  [ ! -e "$file" ] || systemctl stop "$unit" || exit 1
+done
+for signal in TERM 0 0 0 0 0 0 0 0 0 KILL 0 0 0; do
+  left=$(grep -slE ':/system\\.slice/holdfast\\.service(/|$)' /proc/[0-9]*/cgroup | cut -d/ -f3)
+  [ -n "$left" ] || exit 0
+  kill -$signal $left 2>/dev/null
+  sleep 1
+done
+echo processes $left do not end >&2
+exit 1`;
 
 /** Ends a cluster for good: all that it runs stops, and no host remembers it. The programs stay. */
 export async function destroyCluster(options: DestroyOptions): Promise<DestroyReport> {
   const { open, faults: unreached } = await openHosts(options.hosts, options.ssh);
   try {
-    const asked = await Promise.all(
-      open.map(async ({ remote, host }) => {
-        const question = { names: [], port: 0, agents: [], fenceAgents: [] };
-        const { member } = parseHostFacts(
-          await remote.shOrThrow('the questions to it', probeScript(question)),
-        );
-        return { remote, host, member };
-      }),
-    );
-    const faults = [...unreached];
-    const id = asked.find(({ member }) => member?.cluster === options.cluster)?.member?.clusterId;
-    const members = asked.flatMap(({ remote, host, member }) =>
-      member === undefined ? [] : [{ remote, host, ...member }],
-    );
-    for (const { host, cluster, clusterId, node } of members) {
-      if (clusterId === id) continue;
-      const text = `is node ${node} of cluster ${cluster}, not of ${options.cluster}`;
-      faults.push({ host, severity: 'fault', topic: 'leftover', text, fix: 'leave it out' });
-    }
-    const hosts = members.map(({ host }) => ({ host, failure: undefined }));
+    const asked = await Promise.all(open.map(withFacts));
+    const doomed = asked.filter(({ facts }) => facts.member !== undefined || facts.hasOldLog);
+    const faults = [...unreached, ...strangers(doomed, options.cluster)];
+    const hosts = doomed.map(({ host }) => ({ host, failure: undefined }));
     const none = { changed: false, faults, hosts } as const;
     if (faults.length > 0) return { ...none, outcome: 'unfit' };
-    if (members.length === 0) return { ...none, outcome: 'done' };
+    if (doomed.length === 0) return { ...none, outcome: 'done' };
     if (options.dryRun) return { ...none, outcome: 'planned', changed: true };
-    await options.confirm(members.map(({ node }) => node));
-    const ended = await Promise.all(members.map(({ remote, host }) => end(remote, host, options)));
-    const isWhole = ended.every(({ failure }) => failure === undefined);
-    return { outcome: isWhole ? 'done' : 'incomplete', changed: true, faults, hosts: ended };
+    await options.confirm(
+      doomed.map(({ host, facts }) => facts.member?.node ?? `${host} (remains of a former node)`),
+    );
+    const warnings = await stopResources(doomed, options);
+    const ended = await Promise.all(doomed.map((host) => end(host, options)));
+    const outcome = ended.every(({ failure }) => failure === undefined) ? 'done' : 'incomplete';
+    return { outcome, changed: true, faults: warnings, hosts: ended };
   } finally {
     for (const { remote } of open) remote.close();
   }
 }
 
+async function withFacts(host: OpenHost): Promise<Doomed> {
+  const script = probeScript({ names: [], port: 0, agents: [], fenceAgents: [] });
+  const answer = await host.remote.shOrThrow('the questions to it', script);
+  return { ...host, facts: parseHostFacts(answer) };
+}
+
+/** The nodes of other clusters. A node that does not run knows only the name under which it has joined. */
+function strangers(hosts: readonly Doomed[], name: string): readonly Fault[] {
+  const members = hosts.flatMap(({ host, facts: { member } }) =>
+    member ? { host, ...member } : [],
+  );
+  const own =
+    members.find(({ cluster }) => cluster === name) ??
+    members.find(({ joinedAs }) => joinedAs === name);
+  return members
+    .filter(({ clusterId }) => clusterId !== own?.clusterId)
+    .map(({ host, cluster, node }) => {
+      const text = `is node ${node} of cluster ${cluster}, not of ${name}`;
+      const fix = own
+        ? 'leave it out'
+        : `leave it out, or destroy ${cluster} if that is its former name`;
+      return { host, severity: 'fault', topic: 'leftover', text, fix };
+    });
+}
+
+/**
+ * Has the cluster stop its resources in order and by their agents, which also ends mounts and virtual machines. Returns a
+ * warning if that is not possible.
+ */
+async function stopResources(
+  hosts: readonly Doomed[],
+  { say }: DestroyOptions,
+): Promise<readonly Fault[]> {
+  let warning: Fault | undefined;
+  for (const { host, remote, facts } of hosts) {
+    if (facts.member === undefined || !facts.isActive) continue;
+    const warn = (why: string): Fault => ({
+      host,
+      severity: 'warning',
+      topic: 'leftover',
+      text: `the resources were not stopped in order: ${why}`,
+      fix: 'end mounts and virtual machines of the cluster by hand',
+    });
+    const status = await new RemoteCluster(remote).status().catch(() => undefined);
+    if (status?.raft.quorate !== true) {
+      warning = warn('the cluster has no quorum');
+      continue;
+    }
+    const { members } = status.facts;
+    const named = new Set([...sharedWitnessesIn(members), ...hosts.map(nodeOf)]);
+    const others = members.filter(
+      ({ node, presence }) => presence === 'joined' && !named.has(node),
+    );
+    // The nodes that are left out must keep their resources.
+    if (others.length > 0) {
+      return [warn(`--nodes leaves out ${others.map(({ node }) => node).join(', ')}`)];
+    }
+    say({ host, state: 'doing', text: 'stopping all resources' });
+    const command = `holdfast cluster stop --yes --wait=${haltMs / 1000}s --json`;
+    const { exitCode, stdout, stderr } = await remote.sh(command, haltMs + endMs);
+    return exitCode === 0 ? [] : [warn(errorWords(stdout) ?? stderr.trim())];
+  }
+  return warning === undefined ? [] : [warning];
+}
+
+function nodeOf({ facts }: Doomed): string | undefined {
+  return facts.member?.node;
+}
+
 async function end(
-  remote: RemoteHost,
-  host: string,
+  { remote, host }: Doomed,
   { say }: DestroyOptions,
 ): Promise<{ readonly host: string; readonly failure: string | undefined }> {
   try {
     say({ host, state: 'doing', text: 'stopping' });
     await remote.shOrThrow('it could not be stopped', endNode);
     await until('it has not stopped', endMs, async () => (await remote.sh(isOver)).exitCode === 0);
+    await remote.shOrThrow('its resources could not be stopped', endCopies, haltMs);
     await remote.shOrThrow('its files could not be removed', stateRemoval, endMs);
     say({ host, state: 'done', text: 'is no longer a node' });
     return { host, failure: undefined };

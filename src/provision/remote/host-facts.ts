@@ -32,9 +32,16 @@ export interface HostFacts {
   readonly readOnly: readonly string[];
   /** Set if it is a node of a cluster already. */
   readonly member:
-    | { readonly cluster: string; readonly clusterId: string; readonly node: string }
+    | {
+        /** The present name if the node runs. */
+        readonly cluster: string;
+        /** The name of the cluster when the node joined, if it was renamed since. */
+        readonly joinedAs?: string | undefined;
+        readonly clusterId: string;
+        readonly node: string;
+      }
     | undefined;
-  /** A log without a node, as a node that was half removed leaves it. */
+  /** A log or keys without a node, as a node that was half removed leaves it. */
   readonly hasOldLog: boolean;
   /** Units of other cluster managers that run. */
   readonly otherStacks: readonly string[];
@@ -59,6 +66,8 @@ export function parseHostFacts(text: string): HostFacts {
   const numbers = (key: string): Readonly<Record<string, number>> =>
     Object.fromEntries(pairs(key).map(([name, value]) => [name, Number(value)]));
   const [cluster, clusterId, node] = ['cluster', 'cluster-id', 'node'].map(one);
+  const renamed = one('renamed') ?? cluster;
+  const former = renamed === cluster ? {} : { joinedAs: cluster };
   const systemd = one('systemd');
   return {
     hostname: one('hostname') ?? '',
@@ -81,7 +90,7 @@ export function parseHostFacts(text: string): HostFacts {
     member:
       clusterId === undefined || node === undefined
         ? undefined
-        : { cluster: cluster ?? clusterId, clusterId, node },
+        : { cluster: renamed ?? clusterId, clusterId, node, ...former },
     hasOldLog: one('old-log') !== undefined,
     otherStacks: all('stack'),
     installed: one('installed'),

@@ -32,6 +32,7 @@ export class HostWork {
   #failure: string | undefined;
   #isAdmitted = false;
   #isRefreshed = false;
+  #isPrepared = false;
 
   constructor(options: {
     readonly remote: RemoteHost;
@@ -79,7 +80,7 @@ export class HostWork {
         const had = present.stdout.split('\n').map((line) => line.split(' ')[0]);
         const added = packages.filter((name) => !had.includes(manager.nameOf(name)));
         if (added.length > 0) this.#undo.push(removalOf(added, manager));
-        const script = `${manager.prepare}\n${scripts.join(' &&\n')}`;
+        const script = `${this.#prepare(manager)}\n${scripts.join(' &&\n')}`;
         await this.remote.shOrThrow(`${names} could not be installed`, script, installMs);
       });
     };
@@ -89,6 +90,13 @@ export class HostWork {
     await install(services, manager.install(services, false), ...disable);
   }
 
+  /** Refreshes the lists of packages once: without a reachable mirror, each attempt waits for its timeouts. */
+  #prepare(manager: PackageManager): string {
+    const script = this.#isPrepared ? '' : manager.prepare;
+    this.#isPrepared = true;
+    return script;
+  }
+
   async #addRepository(manager: PackageManager, repository: Repository): Promise<void> {
     await this.#step(
       'adding the repository',
@@ -96,7 +104,7 @@ export class HostWork {
       async () => {
         const former = this.facts.repository;
         this.#undo.push(former ? manager.addRepository(former) : manager.removeRepository);
-        const script = `${manager.prepare}\n${manager.addRepository(repository)} &&\n${manager.refreshRepository}`;
+        const script = `${this.#prepare(manager)}\n${manager.addRepository(repository)} &&\n${manager.refreshRepository}`;
         await this.remote.shOrThrow(`${repository.url} cannot be used`, script, installMs);
         this.#isRefreshed = true;
       },
@@ -112,14 +120,14 @@ export class HostWork {
     if (source.kind === 'repository') {
       const first = this.#isRefreshed
         ? ''
-        : `${manager.prepare}\n${manager.refreshRepository} &&\n`;
+        : `${this.#prepare(manager)}\n${manager.refreshRepository} &&\n`;
       return [removal, `${first}${manager.installHoldfast({ version: source.version }, false)}`];
     }
     const name = `holdfast.${source.kind === 'tarball' ? 'tar.gz' : source.kind}`;
     const file = await this.remote.upload(source.file, name, source.sha256);
     this.#uploaded = file;
     if (source.kind === 'tarball') return [tarballRemoval(file), tarballInstallation(file)];
-    return [removal, `${manager.prepare}\n${manager.installHoldfast({ file }, false)}`];
+    return [removal, `${this.#prepare(manager)}\n${manager.installHoldfast({ file }, false)}`];
   }
 
   /** Makes it the first node. */
@@ -280,10 +288,14 @@ tar -tzf ${quoted(path)} | sed 's,^[^/]*/,/,' | grep -v '/$' | tr '\\n' '\\0' | 
 rm -rf /usr/lib/holdfast /usr/share/doc/holdfast /var/cache/holdfast; systemctl daemon-reload`;
 }
 
-/** Only where this run has made it: what was there before is a fault that stops everything. */
-/** Units that the cluster ran are the administrator's again, too. */
+/**
+ * Removes the state of a node, and gives the units that the cluster ran back to the administrator. The keys are last: they
+ * show a later run that something is left. A directory that is a mount point stays, and is empty.
+ */
 export const stateRemoval = `systemctl stop holdfast
 systemctl stop holdfast-coordination.path holdfast-discovery.path holdfast-coordination holdfast-discovery 2>/dev/null
-rm -rf /etc/holdfast /var/lib/holdfast /run/holdfast /run/holdfast-discovery /var/lib/holdfast-coordination
 rm -f /run/systemd/system/*.d/50-holdfast.conf
-systemctl daemon-reload`;
+systemctl daemon-reload
+for directory in /run/holdfast /run/holdfast-discovery /var/lib/holdfast-coordination /var/lib/holdfast /etc/holdfast; do
+  rm -rf $directory || [ -z "$(ls -A $directory)" ] || exit 1
+done`;

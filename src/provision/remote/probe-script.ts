@@ -128,8 +128,9 @@ for directory in /usr /var/lib /etc; do
 done
 if [ -e /etc/holdfast/node.json ]; then
   field() { sed -n "s/^  \\"$1\\": \\"\\([^\\"]*\\)\\".*/\\1/p" /etc/holdfast/node.json | head -n 1; }
+  say renamed "$(timeout 10 holdfast status --json 2>/dev/null | sed -n 's/^    "cluster": "\\([^"]*\\)".*/\\1/p' | head -n 1)"
   say cluster "$(field cluster)"; say cluster-id "$(field clusterId)"; say node "$(field node)"
-elif [ -e /var/lib/holdfast/log ]; then say old-log yes; fi
+elif [ -e /var/lib/holdfast/log ] || [ -e /etc/holdfast/node.key ] || [ -e /etc/holdfast/authority.key ]; then say old-log yes; fi
 for unit in pacemaker corosync keepalived sbd; do
   if systemctl is-active --quiet $unit 2>/dev/null; then say stack $unit; fi
 done
