@@ -31,11 +31,13 @@ tasks:
 /** Publishes a version of the package `update`, with this script, in the only repository of the machines. */
 async function publish(host: Host, version: number, postinst: string): Promise<void> {
   const script = `set -e
-mkdir -p /tmp/update/DEBIAN /run/lab/shared/repository
+mkdir -p /tmp/update/DEBIAN /tmp/update/etc /run/lab/shared/repository
 cd /tmp/update/DEBIAN
 printf 'Package: update\\nVersion: %s\\nArchitecture: all\\nMaintainer: test\\nDescription: test\\n' "$0" >control
 printf '#!/bin/sh\\n%s\\n' "$1" >postinst
 chmod 755 . postinst
+echo /etc/update.conf >conffiles
+echo "# version $0" >../etc/update.conf
 cd /run/lab/shared/repository
 dpkg-deb --build /tmp/update "$0.deb"
 { cat /tmp/update/DEBIAN/control
@@ -72,6 +74,8 @@ describe('cluster patch', { timeout: 400_000 }, () => {
       await host.writeFile('/etc/apt/sources.list', source);
     }
     await onAll('apt-get -q update && apt-get -qy install update');
+    // dpkg asks about an edited file in each update.
+    await onAll('echo edited >/etc/update.conf');
     await running.writeFile('/srv/patch.yaml', text);
     await holdfast(running, 'apply', '-f', '/srv/patch.yaml', '--wait');
     await cluster.settled();
@@ -115,6 +119,7 @@ describe('cluster patch', { timeout: 400_000 }, () => {
     });
     const farmReport = await farm.stop();
     expect(await versions()).toEqual(['2', '2', '2']);
+    expect(await onAll('cat /etc/update.conf')).toEqual(['edited', 'edited', 'edited']);
     expect((await boots()).filter((boot) => before.includes(boot))).toEqual([]);
     expect((await cluster.activeHost()).name).toBe(active.name);
     const kinds = (await cluster.events(after)).map(({ what }) => what.kind);
@@ -174,6 +179,36 @@ describe('cluster patch', { timeout: 400_000 }, () => {
     expect(await holdfast(running, 'cluster', 'patch', '--cancel')).toContain('node online gamma');
     await holdfast(running, 'node', 'online', 'gamma', '--wait');
     expect((await status()).patch).toBeUndefined();
+  });
+
+  test('continues after Ctrl-C, and names a node that is down or cannot report a new kernel', async () => {
+    const [alpha, gamma] = [cluster.lab.host('alpha'), cluster.lab.host('gamma')];
+    const untilGo = 'until [ -e /run/lab/shared/go ]; do sleep 0.1; done';
+    const follow = (words: string, said: string) =>
+      alpha.exec([
+        'sh',
+        '-c',
+        `: >/srv/said; (until grep -q '${said}' /srv/said; do sleep 0.1; done; kill -INT $$) &
+        exec holdfast cluster patch ${words} 2>/srv/said`,
+      ]);
+    const begin = `--yes --nodes=gamma --settle=0s -- '${untilGo}'`;
+    expect((await follow(begin, 'gamma: runs the command')).exitCode).toBe(130);
+    expect(await alpha.execOrThrow(['cat', '/srv/said'])).toContain(
+      'the patch continues; to follow',
+    );
+    await gamma.powerOff();
+    expect((await follow('', 'gamma: is down')).exitCode).toBe(130);
+    await gamma.powerOn();
+    expect((await alpha.exec(['holdfast', 'cluster', 'patch'])).stderr).toContain(
+      'was interrupted',
+    );
+    await alpha.writeFile('/run/lab/shared/go', '');
+    const { exitCode, stderr } = await alpha.exec(['holdfast', 'cluster', 'patch', '--resume']);
+    expect([exitCode, stderr]).toEqual([
+      0,
+      expect.stringContaining('warning: gamma is not rebooted'),
+    ]);
+    await cluster.settled();
   });
 
   test('that begins on all nodes at the same moment is one patch', async () => {
