@@ -15,7 +15,7 @@ export const nodeSettings = {
     type: 'flag',
     default: false,
     omitted: true,
-    since: SOFT_STANDBY_LEVEL,
+    since: 13,
     means:
       'with `standby`: it still runs the resources that no other node can run. [`cluster patch`](patching.md) and `drill` set it',
   },
