@@ -13,6 +13,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/cli/apply-add.test.ts',
   'test/cli/apply-again.test.ts',
   'test/cli/apply.test.ts',
+  'test/cli/automation.test.ts',
   'test/cli/command-tree.test.ts',
   'test/cli/config-commands.test.ts',
   'test/cli/drill/two-nodes.test.ts',
