@@ -27,6 +27,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/cli/tasks.test.ts',
   'test/cli/two-nodes.test.ts',
   'test/cli/upgrade-run.test.ts',
+  'test/cli/view-role.test.ts',
   'test/cli/wait-for-result.test.ts',
   'test/cli/without-failover.test.ts',
   'test/compatibility/released.test.ts',
