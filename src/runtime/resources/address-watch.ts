@@ -2,7 +2,7 @@ import { isIPv4 } from 'node:net';
 import type { GateNumber } from '../../model/gate-number.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
-import { type Device, findDevice, hasOwnAddress, isFloating } from '../gate/devices.ts';
+import { type Device, findDevice, hasOwnAddress } from '../gate/devices.ts';
 import type { HeartAddresses } from './address-agent.ts';
 import type { Announcements } from './announcements.ts';
 import type { HostDevices } from './host-devices.ts';
@@ -41,8 +41,6 @@ interface Watched {
   readonly gate: GateNumber;
   /** The device had an address of the host's own when this one was last seen there. */
   hadOwn: boolean;
-  /** The addresses of the host that the device had then. */
-  own: readonly string[];
   /** Set while it waits for the host's own address. */
   waiting?: NodeJS.Timeout | undefined;
   /** When it was restored recently, on the monotonic clock. */
@@ -89,13 +87,10 @@ export class AddressWatch {
   follow(held: HeldAddress, gate: GateNumber, devices: readonly Device[]): void {
     const known = this.#watched.get(keyOf(held));
     const hadOwn = hasOwnAddress(held, devices);
-    const own = (findDevice(held.device, devices)?.addresses ?? [])
-      .filter((item) => item.scope !== 'link' && !isFloating(item))
-      .map(({ address }) => address);
     if (known?.gate !== gate) {
       clearTimeout(known?.waiting);
-      this.#watched.set(keyOf(held), { held, gate, hadOwn, own, restoredAt: [] });
-    } else if (known.waiting === undefined) Object.assign(known, { hadOwn, own });
+      this.#watched.set(keyOf(held), { held, gate, hadOwn, restoredAt: [] });
+    } else if (known.waiting === undefined) known.hadOwn = hadOwn;
     this.start();
   }
 
@@ -135,6 +130,7 @@ export class AddressWatch {
       return;
     }
     const here = [...this.#watched.values()].filter(({ held }) => held.device === event.device);
+    if (event.kind === 'renamed') return this.#renamed(here, event.to);
     const isHeld = ({ held }: Watched): boolean =>
       event.kind !== 'carrier' && held.address === event.address;
     if (event.kind === 'address-gone' && !here.some(isHeld)) {
@@ -156,7 +152,6 @@ export class AddressWatch {
         return;
       }
       case 'address-new':
-        void this.#noteRenamed(event.device, event.address);
         if (here.some(isHeld)) return;
         this.#options.onNetwork();
         for (const watched of here) void this.#resume(watched);
@@ -170,21 +165,14 @@ export class AddressWatch {
     }
   }
 
-  /**
-   * A device that is gone may be made again in a moment, such as a bond. One whose own address is on another device has
-   * been renamed: its floating addresses fail now, and their next start finds the new name.
-   */
-  async #noteRenamed(device: string, address: string): Promise<void> {
-    const isMoved = ({ held, own }: Watched): boolean =>
-      held.device !== device && own.includes(address);
-    if (![...this.#watched.values()].some(isMoved)) return;
-    const devices = await this.#options.devices.look().catch(() => undefined);
-    for (const watched of [...this.#watched.values()].filter(isMoved)) {
+  /** The host's own address will not return to the former name. The next start finds the new one. */
+  #renamed(here: readonly Watched[], to: string): void {
+    for (const watched of here) {
       const { held } = watched;
-      if (devices === undefined || findDevice(held.device, devices) !== undefined) continue;
       this.#drop(watched);
-      this.#options.onGone(held, `${held.device}, which had ${held.address}, is now ${device}`);
+      this.#options.onGone(held, `${held.device}, which had ${held.address}, is now ${to}`);
     }
+    this.#options.onCarrier();
   }
 
   #setFirst(here: readonly Watched[]): void {

@@ -15,6 +15,7 @@ export type KernelEvent =
   | { readonly kind: 'address-second'; readonly device: string; readonly address: string }
   /** A device has a carrier again, or has lost it. */
   | { readonly kind: 'carrier'; readonly device: string; readonly isThere: boolean }
+  | { readonly kind: 'renamed'; readonly device: string; readonly to: string }
   /** Events may have been missed, because the connection was opened again or was too slow: check the state. */
   | { readonly kind: 'missed' };
 
@@ -27,6 +28,8 @@ export class KernelEvents {
   readonly #on: (event: KernelEvent) => void;
   readonly #command: readonly string[];
   readonly #up = new Map<string, boolean>();
+  /** The names of devices by their index: in lines about addresses, `ip monitor` keeps the name that it has seen first. */
+  readonly #names = new Map<string, string>();
   /** The prefix lengths with which an address is on a device, as far as events have shown. */
   readonly #prefixes = new Map<string, Set<string>>();
   #child: ChildProcess | undefined;
@@ -60,6 +63,7 @@ export class KernelEvents {
     // `ip monitor` reports here that the kernel dropped events, and continues (`rtnl_listen` of iproute2).
     child.stderr?.on('data', () => this.#missed());
     this.#prefixes.clear();
+    this.#names.clear();
     setTimeout(() => this.#on({ kind: 'missed' }), settledMs).unref();
     child.once('error', () => this.#ended());
     child.once('close', () => this.#ended());
@@ -83,14 +87,19 @@ export class KernelEvents {
   #read(line: string): void {
     const found = addressPattern.exec(line)?.groups;
     if (found !== undefined) {
-      const { deleted, device = '', address = '', prefix = '' } = found;
+      const { deleted, index = '', address = '', prefix = '' } = found;
+      const device = this.#names.get(index) ?? found.device ?? '';
+      this.#names.set(index, device);
       if (deleted === undefined) this.#readAddress(device, address, prefix, line);
       else this.#readDeleted(device, address, prefix);
       return;
     }
     const link = readLink(line);
     if (link === undefined) return;
-    const { device, hasCarrier } = link;
+    const { index, device, hasCarrier } = link;
+    const former = this.#names.get(index) ?? device;
+    this.#names.set(index, device);
+    if (former !== device) this.#on({ kind: 'renamed', device: former, to: device });
     const hadCarrier = this.#up.get(device) ?? true;
     this.#up.set(device, hasCarrier);
     if (hasCarrier !== hadCarrier) this.#on({ kind: 'carrier', device, isThere: hasCarrier });
@@ -125,13 +134,14 @@ export class KernelEvents {
 
 /** The form in which `ip -o monitor` prints an address. */
 const addressPattern =
-  /^(?<deleted>Deleted )?\d+: (?<device>\S+)\s+inet6? (?<address>[^\s/]+)(?: peer [^\s/]+)?\/(?<prefix>\d+)/;
+  /^(?<deleted>Deleted )?(?<index>\d+): (?<device>\S+)\s+inet6? (?<address>[^\s/]+)(?: peer [^\s/]+)?\/(?<prefix>\d+)/;
 
 /** A device, as `ip -o link` has it; undefined: the line is about something else. */
 function readLink(
   line: string,
-): { readonly device: string; readonly hasCarrier: boolean } | undefined {
-  const [, device, flags] = /^\d+: ([^\s:@]+)(?:@[^\s:]+)?: <([^>]*)>/.exec(line) ?? [];
+): { readonly index: string; readonly device: string; readonly hasCarrier: boolean } | undefined {
+  const [, index = '', device, flags] =
+    /^(\d+): ([^\s:@]+)(?:@[^\s:]+)?: <([^>]*)>/.exec(line) ?? [];
   if (device === undefined || flags === undefined) return undefined;
-  return { device, hasCarrier: flags.split(',').includes('LOWER_UP') };
+  return { index, device, hasCarrier: flags.split(',').includes('LOWER_UP') };
 }
