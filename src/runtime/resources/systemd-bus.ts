@@ -197,10 +197,10 @@ export class SystemdBus {
     await this.#call('ResetFailedUnit', [unit], patience);
   }
 
-  /** From now on changes of this unit are reported. */
+  /** From now on changes of this unit are reported, and starts that end at an assertion. */
   async follow(path: string): Promise<void> {
     this.#followed.add(path);
-    await this.#connection.listen(ruleOf(path));
+    await Promise.all([this.#connection.listen(ruleOf(path)), this.#connection.listen(jobRule)]);
   }
 
   /**
