@@ -343,15 +343,15 @@ export const ofStatus: readonly RemedyCase[] = [
   },
   {
     status: 'unit-shared',
-    // As an earlier version has stored it.
-    cause: ({ cluster }) =>
-      cluster.configure(({ resources }) => ({
-        resources: [
-          ...resources,
-          primitive('twin', { kind: 'systemd', unit: 'postgresql.service' }),
-        ],
-      })),
+    // The agent accepts it, as it does the text of a backup.
+    cause: async ({ served }) => {
+      const client = new ControlClient({ socket: served.socket(), by: 'ann', timeoutMs: 60_000 });
+      const { source = '', version } = await client.config();
+      const text = source.replace('groups:', '  twin: { agent: "systemd:postgresql" }\ngroups:');
+      await client.configure({ text, ifVersion: version, what: 'a restore', dryRun: false });
+    },
     proposes: 'holdfast resource delete twin',
+    answer: 'twin',
   },
   {
     status: 'node-leaving',

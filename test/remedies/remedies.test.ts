@@ -78,7 +78,10 @@ describe('a command that is proposed', () => {
     expect(await proposals(here, item), screen).toContain(proposes);
     expect(screen.replace(/\s+/g, ' ')).toContain(proposes);
 
-    const ofHost = /^(?:on \w+: )?((?!holdfast)(?:journalctl|systemctl|df) .*)/.exec(proposes)?.[1];
+    const ofHost =
+      /^(?:(?:.*; otherwise )?on \w+: )?((?!holdfast)(?:journalctl|systemctl|df) .*)/.exec(
+        proposes,
+      )?.[1];
     // A simulated host has no shell: the tests on machines execute these.
     if (ofHost !== undefined) {
       return expect([...looks, ...onHosts.map((other) => other.proposes)]).toContain(ofHost);
