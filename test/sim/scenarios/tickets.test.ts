@@ -180,3 +180,21 @@ it('a ticket that was granted by hand becomes manual, automatic and manual again
   sites.run(3000);
   expect(runsWeb(sites.paris)).toBe(false);
 });
+
+it('a manual ticket that was taken with --is-off has a warning until that site answers again', () => {
+  const sites = new SiteClusters(front + manual, runsWeb);
+  sites.run(3000);
+  sites.request('paris', 'grant', { ticket: 'shop' });
+  sites.untilUsing('paris', 5000);
+  sites.cutOff.add('oslo');
+  sites.run(7000);
+  expect(problems(sites.paris).join()).not.toContain('--is-off');
+  for (const host of sites.paris.simulation.hosts) host.powerOff();
+  sites.request('oslo', 'seize', { ticket: 'shop', off: ['paris'] });
+  sites.untilUsing('oslo', 5000);
+  expect(problems(sites.oslo).join()).toContain('keep paris off until the line to oslo works');
+  sites.cutOff.clear();
+  sites.paris.simulation.powerOnAll();
+  sites.run(8000);
+  expect(problems(sites.oslo).join()).not.toContain('--is-off');
+});
