@@ -105,6 +105,27 @@ describe('cluster patch', { timeout: 60_000 }, () => {
     expect((await served.run('status')).out).toContain('only resources that no other node can run');
   });
 
+  test('below feature level 13 ends the standby if it stops while the peer is missing', async () => {
+    const client = await begin({ argv: ['false'] });
+    const present = client.status.bind(client);
+    vi.spyOn(client, 'status').mockImplementation(async () => {
+      const status = await present();
+      return { ...status, facts: { ...status.facts, level: 12 } };
+    });
+    let during: unknown;
+    when(
+      ({ patch }) => patch?.step === 'update',
+      () => {
+        during = served.cluster.status(0)?.nodes.alpha;
+        lose(bravo());
+      },
+    );
+    expect(await work(client)).toContain('exit code 1');
+    expect(during).toHaveProperty('standby', true);
+    expect(during).not.toHaveProperty('softStandby');
+    expect(placesOf('web')).toEqual(['alpha']);
+  });
+
   test('says that its node is down', async () => {
     await begin({ nodes: ['bravo'] });
     lose(bravo());
