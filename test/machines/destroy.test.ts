@@ -47,12 +47,13 @@ describe('a cluster that is managed on one of its own servers', () => {
     alpha = lab.host('alpha');
     await install(alpha, deb);
     const names = lab.hosts.map((host) => `Host ${host.name}\n  HostName ${host.address()}\n`);
-    await alpha.writeFile('/root/.ssh/config', names.join(''));
+    const ssh = (await alpha.execOrThrow(['sh', '-c', 'echo ~root/.ssh'])).trim();
+    await alpha.writeFile(`${ssh}/config`, names.join(''));
     await alpha.writeFile(
-      '/root/.ssh/id_ed25519',
+      `${ssh}/id_ed25519`,
       readFileSync(join(lab.directory, 'ssh-key'), 'utf8'),
     );
-    await alpha.execOrThrow(['chmod', '600', '/root/.ssh/config', '/root/.ssh/id_ed25519']);
+    await alpha.execOrThrow(['chmod', '600', `${ssh}/config`, `${ssh}/id_ed25519`]);
     await alpha.writeFile('/srv/site.yaml', config);
   });
   afterAll(async () => {
