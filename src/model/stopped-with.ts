@@ -26,7 +26,9 @@ export function stoppedWith(
   for (const { dependent, primary, kind, rule } of relationsOf(config)) {
     if (kind !== 'needs') continue;
     const needing = needingOf(config, dependent, rules.get(rule ?? ''));
-    for (const { id } of primitivesNamed(config, primary)) {
+    // In a rule, a server of a warm standby stands for the addresses of its group.
+    const named = rule === undefined ? primary : (warmGroupOf(config, primary)?.id ?? primary);
+    for (const { id } of primitivesNamed(config, named)) {
       followers.set(id, [...(followers.get(id) ?? []), ...needing]);
     }
   }

@@ -47,6 +47,7 @@ describe('two nodes with a fence device each', () => {
       'either node may fail: the other one runs all services once a fence device has confirmed that it is off\n',
     );
     expect(until(isWhole)).toBe(true);
+    expect((await served.run('doctor')).out).toContain('either node may fail');
     expect(survivesLossOf(served.cluster.ownerOf('web'))).toBe(true);
   });
 

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { frontGroup } from '../sim/sample-cluster.ts';
 import type { CommandEnd } from './support/run-command.ts';
 import { ServedCluster } from './support/served-cluster.ts';
 
@@ -94,4 +95,16 @@ test('no command says that a node may fail while a service runs nowhere', async 
   expect(flat(await served.run('doctor'))).not.toContain('may fail');
   expect((await served.run('status', '--json')).out).not.toContain('may fail');
   expect(flat(await withFile('config check', text))).toContain('no node can run db');
+});
+
+test.each([
+  [2, 'either node may fail'],
+  [3, 'any one node may fail'],
+])('doctor finds a failover for the warm standby of %i nodes', async (nodes, sentence) => {
+  await served.stop();
+  served = await ServedCluster.start({
+    nodes,
+    resources: [frontGroup({ overlap: 'allowed' }, true)],
+  });
+  expect(flat(await served.run('doctor'))).toContain(sentence);
 });

@@ -1,7 +1,11 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { stuckRules } from '../../../src/model/config-file/stuck-rules.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 
+const root = join(import.meta.dirname, '../../..');
 const nowMs = Date.UTC(2026, 5, 1);
 const warm = 'groups: { site: { members: [ip, web], warm-standby: true } }';
 const cold = 'groups: { site: { members: [ip, web] } }';
@@ -40,6 +44,7 @@ test.each([
   [cloned, `${never('ip')}, order: { first: ip, then: web }`, stopsWeb],
   [`${warm}\n${cloned}`, never('probes'), 'also stops probe, which sets http'],
   ['groups: { site: { members: [ip, probe] } }', never('ip'), 'also stops probe'],
+  [`${warm}\n${cloned}`, `${never('ip')}, order: { first: web, then: probes }`, 'also stops probe'],
   [warm, never('ip'), 'probe sets http only where it runs'],
   [`${warm}\n${cloned}`, never('ip', 'http != okay'), "'http != okay' can never be false"],
   [`${warm}\n${cloned}`, never('ip', 'htpp != ok'), 'while nothing sets htpp'],
@@ -87,4 +92,10 @@ test('names an order that lets a server wait for its own check', () => {
     expect.stringContaining(stopsWeb),
   ]);
   expect(found(layout, rule, 'command: "ping -c1 192.0.2.1"')).toEqual([]);
+});
+
+test.each(globSync('examples/**/*.yaml', { cwd: root }))('names no rule of %s', (path) => {
+  const read = readConfig(readFileSync(join(root, path), 'utf8'));
+  // Some files are for other programs.
+  expect(read.kind === 'valid' ? stuckRules(read.config, { nowMs }) : []).toEqual([]);
 });
