@@ -1,7 +1,7 @@
 import type { PeerAddress } from '../core/node/node-io.ts';
 import type { PeerMessage } from '../core/node/peer-message.ts';
 import type { Entry } from '../core/raft/entry.ts';
-import type { RaftMessage, SnapshotMessage } from '../core/raft/messages.ts';
+import type { HistoryHash, RaftMessage, SnapshotMessage } from '../core/raft/messages.ts';
 import type { Command } from '../model/command.ts';
 import type { NodeId } from '../model/ids.ts';
 import { isVoterSet, isWitnessCommand } from '../model/witness-commands.ts';
@@ -217,21 +217,25 @@ export class PeerGate {
       return this.#snapshotLine(to, 0);
     }
     if (message.kind === 'heartbeat-reply' && message.history !== undefined) {
-      // With a hash of whole commands, a witness could test guesses of a password.
-      const history = { ...message.history, content: undefined };
-      return { kind: 'raft', message: { ...message, history } };
+      return { kind: 'raft', message: { ...message, history: outlineOnly(message.history) } };
     }
     if (message.kind !== 'append') return { kind: 'raft', message };
     const cipher = this.#options.cipher();
     if (cipher === undefined) return undefined;
     const entries = message.entries.map((entry) => sealedEntry(entry, cipher));
-    return { kind: 'raft', message: { ...message, entries } };
+    const previousHash = message.previousHash && outlineOnly(message.previousHash);
+    return { kind: 'raft', message: { ...message, entries, previousHash } };
   }
 
   #snapshotLine(witness: NodeId, line: number): SnapshotLine | undefined {
     const cipher = this.#options.cipher();
     return cipher && this.#snapshots.line(witness, line, cipher);
   }
+}
+
+/** With a hash of whole commands, a witness could test guesses of a password. */
+function outlineOnly({ after, to, outline }: HistoryHash): HistoryHash {
+  return { after, to, outline };
 }
 
 function sealedEntry(entry: Entry, cipher: LogBoxes): Entry {

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../model/ids.ts';
 import type { RaftCore } from './core.ts';
-import type { HeartbeatMessage, HistoryHash } from './messages.ts';
+import type { AppendMessage, HeartbeatMessage, HistoryHash } from './messages.ts';
 import { majority } from './quorum.ts';
 
 /**
@@ -14,11 +14,14 @@ export class Comparison {
   /** The hashes of the entries after that, where they differ. */
   readonly #disputed = new Map<NodeId, HistoryHash>();
 
+  /** The peers whose comparison has come near the end of the log. */
+  readonly #settled = new Set<NodeId>();
+
   constructor(core: RaftCore) {
     this.#core = core;
   }
 
-  /** So many voters have another history that this leader's may be the wrong one. */
+  /** A majority of the voters has another history, so this leader's may be the wrong one. */
   get isOutnumbered(): boolean {
     if (this.#disputed.size === 0) return false;
     const { voters } = this.#core.log.configuration.configuration;
@@ -37,6 +40,7 @@ export class Comparison {
   /** The peer may have another log now. */
   forget(peer: NodeId): void {
     this.#sameTo.delete(peer);
+    this.#settled.delete(peer);
     this.#disputed.delete(peer);
   }
 
@@ -52,14 +56,21 @@ export class Comparison {
       : { compareAfter };
   }
 
+  /** The field for an append: a peer must not continue its history with the entries of another one. */
+  proof(peer: NodeId, previousIndex: number): Pick<AppendMessage, 'previousHash'> {
+    return this.#settled.has(peer) ? {} : { previousHash: this.#core.history.upTo(previousIndex) };
+  }
+
   answered(peer: NodeId, hash: HistoryHash): void {
-    const { history, outbox } = this.#core;
+    const { history, log, outbox, settings } = this.#core;
     const { after, to } = hash;
     if (after < (this.#sameTo.get(peer) ?? 0)) return; // A late answer.
     const result = history.compare(hash);
     if (result === 'same') {
       this.#sameTo.set(peer, to);
-      this.#disputed.delete(peer);
+      if (to >= (this.#disputed.get(peer)?.to ?? 0)) this.#disputed.delete(peer);
+      if (to + settings.maxEntriesPerMessage >= log.commit && !this.differs(peer))
+        this.#settled.add(peer);
     } else if (result === 'other') {
       if (!this.differs(peer)) outbox.note({ kind: 'peer-differs', peer, after, to });
       this.#disputed.set(peer, hash);

@@ -38,7 +38,7 @@ export interface Acknowledgement extends LogPosition {
   readonly voter: NodeId;
 }
 
-/** Hashes of the committed entries after `after`, up to `to`. */
+/** Hashes of the entries after `after`, up to `to`. */
 export interface HistoryHash {
   readonly after: number;
   readonly to: number;
@@ -87,6 +87,8 @@ export interface AppendMessage extends Reminder {
   readonly previousTerm: number;
   readonly entries: readonly Entry[];
   readonly commit: number;
+  /** Of the last entries up to `previousIndex`, until the two histories have been compared (R19). */
+  readonly previousHash?: HistoryHash | undefined;
 }
 
 export type AppendReply = AppendAccepted | AppendRejected;
@@ -150,7 +152,7 @@ export interface HeartbeatReply {
   readonly fedTo?: number;
   /** The sender's log is damaged, and this random number names its request for a repair. The reply counts for nothing else. */
   readonly repair?: number | undefined;
-  /** Answers `compareAfter`. */
+  /** Answers `compareAfter`, or shows why the sender does not accept an append. */
   readonly history?: HistoryHash | undefined;
 }
 

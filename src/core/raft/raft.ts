@@ -75,6 +75,8 @@ export class Raft<Data extends SnapshotData = string>
   #lastLeader: NodeId | undefined;
   /** When it last stepped down because most voters have another history. */
   #yieldedAt: Instant | undefined;
+  /** Until when it accepts no entries of this term's leader that continue another history. */
+  #doubtUntil: Instant | undefined;
   /** The state as last reported by a `role` effect. */
   #reported: {
     readonly role: RaftRole;
@@ -589,7 +591,7 @@ export class Raft<Data extends SnapshotData = string>
     this.#watch.heard(now);
     switch (message.kind) {
       case 'append':
-        acceptAppend(this.#core, from, message);
+        if (!this.#doubts(from, message, now)) acceptAppend(this.#core, from, message);
         return;
       case 'snapshot':
         this.#receiver.receive(from, message);
@@ -633,6 +635,16 @@ export class Raft<Data extends SnapshotData = string>
     return false;
   }
 
+  /** R19: leaves the majority the time to decide, and no more, because the alarm may be false. */
+  #doubts(leader: NodeId, append: AppendMessage, now: Instant): boolean {
+    if (this.#doubtUntil !== undefined && now >= this.#doubtUntil) return false;
+    const hash = this.#core.history.contradiction(append);
+    if (hash === undefined) return false;
+    if (this.#doubtUntil === undefined) this.#answerHeartbeat(leader, 0, hash);
+    this.#doubtUntil ??= addMs(now, this.#core.settings.electionMaxMs);
+    return true;
+  }
+
   #historyFor({ compareAfter }: HeartbeatMessage): HistoryHash | undefined {
     return compareAfter === undefined ? undefined : this.#core.history.next(compareAfter);
   }
@@ -669,6 +681,7 @@ export class Raft<Data extends SnapshotData = string>
     if (this.#role.kind === 'leader') this.#stepDown('newer-term', now);
     if (this.#role.kind === 'pre-candidate') this.#watch.retry(now);
     this.#role = { kind: 'follower', leader: undefined };
+    this.#doubtUntil = undefined;
     this.#receiver.forget();
     this.#core.enterTerm(term);
   }

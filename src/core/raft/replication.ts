@@ -279,6 +279,7 @@ export class Replication {
       entries,
       commit,
       ...this.#reminder(peer, progress),
+      ...this.comparison.proof(peer, previousIndex),
     });
     const last = previousIndex + entries.length;
     progress.commitSent = Math.max(progress.commitSent, Math.min(commit, last));

@@ -31,7 +31,7 @@ const KINDS = [
   'timeout-now',
 ] as const satisfies readonly RaftMessage['kind'][];
 
-/** These fields follow the others as JSON, if a message has any. Older versions do not read that far. */
+/** These fields follow the others as one JSON object, unless all are absent. Older versions do not read that far. */
 const EXTRAS = [
   'acknowledged',
   'acknowledgements',
@@ -39,6 +39,7 @@ const EXTRAS = [
   'repair',
   'compareAfter',
   'history',
+  'previousHash',
   'outvoted',
 ];
 

@@ -76,6 +76,7 @@ function asOld(message: RaftMessage): RaftMessage {
     'repair',
     'compareAfter',
     'history',
+    'previousHash',
     'outvoted',
   ];
   return Object.fromEntries(
@@ -236,20 +237,24 @@ describe('a member that returns with an older disk', () => {
 
 describe('a member with another history', () => {
   /** Changes a command that the node has applied, so that only the hash shows it. */
-  function falsify(node: TestNode, command = 'other'): void {
+  function falsify(node: TestNode, command: string): void {
     const entry =
       node.disk.entries.find((item) => item.kind === 'command') ?? expect.fail('no command');
     node.disk.entries[entry.index - 1] = { ...entry, command };
   }
 
-  /** Restarts the node from a falsified disk. The oracle would object to the entry, so a snapshot covers it. */
-  function diverge(cluster: TestCluster, node: TestNode, command?: string): void {
-    const { index, data } = node.machine;
-    cluster.input(node, { kind: 'snapshot', index, data });
+  /** Restarts nodes, each with a history of its own. The oracle would object to the entry, so a snapshot covers it. */
+  function diverge(cluster: TestCluster, ...nodes: readonly TestNode[]): void {
+    for (const node of nodes) {
+      const { index, data } = node.machine;
+      cluster.input(node, { kind: 'snapshot', index, data });
+    }
     cluster.runFor(100);
-    falsify(node, command);
-    cluster.crash(node);
-    boot(cluster, node);
+    for (const node of nodes) {
+      cluster.crash(node);
+      falsify(node, `of ${node.id}`);
+    }
+    for (const node of nodes) boot(cluster, node);
   }
 
   test('stops, stays stopped, and is repaired from an empty log', () => {
@@ -275,6 +280,7 @@ describe('a member with another history', () => {
       leader,
       others: [node],
     } = group(3);
+    for (const command of ['a', 'b']) commit(cluster, command);
     diverge(cluster, node);
     cluster.input(leader, { kind: 'transfer', to: node.id });
     cluster.runFor(100);
@@ -283,6 +289,22 @@ describe('a member with another history', () => {
     expect(node.raft?.condition).toBe('differs');
     expect(conditions(cluster)).toEqual(['differs']);
     expect(commit(cluster, 'second')).toBe(true);
+  });
+
+  test('does not add its later entries to the history of the others when it is elected', () => {
+    const { cluster, leader: node, others } = group(3);
+    const { term, entries } = node.disk.read();
+    for (const member of cluster.nodes) cluster.crash(member);
+    const foreign = entries.map((entry) =>
+      entry.kind === 'command' ? { ...entry, command: 'other' } : entry,
+    );
+    const later = { index: entries.length + 1, term, kind: 'command', command: 'later' } as const;
+    node.disk.replace({ term, votedFor: node.id, entries: [...foreign, later] });
+    for (const member of cluster.nodes) cluster.start(member);
+    expect(cluster.runUntil(() => cluster.leader === node, 1000)).toBe(true);
+    cluster.runFor(8000);
+    expect(others.map(({ machine }) => machine.data)).toEqual(['["first"]', '["first"]']);
+    expect(node.raft?.condition).toBe('differs');
   });
 
   test('is only disputed while no majority confirms the leader', () => {
@@ -294,7 +316,7 @@ describe('a member with another history', () => {
     cluster.crash(third);
     cluster.input(leader, { kind: 'stream-up', peer: third.id });
     diverge(cluster, node);
-    cluster.runFor(3000);
+    cluster.runFor(4000);
     expect(leader.raft?.disputed).toEqual([node.id]);
     expect(commit(cluster, 'second')).toBe(true);
     boot(cluster, third);
@@ -304,7 +326,7 @@ describe('a member with another history', () => {
 
   test('stops no member if all hashes differ, as after a mistake in computing them', () => {
     const { cluster } = group(3);
-    for (const node of cluster.nodes) diverge(cluster, node, `of ${node.id}`);
+    diverge(cluster, ...cluster.nodes);
     cluster.runFor(20_000);
     expect(cluster.marks.has('peer-differs')).toBe(true);
     expect(conditions(cluster)).toEqual([]);

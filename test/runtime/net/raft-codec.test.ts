@@ -43,6 +43,29 @@ const messages: readonly RaftMessage[] = [
 ];
 
 describe('a message of Raft in bytes', () => {
+  test('has the fields of repairs and comparisons after all that older versions read', () => {
+    const hash = { after: 3, to: 9, outline: 'a', content: 'b' };
+    const acknowledged = { index: 7, term: 5 };
+    const acknowledgements = [{ voter: nodeId('beta'), ...acknowledged }];
+    const added: Partial<Record<RaftMessage['kind'], object>> = {
+      vote: { acknowledged, isPair: true },
+      append: { acknowledged, previousHash: hash },
+      heartbeat: {
+        acknowledgements,
+        repair: { request: 1, index: 2 },
+        compareAfter: 0,
+        outvoted: hash,
+      },
+      'heartbeat-reply': { repair: 0, history: hash },
+    };
+    for (const message of messages) {
+      const longer = { ...message, ...added[message.kind] };
+      const [old, bytes] = [encodeRaftMessage(message), encodeRaftMessage(longer)];
+      expect(decodeRaftMessage(bytes)).toEqual(longer);
+      expect(bytes.subarray(0, old.length).equals(old)).toBe(true);
+    }
+  });
+
   test('comes back as it was, whatever its kind', () => {
     for (const message of messages) {
       expect(decodeRaftMessage(encodeRaftMessage(message))).toEqual(message);
