@@ -52,7 +52,9 @@ export class OwnRounds {
     this.#checkLoop(timing, now);
     this.#saveRuns();
     const isAnnounced = this.#departure.isAnnounced;
-    const isOut = guard.lost || this.#givenUp || this.#loop === 'gives-up';
+    // R17: without a whole log the node cannot end its retired incarnation by a join, so the others must declare it lost.
+    const hasWithdrawn = this.#parts.voter.abstains && guard.incarnation === 0;
+    const isOut = guard.lost || this.#givenUp || this.#loop === 'gives-up' || hasWithdrawn;
     const incarnation = isOut ? 0 : lease.incarnation;
     pace.choose(peers, lease, timing, isAnnounced || isOut, now);
     this.#followReports();
