@@ -1,3 +1,4 @@
+import { abstainingNodes } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { isSilent, type Sight, seenStatus, sightsOf } from '../api/seen-status.ts';
 import { isUnwatched } from '../api/unwatched-nodes.ts';
@@ -106,7 +107,9 @@ function stateOf(
   return config?.standby ? 'standby' : 'online';
 }
 
-function voteOf({ raft, nodes }: StatusReport, { node }: MemberStatus): NodeView['vote'] {
+function voteOf(status: StatusReport, { node }: MemberStatus): NodeView['vote'] {
+  const { raft, nodes } = status;
+  if (abstainingNodes(status).includes(node)) return '-';
   if (raft.leader === node) return 'leader';
   if (raft.voters.includes(node)) {
     return Object.hasOwn(nodes, node) && nodes[node]?.role === 'witness' ? 'witness' : 'voter';

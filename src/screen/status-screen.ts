@@ -1,7 +1,7 @@
 import { featureStatuses } from '../api/feature-status.ts';
 import { isAtRisk, presentSurvival } from '../api/present-survival.ts';
 import { problemsOf } from '../api/problems.ts';
-import { quorumState } from '../api/quorum.ts';
+import { abstainingNodes, quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { nodesInReach } from '../api/seen-status.ts';
 import { siteViews } from '../api/site-views.ts';
@@ -43,6 +43,11 @@ const BRIEF = { lines: 23, problemLines: 6, places: 3 } as const;
 /** `holdfast status`: problems first, then nodes, then resources. Fits 80 × 24 for a small cluster, and for a large one, of which it shows less. */
 export function statusScreen(status: StatusReport, screen: Screen): string {
   const problems = problemsOf(status);
+  if (abstainingNodes(status).includes(status.self)) {
+    const head = `${status.self} takes no part in its cluster, and does not know what runs there`;
+    const lines = problems.flatMap((item) => problemLines(item, screen));
+    return [screen.paint('bad', cut(head, screen.width)), ...lines].join('\n');
+  }
   const urgent = problems.filter(({ severity }) => severity !== 'note');
   const notes = problems.filter(({ severity }) => severity === 'note');
   const isBrief = !screen.all && status.facts.members.length > MESH_NODES_MAX;

@@ -23,6 +23,16 @@ export const testedElsewhere: readonly {
     code: 'patch-stopped',
     proposes: 'holdfast cluster patch --resume',
   },
+  ...[
+    'systemctl restart holdfast',
+    'systemctl restart holdfast-coordination',
+    'systemctl restart holdfast-witness',
+  ].map((proposes) => ({ file: 'test/e2e/restored-disks.test.ts', code: 'log-differs', proposes })),
+  {
+    file: 'test/e2e/restored-disks.test.ts',
+    code: 'log-damaged',
+    proposes: 'holdfast quorum recover --damaged alpha',
+  },
   { file: 'test/machines/postgresql.test.ts', proposes: 'holdfast resource reinit postgres' },
 ];
 

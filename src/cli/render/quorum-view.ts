@@ -1,10 +1,10 @@
-import { isStalled, muteVoters, quorumState } from '../../api/quorum.ts';
+import { abstainingNodes, isStalled, muteVoters, quorumState } from '../../api/quorum.ts';
 import { redundancyOf, survivedInTurn } from '../../api/redundancy.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { type TwoNodeReport, twoNodeText } from '../../api/two-node-report.ts';
 import { spanText } from '../../model/duration.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { counted } from '../../model/reason-text.ts';
+import { counted, listText } from '../../model/reason-text.ts';
 import { VOTERS_MIN } from '../../model/survival.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { type Cell, type Row, tableLines } from '../../screen/table.ts';
@@ -47,6 +47,10 @@ export function quorumView(status: StatusReport): QuorumView {
 function survivalText(status: StatusReport, view: QuorumView): string {
   const { survives, twoNode, quorate, needed, reached } = view;
   if (!quorate) {
+    const abstaining = abstainingNodes(status);
+    if (abstaining.length > 0) {
+      return `${listText(abstaining)} cannot vote before a repair of the log: see "holdfast status"`;
+    }
     const missing = needed - reached.length;
     if (missing > 0) return `needs ${counted(missing, 'more voter', 'more voters')} to continue`;
     return isStalled(status) || muteVoters(status).length > 0
@@ -76,7 +80,9 @@ function movedVoteLines({ self, facts }: StatusReport, view: QuorumView): readon
 }
 
 /** How this node sees another one. */
-function seenText({ self, peers, facts, wallMs }: StatusReport, node: NodeId): Cell {
+function seenText(status: StatusReport, node: NodeId): Cell {
+  const { self, peers, facts, wallMs } = status;
+  if (abstainingNodes(status).includes(node)) return { text: 'log needs a repair', mood: 'bad' };
   if (node === self) return { text: 'this node' };
   if (peers.some((peer) => peer.node === node && peer.heard)) return { text: 'heard' };
   const left = facts.members.find((item) => item.node === node && item.presence === 'left');
