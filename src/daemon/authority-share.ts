@@ -10,7 +10,7 @@ import { CredentialError } from '../runtime/pki/secure-files.ts';
 
 /** Messages between agents about the CA key; beside the messages of their state machines. */
 export type AuthorityMessage =
-  /** A voter without the key asks a voter for it. */
+  /** A voter without the key asks for it. */
   | { readonly kind: 'authority-wanted' }
   /** The key (PKCS#8, PEM), to a voter only. */
   | { readonly kind: 'authority-key'; readonly keyPem: string }
@@ -77,12 +77,14 @@ export class AuthorityShare {
         journal('notice', `agent: sent the CA key to ${from}, which is a voter`);
         return;
       case 'authority-key':
-        if (!isVoter || !voters.includes(from) || hasAuthorityKey(directory)) return;
+        if (!isVoter || hasAuthorityKey(directory)) return;
         storeAuthorityKey(directory, message.keyPem);
         journal('notice', `agent: received the CA key from ${from}`);
         return;
       case 'authority-held':
-        if (isVoter && hasAuthorityKey(directory)) send(from, { kind: 'authority-holder' });
+        if (!isVoter) return;
+        // After a recovery the only copy may be on a former voter.
+        send(from, { kind: hasAuthorityKey(directory) ? 'authority-holder' : 'authority-wanted' });
         return;
       case 'authority-holder':
         if (isVoter || !voters.includes(from)) return;

@@ -43,7 +43,7 @@ const senders: Readonly<Record<IncomingMessage['kind'], readonly PeerKind[]>> = 
   'package-chunk': nodes,
   'package-state': members,
   'authority-wanted': voters,
-  'authority-key': voters,
+  'authority-key': nodes,
   'authority-held': nodes,
   'authority-holder': voters,
   'certificate-wanted': nodes,

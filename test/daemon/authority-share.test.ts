@@ -84,14 +84,12 @@ describe('the key that signs newcomers', () => {
     expect(holders()).toEqual([beta, gamma]);
   });
 
-  it('is never removed by the last node that has it', () => {
-    voters = [beta, gamma];
-    shares.get(alpha)?.look();
-    const asked = said.shift();
-    expect(asked?.message.kind).toBe('authority-held');
-    shares.get(beta)?.receive(alpha, { kind: 'authority-held' });
-    expect(said).toEqual([]);
-    expect(holders()).toEqual([alpha]);
+  it('is never removed by the last node that has it, which hands it to a voter first', () => {
+    voters = [beta];
+    settle();
+    expect(holders()).toEqual([alpha, beta]);
+    settle();
+    expect(holders()).toEqual([beta]);
   });
 
   it('is given to nobody who does not vote, whatever it says', () => {
@@ -99,7 +97,7 @@ describe('the key that signs newcomers', () => {
     expect(said).toEqual([]);
   });
 
-  it('is taken from voters only, by voters only, and never in the place of one that is there', () => {
+  it('is taken by voters only, and never in the place of one that is there', () => {
     const message = { kind: 'authority-key', keyPem: foreign.keyPem } as const;
     shares.get(beta)?.receive(gamma, message);
     shares.get(gamma)?.receive(alpha, message);

@@ -45,7 +45,7 @@ const allowed: Readonly<Record<IncomingMessage['kind'] | 'sealed-snapshot' | 'un
   'package-chunk': 'voter learner',
   'package-state': 'voter learner witness',
   'authority-wanted': 'voter',
-  'authority-key': 'voter',
+  'authority-key': 'voter learner',
   'authority-held': 'voter learner',
   'authority-holder': 'voter',
   'certificate-wanted': 'voter learner',
