@@ -2,6 +2,7 @@ import type { Prng } from '../../src/base/prng.ts';
 import { ambushKinds } from './ambush-kinds.ts';
 import { calmKinds, deviceKinds, type FaultKind, lossKinds, stormKinds } from './fault-kinds.ts';
 import { Faults, type Undo } from './faults.ts';
+import { logKinds } from './log-kinds.ts';
 import { between, exponential, forkPrng } from './random-streams.ts';
 import type { Protection, Simulation } from './simulation.ts';
 import { slowDecline, voteKinds } from './vote-kinds.ts';
@@ -35,6 +36,8 @@ export interface PlanWishes {
   readonly protection?: Protection | undefined;
   /** Whether the last of three nodes is a witness; undefined: the seed draws. */
   readonly witness?: boolean | undefined;
+  /** False: the seed draws no faults of the files of logs. */
+  readonly damagesLogs?: boolean | undefined;
 }
 
 export const allKinds: readonly FaultKind[] = [
@@ -42,6 +45,7 @@ export const allKinds: readonly FaultKind[] = [
   ...deviceKinds,
   ...ambushKinds,
   ...voteKinds,
+  ...logKinds,
 ];
 
 /** Draws what goes wrong under a seed: which kinds of faults, and how often (a swarm, not the average of all). */
@@ -71,6 +75,7 @@ export function drawPlan(seed: number, wishes: PlanWishes): FaultPlan {
           ...someAmbushes(prng),
           ...someDeviceFaults(seed, protection),
           ...someVoteFaults(seed),
+          ...(wishes.damagesLogs === false ? [] : someLogFaults(seed)),
         ]
       : allKinds.filter((kind) => wanted.includes(kind.name));
   const everyMs = between(prng, 800, 8000);
@@ -186,6 +191,12 @@ function someVoteFaults(seed: number): readonly FaultKind[] {
   const prng = forkPrng(seed, 'vote faults');
   if (!prng.chance(0.2)) return [];
   return voteKinds.filter(({ maxMs }) => prng.chance(maxMs > 0 ? 0.7 : 0.2));
+}
+
+/** A fifth of the seeds have disks that fail, or that lose what they have confirmed. */
+function someLogFaults(seed: number): readonly FaultKind[] {
+  const prng = forkPrng(seed, 'log faults');
+  return prng.chance(0.2) ? logKinds.filter(() => prng.chance(0.7)) : [];
 }
 
 /** Half of the seeds have no ambushes. */

@@ -43,6 +43,7 @@ import type { AlertSink } from './features/alerts.ts';
 import type { FenceDevices } from './fence-devices.ts';
 import { HeartProcess, type HostEffect } from './heart-process.ts';
 import { HostClock } from './host-clock.ts';
+import { LogFiles } from './log-files.ts';
 import type { Machines } from './machines.ts';
 import type { Network } from './network.ts';
 import type { Observer } from './observer.ts';
@@ -92,7 +93,9 @@ export class Host {
   readonly index: number;
   readonly id: NodeId;
   readonly disk: SimulatedDisk<DiskImage, DiskWrite>;
-  readonly seeds: readonly PeerAddress[];
+  readonly logFiles: LogFiles = new LogFiles();
+  /** As in the node file: the members that its agent last knew of. */
+  seeds: readonly PeerAddress[];
   readonly #world: Surroundings;
   readonly #prng: Prng;
   readonly #addresses: readonly MemberAddress[];
@@ -508,6 +511,7 @@ export class Host {
     this.#agentRuns += 1;
     const run = this.#agentRuns;
     this.#trace(() => `agent starts (run ${run})`);
+    this.disk.image = this.logFiles.open(this.disk.image);
     for (const observer of this.#world.observers) {
       observer.onAgentStart(this.index, this.disk.image);
     }
@@ -567,6 +571,10 @@ export class Host {
     this.disk.open({
       persisted: (ticket) => agent.deliver({ kind: 'persisted', ticket }),
       trouble: (reason) => agent.deliver({ kind: 'disk-trouble', reason }),
+      failed: (reason) => {
+        agent.deliver({ kind: 'disk-trouble', reason });
+        this.killAgent(true);
+      },
     });
     const name = (peer: number): NodeId => this.#nameOf(peer);
     this.#world.streams.open(this.index, {
@@ -607,6 +615,7 @@ export class Host {
   }
 
   #setPeers(peers: readonly PeerAddress[]): void {
+    this.seeds = peers;
     const numbersOf = (some: readonly PeerAddress[]): number[] =>
       some.flatMap(({ node }) => (node === this.id ? [] : (this.#world.indexOf(node) ?? [])));
     const isWorker = peers.some((peer) => peer.node === this.id && peer.isWorker === true);

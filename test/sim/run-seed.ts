@@ -271,7 +271,11 @@ class Run {
     new Balancers(simulation).begin();
     for (let count = 0; count < OUTBREAKS; count += 1) {
       if (!quietUntil(((count + 0.8 * prng.fraction()) * nightMs) / OUTBREAKS)) return false;
-      const plan = drawOutbreak(this.#plan, prng, { ...this.#options, profile: 'storm' });
+      const plan = drawOutbreak(this.#plan, prng, {
+        ...this.#options,
+        profile: 'storm',
+        damagesLogs: false,
+      });
       const storm = new Storm(simulation, plan, `faults ${count}`);
       this.#askEvery(SCREENS_IN_OUTBREAK_MS);
       this.#workload.begin();

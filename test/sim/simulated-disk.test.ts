@@ -19,6 +19,7 @@ class Setup {
     this.disk.open({
       persisted: (ticket) => this.done.push(ticket),
       trouble: (reason) => this.troubles.push(reason),
+      failed: (reason) => this.troubles.push(reason),
     });
   }
 
@@ -35,6 +36,17 @@ describe('simulated disk', () => {
     setup.run(100);
     expect(setup.disk.image).toEqual(['a']);
     expect(setup.done).toEqual([1]);
+  });
+
+  it('confirms no write from a failed sync on', () => {
+    const setup = new Setup();
+    setup.disk.fail();
+    setup.disk.write(1, 'a');
+    setup.run(100);
+    setup.disk.repair();
+    setup.disk.write(2, 'b');
+    setup.run(100);
+    expect([setup.done, setup.troubles]).toEqual([[], ['input/output error']]);
   });
 
   it('joins what waits into one sync, in order', () => {

@@ -20,6 +20,8 @@ export interface DiskReader {
   persisted(ticket: number): void;
   /** Writes wait because of this; undefined: not any more. */
   trouble(reason: string | undefined): void;
+  /** A write has failed for good, so the process has to end. */
+  failed(reason: string): void;
 }
 
 /**
@@ -30,6 +32,7 @@ export class SimulatedDisk<Image, Write> {
   image: Image;
   quality: DiskQuality = calmDisk;
   #full = false;
+  #isFailing = false;
   #isTroubled = false;
   readonly #queue: EventQueue;
   readonly #prng: Prng;
@@ -61,6 +64,7 @@ export class SimulatedDisk<Image, Write> {
   repair(): void {
     this.quality = calmDisk;
     this.#full = false;
+    this.#isFailing = false;
     if (this.#isTroubled) {
       this.#isTroubled = false;
       this.#reader?.trouble(undefined);
@@ -71,6 +75,11 @@ export class SimulatedDisk<Image, Write> {
   /** No room: writes wait until the repair. */
   fill(): void {
     this.#full = true;
+  }
+
+  /** Each sync ends with an error until the repair. As after a crash, some of its writes may be on the disk. */
+  fail(): void {
+    this.#isFailing = true;
   }
 
   write(ticket: number, write: Write): void {
@@ -100,7 +109,9 @@ export class SimulatedDisk<Image, Write> {
     this.#waiting = [];
     const epoch = this.#epoch;
     this.#queue.after(between(this.#prng, this.quality.syncMinMs, this.quality.syncMaxMs), () => {
-      if (this.#epoch === epoch) this.#synced();
+      if (this.#epoch !== epoch) return;
+      if (this.#isFailing) this.#reader?.failed('input/output error');
+      else this.#synced();
     });
   }
 

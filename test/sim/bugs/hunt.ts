@@ -86,6 +86,7 @@ function runWith(bug: Bug | undefined, seed: number, like = bug): RunResult {
       services: like?.services,
       screensEveryMs: like?.screensEveryMs,
       warmStandby: false,
+      damagesLogs: false,
       hasTasks: like?.hasTasks ?? false,
       machines: installed?.machines ?? realMachines,
       trace: undefined,

@@ -6,6 +6,7 @@ import { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import { type InstanceId, nodeId } from '../../../src/model/ids.ts';
 import type { OperationResult } from '../../../src/model/operation.ts';
 import { unchanged } from '../../../src/model/outcome.ts';
+import { LogFiles } from '../log-files.ts';
 import { acting, type Bug, replaceMethod } from './bug.ts';
 
 const done: OperationResult = {
@@ -71,6 +72,15 @@ export const nodeBugs: readonly Bug[] = [
         return machines.node({ ...start, disk: { ...start.disk, entries, commit } });
       },
     }),
+  },
+  {
+    name: 'short-log-for-whole',
+    rule: 'P2',
+    what: 'a node takes the readable part of a damaged log for the whole log',
+    seedsMax: 8,
+    nodes: 3,
+    kinds: ['flipped bit after a power cut'],
+    methods: () => [replaceMethod(LogFiles, 'replacement', (_replacement, [readable]) => readable)],
   },
   {
     name: 'apply-twice',

@@ -10,13 +10,28 @@ import { BatchWriter } from '../../../src/features/coordination/tree/entry.ts';
 import { op } from '../../../src/features/coordination/tree/operations.ts';
 import { WireReader, WireWriter } from '../../../src/features/coordination/tree/wire.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
+import { replaceMethod } from '../bugs/bug.ts';
 import { eventXid, framesOf } from './client-codec.ts';
+import { runGroup } from './run-group.ts';
+import { SimDisk } from './sim-disk.ts';
 import type { ServerMachine, WrapMachine } from './sim-server.ts';
 
 /** A deliberate bug that the checkers must find. */
 export interface GroupBug {
   readonly name: string;
-  readonly wrap: WrapMachine;
+  readonly wrap?: WrapMachine | undefined;
+  /** Replaces a method outside the machine. Returns the function that restores it. */
+  readonly method?: (() => () => void) | undefined;
+}
+
+/** The first failure of a seed whose servers have this bug. */
+export function failureWith({ wrap, method }: GroupBug, seed: number): string | undefined {
+  const restore = method?.();
+  try {
+    return runGroup(seed, wrap).failure;
+  } finally {
+    restore?.();
+  }
 }
 
 type Steps = ServerMachine['step'];
@@ -217,5 +232,9 @@ export const groupBugs: readonly GroupBug[] = [
     wrap: (machine) => changed(machine, keepsLeader),
   },
   { name: 'answers before the disk is done', wrap: (machine) => changed(machine, trustsDisk) },
+  {
+    name: 'takes the readable part of a damaged log for the whole log',
+    method: () => replaceMethod(SimDisk, 'replacement', (_replacement, [readable]) => readable),
+  },
   { name: 'answers sync without the leader', wrap: (machine) => changed(machine, syncsAlone) },
 ];

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { groupBugs } from './group-bugs.ts';
+import { failureWith, groupBugs } from './group-bugs.ts';
 import { runGroup } from './run-group.ts';
 
 /** Few, because `npm run soak` runs many. Each deliberate bug must be found within them as well. */
-const seeds = [1, 2, 3, 4, 5, 15] as const;
+const seeds = [1, 2, 3, 4, 5, 15, 12] as const;
 
 describe('groups of the coordination service under faults', () => {
   test('keep their promises to clients, and run in the same way under the same seed', () => {
@@ -14,7 +14,7 @@ describe('groups of the coordination service under faults', () => {
     expect(runGroup(seeds[0])).toEqual(results[0]);
   });
 
-  test.each(groupBugs)('with a server that $name are found out', ({ wrap }) => {
-    expect(seeds.some((seed) => runGroup(seed, wrap).failure !== undefined)).toBe(true);
+  test.each(groupBugs)('with a server that $name are found out', (bug) => {
+    expect(seeds.some((seed) => failureWith(bug, seed) !== undefined)).toBe(true);
   });
 });

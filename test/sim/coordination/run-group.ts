@@ -2,7 +2,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import type { ServiceSettings } from '../../../src/features/coordination/core/contract.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
 import { EventQueue } from '../event-queue.ts';
-import { disturb } from './group-faults.ts';
+import { disturb, faults, logFaults } from './group-faults.ts';
 import { SimGroup } from './sim-group.ts';
 import type { WrapMachine } from './sim-server.ts';
 import { SimUser } from './sim-user.ts';
@@ -24,6 +24,8 @@ const stormMs = 12_000;
 const calmMs = 8000;
 const lookEveryMs = 200;
 const usersMax = 6;
+/** One of this number of seeds also damages logs. */
+const LOG_FAULTS_EVERY = 6;
 
 const settings: Omit<ServiceSettings, 'members'> = {
   tree: { nodesMax: 100_000, bytesMax: 1 << 26, nodeBytesMax: 1 << 20, members: '' },
@@ -57,7 +59,8 @@ export function runGroup(
     (_, at) => new SimUser(`c${at}`, group, queue, new Prng(prng.uint32()), witness, fail),
   );
   const end = stormMs + calmMs;
-  disturb(group, queue, prng, stormMs, log);
+  const kinds = seed % LOG_FAULTS_EVERY === 0 ? [...faults, ...logFaults, ...logFaults] : faults;
+  disturb(group, queue, prng, kinds, stormMs, log);
   look(group, queue, witness, fail);
   let done = 0;
   queue.call(end - 2000, () => {

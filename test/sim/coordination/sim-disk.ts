@@ -1,4 +1,4 @@
-import type { RaftStart, RaftWrite } from '../../../src/core/raft/contract.ts';
+import type { LogCondition, RaftStart, RaftWrite } from '../../../src/core/raft/contract.ts';
 import type { Entry, RaftSnapshot, SnapshotFile } from '../../../src/core/raft/entry.ts';
 
 /** A write, or the removal of a file that waits for the writes before it. */
@@ -13,6 +13,9 @@ export class SimDisk {
   #term = 0;
   #votedFor: RaftWrite['votedFor'];
   #commit = 0;
+  #condition: LogCondition = 'whole';
+  /** The content before a damaged place, which the next start notices; undefined: no file is damaged. */
+  #readable: SimDisk | undefined;
   #snapshot: RaftSnapshot<SnapshotFile> | undefined;
   #entries: Entry[] = [];
   readonly #files = new Map<string, Buffer>();
@@ -43,8 +46,40 @@ export class SimDisk {
     this.#pending = [];
   }
 
-  start(): Pick<RaftStart<SnapshotFile>, 'term' | 'votedFor' | 'commit' | 'snapshot' | 'entries'> {
+  get isWhole(): boolean {
+    return this.#condition === 'whole' && this.#readable === undefined;
+  }
+
+  /** A disk with all that is durable on this one now. */
+  copy(): SimDisk {
+    const copy = new SimDisk();
+    const { entries, ...rest } = this.start();
+    copy.#apply({ commit: 0, ...rest, append: entries });
+    for (const [name, data] of this.#files) copy.#files.set(name, data);
+    copy.#fileNumber = this.#fileNumber;
+    return copy;
+  }
+
+  damage(readable: SimDisk): void {
+    this.#readable = readable;
+  }
+
+  /** The disk after a server has opened the log, as with `openOrReplace`. */
+  open(): SimDisk {
+    const readable = this.#condition === 'differs' ? this : this.#readable;
+    return readable === undefined ? this : this.replacement(readable);
+  }
+
+  /** The log that takes the place of a damaged one. */
+  replacement(_readable: SimDisk): SimDisk {
+    const empty = new SimDisk();
+    empty.#condition = 'damaged';
+    return empty;
+  }
+
+  start(): Omit<RaftStart<SnapshotFile>, 'self' | 'configuration' | 'settings' | 'prng'> {
     return {
+      ...(this.#condition === 'whole' ? {} : { condition: this.#condition }),
       term: this.#term,
       ...(this.#votedFor === undefined ? {} : { votedFor: this.#votedFor }),
       commit: this.#commit,
@@ -83,6 +118,7 @@ export class SimDisk {
     this.#term = write.term;
     this.#votedFor = write.votedFor;
     this.#commit = write.commit;
+    this.#condition = write.condition ?? this.#condition;
     if (write.piece !== undefined) {
       const { file, offset, bytes } = write.piece;
       const before = this.#files.get(file)?.subarray(0, offset) ?? Buffer.alloc(0);

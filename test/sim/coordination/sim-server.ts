@@ -45,7 +45,7 @@ export class SimServer {
   readonly #options: ServerOptions;
   readonly #queue: EventQueue;
   readonly #prng: Prng;
-  readonly #disk = new SimDisk();
+  #disk = new SimDisk();
   #run = 0;
   #settings: ServiceSettings;
   #machine: ServerMachine | undefined;
@@ -58,6 +58,8 @@ export class SimServer {
   #isSyncing = false;
   /** How long a sync takes; a fault makes it longer. */
   syncMs = 1;
+  /** While set, each sync fails and calls this, which must end the process. */
+  onWriteError: (() => void) | undefined;
   /** A stalled process does nothing; its inputs wait. */
   #stalled: CoordinationInput[] | undefined;
 
@@ -80,21 +82,27 @@ export class SimServer {
     return this.#real;
   }
 
+  get disk(): SimDisk {
+    return this.#disk;
+  }
+
   get run(): number {
     return this.#run;
   }
 
   start(): void {
     this.#run += 1;
+    this.#disk = this.#disk.open();
     const { founders, node, wrap } = this.#options;
     const machine = new CoordinationMachine(
       {
         raft: {
           self: node,
           ...this.#disk.start(),
-          configuration: founders.includes(node)
-            ? { voters: founders, learners: [] }
-            : { voters: [], learners: [] },
+          configuration:
+            founders.includes(node) && this.#disk.isWhole
+              ? { voters: founders, learners: [] }
+              : { voters: [], learners: [] },
           settings: coordinationRaftSettings,
         },
         prng: new Prng(this.#prng.uint32()),
@@ -224,6 +232,7 @@ export class SimServer {
     if (this.#isSyncing || ticket === undefined) return;
     this.#isSyncing = true;
     this.#later(this.syncMs * (0.5 + this.#prng.fraction()), () => {
+      if (this.onWriteError !== undefined) return this.onWriteError();
       this.#isSyncing = false;
       this.#disk.synced(ticket);
       this.feed({ kind: 'persisted', ticket });

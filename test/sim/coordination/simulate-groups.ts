@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { groupBugs } from './group-bugs.ts';
+import { failureWith, groupBugs } from './group-bugs.ts';
 import { runGroup } from './run-group.ts';
 
 const usage = `npm run sim -- coordination [--seeds N | --minutes M] [--seed FIRST] [--trace] [--bugs]
@@ -40,15 +40,15 @@ function runSeeds({ first, seeds, minutes, isTraced }: Options): boolean {
 
 function huntBugs(first: number): boolean {
   let isAllFound = true;
-  for (const { name, wrap } of groupBugs) {
+  for (const bug of groupBugs) {
     let seed = first;
     let failure: string | undefined;
     for (; seed < first + bugSeeds && failure === undefined; seed += 1) {
-      failure = runGroup(seed, wrap).failure;
+      failure = failureWith(bug, seed);
     }
     if (failure === undefined) isAllFound = false;
     const found = failure === undefined ? 'NOT FOUND' : `after ${seed - first} seeds: ${failure}`;
-    console.log(`${name}: ${found}`);
+    console.log(`${bug.name}: ${found}`);
   }
   return isAllFound;
 }
