@@ -51,6 +51,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/model/config-file/write-config.test.ts',
   'test/remedies/hints.test.ts',
   'test/remedies/remedies.test.ts',
+  'test/runtime/disk/damage.test.ts',
   'test/runtime/gate/ip-batch.test.ts',
   'test/runtime/net/streams.test.ts',
   'test/runtime/tasks/task-runner.test.ts',

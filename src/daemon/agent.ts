@@ -16,7 +16,8 @@ import type { NodeDirectories } from '../model/node-directories.ts';
 import { sharedWitnessesIn } from '../model/shared-witness.ts';
 import type { MemberAddress } from '../model/status.ts';
 import { DecisionKeeper } from '../runtime/decisions/decision-keeper.ts';
-import { LogStore } from '../runtime/disk/log-store.ts';
+import { damageText } from '../runtime/disk/damaged-log.ts';
+import type { LogStore } from '../runtime/disk/log-store.ts';
 import { openGates } from '../runtime/gate/open-gates.ts';
 import { hasSystemd } from '../runtime/has-systemd.ts';
 import {
@@ -51,6 +52,7 @@ import { HeartPort } from './heart-port.ts';
 import { lookUp } from './look-up.ts';
 import { machineStart } from './machine-start.ts';
 import { nodeNoteText } from './node-note-text.ts';
+import { openLog } from './open-log.ts';
 import { ownPathTrouble } from './own-addresses.ts';
 import { OwnFile } from './own-file.ts';
 import { PeerGate } from './peer-gate.ts';
@@ -167,18 +169,21 @@ export class Agent {
       cells: (instance) => gate.sharedGroup(instance),
       send: (guard) => this.#heart.send(guard),
     });
-    this.#ports = new FeaturePorts({
-      self: node.node,
-      clusterId: node.clusterId,
-      directories,
-      gate,
-      launcher: this.#resources.launcher,
-      commandDirectory,
-      state: () => this.#machine.state,
-      voters: () => this.#voters(),
-      feed: (answer) => this.#driver.feed(answer),
-      ask: (request) => this.#ask(request),
-    });
+    this.#ports = new FeaturePorts(
+      {
+        self: node.node,
+        clusterId: node.clusterId,
+        directories,
+        gate,
+        launcher: this.#resources.launcher,
+        commandDirectory,
+        state: () => this.#machine.state,
+        voters: () => this.#voters(),
+        feed: (answer) => this.#driver.feed(answer),
+        ask: (request) => this.#ask(request),
+      },
+      () => this.#machine.raft.condition !== 'whole',
+    );
     this.#pairs = new PairSecrets({
       node,
       keyPem: options.credentials.keyPem,
@@ -283,7 +288,7 @@ export class Agent {
       if (agent === undefined) early.push(() => agent !== undefined && act(agent));
       else act(agent);
     };
-    const log = await LogStore.open({
+    const log = await openLog(node, {
       directory: logDirectory(directories),
       identity: { clusterUuid: node.clusterId, node: node.node },
       failedSyncMark: failedSyncMark(directories),
@@ -491,6 +496,7 @@ export class Agent {
 
   #peersChanged(peers: readonly PeerAddress[], secrets: ClusterSecrets): void {
     this.#membership = { peers, secrets };
+    this.#file.peersChanged(peers);
     this.#streams.configure(
       peers.map(({ node, addresses, fingerprint, isWorker = false, isSharedWitness = false }) => ({
         node,
@@ -566,7 +572,9 @@ export class Agent {
     // Where `ip` does not work, that is reported by the resources that need it.
     const devices = await this.#resources.devices().catch(() => undefined);
     const ofPaths = devices === undefined ? [] : ownPathTrouble(node, this.#file.links, devices);
+    const { damage } = this.#log;
     const trouble = [
+      ...(damage === undefined ? [] : [damageText(damage)]),
       ...response.status.trouble,
       ...ofPaths,
       ...this.#refusals.trouble,

@@ -10,8 +10,13 @@ import type { FeaturePort, Port, PortAround } from './port.ts';
 /** The ports of all features as one. `Port` describes the methods. */
 export class FeaturePorts {
   readonly #ports: readonly Port[];
+  readonly #isPaused: () => boolean;
+  /** Topics that have changed during a pause. */
+  readonly #missed = new Set<Topic>();
 
-  constructor(around: PortAround) {
+  /** `isPaused`: the applied state passes through the past, so no port may follow it. */
+  constructor(around: PortAround, isPaused: () => boolean) {
+    this.#isPaused = isPaused;
     this.#ports = inRankOrder<FeaturePort>(features).map((feature) => feature.open(around));
   }
 
@@ -24,11 +29,15 @@ export class FeaturePorts {
   }
 
   look(): void {
+    if (this.#isPaused()) return;
+    for (const topic of this.#missed) this.changed(topic);
+    this.#missed.clear();
     for (const port of this.#ports) port.look?.();
   }
 
   changed(topic: Topic): void {
-    for (const port of this.#ports) port.changed?.(topic);
+    if (this.#isPaused()) this.#missed.add(topic);
+    else for (const port of this.#ports) port.changed?.(topic);
   }
 
   /** `begin` is called before this returns, unless a port has something to prepare. */

@@ -1,5 +1,6 @@
 import type { NodeDirectories } from '../model/node-directories.ts';
 import type { MemberAddress } from '../model/status.ts';
+import { keepSeeds } from '../runtime/identity/keep-seeds.ts';
 import { loadNodeFile, type NodeFile, storeNodeFile } from '../runtime/identity/node-file.ts';
 import { journal } from '../runtime/journal.ts';
 
@@ -24,6 +25,11 @@ export class OwnFile {
   linksChanged(links: readonly MemberAddress[], linksAt: number): void {
     this.#keep({ links, linksAt });
     this.#links = links;
+  }
+
+  peersChanged(peers: NodeFile['seeds']): void {
+    const trouble = keepSeeds(this.#directories, peers);
+    if (trouble !== undefined) journal('warning', `agent: ${trouble}`);
   }
 
   /** This node is a member: from here on the log knows where the others are reached. */

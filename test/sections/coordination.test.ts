@@ -2,7 +2,11 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
 import { instant } from '../../src/base/instant.ts';
 import { coordinationSettings } from '../../src/features/coordination/config/settings.ts';
-import { NO_DATA, ZXID_JUMP } from '../../src/features/coordination/model/coordination-status.ts';
+import {
+  DAMAGED,
+  NO_DATA,
+  ZXID_JUMP,
+} from '../../src/features/coordination/model/coordination-status.ts';
 import type { CoordinationReport } from '../../src/features/coordination/problems.ts';
 import { coordination } from '../../src/features/coordination/state.ts';
 import type { ClusterConfig } from '../../src/model/config.ts';
@@ -264,6 +268,15 @@ describe('problems of the coordination service', () => {
     expect(lines({ servers, absentVoters: [bravo] })).toMatch(
       /no majority without bravo.*on alpha: holdfast backup create FILE, then/,
     );
+  });
+
+  test('a majority with damaged logs is repaired from the data that is left', () => {
+    const damaged = [alpha, bravo].map((node) => ({ ...empty, node, reason: DAMAGED }));
+    const whole = { node: charlie, votes: true, state: 'waits' } as const;
+    expect(lines({ servers: [...damaged, whole] })).toMatch(
+      /damaged or missing on alpha and bravo; on charlie: holdfast backup create FILE, then/,
+    );
+    expect(lines({ servers: damaged })).toContain('no server has its data');
   });
 
   test('one or two servers survive no failure', () => {

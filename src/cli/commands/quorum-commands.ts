@@ -89,12 +89,13 @@ function namesIn(flag: string | undefined): readonly string[] {
 }
 
 /** What the user confirms before a recovery. */
-function conditionsOf({ lost, damaged, stays, lastIndex }: RecoverReport): readonly string[] {
+function conditionsOf({ lost, damaged, node, lastIndex }: RecoverReport): readonly string[] {
   const off = `${lost.join(',')} must be off now, and must never be started again with the present disks`;
-  const stopped = 'holdfast must be stopped on all nodes now';
+  const others = damaged.filter((name) => name !== node);
+  const stopped = `${others.join(',')} must report a damaged log, or holdfast must be stopped there`;
   return [
     ...(lost.length > 0 ? [off] : []),
-    ...(damaged.length > 0 && stays.length > 1 ? [stopped] : []),
+    ...(others.length > 0 ? [stopped] : []),
     ...(damaged.length > 0 ? [`confirmed changes after entry ${lastIndex} are lost`] : []),
   ];
 }

@@ -84,6 +84,8 @@ export interface CoordinationGroup {
    * the state.
    */
   readonly founders?: readonly NodeId[] | undefined;
+  /** True: this server has begun its log in this group, so a missing one is a loss of data. */
+  readonly hasBegun?: boolean | undefined;
   /**
    * The group begins with this snapshot instead of an empty tree, its zxid raised by 2^40, without sessions and their
    * ephemeral nodes. Only where this node is the only founder.

@@ -149,6 +149,7 @@ export class CoordinationKeeper implements Port {
       node: self,
       group: {
         id: group.id,
+        ...(group.begun.includes(self) ? { hasBegun: true } : {}),
         ...(isFounder ? { founders: group.founders, firstZxid: group.firstZxid } : {}),
         ...(isFounder && group.restoredOn === self
           ? { snapshot: restoredSnapshot(dataDirectory) }

@@ -6,6 +6,7 @@ import type { NodeId } from '../../model/ids.ts';
 import { counted, listText } from '../../model/reason-text.ts';
 import {
   type CoordinationServer,
+  DAMAGED,
   NO_DATA,
   NO_DATA_REMEDY,
   NO_LEADER,
@@ -118,17 +119,22 @@ function lostProblem(
     const text = `the coordination service does not serve clients: ${why}`;
     return problem('critical', 'coordination-down', undefined, text, next);
   };
-  const kept = voters.find(({ reason }) => reason !== NO_DATA);
+  const kept = voters.find(({ reason }) => reason !== NO_DATA && reason !== DAMAGED);
   if (kept === undefined) {
     const why =
       voters.length === 0
         ? `its data was on ${listText(absent)}, which the cluster no longer has`
-        : 'no server has its data (deleted, or is the data disk not mounted?)';
+        : 'no server has its data (deleted or damaged, or is the data disk not mounted?)';
     return down(why, NO_DATA_REMEDY);
   }
-  if (voters.length >= needed) return undefined;
+  const damaged = voters.filter(({ reason }) => reason === DAMAGED).map(({ node }) => node);
+  // Each of two voters has all that is committed, so one repairs the other.
+  const isPair = voters.length === 2 && absent.length === 0;
+  if (isPair || voters.length - damaged.length >= needed) return undefined;
   return down(
-    `it has no majority without ${listText(absent)}, which the cluster no longer has`,
+    voters.length < needed
+      ? `it has no majority without ${listText(absent)}, which the cluster no longer has`
+      : `it has no majority, because the log is damaged or missing on ${listText(damaged)}`,
     `on ${kept.node}: holdfast backup create FILE, then holdfast backup restore FILE --tree`,
   );
 }

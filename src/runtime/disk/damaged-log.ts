@@ -41,7 +41,9 @@ export async function openOrReplace<Log>(replacement: Replacement<Log>): Promise
 }
 
 /** The words for the journal and for `status`. */
-export function damageText({ finding, copy }: LogDamage): string {
+export function damageText(damage: LogDamage | undefined): string {
+  if (damage === undefined) return 'its log is damaged';
+  const { finding, copy } = damage;
   const kept = copy === undefined ? '' : `; the damaged files are kept in ${copy}`;
   return `its log is damaged (${finding})${kept}`;
 }

@@ -33,7 +33,7 @@ export interface NodeFile {
     readonly node: NodeId;
     readonly addresses: readonly MemberAddress[];
   }[];
-  /** Members as they were when it was admitted: whom to ask while its log is still empty. */
+  /** The members that it last knew of: whom to ask while its log is still empty, or damaged. */
   readonly seeds: readonly {
     readonly node: NodeId;
     readonly number: number;

@@ -6,8 +6,8 @@ import { Prng } from '../../../base/prng.ts';
 import { noConfiguration } from '../../../core/raft/configuration.ts';
 import { Refusals } from '../../../daemon/refusals.ts';
 import { Driver } from '../../../driver/driver.ts';
-import { RecordLog } from '../../../runtime/disk/record-log.ts';
-import type { StoredRecords } from '../../../runtime/disk/record-log-contract.ts';
+import type { RecordLog } from '../../../runtime/disk/record-log.ts';
+import { Damage, type StoredRecords } from '../../../runtime/disk/record-log-contract.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { writeAtomically } from '../../../runtime/pki/secure-files.ts';
 import type { Around } from '../../../runtime/service/file-program.ts';
@@ -29,6 +29,7 @@ import { Connections } from './connections.ts';
 import { clientTls, ownCredentials } from './credentials.ts';
 import { answerWord } from './four-letter-words.ts';
 import { clientText, noteText } from './note-text.ts';
+import { openLog } from './open-log.ts';
 import { PeerStreams } from './peer-streams.ts';
 import type { ServerView } from './server-view.ts';
 import { readSnapshot, sendSnapshot, writeSnapshot } from './snapshots.ts';
@@ -196,7 +197,7 @@ export class CoordinationServer {
     const { clusterId, node, group, dataDirectory } = file;
     let server: CoordinationServer | undefined;
     const restored = Promise.withResolvers<void>();
-    let [log, stored] = await RecordLog.open({
+    let [log, stored] = await openLog(group, {
       directory: join(dataDirectory, 'log'),
       identity: { clusterUuid: clusterId, node, group: group.id },
       onWritten: (ticket) => {
@@ -387,10 +388,13 @@ export class CoordinationServer {
 
   async #sendPiece({ to, message, file, length }: SendPiece): Promise<void> {
     try {
+      // A follower would store a damaged file, and lose its own log with it.
+      if (message.offset === 0) await this.#log.checkSnapshot(file);
       const bytes = await this.#log.readPart(file, message.offset, length);
       this.#peers.send(to, { ...message, bytes });
     } catch (error) {
       journal('error', `cannot send the state to ${to}: ${(error as Error).message}`);
+      if (error instanceof Damage) this.feed({ kind: 'make-snapshot' });
     }
   }
 

@@ -25,8 +25,8 @@ export class StartWatch {
 
   get trouble(): string | undefined {
     if (this.#condition === 'differs') return OTHER_HISTORY;
-    if (this.#hasNoData) return NO_DATA;
-    return this.#condition === 'damaged' ? DAMAGED : undefined;
+    if (this.#condition === 'damaged') return DAMAGED;
+    return this.#hasNoData ? NO_DATA : undefined;
   }
 
   /** Call it every second. */

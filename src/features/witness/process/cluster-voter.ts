@@ -21,8 +21,10 @@ import { linkNumber } from '../../../model/member-links.ts';
 import type { NodeDirectories } from '../../../model/node-directories.ts';
 import type { MemberAddress } from '../../../model/status.ts';
 import { FEATURE_LEVEL, VERSION } from '../../../model/version.ts';
+import { damageText } from '../../../runtime/disk/damaged-log.ts';
 import { witnessLog } from '../../../runtime/disk/log-kinds.ts';
 import { LogStore } from '../../../runtime/disk/log-store.ts';
+import { keepSeeds } from '../../../runtime/identity/keep-seeds.ts';
 import {
   failedSyncMark,
   loadNodeFile,
@@ -197,7 +199,7 @@ export class ClusterVoter {
     const credentials = loadCredentials(directories.etc);
     let voter: ClusterVoter | undefined;
     const feed = (input: NodeInput): void => voter?.feed(input);
-    const log = await LogStore.open({
+    const log = await LogStore.openToRepair({
       directory: logDirectory(directories),
       identity: { clusterUuid: node.clusterId, node: node.node },
       kind: witnessLog,
@@ -209,6 +211,7 @@ export class ClusterVoter {
       },
       onRecovered: () => feed({ kind: 'disk-trouble', reason: undefined }),
     });
+    if (log.damage !== undefined) options.report('error', damageText(log.damage));
     try {
       voter = new ClusterVoter(options, node, credentials, log);
       await voter.#begin();
@@ -271,7 +274,7 @@ export class ClusterVoter {
     }
     if (!this.#isRefused) {
       return condition === 'damaged'
-        ? 'its log is damaged, and waits for a repair by the leader'
+        ? `${damageText(this.#log.damage)}; it waits for a repair by the leader`
         : undefined;
     }
     const { cluster, clusterId } = this.node;
@@ -459,6 +462,8 @@ export class ClusterVoter {
       })),
     );
     this.#pairs.configure(peers, secrets);
+    const trouble = keepSeeds(this.#options.directories, peers);
+    if (trouble !== undefined) this.#options.report('warning', trouble);
   }
 
   #linksChanged(links: readonly MemberAddress[], linksAt: number): void {
