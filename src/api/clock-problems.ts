@@ -1,5 +1,6 @@
+import { AGREED_CLOCK_LEVEL } from '../model/command.ts';
 import { clockDifferenceText } from '../model/duration.ts';
-import { SYNCHRONIZE_CLOCK } from '../model/time-sync.ts';
+import { CLOCKS_AGREE_MS, SYNCHRONIZE_CLOCK } from '../model/time-sync.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
@@ -9,6 +10,8 @@ export const CLOCK_WARNING_MS = 10_000;
 /** Nodes whose wall clock differs from that of most others. */
 export function clockProblems(status: StatusReport): readonly StatusProblem[] {
   const { self, peers, raft } = status;
+  const followsLeader = (byMs: number): boolean =>
+    (status.facts.level ?? 1) < AGREED_CLOCK_LEVEL || Math.abs(byMs) < CLOCKS_AGREE_MS;
   const known = peers.flatMap(({ node, heard, clockAheadMs: aheadMs }) =>
     heard && aheadMs !== undefined ? [{ node, aheadMs }] : [],
   );
@@ -18,9 +21,12 @@ export function clockProblems(status: StatusReport): readonly StatusProblem[] {
   if (clocks.length === 2) {
     const byMs = second.aheadMs - first.aheadMs;
     if (byMs < CLOCK_WARNING_MS) return [];
+    const followed = followsLeader(byMs)
+      ? `the clock of the leader, ${raft.leader ?? 'once there is one'}`
+      : 'one of the two, possibly the wrong one';
     const text =
       `the clock of ${second.node} is ${clockDifferenceText(byMs)} ahead of that of ${first.node}: ` +
-      `tasks and rules with dates follow the clock of the leader, ${raft.leader ?? 'once there is one'}`;
+      `tasks and rules with dates follow ${followed}`;
     return [problem('warning', 'clocks-differ', undefined, text, `on both: ${SYNCHRONIZE_CLOCK}`)];
   }
   const usualMs = clocks[Math.floor((clocks.length - 1) / 2)]?.aheadMs ?? 0;
@@ -29,7 +35,7 @@ export function clockProblems(status: StatusReport): readonly StatusProblem[] {
     if (Math.abs(byMs) < CLOCK_WARNING_MS) return [];
     const side = byMs > 0 ? 'ahead of' : 'behind';
     const effect =
-      node === raft.leader
+      node === raft.leader && followsLeader(byMs)
         ? 'tasks and rules with dates follow it, because this node leads'
         : 'times in its logs are misleading';
     const text = `the clock of ${node} is ${clockDifferenceText(byMs)} ${side} those of the other nodes: ${effect}`;

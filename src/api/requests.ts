@@ -34,6 +34,8 @@ export type ApiRequest =
       readonly dryRun: boolean;
       /** The request applies a file: see `ConfigRevision`. */
       readonly kept?: readonly string[] | undefined;
+      /** Its new ends were computed from a duration. */
+      readonly isTimed?: boolean | undefined;
     }
   /** Checks and uses up a join token, and makes the node known. From the join handshake only. */
   | {

@@ -9,8 +9,11 @@ export interface ChangeFlags {
   readonly 'dry-run': boolean;
 }
 
-export function changeOptions(flags: ChangeFlags): ChangeOptions {
-  return { waitMs: flags.wait, dryRun: flags['dry-run'] };
+export function changeOptions(
+  flags: ChangeFlags & { readonly for?: number | undefined },
+): ChangeOptions {
+  const timed = flags.for === undefined ? {} : { isTimed: true };
+  return { waitMs: flags.wait, dryRun: flags['dry-run'], ...timed };
 }
 
 /** The JSON output of a writing verb. */

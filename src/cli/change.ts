@@ -1,6 +1,7 @@
 import type { StatusReport } from '../api/requests.ts';
 import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient, DoneAnswer } from '../client/control-client.ts';
+import { AGREED_CLOCK_LEVEL } from '../model/command.ts';
 import type { ClusterConfig } from '../model/config.ts';
 
 /** Options that every writing verb has. */
@@ -14,6 +15,8 @@ export interface ChangeOptions {
   readonly mustRun?: string;
   /** The change applies a whole file. */
   readonly isFile?: boolean;
+  /** The end that the change sets was computed from `--for`. */
+  readonly isTimed?: boolean | undefined;
 }
 
 /** The result of a writing verb. */
@@ -47,6 +50,9 @@ export async function changeConfig(
   edit: ConfigEdit,
   options: ChangeOptions,
 ): Promise<ChangeResult> {
+  // An older agent would refuse the argument.
+  const isTimed =
+    options.isTimed && ((await client.status()).facts.level ?? 1) >= AGREED_CLOCK_LEVEL;
   for (let attempt = 1; ; attempt += 1) {
     const { isCurrent, version, config, source } = await client.config();
     const text = source ?? (await generatedText(config));
@@ -56,7 +62,8 @@ export async function changeConfig(
     if (isSame && isCurrent) return finish(client, { changed: false }, options);
     await options.check?.(edited);
     try {
-      return await writeText(client, { text: edited, ifVersion: version, what }, isSame, options);
+      const change = { text: edited, ifVersion: version, what, ...(isTimed && { isTimed }) };
+      return await writeText(client, change, isSame, options);
     } catch (error) {
       const met = error instanceof ClusterError && error.code === 'conflict';
       if (!met || attempt >= TRIES) throw error;

@@ -266,7 +266,10 @@ export class ControlServer {
       const { source } = read;
       const kept = route.kept?.split(',').filter((id) => id !== '');
       const request = { kind: 'configure', config, source, ifVersion, by, what, dryRun, kept };
-      this.#ask(request as ApiRequest, (answer) => this.#answer(visit, change, answer));
+      const timed = route.isTimed ? { isTimed: true } : {};
+      this.#ask({ ...request, ...timed } as ApiRequest, (answer) =>
+        this.#answer(visit, change, answer),
+      );
     } catch (error) {
       const words = error instanceof Error ? error.message : String(error);
       send(visit, apiError('internal', `the configuration cannot be read: ${words}`));

@@ -14,6 +14,9 @@ import type {
   Unfit,
 } from './status.ts';
 
+/** The feature level from which on ends follow a step of the clock too, and the leader's clock needs the agreement of others. */
+export const AGREED_CLOCK_LEVEL = 13;
+
 /** The feature level from which on the times in the state follow the clock of the leader. */
 export const CLOCK_SET_LEVEL = 10;
 
@@ -220,6 +223,8 @@ export type Command = (
       readonly what: string;
       /** The command applies a file: see `ConfigRevision`. Since feature level 11. */
       readonly kept?: readonly string[];
+      /** Its new ends were computed from a duration: see `ConfigRevision`. Since feature level 13. */
+      readonly isTimed?: true | undefined;
     }
   | {
       readonly kind: 'wish';

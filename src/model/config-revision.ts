@@ -12,6 +12,8 @@ export interface ConfigRevision {
    * file did not have them. Since feature level 11 (`KEPT_LEVEL`).
    */
   readonly kept?: readonly string[];
+  /** The ends of rules and of the maintenance that follow a step of the clock, because `--for` has set them. Since feature level 13. */
+  readonly timedEndsMs?: readonly number[] | undefined;
 }
 
 /** The feature level from which on the history says which settings are those of the last file, and never drops that. */

@@ -11,3 +11,6 @@ export function synchronizeClock(manager: PackageManager): string {
 
 /** For a host whose distribution is not known. RHEL and SUSE come with an NTP service, so the first command is enough. */
 export const SYNCHRONIZE_CLOCK: string = synchronizeClock(apt);
+
+/** Wall clocks that differ by less count as agreeing, so the others do not outvote such a leader. A delayed report is not that old. */
+export const CLOCKS_AGREE_MS = 300_000;

@@ -30,6 +30,11 @@ export interface Section<
   readonly commandLines?: readonly SectionCommandLine[];
   /** Present if `backup create` saves the section. Not for secrets and temporary state. */
   readonly backup?: SectionBackup;
+  /**
+   * Keys in its items whose wall-clock times follow a step of the clock, such as the end of a lifetime. `atMs`, `sinceMs` and a
+   * few others always do (`core/store/clock-set.ts`).
+   */
+  readonly timeKeys?: readonly string[] | undefined;
   /** This is for the sections of the first release alone. */
   readonly released?: ReleasedForm;
 

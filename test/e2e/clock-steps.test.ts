@@ -41,6 +41,12 @@ async function command(host: Host, ...argv: readonly string[]): Promise<string> 
   return await holdfast(host, argv, { env: wallClockEnvironment });
 }
 
+/** Sets the clocks of all hosts, and waits until that of the cluster has followed. */
+async function setAll(aheadMs: number): Promise<void> {
+  await Promise.all(cluster.hosts.map((host) => setWallClock(host, aheadMs)));
+  await cluster.until('the cluster has that time', ({ wallMs }) => Math.abs(wallMs - Date.now() - aheadMs) < HOUR_MS);
+}
+
 async function taskOf(name: string): Promise<TaskStatus | undefined> {
   const answer = await cluster.get('/v1/sections/tasks/list');
   const all = answer?.kind === 'section' ? (answer.value as readonly TaskStatus[]) : [];
@@ -109,11 +115,32 @@ describe('a clock that is set', { timeout: 240_000 }, () => {
     }
     expect(await rightsAndServices()).toEqual(before);
     const kinds = (await cluster.events(undefined, last)).map(({ what }) => what.kind);
-    expect(kinds).toEqual(role === 'leader' ? ['clock-set', 'clock-set'] : []);
+    expect(kinds).toEqual([]);
+  });
+
+  test.each([DAY_MS, -DAY_MS])('on all nodes by %i ms changes no age, and no end of a ban', async (byMs) => {
+    const before = await rightsAndServices();
+    const gamma = cluster.host('gamma');
+    const leftMs = async (): Promise<number> => {
+      const [answer, status] = [await cluster.get('/v1/config'), await cluster.status()];
+      const rules = answer?.kind === 'config' ? answer.config.rules : [];
+      const ends = rules.map((rule) => ('untilMs' in rule ? (rule.untilMs ?? 0) : 0));
+      return Math.max(...ends) - (status?.wallMs ?? 0);
+    };
+    await command(gamma, 'resource', 'ban', 'site', 'gamma', '--for=2h');
+    for (const aheadMs of [byMs, 0]) {
+      await setAll(aheadMs);
+      expect(Math.abs((await leftMs()) - 2 * HOUR_MS)).toBeLessThan(HOUR_MS / 10);
+      expect(Math.max(...agesMs(await cluster.untilCalm()))).toBeLessThan(HOUR_MS);
+      const runs = await runsOf('often');
+      await expect.poll(async () => await runsOf('often'), { timeout: 60_000 }).toBeGreaterThan(runs);
+    }
+    await command(gamma, 'resource', 'unban', 'site', 'gamma');
+    expect(await rightsAndServices()).toEqual(before);
   });
 
   test('makes no due time run twice, and leaves none out', async () => {
-    // The leader was a day ahead once, which passed one due time, and a day behind once, which repeated it.
+    // The cluster was a day ahead once, which passed one due time, and a day behind once, which repeated it.
     // A missed due time waits half a minute.
     await expect.poll(async () => await runsOf('daily'), { timeout: 60_000 }).toBeGreaterThan(0);
     const { ends = [] } = (await taskOf('daily')) ?? {};
@@ -124,11 +151,11 @@ describe('a clock that is set', { timeout: 240_000 }, () => {
     const leader = await cluster.leader();
     await command(leader, 'task', 'run', 'broken');
     await expect.poll(async () => (await taskOf('broken'))?.waiting?.attempt).toBe(2);
-    await setWallClock(leader, -DAY_MS);
+    await setAll(-DAY_MS);
     await expect
       .poll(async () => (await taskOf('broken'))?.waiting?.attempt, { timeout: 60_000 })
       .toBe(3);
-    await setWallClock(leader, 0);
+    await setAll(0);
   });
 
   test('of the host of an administrator does not change how long a maintenance lasts', async () => {

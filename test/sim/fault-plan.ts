@@ -2,6 +2,7 @@ import type { Prng } from '../../src/base/prng.ts';
 import { ambushKinds } from './ambush-kinds.ts';
 import { calmKinds, deviceKinds, type FaultKind, lossKinds, stormKinds } from './fault-kinds.ts';
 import { Faults, type Undo } from './faults.ts';
+import { lastingKinds, someLastingFaults } from './lasting-faults.ts';
 import { logKinds } from './log-kinds.ts';
 import { between, exponential, forkPrng } from './random-streams.ts';
 import type { Protection, Simulation } from './simulation.ts';
@@ -38,6 +39,8 @@ export interface PlanWishes {
   readonly witness?: boolean | undefined;
   /** False: the seed draws no faults of the files of logs. */
   readonly damagesLogs?: boolean | undefined;
+  /** False: the seed draws none of `lastingKinds`. */
+  readonly drawsLasting?: boolean | undefined;
 }
 
 export const allKinds: readonly FaultKind[] = [
@@ -46,6 +49,7 @@ export const allKinds: readonly FaultKind[] = [
   ...ambushKinds,
   ...voteKinds,
   ...logKinds,
+  ...lastingKinds,
 ];
 
 /** Draws what goes wrong under a seed: which kinds of faults, and how often (a swarm, not the average of all). */
@@ -76,6 +80,7 @@ export function drawPlan(seed: number, wishes: PlanWishes): FaultPlan {
           ...someDeviceFaults(seed, protection),
           ...someVoteFaults(seed),
           ...(wishes.damagesLogs === false ? [] : someLogFaults(seed)),
+          ...(wishes.drawsLasting === false ? [] : someLastingFaults(seed)),
         ]
       : allKinds.filter((kind) => wanted.includes(kind.name));
   const everyMs = between(prng, 800, 8000);
@@ -85,7 +90,11 @@ export function drawPlan(seed: number, wishes: PlanWishes): FaultPlan {
 /** One of the storms of a night: losses of nodes and a few other kinds of faults, different ones each time. */
 export function drawOutbreak(night: FaultPlan, prng: Prng, wishes: PlanWishes): FaultPlan {
   const seed = prng.integer(1, 1_000_000_000);
-  const { kinds, everyMs } = drawPlan(seed, { ...wishes, protection: night.protection });
+  const { kinds, everyMs } = drawPlan(seed, {
+    ...wishes,
+    protection: night.protection,
+    drawsLasting: false,
+  });
   // A step of a clock would last for the rest of the night.
   const passing = kinds.filter(({ name }) => name !== 'clock step');
   const losses = wishes.kinds === undefined ? lossKinds : [];

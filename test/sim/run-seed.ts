@@ -16,6 +16,7 @@ import { checkFailedStops, exclusiveInstances, missing } from './checkers/recove
 import { TakeoverChecker } from './checkers/takeover-checker.ts';
 import { TaskChecker } from './checkers/task-checker.ts';
 import { TruthChecker } from './checkers/truth-checker.ts';
+import { ClockDrill } from './clock-drill.ts';
 import {
   drawOutbreak,
   drawPlan,
@@ -24,6 +25,8 @@ import {
   type Profile,
   Storm,
 } from './fault-plan.ts';
+import { agentLoop, clockAhead } from './lasting-faults.ts';
+import { loopDrill } from './loop-drill.ts';
 import type { Machines } from './machines.ts';
 import { type Failure, Observer, Violation } from './observer.ts';
 import { between, forkPrng } from './random-streams.ts';
@@ -306,7 +309,8 @@ class Run {
     if (truth === undefined || !this.#awaitQuiet(truth)) return;
     const { profile, kinds } = this.#plan;
     // Times are those of the leader, and in a storm a downtime may begin under one leader and end under another.
-    const isOneClock = this.#hasNtp && kinds.every(({ name }) => name !== 'clock step');
+    const isOneClock =
+      this.#hasNtp && kinds.every(({ name }) => name !== 'clock step' && name !== clockAhead.name);
     this.#judged(() => {
       truth.ask(true);
       truth.askAboutPast(isOneClock ? 'times' : profile === 'storm' ? 'nothing' : 'lengths');
@@ -333,8 +337,14 @@ class Run {
   }
 
   #checkFeatures(): boolean {
-    return simulatedFeatures.every((feature) => {
-      const drill = feature.drill?.(this.#simulation, this.#config);
+    const simulation = this.#simulation;
+    const { kinds } = this.#plan;
+    const drills = [
+      ...simulatedFeatures.map((feature) => feature.drill?.(simulation, this.#config)),
+      kinds.includes(agentLoop) ? () => loopDrill(simulation) : undefined,
+      kinds.includes(clockAhead) ? () => new ClockDrill(simulation).run() : undefined,
+    ];
+    return drills.every((drill) => {
       if (drill === undefined) return true;
       if (!this.#simulation.runFor(SETTLE_MS) || !drill()) return false;
       return this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'healed again');

@@ -33,6 +33,13 @@ export const configurationRequests = {
         means:
           'for `holdfast apply`: the settings of the text that are not in its file, with commas',
       },
+      isTimed: {
+        type: 'switch',
+        in: 'query',
+        key: 'timed',
+        default: false,
+        means: 'the new `until` times are durations from now, so they follow a step of the clock',
+      },
       dryRun: { type: 'switch', in: 'query', key: 'dry-run', default: false },
     },
     text: ({ what, dryRun }: Values): string | undefined =>

@@ -1,13 +1,16 @@
 import type { Instant } from '../../base/instant.ts';
-import { CLOCK_SET_LEVEL } from '../../model/command.ts';
+import { AGREED_CLOCK_LEVEL, CLOCK_SET_LEVEL, type Command } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { isLarge, isWorker, later, type NodeContext } from './context.ts';
-import type { Applied, NodePart } from './node-part.ts';
+import { agreedClockMs } from './agreed-clock.ts';
+import { isHeard, isLarge, isWorker, later, type NodeContext } from './context.ts';
+import type { Applied, NodePart, Role } from './node-part.ts';
 import type { Sent } from './transit-times.ts';
 
 /** Smaller differences between wall clocks do no harm, so times are not adjusted because of them. */
 export const CLOCK_STEP_MS = 10_000;
 const SEND_EVERY_MS = 10_000;
+/** Number of peers whose clocks count. */
+const CLOCKS_MAX = 6;
 
 /** The wall clocks of a node, as it reports them to its peers. */
 export interface ClockMessage {
@@ -22,8 +25,8 @@ export interface ClockMessage {
 }
 
 /**
- * The clock by which the times in the replicated state are meant: the wall clock of the leader. When that is set, or
- * another node leads whose clock differs, the leader appends an entry that moves all times in the state by the same
+ * The clock by which the times in the replicated state are meant: the wall clock of the leader, unless the other nodes
+ * outvote it (`agreedClockMs`). When that changes, the leader appends an entry that moves all times in the state by the same
  * amount. So a step of the clock changes no age, and no decision that depends on one.
  *
  * Nodes report their clocks to each other (workers only to voters), so that each one knows that of the leader, and `status` can name those that
@@ -37,6 +40,8 @@ export class ClusterClock implements NodePart {
   #asOf: number | undefined;
   /** The entry about a step that is not applied yet. */
   #underWay: { readonly index: number; readonly byMs: number } | undefined;
+  /** The step back after a restart of all nodes. It is a guess: the new clock may be the wrong one. */
+  #guessedMs = 0;
   readonly #peers = new Map<NodeId, number>();
   #sentMs: { readonly own: number; readonly state: number } | undefined;
   #sendAt: Instant | undefined;
@@ -87,6 +92,20 @@ export class ClusterClock implements NodePart {
     return this.#sendAt;
   }
 
+  /**
+   * After a restart of all nodes, none knows the clock of the state. If the newest stamp in the log is in the future, that clock
+   * was ahead: the new leader continues it from there, and then steps back like any other leader.
+   */
+  roleChanged({ isLeader }: Role, context: NodeContext): void {
+    const { state, raft, now } = context;
+    if (!isLeader || this.#asOf !== undefined || state.level < AGREED_CLOCK_LEVEL) return;
+    const presentMs = this.#agreedMs(context);
+    const stampedMs = newestStampMs(context) - now;
+    this.#guessedMs = stampedMs - presentMs >= CLOCK_STEP_MS ? stampedMs - presentMs : 0;
+    this.#stateMs = presentMs + this.#guessedMs;
+    this.#asOf = raft.configurationStatus().lastIndex;
+  }
+
   applied({ entry, done }: Applied): void {
     if (this.#underWay !== undefined && entry.index >= this.#underWay.index) {
       this.#underWay = undefined;
@@ -109,13 +128,33 @@ export class ClusterClock implements NodePart {
   #lead(context: NodeContext): void {
     const { state, self } = context;
     this.#asOf ??= state.index;
-    const byMs = Math.round(this.#ownMs - this.#stateMs);
+    const agreedMs = this.#agreedMs(context);
+    if (
+      this.#guessedMs > 0 &&
+      this.#underWay === undefined &&
+      agreedMs - this.#stateMs > this.#guessedMs
+    ) {
+      // The hosts had booted into the past. Beyond the newest stamp, the step is time in which they were off.
+      this.#stateMs = agreedMs - this.#guessedMs;
+      this.#guessedMs = 0;
+    }
+    const byMs = Math.round(agreedMs - this.#stateMs);
     if (Math.abs(byMs) < CLOCK_STEP_MS || state.level < CLOCK_SET_LEVEL) {
-      this.#stateMs = this.#ownMs;
+      this.#stateMs = agreedMs;
     } else if (this.#underWay === undefined) {
       const index = context.append({ kind: 'clock-set', node: self, byMs });
       if (index !== undefined) this.#underWay = { index, byMs };
     }
+  }
+
+  /** The voters decide; nodes without a vote count where there are fewer than three of those. */
+  #agreedMs(context: NodeContext): number {
+    if (context.state.level < AGREED_CLOCK_LEVEL) return this.#ownMs;
+    const { voters } = context.raft.configurationStatus().configuration;
+    const peersMs = (voters.length < 3 ? [...this.#peers.keys()] : voters)
+      .filter((node) => isHeard(context, node))
+      .flatMap((node) => this.#peers.get(node) ?? []);
+    return agreedClockMs(this.#stateMs, this.#ownMs, peersMs.slice(0, CLOCKS_MAX));
   }
 
   #send(context: NodeContext): void {
@@ -136,4 +175,12 @@ export class ClusterClock implements NodePart {
       context.send(node, { kind: 'clock', wallMs, stateMs, index: state.index });
     }
   }
+}
+
+/** The cluster's clock after the last command in the log of this node, applied or not. */
+function newestStampMs({ raft, state }: NodeContext): number {
+  const entry = raft.entriesAfter(state.index).findLast(({ kind }) => kind === 'command');
+  if (entry?.kind !== 'command') return state.lastMs;
+  const command = entry.command as Command;
+  return command.atMs + (command.kind === 'clock-set' ? command.byMs : 0);
 }

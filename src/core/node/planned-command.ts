@@ -1,5 +1,6 @@
 import type { ApiRequest, ApiResponse, SectionChange } from '../../api/requests.ts';
 import { unreachable } from '../../base/assert.ts';
+import { AGREED_CLOCK_LEVEL } from '../../model/command.ts';
 import { type ClusterConfig, INFINITY_SCORE } from '../../model/config.ts';
 import { KEPT_LEVEL } from '../../model/config-revision.ts';
 import { DRBD_LEVEL } from '../../model/drbd.ts';
@@ -187,6 +188,7 @@ function configureCommand(
     by: request.by,
     what: request.what,
     ...(request.kept === undefined || state.level < KEPT_LEVEL ? {} : { kept: request.kept }),
+    ...(request.isTimed === true && state.level >= AGREED_CLOCK_LEVEL ? { isTimed: true } : {}),
   });
 }
 

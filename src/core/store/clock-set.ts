@@ -1,12 +1,14 @@
-import type { Command } from '../../model/command.ts';
+import { AGREED_CLOCK_LEVEL, type Command } from '../../model/command.ts';
 import { heldCopyText, isCopyAttribute, readHeldCopy } from '../../model/copy-holders.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { record } from './event-log.ts';
 import type { State } from './state.ts';
+import { moveTimedEnds } from './timed-ends.ts';
+import { withLeaves } from './with-leaves.ts';
 
 /**
- * Keys of the moments at which something happened, or may happen again. The others are due times of schedules and ends
- * that people have set: these are meant by the clock on the wall, whatever it shows.
+ * Keys of the moments at which something happened, or may happen again. A section names its further ones (`timeKeys`).
+ * Due times of schedules and dates that people have named are meant by the clock on the wall, whatever it shows.
  */
 const momentKeys: ReadonlySet<string> = new Set([
   'atMs',
@@ -18,7 +20,7 @@ const momentKeys: ReadonlySet<string> = new Set([
   'failedSinceMs',
 ]);
 
-/** The leader's clock was set: all that has happened stays as long ago as it was. */
+/** The cluster's clock was set: all that has happened stays as long ago as it was, and each duration ends as late as it would. */
 export function clockSet(
   state: State,
   { node, byMs, atMs }: Extract<Command, { kind: 'clock-set' }>,
@@ -35,7 +37,15 @@ export function clockSet(
   state.halt = move(state.halt);
   state.revisions = move(state.revisions);
   state.events.splice(0, state.events.length, ...move(state.events));
-  state.sections.convert(move, state.index);
+  const movesEnds = state.level >= AGREED_CLOCK_LEVEL;
+  state.sections.convert(
+    (items, { timeKeys }) => moved(items, byMs, movesEnds ? timeKeys : []),
+    state.index,
+  );
+  if (movesEnds) {
+    moveTimedEnds(state, atMs, byMs);
+    state.lastMs = atMs + byMs;
+  }
   record(state, atMs + byMs, { kind: 'clock-set', node, byMs });
   return applied;
 }
@@ -44,22 +54,13 @@ function moveValues<K, V>(map: Map<K, V>, move: (value: V) => V): void {
   for (const [key, value] of map) map.set(key, move(value));
 }
 
-/** A copy with all its moments moved; the same object if it has none. */
-function moved<T>(value: T, byMs: number, key = ''): T {
-  if (typeof value === 'number') {
+/** A copy with the times of these keys moved; the same object if it has none. */
+function moved<T>(value: T, byMs: number, moreKeys: readonly string[] = []): T {
+  return withLeaves(value, (leaf, key) => {
+    if (typeof leaf === 'string') return movedText(leaf, byMs, key);
     // 0: it has not happened.
-    return (value !== 0 && momentKeys.has(key) ? value + byMs : value) as T;
-  }
-  if (typeof value === 'string') return movedText(value, byMs, key) as T;
-  if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) {
-    const items = value.map((item: unknown) => moved(item, byMs, key));
-    return (items.some((item, at) => item !== value[at]) ? items : value) as T;
-  }
-  const before = Object.entries(value);
-  const after = before.map(([name, item]) => [name, moved(item, byMs, name)] as const);
-  const isSame = after.every(([, item], at) => item === before[at]?.[1]);
-  return isSame ? value : (Object.fromEntries(after) as T);
+    return leaf !== 0 && (momentKeys.has(key) || moreKeys.includes(key)) ? leaf + byMs : leaf;
+  });
 }
 
 /** An attribute may say since when a node has an old copy of the data. */

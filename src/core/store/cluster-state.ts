@@ -123,6 +123,11 @@ export class ClusterState {
     return this.#state.configVersion;
   }
 
+  /** The cluster's clock at the last command, in ms since 1970. */
+  get lastMs(): number {
+    return this.#state.lastMs;
+  }
+
   get configSource(): string | undefined {
     return this.#state.configSource;
   }

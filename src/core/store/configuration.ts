@@ -17,6 +17,7 @@ import { forgetOutdatedFailures } from './outdated-failures.ts';
 import { keepRevision, noteKept } from './revisions.ts';
 import { entryOf } from './section-entry.ts';
 import type { State } from './state.ts';
+import { noteTimedEnds } from './timed-ends.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
@@ -60,6 +61,7 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
   state.configVersion = state.index;
   keepRevision(state, command.atMs, command.by, command.what);
   noteKept(state, command.kept);
+  noteTimedEnds(state, before, command.isTimed === true);
   recallCopies(state, command.atMs);
   forgetLeftovers(state);
   forgetOutdatedFailures(state, before);

@@ -74,10 +74,10 @@ export class SectionStates {
   }
 
   /** Replaces items of all sections: `change` returns the same object for those that stay as they are. */
-  convert(change: <T>(items: T) => T, index: number): void {
+  convert(change: <T>(items: T, section: Pick<Section, 'timeKeys'>) => T, index: number): void {
     for (const held of [...this.#held.values()]) {
       const items = held.section.save(held.state);
-      const next = change(items);
+      const next = change(items, held.section);
       if (next === items) continue;
       const state = held.section.empty();
       held.section.load(state, next);

@@ -43,6 +43,7 @@ const nextSteps = [...patchSteps, 'done', 'stop'] as const;
 export const patch: Section<PatchState, PatchCommand, Patch> = {
   name: 'patch',
   level: PATCH_LEVEL,
+  timeKeys: ['beganMs'],
   requests: {
     show: readRequest({
       role: 'admin',

@@ -15,6 +15,7 @@ type Command =
 export const secrets: Section<Secrets, Command, Secret> = {
   name: 'secrets',
   level: SECRETS_LEVEL,
+  timeKeys: ['setAtMs'],
   requests: {
     list: readRequest({
       role: 'view',

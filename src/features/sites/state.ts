@@ -24,6 +24,7 @@ const plainWish = { off: [], isForced: false } as const;
 export const sites: Section<SiteState, SiteCommand, SiteItem> = {
   name: 'sites',
   level: SITES_LEVEL,
+  timeKeys: ['untilMs', 'gaveUpMs'],
   requests: {
     invite: writeRequest({
       role: 'admin',

@@ -39,6 +39,7 @@ const LIFETIME_MAX_MS = 7 * 86_400_000;
 export const tokens: Section<Tokens, MakeToken, readonly [string, JoinToken]> = {
   name: 'tokens',
   level: 1,
+  timeKeys: ['untilMs'],
   requests: {
     'create-token': writeRequest({
       route: 'POST /v1/tokens',

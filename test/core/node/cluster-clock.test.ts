@@ -61,12 +61,15 @@ describe('the clock of the cluster', () => {
     expect(clock.wallMs(now)).toBe(DAY_MS + 9000);
   });
 
-  test('is that of the leader on all nodes, and a new leader moves the times to its own', () => {
+  test('is that of the leader on all nodes, and a new leader moves the times to its own if more nodes have that', () => {
     follow();
     expect(clock.wallMs(now)).toBe(0);
     expect(clock.aheadMs(beta)).toBe(-DAY_MS);
     around.leader = alpha;
     around.isLeading = true;
+    clock.advance(around.context);
+    expect([around.appended, clock.wallMs(now)]).toEqual([[], 0]);
+    clock.receive(gamma, { kind: 'clock', wallMs: DAY_MS, stateMs: 0, index: 50 }, around.context);
     clock.advance(around.context);
     expect(around.appended).toEqual([{ kind: 'clock-set', node: alpha, byMs: DAY_MS }]);
   });

@@ -1,7 +1,10 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { ClusterState } from '../../../src/core/store/cluster-state.ts';
+import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { copyAttribute, heldCopyText } from '../../../src/model/copy-holders.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
+import { utcText } from '../../../src/model/utc-time.ts';
+import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import { alpha, beta, StoreWorld } from './store-world.ts';
 
 const DAY_MS = 86_400_000;
@@ -48,5 +51,60 @@ describe('a step of the clock', () => {
     set(DAY_MS);
     const text = world.state.snapshot();
     expect(ClusterState.restore(text).snapshot()).toBe(text);
+  });
+});
+
+describe('the ends in the configuration', () => {
+  const HOUR_MS = 3_600_000;
+  const head =
+    'cluster: shop\nresources:\n  web: { agent: process, with: { command: sleep 9 } }\nrules:\n';
+  const ban = (node: string, untilMs: number): string =>
+    `  - never: { resource: web, node: ${node}, until: ${utcText(untilMs)} }\n`;
+
+  function read(text: string) {
+    const result = readConfig(text);
+    return result.kind === 'invalid' ? expect.fail(JSON.stringify(result.problems)) : result.config;
+  }
+  function configure(source: string, isTimed?: true): void {
+    const ifVersion = world.state.configVersion;
+    world.apply({
+      kind: 'configure',
+      config: read(source),
+      source,
+      ifVersion,
+      by: '',
+      what: '',
+      isTimed,
+    });
+  }
+
+  let dated: string;
+  beforeEach(() => {
+    for (const node of [alpha, beta]) {
+      world.apply({ kind: 'program', node, version: '2', level: FEATURE_LEVEL });
+    }
+    world.apply({ kind: 'raise-level', level: FEATURE_LEVEL, by: 'root' });
+    dated = head + ban('alpha', world.atMs + DAY_MS);
+    configure(dated);
+    configure(dated + ban('beta', world.atMs + HOUR_MS), true);
+  });
+
+  test.each([50 * DAY_MS, -50 * DAY_MS])(
+    'follow a step of %d ms if they are durations, and stay if they are dates',
+    (byMs) => {
+      configure(`${world.state.configSource}# another change\n`);
+      set(byMs);
+      const text = `${dated}${ban('beta', world.atMs + HOUR_MS)}# another change\n`;
+      expect(world.state.configSource).toBe(text);
+      expect(world.state.config?.rules).toEqual(read(text).rules);
+      expect(ClusterState.restore(world.state.snapshot()).revisions).toEqual(world.state.revisions);
+    },
+  );
+
+  test('stay when a clock is corrected that was ahead from a boot on', () => {
+    const before = world.state.configSource;
+    world.atMs += 2000 * DAY_MS;
+    set(-2000 * DAY_MS);
+    expect(world.state.configSource).toBe(before);
   });
 });

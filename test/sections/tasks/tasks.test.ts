@@ -206,6 +206,34 @@ describe('the wall clock', () => {
     expect(cluster.status().run?.dueMs).toBe(noon + HOUR_MS);
   });
 
+  test('that was years ahead does not hide the due times that are missed afterwards', () => {
+    const cluster = hourly();
+    for (const wallMs of [noon + 5 * 365 * 24 * HOUR_MS, noon + MINUTE_MS]) {
+      cluster.wallMs = wallMs;
+      cluster.settle();
+    }
+    cluster.end();
+    cluster.off(90 * MINUTE_MS);
+    const { waiting, run } = cluster.status();
+    expect((waiting ?? run)?.dueMs).toBe(noon + HOUR_MS);
+  });
+
+  test('that was years ahead during a skip leaves out one due time', () => {
+    const cluster = hourly();
+    cluster.until(noon);
+    cluster.end();
+    cluster.wallMs += 5 * 365 * 24 * HOUR_MS;
+    cluster.settle();
+    cluster.end();
+    cluster.apply({ kind: 'skip', task: cluster.status().task, untilMs: cluster.status().handledMs + HOUR_MS, by: 'root' });
+    cluster.wallMs = noon + MINUTE_MS;
+    cluster.settle();
+    cluster.until(noon + HOUR_MS);
+    expect(cluster.status().run).toBeUndefined();
+    cluster.until(noon + 2 * HOUR_MS);
+    expect(cluster.status().run?.dueMs).toBe(noon + 2 * HOUR_MS);
+  });
+
   test('of a leader that was a year ahead does not delay a missed due time under the next one', () => {
     const cluster = hourly(', missed: all');
     cluster.off(365 * 24 * HOUR_MS);

@@ -6,6 +6,7 @@ import { type Bug, installBug } from './bug.ts';
 import { fenceBugs } from './fence-bugs.ts';
 import { fitBugs } from './fit-bugs.ts';
 import { heartBugs } from './heart-bugs.ts';
+import { lastingBugs } from './lasting-bugs.ts';
 import { leaseBugs } from './lease-bugs.ts';
 import { lossBugs } from './loss-bugs.ts';
 import { nodeBugs } from './node-bugs.ts';
@@ -18,6 +19,7 @@ import { voteBugs } from './vote-bugs.ts';
 export const allBugs: readonly Bug[] = [
   ...leaseBugs,
   ...heartBugs,
+  ...lastingBugs,
   ...lossBugs,
   ...voteBugs,
   ...fenceBugs,
@@ -87,6 +89,7 @@ function runWith(bug: Bug | undefined, seed: number, like = bug): RunResult {
       screensEveryMs: like?.screensEveryMs,
       warmStandby: false,
       damagesLogs: false,
+      drawsLasting: false,
       hasTasks: like?.hasTasks ?? false,
       machines: installed?.machines ?? realMachines,
       trace: undefined,

@@ -112,7 +112,10 @@ export class Arbiter {
   admit({ site, fingerprint, secret }: JoinRequest): void {
     const { invitations, trusted, records } = this.#file;
     const invitation = invitations.find((item) => item.site === site);
-    if (!isInvited(invitation, hashOf(secret), Date.now())) throw new SiteRefusal(BAD_TOKEN);
+    // An end beyond the lifetime was computed while the clock of this host was ahead.
+    const isPlausible = (invitation?.untilMs ?? 0) < Date.now() + 2 * INVITATION_MS;
+    if (!isPlausible || !isInvited(invitation, hashOf(secret), Date.now()))
+      throw new SiteRefusal(BAD_TOKEN);
     const isNew = this.siteOf(fingerprint) !== site;
     this.#write({
       invitations: invitations.filter((item) => item !== invitation),

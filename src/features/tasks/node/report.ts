@@ -2,6 +2,7 @@ import type { StatusReport } from '../../../api/requests.ts';
 import type { NodeContext } from '../../../core/node/context.ts';
 import { awaitsFencing } from '../model/awaits-fencing.ts';
 import type { TaskEnd } from '../model.ts';
+import { CLOCK_BACK_MS } from '../state/apply-task.ts';
 import { LATE_MS } from '../state/task-leader.ts';
 import { tasks } from '../state.ts';
 
@@ -16,8 +17,11 @@ export function taskReport({ state, wallMs }: NodeContext): Pick<StatusReport, '
     const { node, reason = '' } = ends.findLast(({ outcome }) => isFailure(outcome)) ?? {};
     return [{ task, sinceMs, reason, ...(node === undefined ? {} : { node }) }];
   });
-  const late = book.active().flatMap(({ task, waiting, run }) => {
-    const dueMs = Math.max(waiting?.dueMs ?? wallMs, waiting?.notBeforeMs ?? 0);
+  const late = book.active().flatMap(({ task, waiting, run, handledMs }) => {
+    const askedMs = waiting?.dueMs ?? wallMs;
+    // It became due under a clock that was ahead, and has waited at least since that was set back.
+    const sinceMs = askedMs - wallMs > CLOCK_BACK_MS ? handledMs : askedMs;
+    const dueMs = Math.max(sinceMs, waiting?.notBeforeMs ?? 0);
     return run === undefined && wallMs - dueMs > LATE_MS ? [{ task, dueMs }] : [];
   });
   const runs = book.active().flatMap(({ task, run }) => {

@@ -1,5 +1,5 @@
 import { unreachable } from '../../../base/assert.ts';
-import { CLOCK_SET_LEVEL } from '../../../model/command.ts';
+import { AGREED_CLOCK_LEVEL, CLOCK_SET_LEVEL } from '../../../model/command.ts';
 import { spanText } from '../../../model/duration.ts';
 import type { ResourceId } from '../../../model/ids.ts';
 import { applied, type Outcome, refused, unchanged } from '../../../model/outcome.ts';
@@ -107,7 +107,19 @@ function changed(
 function clockBack(status: TaskStatus, { atMs, level }: SectionEntry): TaskStatus {
   const { handledMs, repeatedMs = 0 } = status;
   if (level < CLOCK_SET_LEVEL) return { ...status, handledMs: atMs };
-  return { ...status, handledMs: atMs, repeatedMs: Math.max(handledMs, repeatedMs) };
+  const next = { ...status, handledMs: atMs, repeatedMs: Math.max(handledMs, repeatedMs) };
+  const { skip, ...rest } = next;
+  if (level < AGREED_CLOCK_LEVEL || skip === undefined) return next;
+  // A user has left out one due time, not all until the clock is there again.
+  const leftMs = skip.untilMs - handledMs;
+  return leftMs > 0 ? { ...rest, skip: { ...skip, untilMs: atMs + leftMs } } : rest;
+}
+
+/** Whether the clock was set back and forward again, so that a missed due time was handled the first time. */
+function wasHandled({ repeatedMs = 0 }: TaskStatus, dueMs: number, entry: SectionEntry): boolean {
+  // A clock that was ahead has passed these due times by a step, and does not return.
+  const hasReturned = entry.level < AGREED_CLOCK_LEVEL || entry.atMs > repeatedMs - CLOCK_BACK_MS;
+  return hasReturned && dueMs <= repeatedMs;
 }
 
 /** New tasks are due from now on, and so are those with another schedule. */
@@ -134,8 +146,7 @@ function due(status: TaskStatus, command: Of<'due'>, entry: SectionEntry): TaskS
   }
   const config = configOf(status.task, entry);
   if (config === undefined) return unchanged;
-  // The clock was set back, and forward again: this one was handled the first time.
-  if (isMissed && dueMs <= (status.repeatedMs ?? 0)) return { ...status, handledMs: dueMs };
+  if (isMissed && wasHandled(status, dueMs, entry)) return { ...status, handledMs: dueMs };
   const next: TaskStatus = { ...status, handledMs: dueMs };
   const leftOut = (reason: string): TaskStatus =>
     withSkipped(next, { dueMs, attempt: 1 }, reason, entry);
