@@ -1,7 +1,8 @@
 import { awaitingProof } from '../model/awaiting-proof.ts';
 import { spanText } from '../model/duration.ts';
 import { causeText } from '../model/event-text.ts';
-import { type FenceCheck, type FenceRequest, tryUnderWay } from '../model/fencing.ts';
+import { WILL_RESET } from '../model/fence-disk.ts';
+import { type FenceCheck, type FenceRequest, isPending, tryUnderWay } from '../model/fencing.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { ClusterStatus } from '../model/status.ts';
 import type { FencingReport } from './fencing-report.ts';
@@ -14,6 +15,7 @@ export function fencingProblems(status: StatusReport): readonly StatusProblem[] 
   if (fencing === undefined) return [];
   return [
     ...fencing.status.requests.flatMap((request) => requestProblem(request, fencing, status)),
+    ...abandonedOrders(fencing, status),
     ...deviceProblems(fencing, status),
     ...uncovered(fencing, status),
   ];
@@ -56,6 +58,29 @@ function waitingFor(node: NodeId, status: StatusReport): string {
   const canBeFenced = fencing?.unfenceable.includes(node) === false;
   const names = awaitingProof(member, facts, status, canBeFenced);
   return names.length === 0 ? '' : `; not started elsewhere until then: ${names.join(', ')}`;
+}
+
+/** A check also counts after its node has stopped: the order stays on the disk. */
+function abandonedOrders(
+  { status: { checks, requests } }: FencingReport,
+  { facts }: StatusReport,
+): readonly StatusProblem[] {
+  const isRefuted = ({ device, atMs }: FenceCheck): boolean =>
+    checks.some((other) => other.device === device && other.succeeded && other.atMs > atMs);
+  const warnings = checks.filter((check) => check.reason.includes(WILL_RESET) && !isRefuted(check));
+  if (warnings.length === 0) return [];
+  return facts.members.flatMap(({ node, presence, sinceMs }): readonly StatusProblem[] => {
+    const names = ({ reason }: FenceCheck): readonly string[] =>
+      reason.slice(0, reason.indexOf(WILL_RESET)).split(/,? /);
+    const check = warnings.find((item) => item.atMs >= sinceMs && names(item).includes(node));
+    const isWanted = requests.some((request) => request.node === node && isPending(request));
+    if (check === undefined || presence !== 'joined' || isWanted) return [];
+    const text =
+      `${node} will reset itself as soon as it can read the fence device ${check.device} again: the order of a fencing ` +
+      'that was given up could not be removed. Stop and start holdfast there before you repair its disk';
+    const next = `on ${node}: systemctl stop holdfast && systemctl start holdfast`;
+    return [{ severity: 'critical', code: 'fence-order', about: node, text, next }];
+  });
 }
 
 function deviceProblems(

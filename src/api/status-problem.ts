@@ -78,6 +78,7 @@ export type CoreProblemCode =
   | 'fence-held'
   | 'fencing'
   | 'fence-device'
+  | 'fence-order'
   | 'unfenceable';
 
 export function problem(

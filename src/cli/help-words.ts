@@ -135,6 +135,7 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'fence-held': 'too many nodes were to be fenced at the same time; some of them wait.',
   fencing: 'a node is being fenced.',
   'fence-device': 'a fence device does not answer.',
+  'fence-order': 'a node will reset itself when it can read its fence disk again.',
   unfenceable: 'no fence device can switch a node off.',
 };
 

@@ -1,11 +1,18 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import { durationText } from '../model/duration.ts';
-import { disksToWrite, isOwnedBy, READ_EVERY_MS, type Slot } from '../model/fence-disk.ts';
+import {
+  disksToWrite,
+  isOwnedBy,
+  READ_EVERY_MS,
+  type ResetOrder,
+  type Slot,
+  WILL_RESET,
+} from '../model/fence-disk.ts';
 import { listText } from '../model/reason-text.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { notInitialized } from '../runtime/fence/disk-blocks.ts';
-import type { FenceDisks } from '../runtime/fence/fence-disks.ts';
+import type { AbandonedOrders } from './abandoned-orders.ts';
 
 const ANSWER_MS = 2000;
 /** A node that has just joined writes its record within about a second. */
@@ -22,6 +29,8 @@ interface DiskSight {
   readonly path: string;
   /** A text says why they cannot be read. */
   readonly slots: readonly Slot[] | string;
+  /** The orders on it, which may be known from earlier. */
+  readonly orders: readonly ResetOrder[];
   readonly tookMs: number;
 }
 
@@ -32,7 +41,7 @@ interface DiskSight {
 export async function checkDisks(
   id: string,
   present: () => Pick<ClusterState, 'config' | 'fencing' | 'member'>,
-  disks: FenceDisks,
+  disks: AbandonedOrders,
   signal: AbortSignal,
 ): Promise<DiskVerdict> {
   for (let retries = 0; ; retries += 1) {
@@ -51,13 +60,14 @@ export async function checkDisks(
   }
 }
 
-async function look(path: string, count: number, disks: FenceDisks): Promise<DiskSight> {
+async function look(path: string, count: number, disks: AbandonedOrders): Promise<DiskSight> {
   const began = performance.now();
   const late = pause(ANSWER_MS, undefined, { ref: false });
-  const slots = await Promise.race([disks.slots(path, 0, count), late]);
+  const slots = await Promise.race([disks.sweep(path, count), late]);
+  const orders = disks.on(path);
   return slots === undefined
-    ? { path, slots: `no answer within ${durationText(ANSWER_MS)}`, tookMs: ANSWER_MS }
-    : { path, slots, tookMs: performance.now() - began };
+    ? { path, orders, slots: `no answer within ${durationText(ANSWER_MS)}`, tookMs: ANSWER_MS }
+    : { path, orders, slots, tookMs: performance.now() - began };
 }
 
 /** `members`: by slot. The text stays the same while the state does, because only a new one goes into the log. */
@@ -81,16 +91,13 @@ export function diskVerdict(
       ? `${path}: a read takes more than ${durationText(READ_EVERY_MS)}`
       : [];
   });
-  // An attempt that was given up leaves its order behind, and only a new incarnation is free of it.
+  // The order of an attempt that was given up, and that this node could not remove.
+  const orders = sights.flatMap((sight) => sight.orders);
   const ordered = watched.filter((member) =>
-    sights.some(
-      ({ slots }) =>
-        typeof slots !== 'string' &&
-        isOwnedBy(slots[members.indexOf(member)]?.order, { ...member, since }),
-    ),
+    orders.some((order) => isOwnedBy(order, { ...member, since })),
   );
   if (ordered.length > 0) {
-    const warning = `${names(ordered)} will reset itself when it reads the order in its slot (to prevent that, stop and start holdfast there)`;
+    const warning = `${names(ordered)} ${WILL_RESET} (to prevent that, stop and start holdfast there)`;
     return { isGood: false, reason: [warning, ...ofDisks].join('; ') };
   }
   const unwatched = working.filter((member) => !watched.includes(member));

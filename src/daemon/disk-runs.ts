@@ -14,6 +14,7 @@ import { type SlotPlace, slotPlace } from '../model/fence-disk.ts';
 import type { FenceRun, FenceRunResult } from '../model/fencing.ts';
 import { FenceDisks } from '../runtime/fence/fence-disks.ts';
 import { AlarmClock } from '../runtime/time/alarm-clock.ts';
+import { AbandonedOrders } from './abandoned-orders.ts';
 import { checkDisks } from './disk-check.ts';
 import type { FenceDevicesOptions } from './fence-devices.ts';
 
@@ -34,6 +35,7 @@ interface Attempt {
 export class DiskRuns {
   readonly #options: FenceDevicesOptions;
   readonly #disks: FenceDisks;
+  readonly #orders: AbandonedOrders;
   readonly #done = new Map<number, (result: FenceRunResult) => void>();
   readonly #attempts = new Map<number, Attempt>();
   readonly #closed = new AbortController();
@@ -41,6 +43,11 @@ export class DiskRuns {
   constructor(options: FenceDevicesOptions) {
     this.#options = options;
     this.#disks = new FenceDisks(options.clusterId);
+    this.#orders = new AbandonedOrders({
+      ...options,
+      disks: this.#disks,
+      isAttempted: (node) => [...this.#attempts.values()].some(({ place }) => place.node === node),
+    });
   }
 
   run(run: FenceRun, done: (result: FenceRunResult) => void): void {
@@ -48,12 +55,21 @@ export class DiskRuns {
     if (run.action === 'off') return this.#begin(run);
     const state = (): ReturnType<FenceDevicesOptions['node']>['state'] =>
       this.#options.node().state;
-    void checkDisks(run.device, state, this.#disks, this.#closed.signal).then(
+    void checkDisks(run.device, state, this.#orders, this.#closed.signal).then(
       ({ isGood, reason }) => this.#end(run.id, isGood, reason),
     );
   }
 
+  /** The disks of the other node may return at any moment, so its order does not wait for the next check. */
   cancel(run: number): void {
+    const { place } = this.#attempts.get(run) ?? {};
+    this.#forget(run);
+    const { devices = [] } = this.#options.node().state.config?.fencing ?? {};
+    const { disks = [], targets = [] } = devices.find(({ id }) => id === place?.device) ?? {};
+    for (const disk of disks) void this.#orders.sweep(disk, targets.length);
+  }
+
+  #forget(run: number): void {
     const attempt = this.#attempts.get(run);
     attempt?.driver.stop();
     clearInterval(attempt?.timer);
@@ -76,7 +92,7 @@ export class DiskRuns {
 
   close(): void {
     this.#closed.abort();
-    for (const run of [...this.#done.keys()]) this.cancel(run);
+    for (const run of [...this.#done.keys()]) this.#forget(run);
     this.#disks.keepOnly([]);
   }
 
@@ -103,6 +119,7 @@ export class DiskRuns {
     });
     const perform = (effect: DiskOrderEffect): void => {
       if (effect.kind !== 'result') {
+        if (effect.kind === 'write-order') this.#orders.wrote(effect.disk, effect.order);
         void this.#disks.access(effect).then((answer) => driver.feed(answer));
         return;
       }
@@ -162,7 +179,7 @@ export class DiskRuns {
 
   #end(run: number, isGood: boolean, reason: string): void {
     const done = this.#done.get(run);
-    this.cancel(run);
+    this.#forget(run);
     done?.({ status: 'done', exitCode: isGood ? 0 : 1, reason, hasNoStatus: true });
   }
 }

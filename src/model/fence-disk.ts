@@ -1,5 +1,5 @@
 /**
- * Fencing over a shared disk: what the nodes agree on. The rules D1 to D7 are in docs/dev/model/disks.md.
+ * Fencing over a shared disk: what the nodes agree on. The rules D1 to D8 are in docs/dev/model/disks.md.
  *
  * Each node has a slot of two blocks on every disk of the device. In the first one the node itself records that it
  * watches the slot. In the second one another node can order it to reset its host.
@@ -16,6 +16,9 @@ export const SLOTS_MAX = 255;
 export const READ_COUNTS_MS = 500;
 /** Time between two reads of a node without a lease. With slower reads, its permission to feed has gaps. */
 export const READ_EVERY_MS = 250;
+
+/** In the result of a check, after a list of nodes. `status` looks for it, also in the results of older nodes. */
+export const WILL_RESET = 'will reset itself when it reads the order in its slot';
 
 /** Where the slot of one node is. */
 export interface SlotPlace {

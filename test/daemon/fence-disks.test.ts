@@ -52,7 +52,8 @@ describe('the check of a disk', () => {
 
   function verdict(tookMs: number, order?: ResetOrder): ReturnType<typeof diskVerdict> {
     const slots = [{ watch: { ...owner, watchdogMs: 5000 }, order }];
-    return diskVerdict('san', [{ path: '/dev/san', slots, tookMs }], [member], owner.since);
+    const orders = order === undefined ? [] : [order];
+    return diskVerdict('san', [{ path: '/dev/san', slots, orders, tookMs }], [member], owner.since);
   }
 
   test('fails if reads are too slow to keep a host without a lease alive', () => {

@@ -1,13 +1,26 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import type { StatusReport } from '../../src/api/requests.ts';
-import { AREA_BYTES } from '../../src/runtime/fence/disk-blocks.ts';
+import {
+  AREA_BYTES,
+  BLOCK_BYTES,
+  readSlot,
+  watchBlock,
+} from '../../src/runtime/fence/disk-blocks.ts';
 import type { Host } from '../lab/host.ts';
 import { projectRoot } from '../lab/project.ts';
+import type { Unit } from '../lab/unit.ts';
 import { LabWatchdog } from '../lab/watchdog.ts';
 import { removeScratch } from '../remove-scratch.ts';
-import { agentUnit, holdfast, TestCluster, webConfig } from './cluster.ts';
+import { agentUnit, holdfast, startAgent, TestCluster, webConfig } from './cluster.ts';
 
 export const WATCHDOG_MS = 5000;
 /** The name of the disk on every host. */
@@ -50,11 +63,7 @@ export class DiskCluster {
         await host.execOrThrow(['ln', '-s', path, diskPath]);
         await host.execOrThrow(['ln', '-s', pipe, '/etc/watchdog']);
       },
-      unit: async () => {
-        const unit = await agentUnit();
-        const setting = `/etc/watchdog ${WATCHDOG_MS / 1000}s`;
-        return { ...unit, env: { ...unit.env, HOLDFAST_WATCHDOG: setting } };
-      },
+      unit: watchedUnit,
     });
     return new DiskCluster(cluster, watchdogs, directory);
   }
@@ -70,6 +79,20 @@ export class DiskCluster {
     const path = join(this.#directory, host.name);
     symlinkSync(mode, `${path}.new`);
     renameSync(`${path}.new`, path);
+  }
+
+  /** Whether the slot has an order for the incarnation that watches it. */
+  hasOrder(slot: number): boolean {
+    const bytes = readFileSync(join(this.#directory, 'works'));
+    const { watch, order } = readSlot(bytes.subarray(watchBlock(slot) * BLOCK_BYTES));
+    return order !== undefined && order.incarnation === watch?.incarnation;
+  }
+
+  /** What the unit does at `systemctl stop` and `systemctl start`. */
+  async stopAndStart(host: Host): Promise<void> {
+    await holdfast(host, ['leave', '--wait']);
+    await host.stopUnit('holdfast');
+    await startAgent(host, await watchedUnit());
   }
 
   /** Repairs everything, and waits until each node can fence each other one. */
@@ -91,4 +114,10 @@ export class DiskCluster {
         cluster.hosts.length;
     for (const host of cluster.hosts) await cluster.until('the disk works', isReady, { host });
   }
+}
+
+async function watchedUnit(): Promise<Unit> {
+  const unit = await agentUnit();
+  const setting = `/etc/watchdog ${WATCHDOG_MS / 1000}s`;
+  return { ...unit, env: { ...unit.env, HOLDFAST_WATCHDOG: setting } };
 }

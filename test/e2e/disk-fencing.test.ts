@@ -1,4 +1,5 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { problemsOf } from '../../src/api/problems.ts';
 import type { Host } from '../lab/host.ts';
 import { floatingIp, holdfast } from './cluster.ts';
 import { DiskCluster, WATCHDOG_MS } from './disk-cluster.ts';
@@ -143,6 +144,50 @@ describe('two nodes with a shared disk', () => {
     const first = await failover((host) => host.powerOff());
     await disk.untilReady();
     expect(await failover((host) => host.powerOff())).not.toBe(first);
+  });
+
+  /** beta loses its disk, and then its network until alpha has written the order. */
+  async function abandonOrder(beforeRepair: (alpha: Host) => void): Promise<readonly [Host, Host]> {
+    const { cluster } = disk;
+    const [alpha, beta] = [cluster.host('alpha'), cluster.host('beta')];
+    await holdfast(alpha, ['resource', 'move', 'site', 'alpha', '--wait']);
+    disk.setDisk(beta, 'missing');
+    await cutOff(beta);
+    await expect.poll(() => disk.hasOrder(1), { timeout: patienceMs, interval: 20 }).toBe(true);
+    beforeRepair(alpha);
+    await cluster.lab.heal();
+    return [alpha, beta];
+  }
+
+  async function expectNoReset(beta: Host): Promise<void> {
+    const before = resetsOf(beta);
+    disk.setDisk(beta, 'works');
+    await untilReported(beta, 'watched by');
+    expect([beta.state, resetsOf(beta)]).toEqual(['on', before]);
+  }
+
+  it('remove the order of a fencing that is given up', async () => {
+    const [, beta] = await abandonOrder(() => {});
+    await expect.poll(() => disk.hasOrder(1), { timeout: patienceMs }).toBe(false);
+    await untilReported(beta, 'No such file');
+    await expectNoReset(beta);
+  });
+
+  it('call an order critical that cannot be removed, until its node has joined again', async () => {
+    const { cluster } = disk;
+    const [alpha, beta] = await abandonOrder((host) => disk.setDisk(host, 'missing'));
+    const problem = async (): Promise<unknown> => {
+      const status = await cluster.status(alpha);
+      return status && problemsOf(status).filter(({ code }) => code === 'fence-order');
+    };
+    const next = 'on beta: systemctl stop holdfast && systemctl start holdfast';
+    await expect
+      .poll(problem, { timeout: patienceMs })
+      .toMatchObject([{ severity: 'critical', next }]);
+    await disk.stopAndStart(beta);
+    await expect.poll(problem, { timeout: patienceMs }).toEqual([]);
+    await untilReported(beta, 'No such file');
+    await expectNoReset(beta);
   });
 
   it('keep the one with the service when they are parted', async () => {

@@ -33,6 +33,11 @@ export const testedElsewhere: readonly {
     code: 'log-damaged',
     proposes: 'holdfast quorum recover --damaged alpha',
   },
+  {
+    file: 'test/e2e/disk-fencing.test.ts',
+    code: 'fence-order',
+    proposes: 'on beta: systemctl stop holdfast && systemctl start holdfast',
+  },
   { file: 'test/machines/postgresql.test.ts', proposes: 'holdfast resource reinit postgres' },
 ];
 

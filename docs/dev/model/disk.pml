@@ -34,7 +34,7 @@ byte reading[N];          /* X: 0 no read, 1 begun, 2 has found its record and n
 byte young[N], clear[N];  /* ticks for which the read in progress, and the last finished one, still count */
 byte written[N];          /* Y: 0 not yet, else 1 + ticks since the write */
 byte quiet;               /* Y: ticks since it knows of the loss */
-bit stale = 1;            /* an old write of another order is still on its way */
+bit stale = 1;            /* an old write of another order is still on its way, or a withdrawal (D8) */
 
 #define EACH(f) (f(0) + (N > 1 -> f(1 % N) : 0) + (N > 2 -> f(2 % N) : 0))
 #define CLEAR(k) (clear[k] > 0)

@@ -43,6 +43,11 @@ export class FenceDisks {
     return { kind: 'write-done', disk, error: await this.#worker(disk).write(at, text) };
   }
 
+  /** Empties the block for orders in a slot. Returns why that failed. */
+  withdraw(disk: string, slot: number): Promise<string | undefined> {
+    return this.#worker(disk).write(orderBlock(slot), '');
+  }
+
   /** A text says why they cannot be read. */
   async slots(disk: string, first: number, count: number): Promise<readonly Slot[] | string> {
     const bytes = await this.#worker(disk).read(watchBlock(first), 2 * count);
