@@ -96,6 +96,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/unfencing.test.ts',
   'test/e2e/votes.test.ts',
   'test/e2e/witness.test.ts',
+  'test/e2e/write-errors.test.ts',
   'test/e2e/wrong-clocks.test.ts',
   'test/lab/lab.test.ts',
   'test/lab/observer.test.ts',

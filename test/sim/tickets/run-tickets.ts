@@ -1,4 +1,5 @@
 import { between, forkPrng } from '../random-streams.ts';
+import { hostTroubles } from './host-faults.ts';
 import { diskTroubles, episodes } from './return-faults.ts';
 import { type GroupShape, SimGroup } from './sim-group.ts';
 import type { SimSite } from './sim-site.ts';
@@ -33,7 +34,12 @@ const ofAutomatic = /manual|replaces the arbiters/;
 const RECOVERY_MS = 180_000;
 
 /** One seed: sites fail one after the other, usually the one with the ticket, each amid other troubles. */
-export function runTickets(seed: number, bug?: PortBug, trace?: (line: string) => void): TicketRun {
+export function runTickets(
+  seed: number,
+  bug?: PortBug,
+  trace?: (line: string) => void,
+  hasHostTroubles = true,
+): TicketRun {
   const world = new TicketWorld(seed, bug, trace);
   const { prng, queue } = world;
   const profile = prng.pick(['default', 'fast'] as const);
@@ -43,6 +49,10 @@ export function runTickets(seed: number, bug?: PortBug, trace?: (line: string) =
   const returnShare = returns.pick([0, 0.2, 0.5]);
   const isManual = returnShare > 0 && returns.chance(0.15);
   world.isMixed = returnShare === 0 && returns.chance(0.7);
+  const hosts = forkPrng(seed, 'hosts');
+  const ofHosts = hostTroubles(hosts);
+  const hostShare = hasHostTroubles ? hosts.pick([0, 0.2, 0.6]) : 0;
+  world.heartsKeepDeadlines = hasHostTroubles && hosts.chance(0.7);
   const group = new SimGroup(world, isManual ? returns.pick(manualShapes) : shape);
   const names = group.sites.map(({ name }) => name);
   // Each seed has only some kinds of trouble, so that these meet more often.
@@ -68,6 +78,11 @@ export function runTickets(seed: number, bug?: PortBug, trace?: (line: string) =
       queue.after(between(prng, 0, leadMs + ms), () =>
         begin(all, prng.pick(kinds), prng.pick(group.sites), holdMs * between(prng, 0.05, 2)),
       );
+    }
+    for (const kind of Object.keys(ofHosts).filter(() => hosts.chance(hostShare))) {
+      const hit = hosts.chance(0.7) ? site : hosts.pick(group.sites);
+      const forMs = holdMs * between(hosts, 0.1, 2);
+      queue.after(between(hosts, 0, leadMs + ms), () => begin(ofHosts, kind, hit, forMs));
     }
     world.run(leadMs);
     if (returns.chance(returnShare)) play(group, returns.pick(Object.keys(episodes)), site);

@@ -1,3 +1,5 @@
+import { never } from '../../../src/core/membership/never.ts';
+import { TicketDeadlines } from '../../../src/core/membership/ticket-deadlines.ts';
 import type { StopDeadline } from '../../../src/features/sites/model/protocol.ts';
 import {
   type GuardEffect,
@@ -12,7 +14,7 @@ import { Alarm, DriftingClock, STOP_MS, TICKET, type TicketWorld } from './ticke
 const ABANDONED_MS = 3500 + 5000 + 500;
 const KILL_MS = 500;
 
-/** A node with the product's guard. Its executor and its heart are reduced to what they promise. */
+/** A node with the product's guard and deadlines. Its executor and the rest of its heart are reduced to what they promise. */
 export class SimNode {
   incarnation = 1;
   /** Stops have no effect. */
@@ -25,6 +27,11 @@ export class SimNode {
   readonly #alarm: Alarm;
   #guard: TicketGuard | undefined = new TicketGuard();
   #remembered: readonly StopDeadline[] = [];
+  /** Undefined while the heart restarts. */
+  #heart: TicketDeadlines | undefined = new TicketDeadlines();
+  readonly #heartAlarm: Alarm;
+  /** Number of faults that let its agents greet and die. */
+  #loops = 0;
   #applied: Applied | undefined;
   #begun = 0;
   /** The incarnation is ending: nothing begins in it. */
@@ -35,6 +42,7 @@ export class SimNode {
     this.#site = site;
     this.#clock = new DriftingClock(world);
     this.#alarm = new Alarm(world.queue, () => this.#step());
+    this.#heartAlarm = new Alarm(world.queue, () => this.#stepHeart());
   }
 
   apply(applied: Applied): void {
@@ -46,11 +54,12 @@ export class SimNode {
   powerOff(): void {
     this.#guard = undefined;
     this.#remembered = [];
+    this.#heart = new TicketDeadlines();
     this.#end();
   }
 
   powerOn(): void {
-    this.#guard ??= new TicketGuard();
+    if (this.#loops === 0) this.#guard ??= new TicketGuard();
   }
 
   /** The agent is away for a while. After `ABANDONED_MS` its heart has ended the incarnation. */
@@ -58,12 +67,63 @@ export class SimNode {
     if (this.#guard === undefined) return;
     this.#guard = undefined;
     if (downMs >= ABANDONED_MS - KILL_MS) this.#kill(ABANDONED_MS);
+    this.#world.queue.after(downMs, () => this.#startAgent());
+  }
+
+  /** At this interval an agent greets and dies. No other node can take over, so the heart keeps the lease. Returns the repair. */
+  loopAgent(everyMs: number): () => void {
+    let isOver = false;
+    const greet = (): void => {
+      if (isOver) return;
+      if (this.#heart !== undefined) this.#greet();
+      this.#world.queue.after(everyMs, greet);
+    };
+    this.#loops += 1;
+    this.#guard = undefined;
+    greet();
+    return () => {
+      isOver = true;
+      this.#loops -= 1;
+      this.#startAgent();
+    };
+  }
+
+  /** Within the lease of the node. The successor of an older heart would be a newer one, so that does not restart. */
+  restartHeart(downMs: number): void {
+    const heart = this.#heart;
+    if (heart === undefined || !this.#world.heartsKeepDeadlines) return;
+    this.#heart = undefined;
+    this.#guard = undefined;
     this.#world.queue.after(downMs, () => {
-      if (!this.#site.isOn || this.#guard !== undefined) return;
-      this.#guard = new TicketGuard();
-      if (this.#world.bug !== 'deadline-forgotten') this.#guard.recalled(this.#remembered);
-      this.#step();
+      this.#heart ??= new TicketDeadlines(heart.all);
+      this.#stepHeart();
+      this.#startAgent();
     });
+  }
+
+  #startAgent(): void {
+    const heart = this.#heart;
+    if (!this.#site.isOn || this.#guard !== undefined || this.#loops > 0 || heart === undefined)
+      return;
+    this.#guard = new TicketGuard();
+    if (this.#world.bug !== 'deadline-forgotten') this.#guard.recalled(this.#remembered);
+    this.#guard.recalled(heart.all);
+    this.#step();
+  }
+
+  /** What an agent sends before it reads anything. Only an older heart depends on it. */
+  #greet(): void {
+    if (this.#world.heartsKeepDeadlines || this.#world.bug === 'greets-first') return;
+    const isOver = ({ incarnation, at }: StopDeadline): boolean =>
+      incarnation === this.incarnation && at <= this.#clock.now;
+    if (this.#remembered.some(isOver)) this.#kill(KILL_MS);
+  }
+
+  #stepHeart(): void {
+    if (this.#heart === undefined) return;
+    if (this.#heart.check(this.incarnation, this.#clock.now) !== undefined) this.#kill(KILL_MS);
+    const due = this.#heart.due(this.incarnation);
+    this.#heartAlarm.set(this.#clock, due === never ? undefined : due);
   }
 
   #view(): GuardView {
@@ -122,10 +182,13 @@ export class SimNode {
           this.#perform(guard.answered(effect.id, answer, this.#view()), guard);
           this.#step();
         });
-      } else if (effect.incarnation === this.incarnation) {
+      } else if (effect.incarnation === this.incarnation && !this.#world.heartsKeepDeadlines) {
         this.#kill(this.hangsAtDeadline ? ABANDONED_MS + KILL_MS : KILL_MS);
       }
     }
+    if (!this.#world.heartsKeepDeadlines) return;
+    this.#heart?.set(guard.stopDeadlines(this.#clock.now), this.incarnation);
+    this.#stepHeart();
   }
 
   #kill(afterMs: number): void {

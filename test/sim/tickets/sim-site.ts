@@ -71,6 +71,8 @@ export class SimSite implements Voter {
   unfit: string | undefined;
   /** The number of entries that were committed. */
   index = 0;
+  /** How far its wall clock is ahead. */
+  aheadMs = 0;
   /** The longest time for a message between its nodes. */
   delayMaxMs = 5;
   /** Called when its vote for another site is appended, and not yet committed. */
@@ -174,7 +176,7 @@ export class SimSite implements Voter {
   wish(asked: Pick<TicketWish, 'action' | 'to'> & Partial<TicketWish>): void {
     const epoch = this.state.records.get(TICKET)?.last?.epoch ?? 0;
     const usual = { ticket: TICKET, epoch, off: [], isForced: false, by: 'a person' };
-    const wish = { ...usual, atMs: this.#world.queue.now, ...asked };
+    const wish = { ...usual, atMs: this.#world.queue.now + this.aheadMs, ...asked };
     this.#append(undefined, () => applyCommand(this.state, { kind: 'wish', wish }, 0));
   }
 
@@ -194,7 +196,9 @@ export class SimSite implements Voter {
     const elect = (): void => {
       if (!this.isOn || this.#term !== undefined) return;
       if (this.#isStuck || this.#entries.length > 0) return queue.after(200, elect);
-      const clock = new DriftingClock(this.#world);
+      const clock = new DriftingClock(this.#world, () =>
+        this.#world.bug === 'wall-clock-decides' ? this.aheadMs : 0,
+      );
       // Its agent has run since the site started, or has only just started.
       const upMs = this.#nextId % 4 === 0 ? 0 : 0.999 * (queue.now - this.#onSinceMs);
       const leader = new SiteLeader(clock.now, addMs(clock.now, -upMs), 0);
@@ -310,7 +314,7 @@ export class SimSite implements Voter {
   }
 
   #viewOf(term: Term): SiteView {
-    return { ...(term.frozen ?? this.#look()), wallMs: this.#world.queue.now };
+    return { ...(term.frozen ?? this.#look()), wallMs: this.#world.queue.now + this.aheadMs };
   }
 
   #look(): SiteView {

@@ -6,6 +6,7 @@ import { TicketCourse } from '../../../src/features/sites/node/ticket-course.ts'
 import { TicketGuard } from '../../../src/features/sites/node/ticket-guard.ts';
 import { Votes } from '../../../src/features/sites/node/votes.ts';
 import { replaceMethod } from '../bugs/bug.ts';
+import { hostBugs } from './host-faults.ts';
 import { returnBugs } from './return-bugs.ts';
 import { runTickets } from './run-tickets.ts';
 import { type PortBug, STOP_MS } from './ticket-world.ts';
@@ -19,6 +20,8 @@ export interface TicketBug {
   readonly port?: PortBug;
   /** The beginning of the failure that shows it; by default `two sites`. */
   readonly leadsTo?: string | undefined;
+  /** It needs hearts that keep deadlines, or the faults of `host-faults.ts`. */
+  readonly hasHostTroubles?: boolean | undefined;
   /** Returns the undo. */
   readonly install?: () => () => void;
 }
@@ -168,6 +171,7 @@ export const ticketBugs: readonly TicketBug[] = [
     ]),
   },
   ...returnBugs,
+  ...hostBugs,
 ];
 
 /** The first seed in which the bug leads to its failure; undefined: none of them. */
@@ -175,7 +179,8 @@ export function huntTicketBug(bug: TicketBug, seeds: number): number | undefined
   const undo = bug.install?.();
   try {
     for (let seed = bug.firstSeed; seed < bug.firstSeed + seeds; seed += 1) {
-      if (runTickets(seed, bug.port).failure?.startsWith(bug.leadsTo ?? 'two sites')) return seed;
+      const { failure } = runTickets(seed, bug.port, undefined, bug.hasHostTroubles === true);
+      if (failure?.startsWith(bug.leadsTo ?? 'two sites')) return seed;
     }
     return undefined;
   } finally {

@@ -22,6 +22,8 @@ export type PortBug =
   | 'unconfirmed-leader'
   | 'answer-before-write'
   | 'deadline-forgotten'
+  | 'greets-first'
+  | 'wall-clock-decides'
   | 'copy-unread';
 
 /**
@@ -35,15 +37,18 @@ export class DriftingClock {
   readonly #queue: EventQueue;
   readonly #rate: number;
   readonly #originMs: number;
+  readonly #aheadMs: () => number;
 
-  constructor({ queue, prng }: TicketWorld) {
+  /** `aheadMs`: for the bug that makes it a wall clock. */
+  constructor({ queue, prng }: TicketWorld, aheadMs: () => number = () => 0) {
+    this.#aheadMs = aheadMs;
     this.#queue = queue;
     this.#rate = 1 + prng.pick([-0.001, 0, 0.001]);
     this.#originMs = prng.integer(0, 1_000_000);
   }
 
   get now(): Instant {
-    return instant(this.#originMs + this.#queue.now * this.#rate);
+    return instant(this.#originMs + this.#queue.now * this.#rate + this.#aheadMs());
   }
 
   /** True time until the clock has passed that instant. */
@@ -99,6 +104,8 @@ export class TicketWorld {
   lateShare = 0;
   /** Answers lack the fields of K9, K10 and K12, as between feature levels 12 and 13. */
   isMixed = false;
+  /** False: the hearts are below feature level 13, so the agents enforce the deadlines (K5). */
+  heartsKeepDeadlines = false;
   failure: string | undefined;
   /** How often the resource has begun on another site than before. */
   takeovers = 0;
