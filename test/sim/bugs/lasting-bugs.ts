@@ -49,6 +49,7 @@ export const lastingBugs: readonly Bug[] = [
     name: 'one-clock-decides',
     rule: 'wall clock',
     what: 'the cluster follows a leader whose clock no other node has',
+    firstSeed: 8,
     ...clocks,
     methods: () => [
       replaceMethod(ClusterClock, 'receive', (receive, [from, message, context]) => {

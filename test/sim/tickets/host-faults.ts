@@ -40,14 +40,14 @@ export const hostBugs: readonly TicketBug[] = [
   {
     name: 'an agent greets an older heart, and dies before it looks at the deadline',
     rule: 'K5',
-    firstSeed: 1,
+    firstSeed: 11,
     hasHostTroubles: true,
     port: 'greets-first',
   },
   {
     name: 'a leader counts leases and votes by its wall clock',
     rule: 'K1',
-    firstSeed: 1,
+    firstSeed: 7,
     hasHostTroubles: true,
     port: 'wall-clock-decides',
   },
