@@ -87,7 +87,9 @@ export class Voter {
 
   /** R8: what the agent has on disk. Requests of an earlier agent process are forgotten, its promises are not. */
   hello(promises: readonly HeldPromise[], floor: number): void {
-    this.#floor = Math.max(this.#floor ?? 0, floor);
+    // An agent of this run has written that floor after it had reported the log up to there. The next one may die before it does.
+    const isReported = this.#floor !== undefined && floor <= this.#configuration;
+    if (!isReported) this.#floor = Math.max(this.#floor ?? 0, floor);
     this.#asked.clear();
     for (const promise of promises) {
       if (this.#settled(promise.node, promise.incarnation)) continue;

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
+import { defaultNode } from '../../../src/model/config.ts';
 import { realMachines } from '../real-machines.ts';
 import { Cluster, services, statusOf } from '../support/cluster.ts';
 import { olderHearts } from '../support/older-heart.ts';
@@ -33,6 +34,21 @@ describe('agents that greet and die', () => {
       cluster.run(20_000);
     });
     cluster.untilWhole(5000);
+  });
+
+  it('on all nodes stop nothing also if the last news of the log is a change of the voters', () => {
+    const cluster = new Cluster({ nodes: 4 }).start();
+    const { voters } = statusOf(cluster, cluster.leader()).raft;
+    const node = voters.find((voter) => voter !== cluster.leader().id) ?? '';
+    cluster.configure(({ nodes }) => ({
+      nodes: { ...nodes, [node]: { ...defaultNode, role: 'learner' } },
+    }));
+    cluster.run(20_000);
+    expect(statusOf(cluster, cluster.leader()).raft.voters).not.toContain(node);
+    cluster.calmly(() => {
+      for (const host of cluster.simulation.hosts) host.loopAgent(() => 0.01);
+      cluster.run(10_000);
+    });
   });
 
   it('on the only voter of a pair stop nothing, and the other node names it all the time', () => {
