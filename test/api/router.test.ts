@@ -32,6 +32,7 @@ describe('the routes of the control API', () => {
       route('PUT', '/v1/config?dry-run&what=a%20b', { ifMatch: '12', body: 'cluster: x' }),
     ).toEqual({
       kind: 'configure-text',
+      isTimed: false,
       text: 'cluster: x',
       ifVersion: 12,
       by: 'ann',

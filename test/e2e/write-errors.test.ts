@@ -57,7 +57,7 @@ it(
   'a site whose log cannot be written stops the resources of its ticket before the next site starts them',
   async () => {
     const group = await SiteGroup.up({
-      name: `eio-sites-${process.pid % 100_000}`,
+      name: `eios-${process.pid % 100_000}`,
       clusters: { paris: 1, oslo: 1 },
       hasArbiter: true,
       config: () => `${resources}tickets:

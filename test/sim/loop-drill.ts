@@ -16,7 +16,9 @@ export function loopDrill(simulation: Simulation): boolean {
   const prng = forkPrng(simulation.seed, 'loop drill');
   const [index] = world.activeOn(db);
   if (index === undefined) return true;
-  const isEverywhere = hosts.length < 3 || prng.chance(0.5);
+  const answer = simulation.host(index).agent?.peek({ kind: 'status' });
+  const voters = answer?.kind === 'status' ? answer.status.raft.voters : [];
+  const isEverywhere = voters.length < 3 || prng.chance(0.5);
   const looping = isEverywhere ? hosts : [simulation.host(index)];
   const repair = together(looping.map((host) => host.loopAgent(() => between(prng, 0, 20))));
   const hasStopped = simulation.waitFor(LOOP_MS, () => !world.activeOn(db).includes(index), 20);

@@ -36,6 +36,7 @@ const RENEWED_MS = 600_000;
 export const legacy: Section<LegacyState, LegacyUse, LegacyItem> = {
   name: 'legacy',
   level: LEGACY_LEVEL,
+  timeKeys: ['lastMs'],
   requests: {
     seen: writeRequest({
       // The exporter of metrics has no other role.

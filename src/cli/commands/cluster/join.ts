@@ -43,7 +43,7 @@ export default class ClusterJoin extends ClusterCommand {
       const side = aheadMs > 0 ? 'ahead of' : 'behind';
       process.stderr.write(
         `warning: the clock of this host is ${clockDifferenceText(aheadMs)} ${side} that of ${admittedBy}. The node works, ` +
-          `but tasks and rules with dates follow the clock of the leader: ${SYNCHRONIZE_CLOCK}\n`,
+          `but tasks and rules with dates may follow a wrong clock: ${SYNCHRONIZE_CLOCK}\n`,
       );
     }
     this.log('next: systemctl enable --now holdfast');
