@@ -5,6 +5,7 @@ import type { CommandResult } from '../lab/command.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
 import { nodePath, projectRoot } from '../lab/project.ts';
+import { flipBit, recordBytes } from '../runtime/disk/damage.ts';
 import { agentUnit } from './cluster.ts';
 
 /** EX_CONFIG: systemd does not start the unit again (RestartPreventExitStatus). */
@@ -225,6 +226,17 @@ describe('an agent that can work does so', () => {
       fs.writeFileSync(file, data);`;
     await alpha.execOrThrow([nodePath, '-e', tear]);
     await alpha.stopUnit(unit.name);
+    await expectItStarts();
+  });
+
+  it('the last record of its log was damaged, and the command in its message was typed', async () => {
+    const segment = alpha.diskPath('/var/lib/holdfast/log/segments/log-00000001');
+    await expectItStarts();
+    flipBit(segment, recordBytes(segment) - 1);
+    const { exitCode, stderr } = await start();
+    expect(exitCode).toBe(exitConfig);
+    expect(stderr).toMatch(/log-00000001: only .*: holdfast quorum recover --damaged alpha/);
+    await alpha.execOrThrow([holdfast, 'quorum', 'recover', '--damaged', 'alpha', '--yes']);
     await expectItStarts();
   });
 

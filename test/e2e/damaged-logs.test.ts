@@ -157,6 +157,7 @@ describe('two nodes', { timeout: 180_000 }, () => {
     const list = (): Promise<string> =>
       holdfast(witness, ['witness', 'list', '--json']).catch(String);
     await cluster.until('three voters', ({ raft }) => raft.voters.length === 3);
+    await holdfast(beta, ['resource', 'start', 'job']);
     await cluster.untilCalm();
     await witness.stopUnit('holdfast-witness');
     flipLastBit(witness, '/var/lib/holdfast-witness/*/state/log/segments');
