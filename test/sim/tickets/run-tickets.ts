@@ -68,7 +68,8 @@ export function runTickets(
     if (repair !== undefined) queue.after(ms, repair);
     lastRepairMs = Math.max(lastRepairMs, queue.now + ms);
   };
-  if (isManual) grantByHand(group, 3000);
+  if (isManual) world.run(3000);
+  grantByHand(group);
   if (group.untilActive(['paris'], 10_000) === undefined) world.failure ??= 'no first grant';
   for (let count = 0; count < FAILURES_PER_SEED && world.failure === undefined; count += 1) {
     const site = (prng.chance(0.9) && group.holder) || prng.pick(group.sites);
@@ -90,7 +91,7 @@ export function runTickets(
       begin(siteFailures, prng.pick(Object.keys(siteFailures)), site, ms);
       world.run(ms);
     }
-    if (isManual) grantByHand(group, 0);
+    grantByHand(group);
     group.untilActive(names, holdMs);
   }
   world.run(Math.max(0, lastRepairMs - queue.now) + 1);
@@ -106,10 +107,10 @@ function play(group: SimGroup, episode: string, site: SimSite): void {
   for (const ms of episodes[episode]?.(group, site, other) ?? []) world.run(ms);
 }
 
-/** A person grants a manual ticket on the first site that accepts it, if no site runs the resource. */
-function grantByHand(group: SimGroup, afterMs: number): void {
-  group.world.run(afterMs);
-  if (group.holder === undefined) group.sites.some((site) => site.grant());
+/** If no site runs the resource, a person grants a manual or revoked ticket on the first site that accepts it. */
+function grantByHand({ holder, isManual, sites }: SimGroup): void {
+  if (holder !== undefined) return;
+  sites.some((site) => (isManual || site.record?.last?.end?.isRevoked) && site.grant());
 }
 
 /** After the last repair the resource runs on one site and stays there, and the logs are at rest. */
@@ -118,7 +119,7 @@ function recover(group: SimGroup): void {
   const endMs = world.queue.now + RECOVERY_MS;
   const mark = (): string => [group.holder?.name, ...sites.map(({ index }) => index)].join();
   while (world.failure === undefined) {
-    if (group.isManual) grantByHand(group, 0);
+    grantByHand(group);
     const before = mark();
     world.run(20_000);
     if (group.holder !== undefined && mark() === before) return;
