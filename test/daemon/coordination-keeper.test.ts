@@ -151,6 +151,7 @@ describe('the file of the coordination service', () => {
     command({ kind: 'report', node: alpha, group: world.state.index, state: 'leads' });
     keeper.look();
     expect(file()?.group.founders).toBeUndefined();
+    expect(file()?.group.hasBegun).toBe(true);
   });
 
   test('a new agent does not take the file away before it has the present state', () => {

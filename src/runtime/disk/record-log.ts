@@ -129,12 +129,7 @@ export class RecordLog {
     return this.#snapshots.read(file);
   }
 
-  /** Reads the whole file of a snapshot. Rejects with a `Damage` if it is not as it was written. */
-  checkSnapshot(file: SnapshotFile): Promise<void> {
-    return this.#snapshots.check(file);
-  }
-
-  /** Bytes of a snapshot's file for another server. */
+  /** Bytes of a snapshot's file for another server. Rejects with a `Damage` if the file is not as it was written. */
   readPart(file: SnapshotFile, offset: number, length: number): Promise<Uint8Array> {
     return this.#snapshots.readPart(file, offset, length);
   }

@@ -19,6 +19,8 @@ const CHUNK_BYTES = 64 * 1024;
 /** After each chunk, processor and disk are left to other work for this many times as long as the chunk took. */
 const PAUSE_FACTOR = 5;
 const PAUSE_MS_MAX = 30;
+/** A transfer that begins again within this time does not wait for another check of its file. */
+const CHECK_VALID_MS = 300_000;
 /** Each write waits for the disk, so that a large file does not delay the log when it is finished. */
 const WRITE_FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_DSYNC;
 
@@ -27,6 +29,10 @@ export class SnapshotFiles {
   readonly #directory: string;
   /** Files that are sent or received at present. */
   readonly #open = new Map<string, Promise<FileHandle>>();
+  /** The last check of a file that is sent. All its parts wait for it, so they keep their order. */
+  #checked:
+    | { readonly name: string; readonly atMs: number; readonly done: Promise<void> }
+    | undefined;
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -73,8 +79,14 @@ export class SnapshotFiles {
     for await (const _piece of this.read(file));
   }
 
-  /** A part of the file as it is, for another server. */
-  async readPart({ name }: SnapshotFile, offset: number, length: number): Promise<Buffer> {
+  /** A part of the file for another server. The whole file is checked first, so that damage does not spread. */
+  async readPart(file: SnapshotFile, offset: number, length: number): Promise<Buffer> {
+    const { name } = file;
+    const isOld = offset === 0 && performance.now() - (this.#checked?.atMs ?? 0) > CHECK_VALID_MS;
+    if (this.#checked?.name !== name || isOld) {
+      this.#checked = { name, atMs: performance.now(), done: this.check(file) };
+    }
+    await this.#checked.done;
     const handle = await this.#handle(name, this.path(name), constants.O_RDONLY);
     return readExactly(handle, this.path(name), offset, length);
   }

@@ -23,6 +23,7 @@ import type {
 import { fc } from '../../properties.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 import { until } from '../net/until.ts';
+import { flipBit } from './damage.ts';
 
 const identity = {
   clusterUuid: 'c1b8b6a2-0000-4000-8000-000000000001',
@@ -338,6 +339,14 @@ describe('snapshots of a log of records', () => {
     expect(again.stored).toMatchObject({ snapshot: { index: 50 }, entries: [{ index: 51 }] });
     await close(again.log);
     rmSync(other, { recursive: true });
+  });
+
+  it('reach no other server if they are damaged', async () => {
+    const { log } = await open();
+    const file = await writeSnapshot(log);
+    flipBit(join(directory, `snapshot-${file.name}`), 400_000);
+    await expect(log.readPart(file, 0, 100)).rejects.toMatchObject({ kind: 'corrupt' });
+    await expect(log.readPart(file, 100, 100)).rejects.toMatchObject({ kind: 'corrupt' });
   });
 
   it('are removed when they are released, or not finished before the process ended', async () => {

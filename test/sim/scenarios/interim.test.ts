@@ -130,7 +130,12 @@ describe('one of two nodes without a witness', () => {
   it.each([...seeds, 549])(
     'keeps what may run only once on one node through random faults (seed %i)',
     (seed) => {
-      const wishes = { profile: 'storm', protection: 'none', kinds: undefined } as const;
+      const wishes = {
+        profile: 'storm',
+        protection: 'none',
+        kinds: undefined,
+        damagesLogs: false,
+      } as const;
       const options = { seed, nodes: 2, machines: realMachines, trace: undefined, freeze: false };
       expect(runSeed({ ...options, ...wishes }).failure).toBeUndefined();
     },

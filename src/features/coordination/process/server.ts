@@ -388,8 +388,6 @@ export class CoordinationServer {
 
   async #sendPiece({ to, message, file, length }: SendPiece): Promise<void> {
     try {
-      // A follower would store a damaged file, and lose its own log with it.
-      if (message.offset === 0) await this.#log.checkSnapshot(file);
       const bytes = await this.#log.readPart(file, message.offset, length);
       this.#peers.send(to, { ...message, bytes });
     } catch (error) {
