@@ -180,6 +180,8 @@ export interface TaskStatus {
    * unless the clock passes it by a step.
    */
   readonly repeatedMs?: number;
+  /** The same for each of the last steps back: the clock may return to any of them. Since feature level 13. */
+  readonly setBackFromMs?: readonly number[] | undefined;
   /** Due times up to this one are left out, because a user wants it. */
   readonly skip?: { readonly untilMs: number; readonly by: string };
   readonly waiting?: TaskDue;

@@ -218,6 +218,21 @@ describe('the wall clock', () => {
     expect((waiting ?? run)?.dueMs).toBe(noon + HOUR_MS);
   });
 
+  test('that was years ahead, and later a day behind, makes nothing run twice', () => {
+    const cluster = hourly();
+    for (const wallMs of [noon + 5 * 365 * 24 * HOUR_MS, noon + 5 * MINUTE_MS]) {
+      cluster.wallMs = wallMs;
+      cluster.settle();
+    }
+    cluster.end();
+    for (const byMs of [-24 * HOUR_MS, 24 * HOUR_MS]) {
+      cluster.wallMs += byMs;
+      cluster.settle();
+    }
+    const { waiting, run } = cluster.status();
+    expect(waiting ?? run).toBeUndefined();
+  });
+
   test('that was years ahead during a skip leaves out one due time', () => {
     const cluster = hourly();
     cluster.until(noon);
@@ -225,7 +240,12 @@ describe('the wall clock', () => {
     cluster.wallMs += 5 * 365 * 24 * HOUR_MS;
     cluster.settle();
     cluster.end();
-    cluster.apply({ kind: 'skip', task: cluster.status().task, untilMs: cluster.status().handledMs + HOUR_MS, by: 'root' });
+    cluster.apply({
+      kind: 'skip',
+      task: cluster.status().task,
+      untilMs: cluster.status().handledMs + HOUR_MS,
+      by: 'root',
+    });
     cluster.wallMs = noon + MINUTE_MS;
     cluster.settle();
     cluster.until(noon + HOUR_MS);

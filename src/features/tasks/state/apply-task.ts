@@ -29,6 +29,8 @@ const RETRY_MS = 10_000;
 const RETRY_MAX_MS = 3_600_000;
 /** A smaller step of the wall clock is waited for, so that nothing runs twice. */
 export const CLOCK_BACK_MS = 3_600_000;
+/** Steps back that are kept of each task. */
+const STEPS_KEPT = 4;
 
 type Of<K extends TaskCommand['kind']> = Extract<TaskCommand, { readonly kind: K }>;
 
@@ -108,18 +110,20 @@ function clockBack(status: TaskStatus, { atMs, level }: SectionEntry): TaskStatu
   const { handledMs, repeatedMs = 0 } = status;
   if (level < CLOCK_SET_LEVEL) return { ...status, handledMs: atMs };
   const next = { ...status, handledMs: atMs, repeatedMs: Math.max(handledMs, repeatedMs) };
-  const { skip, ...rest } = next;
-  if (level < AGREED_CLOCK_LEVEL || skip === undefined) return next;
+  if (level < AGREED_CLOCK_LEVEL) return next;
+  const setBackFromMs = [...(status.setBackFromMs ?? []), handledMs].slice(-STEPS_KEPT);
+  const { skip, ...rest } = { ...next, setBackFromMs };
+  if (skip === undefined || skip.untilMs <= handledMs) return rest;
   // A user has left out one due time, not all until the clock is there again.
-  const leftMs = skip.untilMs - handledMs;
-  return leftMs > 0 ? { ...rest, skip: { ...skip, untilMs: atMs + leftMs } } : rest;
+  return { ...rest, skip: { ...skip, untilMs: atMs + skip.untilMs - handledMs } };
 }
 
 /** Whether the clock was set back and forward again, so that a missed due time was handled the first time. */
-function wasHandled({ repeatedMs = 0 }: TaskStatus, dueMs: number, entry: SectionEntry): boolean {
+function wasHandled(status: TaskStatus, dueMs: number, { level, atMs }: SectionEntry): boolean {
+  const { repeatedMs = 0, setBackFromMs = [] } = status;
+  if (level < AGREED_CLOCK_LEVEL) return dueMs <= repeatedMs;
   // A clock that was ahead has passed these due times by a step, and does not return.
-  const hasReturned = entry.level < AGREED_CLOCK_LEVEL || entry.atMs > repeatedMs - CLOCK_BACK_MS;
-  return hasReturned && dueMs <= repeatedMs;
+  return [repeatedMs, ...setBackFromMs].some((ms) => dueMs <= ms && atMs > ms - CLOCK_BACK_MS);
 }
 
 /** New tasks are due from now on, and so are those with another schedule. */
