@@ -32,7 +32,7 @@ export function happeningText(what: Happening): string {
       return `${what.by} raised the feature level to ${what.level}: nodes with older versions can no longer join`;
     case 'clock-set': {
       const side = what.byMs < 0 ? 'back' : 'forward';
-      return `the cluster follows the clock of ${what.node}, its leader: all times moved ${side} by ${clockDifferenceText(what.byMs)}`;
+      return `${what.node}, the leader, set the clock of the cluster: all times moved ${side} by ${clockDifferenceText(what.byMs)}`;
     }
     case 'node-added':
       return `${what.node} was admitted to the cluster`;

@@ -76,7 +76,7 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
   ],
   'clock-set': [
     { kind: 'clock-set', node: alpha, byMs: -86_400_000 },
-    'the cluster follows the clock of alpha, its leader: all times moved back by 24 h',
+    'alpha, the leader, set the clock of the cluster: all times moved back by 24 h',
   ],
   'node-added': [{ kind: 'node-added', node: alpha }, 'alpha was admitted to the cluster'],
   'node-removed': [{ kind: 'node-removed', node: alpha }, 'alpha was removed from the cluster'],
