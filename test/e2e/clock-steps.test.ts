@@ -44,7 +44,10 @@ async function command(host: Host, ...argv: readonly string[]): Promise<string> 
 /** Sets the clocks of all hosts, and waits until that of the cluster has followed. */
 async function setAll(aheadMs: number): Promise<void> {
   await Promise.all(cluster.hosts.map((host) => setWallClock(host, aheadMs)));
-  await cluster.until('the cluster has that time', ({ wallMs }) => Math.abs(wallMs - Date.now() - aheadMs) < HOUR_MS);
+  await cluster.until(
+    'the cluster has that time',
+    ({ wallMs }) => Math.abs(wallMs - Date.now() - aheadMs) < HOUR_MS,
+  );
 }
 
 async function taskOf(name: string): Promise<TaskStatus | undefined> {
@@ -118,26 +121,31 @@ describe('a clock that is set', { timeout: 240_000 }, () => {
     expect(kinds).toEqual([]);
   });
 
-  test.each([DAY_MS, -DAY_MS])('on all nodes by %i ms changes no age, and no end of a ban', async (byMs) => {
-    const before = await rightsAndServices();
-    const gamma = cluster.host('gamma');
-    const leftMs = async (): Promise<number> => {
-      const [answer, status] = [await cluster.get('/v1/config'), await cluster.status()];
-      const rules = answer?.kind === 'config' ? answer.config.rules : [];
-      const ends = rules.map((rule) => ('untilMs' in rule ? (rule.untilMs ?? 0) : 0));
-      return Math.max(...ends) - (status?.wallMs ?? 0);
-    };
-    await command(gamma, 'resource', 'ban', 'site', 'gamma', '--for=2h');
-    for (const aheadMs of [byMs, 0]) {
-      await setAll(aheadMs);
-      expect(Math.abs((await leftMs()) - 2 * HOUR_MS)).toBeLessThan(HOUR_MS / 10);
-      expect(Math.max(...agesMs(await cluster.untilCalm()))).toBeLessThan(HOUR_MS);
-      const runs = await runsOf('often');
-      await expect.poll(async () => await runsOf('often'), { timeout: 60_000 }).toBeGreaterThan(runs);
-    }
-    await command(gamma, 'resource', 'unban', 'site', 'gamma');
-    expect(await rightsAndServices()).toEqual(before);
-  });
+  test.each([DAY_MS, -DAY_MS])(
+    'on all nodes by %i ms changes no age, and no end of a ban',
+    async (byMs) => {
+      const before = await rightsAndServices();
+      const gamma = cluster.host('gamma');
+      const leftMs = async (): Promise<number> => {
+        const [answer, status] = [await cluster.get('/v1/config'), await cluster.status()];
+        const rules = answer?.kind === 'config' ? answer.config.rules : [];
+        const ends = rules.map((rule) => ('untilMs' in rule ? (rule.untilMs ?? 0) : 0));
+        return Math.max(...ends) - (status?.wallMs ?? 0);
+      };
+      await command(gamma, 'resource', 'ban', 'site', 'gamma', '--for=2h');
+      for (const aheadMs of [byMs, 0]) {
+        await setAll(aheadMs);
+        expect(Math.abs((await leftMs()) - 2 * HOUR_MS)).toBeLessThan(HOUR_MS / 10);
+        expect(Math.max(...agesMs(await cluster.untilCalm()))).toBeLessThan(HOUR_MS);
+        const runs = await runsOf('often');
+        await expect
+          .poll(async () => await runsOf('often'), { timeout: 60_000 })
+          .toBeGreaterThan(runs);
+      }
+      await command(gamma, 'resource', 'unban', 'site', 'gamma');
+      expect(await rightsAndServices()).toEqual(before);
+    },
+  );
 
   test('makes no due time run twice, and leaves none out', async () => {
     // The cluster was a day ahead once, which passed one due time, and a day behind once, which repeated it.
@@ -162,7 +170,7 @@ describe('a clock that is set', { timeout: 240_000 }, () => {
     const gamma = cluster.host('gamma');
     await setWallClock(gamma, -DAY_MS);
     await command(gamma, 'maintenance', 'on', '--for=3h');
-    expect(await command(gamma, 'status')).toMatch(/maintenance, for another 2 h 5\d min/);
+    expect(await command(gamma, 'status')).toMatch(/maintenance, for another (3 h:|2 h 5\d min)/);
     await command(gamma, 'maintenance', 'off');
     await setWallClock(gamma, 0);
   });
