@@ -202,3 +202,24 @@ export interface TimeoutNowMessage {
   readonly kind: 'timeout-now';
   readonly term: number;
 }
+
+/** Messages that only the leader of a term sends. */
+export type LeaderMessage =
+  | AppendMessage
+  | CommitMessage
+  | HeartbeatMessage
+  | SnapshotMessage
+  | CommitReply;
+
+const leaderKinds: ReadonlySet<RaftMessage['kind']> = new Set<LeaderMessage['kind']>([
+  'append',
+  'commit',
+  'heartbeat',
+  'snapshot',
+  'commit-reply',
+]);
+
+export function isOfLeader(message: RaftMessage): message is LeaderMessage {
+  const { kind } = message;
+  return leaderKinds.has(kind);
+}

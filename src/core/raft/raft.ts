@@ -1,5 +1,5 @@
 import { assert, unreachable } from '../../base/assert.ts';
-import { addMs, type Instant, msBetween } from '../../base/instant.ts';
+import { type Instant, msBetween } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { acceptAppend, acceptCommitted } from './acceptance.ts';
@@ -18,18 +18,15 @@ import type { Entry, RaftConfiguration, RaftSnapshot, SnapshotData } from './ent
 import { LeaderWatch } from './leader-watch.ts';
 import { Leadership } from './leadership.ts';
 import type { LogPosition } from './log.ts';
-import type {
-  AppendMessage,
-  CommitMessage,
-  CommitReply,
-  HeartbeatMessage,
-  HistoryHash,
-  PreVoteMessage,
-  PreVoteReply,
-  RaftMessage,
-  SnapshotMessage,
-  VoteMessage,
-  VoteReply,
+import { LogChecks } from './log-checks.ts';
+import {
+  isOfLeader,
+  type LeaderMessage,
+  type PreVoteMessage,
+  type PreVoteReply,
+  type RaftMessage,
+  type VoteMessage,
+  type VoteReply,
 } from './messages.ts';
 import type { StepDownReason, VoteRefusal } from './notes.ts';
 import type { VoteOutcome } from './quorum.ts';
@@ -43,19 +40,6 @@ type RoleState =
   | Candidacy
   | { readonly kind: 'leader'; readonly leadership: Leadership };
 
-/** R19: a leader whose history is in doubt leaves the elections to others for this number of timeouts, … */
-const YIELD_TIMEOUTS = 3;
-/** … and only once in this number, so that a false alarm cannot keep the group without a leader. */
-const YIELD_EVERY_TIMEOUTS = 60;
-
-/** Messages that only the leader of a term sends. */
-type LeaderMessage =
-  | AppendMessage
-  | CommitMessage
-  | HeartbeatMessage
-  | SnapshotMessage
-  | CommitReply;
-
 /**
  * One node of a Raft cluster, after Diego Ongaro's dissertation "Consensus: Bridging Theory and Practice"; numbers in
  * comments are its sections. Messages that depend on a disk write are sent after the matching `persisted` input, so
@@ -68,15 +52,12 @@ export class Raft<Data extends SnapshotData = string>
   readonly #watch: LeaderWatch;
   readonly #receiver: SnapshotReceiver;
   readonly #questions: CommitQuestions;
+  readonly #checks: LogChecks;
   #role: RoleState = { kind: 'follower', leader: undefined };
   /** T6: a lone voter waits for permission to lead. */
   #isHeld = false;
   /** The leader that this node has followed last, also if it has given up waiting for it. */
   #lastLeader: NodeId | undefined;
-  /** When it last stepped down because most voters have another history. */
-  #yieldedAt: Instant | undefined;
-  /** Until when it accepts no entries of this term's leader that continue another history. */
-  #doubtUntil: Instant | undefined;
   /** The state as last reported by a `role` effect. */
   #reported: {
     readonly role: RaftRole;
@@ -89,6 +70,7 @@ export class Raft<Data extends SnapshotData = string>
     this.#core = new RaftCore(start);
     this.#watch = new LeaderWatch(start.settings, start.prng, now);
     this.#receiver = new SnapshotReceiver(this.#core);
+    this.#checks = new LogChecks(this.#core);
     this.#questions = new CommitQuestions(start.prng);
     this.#reported = { role: 'follower', term: start.term, leader: undefined };
     // A lone voter has no other node to wait for.
@@ -273,7 +255,9 @@ export class Raft<Data extends SnapshotData = string>
     if (this.#role.kind === 'leader' && this.#role.leadership.ended !== undefined) {
       this.#stepDown(this.#role.leadership.ended, now);
     }
-    this.#yieldIfOutnumbered(now);
+    const isOutnumbered =
+      this.#role.kind === 'leader' && this.#role.leadership.replication.comparison.isOutnumbered;
+    if (isOutnumbered && this.#checks.yields(now)) this.#stepDown('log-in-doubt', now);
     this.#core.apply();
     const leadership = this.#role.kind === 'leader' ? this.#role.leadership : undefined;
     leadership?.answerReads();
@@ -340,8 +324,7 @@ export class Raft<Data extends SnapshotData = string>
     const lagMs = outbox.diskLagMs(now);
     const isDiskSlow = lagMs >= settings.electionMinMs;
     if (isDiskSlow) outbox.note({ kind: 'disk-slow', waitedMs: lagMs });
-    if (mayCampaign && !isDiskSlow && !this.#hasYielded(YIELD_TIMEOUTS, now))
-      this.#startPreVote(now);
+    if (mayCampaign && !isDiskSlow && !this.#checks.leavesElection(now)) this.#startPreVote(now);
     else this.#role = { kind: 'follower', leader: undefined };
   }
 
@@ -473,8 +456,10 @@ export class Raft<Data extends SnapshotData = string>
   // Messages
 
   #receive(from: NodeId, message: RaftMessage, now: Instant): void {
-    this.#checkReminder(from, message, now);
-    if (!this.#listensTo(message)) return;
+    const { condition } = this;
+    this.#checks.inspect(from, message);
+    if (this.condition !== condition) this.#withdraw(now);
+    if (!this.#checks.listensTo(message)) return;
     const { term } = this.#core;
     const isCandidate = message.kind === 'pre-vote' || message.kind === 'vote';
     // A leader that campaigns no longer leads: it has restarted, and there is no reason to wait for it.
@@ -498,24 +483,6 @@ export class Raft<Data extends SnapshotData = string>
     }
     if (message.term < this.#core.term) this.#onStale(from, message, now);
     else this.#onCurrent(from, message, now);
-  }
-
-  /** R18. A later leader may have replaced entries that a former one reminds of. */
-  #checkReminder(from: NodeId, message: RaftMessage, now: Instant): void {
-    const acknowledged = 'acknowledged' in message ? message.acknowledged : undefined;
-    if (acknowledged === undefined || !this.#core.isSetBack(acknowledged)) return;
-    if (isOfLeader(message) && message.term < this.#core.term) return;
-    this.#core.outbox.note({ kind: 'set-back', peer: from, index: acknowledged.index });
-    this.#withdraw(now);
-    this.#core.repair.begin();
-  }
-
-  /** R17: a damaged member takes no part in elections, and follows a leader only when its request is answered. */
-  #listensTo(message: RaftMessage): boolean {
-    const { condition, request } = this.#core.repair;
-    if (condition !== 'damaged') return condition === 'whole';
-    if (message.kind === 'pre-vote' || message.kind === 'vote') return message.isPair === true;
-    return request === undefined ? isOfLeader(message) : message.kind === 'heartbeat';
   }
 
   /**
@@ -582,7 +549,7 @@ export class Raft<Data extends SnapshotData = string>
 
   #onLeader(from: NodeId, message: LeaderMessage, now: Instant): void {
     assert(this.#role.kind !== 'leader', 'raft: a second leader in one term');
-    if (message.kind === 'heartbeat' && !this.#mayFollow(from, message, now)) return;
+    if (message.kind === 'heartbeat' && this.#checks.asksForRepair(from, message)) return;
     if (this.leader !== from) {
       this.#role = { kind: 'follower', leader: from };
       this.#lastLeader = from;
@@ -591,7 +558,7 @@ export class Raft<Data extends SnapshotData = string>
     this.#watch.heard(now);
     switch (message.kind) {
       case 'append':
-        if (!this.#doubts(from, message, now)) acceptAppend(this.#core, from, message);
+        if (!this.#checks.doubts(from, message, now)) acceptAppend(this.#core, from, message);
         return;
       case 'snapshot':
         this.#receiver.receive(from, message);
@@ -602,7 +569,7 @@ export class Raft<Data extends SnapshotData = string>
           message.acknowledgements ?? [],
           this.#core.log.configuration.configuration.voters,
         );
-        this.#answerHeartbeat(from, message.round, this.#historyFor(message));
+        this.#answerHeartbeat(from, message.round, message.compareAfter);
         this.#repeatQuestion(from, now);
         return;
       case 'commit':
@@ -617,39 +584,8 @@ export class Raft<Data extends SnapshotData = string>
     }
   }
 
-  /** False while this member asks for a repair (R17), and if the heartbeat stops it (R19). */
-  #mayFollow(leader: NodeId, heartbeat: HeartbeatMessage, now: Instant): boolean {
-    const { history, outbox, repair, term, votedFor } = this.#core;
-    // It may have voted in this term, and then for this leader or in vain.
-    if (repair.answered(heartbeat) && votedFor === undefined) this.#core.voteFor(leader);
-    if (repair.request !== undefined) {
-      outbox.send(leader, { kind: 'heartbeat-reply', term, round: 0, repair: repair.request });
-      return false;
-    }
-    const { outvoted } = heartbeat;
-    // The hash may be that of a log which has been replaced since.
-    if (outvoted === undefined || history.compare(outvoted) !== 'same') return true;
-    outbox.note({ kind: 'outvoted', after: outvoted.after, to: outvoted.to });
-    this.#withdraw(now);
-    repair.stop();
-    return false;
-  }
-
-  /** R19: leaves the majority the time to decide, and no more, because the alarm may be false. */
-  #doubts(leader: NodeId, append: AppendMessage, now: Instant): boolean {
-    if (this.#doubtUntil !== undefined && now >= this.#doubtUntil) return false;
-    const hash = this.#core.history.contradiction(append);
-    if (hash === undefined) return false;
-    if (this.#doubtUntil === undefined) this.#answerHeartbeat(leader, 0, hash);
-    this.#doubtUntil ??= addMs(now, this.#core.settings.electionMaxMs);
-    return true;
-  }
-
-  #historyFor({ compareAfter }: HeartbeatMessage): HistoryHash | undefined {
-    return compareAfter === undefined ? undefined : this.#core.history.next(compareAfter);
-  }
-
-  #answerHeartbeat(leader: NodeId, round: number, history?: HistoryHash): void {
+  #answerHeartbeat(leader: NodeId, round: number, compareAfter?: number): void {
+    const history = compareAfter === undefined ? undefined : this.#core.history.next(compareAfter);
     const { log, outbox, received, term } = this.#core;
     const { patienceMs, isFed } = this.#watch;
     outbox.send(leader, {
@@ -681,7 +617,6 @@ export class Raft<Data extends SnapshotData = string>
     if (this.#role.kind === 'leader') this.#stepDown('newer-term', now);
     if (this.#role.kind === 'pre-candidate') this.#watch.retry(now);
     this.#role = { kind: 'follower', leader: undefined };
-    this.#doubtUntil = undefined;
     this.#receiver.forget();
     this.#core.enterTerm(term);
   }
@@ -699,19 +634,6 @@ export class Raft<Data extends SnapshotData = string>
     this.#stepDown('log-in-doubt', now);
     this.#role = { kind: 'follower', leader: undefined };
     this.#lastLeader = undefined;
-  }
-
-  /** R19: another leader finds out whether the other voters agree with each other. */
-  #yieldIfOutnumbered(now: Instant): void {
-    if (this.#role.kind !== 'leader' || this.#hasYielded(YIELD_EVERY_TIMEOUTS, now)) return;
-    if (!this.#role.leadership.replication.comparison.isOutnumbered) return;
-    this.#yieldedAt = now;
-    this.#stepDown('log-in-doubt', now);
-  }
-
-  #hasYielded(timeouts: number, now: Instant): boolean {
-    const withinMs = timeouts * this.#core.settings.electionMaxMs;
-    return this.#yieldedAt !== undefined && now < addMs(this.#yieldedAt, withinMs);
   }
 
   #persisted(ticket: number, now: Instant): void {
@@ -750,19 +672,6 @@ export class Raft<Data extends SnapshotData = string>
     this.#core.outbox.emit({ kind: 'refused', what, reason: 'not-leader', ...known });
     return undefined;
   }
-}
-
-const leaderKinds: ReadonlySet<RaftMessage['kind']> = new Set<LeaderMessage['kind']>([
-  'append',
-  'commit',
-  'heartbeat',
-  'snapshot',
-  'commit-reply',
-]);
-
-function isOfLeader(message: RaftMessage): message is LeaderMessage {
-  const { kind } = message;
-  return leaderKinds.has(kind);
 }
 
 function positionOf(message: PreVoteMessage | VoteMessage): LogPosition {
