@@ -1,4 +1,4 @@
-import { quorumState } from '../api/quorum.ts';
+import { abstainingNodes, quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
 import type { NodeId } from '../model/ids.ts';
@@ -42,7 +42,8 @@ export function upgradeObstacle(
   if (critical !== undefined) return critical.text;
   const isHeard = (voter: NodeId): boolean =>
     voter === self || peers.some((peer) => peer.node === voter && peer.heard && peer.agent);
-  const others = raft.voters.filter((voter) => voter !== node && isHeard(voter));
+  const without = [node, ...abstainingNodes(status)];
+  const others = raft.voters.filter((voter) => !without.includes(voter) && isHeard(voter));
   const isNeeded = raft.voters.includes(node) && raft.voters.length > 2;
   if (isNeeded && others.length * 2 <= raft.voters.length) {
     return `without ${node}, only ${others.length} of ${raft.voters.length} voters would be left: no quorum`;

@@ -26,6 +26,8 @@ export interface NodeContext {
   readonly wallMs: number;
   /** How far the wall clock of a peer is ahead of that of this node; undefined: not known. */
   readonly clockAheadMs: (peer: NodeId) => number | undefined;
+  /** Whether a peer has reported that its log is not whole, so that it does not vote. */
+  readonly peerAbstains: (peer: NodeId) => boolean;
   /** Incarnation of this node; 0 while it is no member. */
   readonly incarnation: number;
   /** This node leads and has applied all entries of earlier leaders, so its facts are complete. */
@@ -50,6 +52,11 @@ export interface NodeContext {
 export function isHeard(context: NodeContext, node: NodeId): boolean {
   if (node === context.self) return true;
   return peerView(context, node)?.heard ?? false;
+}
+
+/** Whether the vote of a node can be relied on. */
+export function canVote(context: NodeContext, node: NodeId): boolean {
+  return isHeard(context, node) && !context.peerAbstains(node);
 }
 
 /** R17, R19: the log of this node is not whole, so it votes on nothing, and does not act on its state. */

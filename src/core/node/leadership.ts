@@ -8,7 +8,7 @@ import type { RaftConfiguration } from '../raft/entry.ts';
 import { FED_HEARTBEAT_MS } from '../raft/feeding.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { nextOrders } from '../transition/next-orders.ts';
-import { isHeard, isLarge, later, type NodeContext, type Unstamped } from './context.ts';
+import { canVote, isLarge, later, type NodeContext, type Unstamped } from './context.ts';
 import { startsWithoutSource } from './copy-sources.ts';
 import { goingNodes } from './leave-check.ts';
 import type { Applied, NodePart, Role } from './node-part.ts';
@@ -146,7 +146,7 @@ export class Leadership implements NodePart {
   ): RaftConfiguration | undefined {
     const members = context.state.members();
     const going = goingNodes(context);
-    const heard = (node: NodeId): boolean => isHeard(context, node);
+    const heard = (node: NodeId): boolean => canVote(context, node);
     // A node that cannot write cannot vote: if another node can take over that vote, it gets it.
     const mute = members.filter(({ diskTrouble }) => diskTrouble !== undefined);
     const leavers = [...going, ...mute.map(({ node }) => node)];

@@ -1,6 +1,6 @@
 import type { ApiResponse } from '../../api/requests.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { isHeard, type NodeContext } from './context.ts';
+import { canVote, type NodeContext } from './context.ts';
 import { errorResponse } from './next-command.ts';
 import { keepsAllVotes } from './voter-policy.ts';
 
@@ -21,7 +21,7 @@ export function whyNotLeave(context: NodeContext): ApiResponse | undefined {
   if (!voters.includes(context.self) || isAlone) return undefined;
   const going = goingNodes(context);
   const staying = voters.filter((voter) => voter !== context.self && !going.includes(voter));
-  const heard = staying.filter((voter) => isHeard(context, voter));
+  const heard = staying.filter((voter) => canVote(context, voter));
   if (staying.length === 0 || heard.length * 2 > staying.length) return undefined;
   const silent = staying.filter((voter) => !heard.includes(voter)).join(', ');
   return errorResponse(
@@ -40,7 +40,7 @@ export function mayStop(context: NodeContext): boolean {
   const { voters } = configuration;
   const others = voters.filter((voter) => voter !== context.self);
   if (others.length === voters.length) return configurationIndex <= commit;
-  const heard = others.filter((voter) => isHeard(context, voter));
+  const heard = others.filter((voter) => canVote(context, voter));
   const joined = context.state.members().filter(({ presence }) => presence === 'joined');
   // One that has left as well may have ended a moment ago.
   const carrying = heard.filter((voter) => joined.some(({ node }) => node === voter));

@@ -150,7 +150,7 @@ export class NodeAssembly {
       (this.log.state.config?.options ?? defaultOptions).detectMaxMs,
       now,
     );
-    this.pair = new PairController(prng, this.health);
+    this.pair = new PairController(prng);
     this.fencing = new FenceController(
       { self, prng, firstRun: start.firstOperation },
       this.proposals,

@@ -411,6 +411,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         return machine.#parts.clock.wallMs(machine.#now);
       },
       clockAheadMs: (peer) => this.#parts.clock.aheadMs(peer),
+      peerAbstains: (peer) => this.#parts.health.abstains(peer, this.#context),
       get incarnation() {
         return machine.#parts.membership.incarnation;
       },

@@ -10,7 +10,6 @@ import { twoNodeLack } from '../../model/two-node.ts';
 import { PairRace, type RaceEffect } from '../fencing/pair-race.ts';
 import { Pair, type PairEffect, type PairFacts, type PairMessage } from '../membership/pair.ts';
 import { abstains, isHeard, type NodeContext } from './context.ts';
-import type { LogHealth } from './log-health.ts';
 import { errorResponse } from './next-command.ts';
 import type { NodePart } from './node-part.ts';
 
@@ -36,7 +35,6 @@ interface Claim {
 export class PairController implements NodePart {
   readonly #pair: Pair;
   readonly #race = new PairRace();
-  readonly #health: Pick<LogHealth, 'abstains'>;
   #silentSince: Instant | undefined;
   #agentGoneSince: Instant | undefined;
   #lookAt: Instant | undefined;
@@ -46,8 +44,7 @@ export class PairController implements NodePart {
   #aloneAsk: number;
   #aloneAskAt: Instant | undefined;
 
-  constructor(prng: Prng, health: Pick<LogHealth, 'abstains'>) {
-    this.#health = health;
+  constructor(prng: Prng) {
     this.#pair = new Pair(prng.uint32());
     this.#aloneAsk = prng.uint32();
   }
@@ -223,7 +220,7 @@ export class PairController implements NodePart {
    * with a damaged log counts too: it can be repaired only after this node has continued alone (R17).
    */
   #isSilent(peer: NodeId, context: NodeContext): boolean {
-    if (this.#health.abstains(peer, context)) return true;
+    if (context.peerAbstains(peer)) return true;
     const { now, view, state } = context;
     const options = state.config?.options ?? defaultOptions;
     const grantMs = view?.peers.find(({ node }) => node === peer)?.grantMs ?? 0;

@@ -18,6 +18,9 @@ export class FakeContext {
   voters: readonly NodeId[] = [alpha, beta, gamma];
   /** Peers that this node's heart hears. */
   heard: readonly NodeId[] = [beta, gamma];
+  /** Peers whose logs are not whole. */
+  abstaining: readonly NodeId[] = [];
+  readonly peerAbstains = (peer: NodeId): boolean => this.abstaining.includes(peer);
   /** Whom these peers hear in turn. */
   readonly heardBy: Set<NodeId> = new Set([alpha]);
   /** The newest voter set that the heart knows. */

@@ -27,6 +27,11 @@ describe('a voter may leave', () => {
     });
   });
 
+  it('not where one of those that stay is heard, and waits for the repair of its log', () => {
+    fake.abstaining = [beta];
+    expect(whyNotLeave(fake.context)).toMatchObject({ code: 'unsafe' });
+  });
+
   it('where the others have left before it, for its vote is handed on', () => {
     leave(beta);
     fake.heard = [gamma];
