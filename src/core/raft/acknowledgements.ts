@@ -1,4 +1,5 @@
 import type { NodeId } from '../../model/ids.ts';
+import type { RaftConfiguration } from './entry.ts';
 import type { LogPosition } from './log.ts';
 import type { Acknowledgement } from './messages.ts';
 
@@ -20,9 +21,11 @@ export class Acknowledgements {
     return known === undefined ? {} : { acknowledged: { index: known.index, term: known.term } };
   }
 
-  /** Adds what is newer, and forgets nodes that no longer vote. */
-  merge(news: readonly Acknowledgement[], voters: readonly NodeId[]): void {
-    const merged = voters.flatMap((voter) => {
+  /** Adds what is newer, and forgets removed nodes. A voter that is away often loses its vote, so former voters are kept. */
+  merge(news: readonly Acknowledgement[], { voters, learners }: RaftConfiguration): void {
+    const named = new Set([...this.#all, ...news].map(({ voter }) => voter));
+    const members = [...named].filter((node) => voters.includes(node) || learners.includes(node));
+    const merged = members.flatMap((voter) => {
       const known = this.#of(voter);
       const next = news.find((item) => item.voter === voter);
       return (next !== undefined && next.index > (known?.index ?? 0) ? next : known) ?? [];

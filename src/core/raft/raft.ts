@@ -565,10 +565,10 @@ export class Raft<Data extends SnapshotData = string>
         return;
       case 'heartbeat':
         this.#core.followCommit(message.commit);
-        this.#core.acknowledgements.merge(
-          message.acknowledgements ?? [],
-          this.#core.log.configuration.configuration.voters,
-        );
+        if (message.acknowledgements !== undefined) {
+          const { acknowledgements, log } = this.#core;
+          acknowledgements.merge(message.acknowledgements, log.configuration.configuration);
+        }
         this.#answerHeartbeat(from, message.round, message.compareAfter);
         this.#repeatQuestion(from, now);
         return;

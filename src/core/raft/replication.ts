@@ -113,7 +113,7 @@ export class Replication {
       const term = log.termAt(index);
       return term === undefined ? [] : [{ voter, index, term }];
     });
-    acknowledgements.merge(news, voters);
+    acknowledgements.merge(news, log.configuration.configuration);
   }
 
   /** R17: forgets all that a damaged peer has reported. The entry at `index` is appended next. */

@@ -208,6 +208,18 @@ describe('a member that returns with an older disk', () => {
     expect(node.machine.data).toBe('["first","after the snapshot"]');
   });
 
+  test('is noticed if it has led, and has lost its vote while it was away', () => {
+    const { cluster, leader, others } = group(3);
+    setBack(cluster, leader);
+    cluster.runFor(5000);
+    const configuration = { voters: others.map(({ id }) => id), learners: [leader.id] };
+    cluster.input(cluster.leader ?? leader, { kind: 'change-configuration', configuration });
+    cluster.runFor(1000);
+    boot(cluster, leader);
+    cluster.runFor(3000);
+    expect([cluster.marks.get('set-back'), cluster.marks.get('repaired')]).toEqual([1, 1]);
+  });
+
   test('is reminded by a follower while there is no leader, and does not vote', () => {
     const {
       cluster,
