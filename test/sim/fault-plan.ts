@@ -150,7 +150,7 @@ export class Storm {
   }
 
   #strike(): void {
-    if (this.#isOver) return;
+    if (this.#isOver || this.#plan.kinds.length === 0) return;
     const kind = this.#prng.pick(this.#plan.kinds);
     const host = this.#prng.pick(this.#simulation.hosts);
     // Drawn before the strike, so that what a fault draws does not shift the rest.

@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
 import { allKinds, type PlanWishes, type Profile } from './fault-plan.ts';
+import { logDrills } from './log-drill.ts';
 import type { Protection } from './simulation.ts';
 import { type Sites, siteNames } from './sites.ts';
 
@@ -91,7 +92,7 @@ export function readOptions(args: readonly string[]): SimOptions | string {
       return `no protection ${protection}`;
     }
     const kinds = values.kinds?.split(',').map((name) => name.trim());
-    const unknown = kinds?.find((name) => !allKinds.some((kind) => kind.name === name));
+    const unknown = kinds?.find((name) => !kindNames.includes(name));
     if (unknown !== undefined) return `no kind of fault is called "${unknown}"`;
     return {
       firstSeed: numberOf(values.seed, 'seed') ?? 1,
@@ -137,6 +138,7 @@ function numberOf(text: string | undefined, name: string): number | undefined {
   return value;
 }
 
+const kindNames: readonly string[] = [...allKinds.map(({ name }) => name), ...logDrills];
 const protections: readonly Protection[] = ['none', 'lease', 'fencing', 'keep', 'watchdog', 'pair'];
 
 function isProtection(text: string): text is Protection {

@@ -26,6 +26,7 @@ import {
   Storm,
 } from './fault-plan.ts';
 import { agentLoop, clockAhead } from './lasting-faults.ts';
+import { drawLogDrills, runLogDrill } from './log-drill.ts';
 import { loopDrill } from './loop-drill.ts';
 import type { Machines } from './machines.ts';
 import { type Failure, Observer, Violation } from './observer.ts';
@@ -243,6 +244,19 @@ class Run {
     if (this.#sections.readEverywhere()) this.#checkLog();
     if (simulation.failure === undefined) this.#tasks.checkOnTime(simulation);
     this.#checkScreensAtRest();
+    if (profile === 'storm' && simulation.failure === undefined) this.#drillLogs();
+  }
+
+  /** Comes last, so that it does not change the course of the rest. */
+  #drillLogs(): void {
+    const simulation = this.#simulation;
+    for (const drill of drawLogDrills(simulation.seed, this.#options)) {
+      if (!simulation.runFor(SETTLE_MS)) return;
+      const { voters = [] } = this.#reports()[0]?.raft ?? {};
+      const hosts = simulation.hosts.filter(({ id }) => voters.includes(id));
+      if (hosts.length < 3 || !runLogDrill(drill, simulation, hosts)) return;
+      if (!this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'repaired')) return;
+    }
   }
 
   /** Returns whether the cluster has recovered from them. */

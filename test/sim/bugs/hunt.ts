@@ -11,6 +11,7 @@ import { leaseBugs } from './lease-bugs.ts';
 import { lossBugs } from './loss-bugs.ts';
 import { nodeBugs } from './node-bugs.ts';
 import { pairBugs } from './pair-bugs.ts';
+import { repairBugs } from './repair-bugs.ts';
 import { screenBugs } from './screen-bugs.ts';
 import { serviceBugs } from './service-bugs.ts';
 import { taskBugs } from './task-bugs.ts';
@@ -22,6 +23,7 @@ export const allBugs: readonly Bug[] = [
   ...lastingBugs,
   ...lossBugs,
   ...voteBugs,
+  ...repairBugs,
   ...fenceBugs,
   ...nodeBugs,
   ...pairBugs,
