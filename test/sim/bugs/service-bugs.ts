@@ -13,7 +13,7 @@ export const serviceBugs: readonly Bug[] = [
     rule: 'services',
     what: 'an instance is stopped immediately, while clients of other nodes still get it',
     seedsMax: 60,
-    firstSeed: 137,
+    firstSeed: 155,
     services: true,
     nodes: 5,
     methods: () => [replaceMethod(LeaveFirst, 'msFor', () => 0)],
