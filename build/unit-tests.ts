@@ -38,6 +38,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/core/membership/promise-schedule.test.ts',
   'test/core/membership/workers.test.ts',
   'test/core/raft/chaos.test.ts',
+  'test/core/raft/repair.test.ts',
   'test/core/scheduler/properties.test.ts',
   'test/core/scheduler/stability.test.ts',
   'test/daemon/read-config-text.test.ts',

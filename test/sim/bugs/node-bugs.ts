@@ -26,7 +26,7 @@ export const nodeBugs: readonly Bug[] = [
     rule: 'Raft',
     what: 'a voter grants every vote that it is asked for',
     seedsMax: 200,
-    firstSeed: 297,
+    firstSeed: 383,
     nodes: 7,
     kinds: ['heavy loss'],
     node: () => (input, step) => [...step(input), ...extraVotes(input)],
