@@ -41,7 +41,8 @@ function realPort(): Promise<unknown> {
     };
     const here = { id: 'here', path: import.meta.filename };
     const gone = { id: 'gone', path: `${import.meta.filename}.gone` };
-    new FeaturePorts(around as PortAround).perform(fileProtocol.call([here, gone]));
+    const ports = new FeaturePorts(around as PortAround, () => false);
+    ports.perform(fileProtocol.call([here, gone]));
   });
 }
 
