@@ -109,7 +109,7 @@ export const leaseBugs: readonly Bug[] = [
     rule: 'R15',
     what: 'a voter reports that it has finished with a set while older grants run',
     seedsMax: 300,
-    firstSeed: 40,
+    firstSeed: 53,
     nodes: 6,
     kinds: ['voters change', 'flapping', 'partition', 'late packets'],
     methods: () => [

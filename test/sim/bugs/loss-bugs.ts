@@ -85,7 +85,7 @@ export const lossBugs: readonly Bug[] = [
     rule: 'R7',
     what: 'a leader that did not gather the promises does not wait for S',
     seedsMax: 60,
-    firstSeed: 7,
+    firstSeed: 31,
     kinds: ['isolated and stuck', 'power-off at a gathered round', 'power-off at a decision'],
     methods: () => {
       const gathered = new WeakMap<Takeover, Set<string>>();

@@ -70,6 +70,7 @@ export const pairBugs: readonly Bug[] = [
     rule: 'overlap',
     what: 'a node without a vote that hears nothing of the voter starts exclusive resources, too',
     seedsMax: 20,
+    firstSeed: 12,
     nodes: 2,
     protection: 'none',
     kinds: ['isolated', 'partition'],
