@@ -90,6 +90,8 @@ describe('the upgrade of a whole cluster by one command', { timeout: 600_000 }, 
         'apt-get',
         'install',
         '-y',
+        // The apt-get of the upgrade may still run triggers after the node has the new version.
+        '-oDPkg::Lock::Timeout=120',
         '--allow-downgrades',
         '--no-install-recommends',
         '/srv/former.deb',
