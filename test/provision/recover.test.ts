@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { AppliedLog } from '../../src/core/node/applied-log.ts';
+import { AppliedLog } from '../../src/core/node/log/applied-log.ts';
 import type { EntryContent } from '../../src/core/raft/entry.ts';
 import { ClusterState } from '../../src/core/store/cluster-state.ts';
 import type { Command } from '../../src/model/command.ts';

@@ -1,9 +1,9 @@
 import './with-counter.ts';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { instant } from '../../src/base/instant.ts';
-import { AppliedLog } from '../../src/core/node/applied-log.ts';
-import { Decisions } from '../../src/core/node/leadership.ts';
-import { sectionRefusal } from '../../src/core/node/section-controller.ts';
+import { Decisions } from '../../src/core/node/leader/leadership.ts';
+import { sectionRefusal } from '../../src/core/node/leader/section-controller.ts';
+import { AppliedLog } from '../../src/core/node/log/applied-log.ts';
 import { ClusterState } from '../../src/core/store/cluster-state.ts';
 import type { Command } from '../../src/model/command.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';

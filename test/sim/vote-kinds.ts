@@ -1,4 +1,4 @@
-import { AWAY_MS } from '../../src/core/node/voter-choice.ts';
+import { AWAY_MS } from '../../src/core/node/leader/voter-choice.ts';
 import { ambushesAt, isRaftNote } from './ambush-kinds.ts';
 import type { FaultKind, Strike } from './fault-kinds.ts';
 import type { Undo } from './faults.ts';

@@ -1,7 +1,7 @@
 import { XMLValidator } from 'fast-xml-parser';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { Attributes } from '../../src/core/node/attributes.ts';
-import { PendingProposals } from '../../src/core/node/pending-proposals.ts';
+import { PendingProposals } from '../../src/core/node/log/pending-proposals.ts';
+import { Attributes } from '../../src/core/node/work/attributes.ts';
 import { type ClusterConfig, defaultMeta, defaultNode } from '../../src/model/config.ts';
 import { resourceId } from '../../src/model/ids.ts';
 import { type CommandAnswer, runStandIn } from '../../src/stand-in/run-stand-in.ts';

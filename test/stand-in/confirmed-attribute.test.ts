@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { Attributes } from '../../src/core/node/attributes.ts';
-import { PendingProposals } from '../../src/core/node/pending-proposals.ts';
+import { PendingProposals } from '../../src/core/node/log/pending-proposals.ts';
+import { Attributes } from '../../src/core/node/work/attributes.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { setConfirmed } from '../../src/stand-in/confirmed-attribute.ts';
 import type { AttributeChange } from '../../src/stand-in/stand-in.ts';

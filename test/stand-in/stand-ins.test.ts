@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { instant } from '../../src/base/instant.ts';
-import { Attributes } from '../../src/core/node/attributes.ts';
-import { PendingProposals } from '../../src/core/node/pending-proposals.ts';
+import { PendingProposals } from '../../src/core/node/log/pending-proposals.ts';
+import { Attributes } from '../../src/core/node/work/attributes.ts';
 import { standInNames } from '../../src/daemon/stand-ins.ts';
 import { type ClusterConfig, defaultMeta, defaultNode } from '../../src/model/config.ts';
 import { instanceId, nodeId, resourceId } from '../../src/model/ids.ts';

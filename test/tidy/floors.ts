@@ -16,6 +16,39 @@ export interface Floor {
 
 const ground: readonly string[] = ['base', 'model'];
 
+/** What every part of the agent's machine may import. */
+const nodeGround: readonly string[] = [
+  ...ground,
+  'sections',
+  'api',
+  ...['membership', 'fencing', 'raft', 'store', 'scheduler', 'transition', 'executor'].map(
+    (name) => `core/${name}`,
+  ),
+  ...[
+    'context',
+    'node-io',
+    'node-part',
+    'peer-message',
+    'next-command',
+    'feature-node',
+    'witness-role',
+    'alone/interim-state',
+  ].map((name) => `core/node/${name}.ts`),
+];
+
+/** The folders of `core/node` that decide, from the bottom up. */
+const deciding: readonly string[] = ['log', 'leader', 'work', 'alone', 'members', 'requests'].map(
+  (name) => `core/node/${name}`,
+);
+
+/** Parts are handed to each other when the machine is assembled, so they know the types of later ones. */
+const nodeFloors: readonly Floor[] = [...deciding, 'core/node/observe'].map((folder, index) => ({
+  folder,
+  imports: [...nodeGround, ...deciding.slice(0, index), 'core/node/observe/own-runs.ts'],
+  types: [...deciding, 'core/node/observe/local-history.ts'],
+  isPure: true,
+}));
+
 /** From the bottom up. A folder may always import itself, and never a folder that comes later. */
 export const floors: readonly Floor[] = [
   { folder: 'base', imports: [], isPure: true },
@@ -42,6 +75,7 @@ export const floors: readonly Floor[] = [
   { folder: 'core/store', imports: [...ground, 'sections'], isPure: true },
   { folder: 'api', imports: [...ground, 'sections'], isPure: true },
   { folder: 'screen', imports: [...ground, 'api'], isPure: true },
+  ...nodeFloors,
   {
     folder: 'core/node',
     imports: [

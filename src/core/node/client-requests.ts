@@ -1,26 +1,26 @@
 import type { ApiRequest, ApiResponse, SectionQuestion } from '../../api/requests.ts';
-import type { Attributes } from './attributes.ts';
-import type { CommitWatch } from './commit-watch.ts';
+import type { InterimWork } from './alone/interim-work.ts';
 import type { NodeContext } from './context.ts';
-import type { CurrentReads } from './current-reads.ts';
-import type { GateWatch } from './gate-watch.ts';
-import type { HeardPeers } from './heard-peers.ts';
-import type { InterimWork } from './interim-work.ts';
-import type { Leadership } from './leadership.ts';
-import { whyNotLeave } from './leave-check.ts';
-import type { LocalHistory } from './local-history.ts';
-import type { LogHealth } from './log-health.ts';
-import { isLookUp, type LookUps } from './look-ups.ts';
+import type { Leadership } from './leader/leadership.ts';
+import { whyNotLeave } from './leader/leave-check.ts';
+import { sameAnswer, sectionAnswer, sectionRefusal } from './leader/section-controller.ts';
+import type { CommitWatch } from './log/commit-watch.ts';
+import type { CurrentReads } from './log/current-reads.ts';
+import type { LogHealth } from './log/log-health.ts';
+import type { PendingProposals } from './log/pending-proposals.ts';
+import type { GateWatch } from './members/gate-watch.ts';
+import type { OwnMembership } from './members/own-membership.ts';
+import type { PairController } from './members/pair-controller.ts';
 import type { NodePart } from './node-part.ts';
-import type { OwnMembership } from './own-membership.ts';
-import { ownReport } from './own-report.ts';
-import type { OwnWork } from './own-work.ts';
-import type { PairController } from './pair-controller.ts';
-import type { PendingProposals } from './pending-proposals.ts';
-import { configAnswer, readAnswer } from './reads.ts';
-import { noLeader, type Requests } from './requests.ts';
-import { sameAnswer, sectionAnswer, sectionRefusal } from './section-controller.ts';
-import type { OwnKnowledge } from './status-report.ts';
+import type { HeardPeers } from './observe/heard-peers.ts';
+import type { LocalHistory } from './observe/local-history.ts';
+import { ownReport } from './observe/own-report.ts';
+import { configAnswer, readAnswer } from './observe/reads.ts';
+import type { OwnKnowledge } from './observe/status-report.ts';
+import { isLookUp, type LookUps } from './requests/look-ups.ts';
+import { noLeader, type Requests } from './requests/requests.ts';
+import type { Attributes } from './work/attributes.ts';
+import type { OwnWork } from './work/own-work.ts';
 
 /** The parts of the node that answer requests, or know something that answers contain. */
 export interface AnsweringParts {

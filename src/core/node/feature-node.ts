@@ -8,11 +8,11 @@ import type { Snapshot } from '../../model/plan.ts';
 import type { Order } from '../../model/status.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
-import type { CurrentReads } from './current-reads.ts';
-import type { HeartDeadlines } from './heart-deadlines.ts';
+import type { CurrentReads } from './log/current-reads.ts';
+import type { PendingProposals } from './log/pending-proposals.ts';
+import type { HeartDeadlines } from './members/heart-deadlines.ts';
 import type { NodePart } from './node-part.ts';
-import type { PendingProposals } from './pending-proposals.ts';
-import type { Reports } from './reports.ts';
+import type { Reports } from './work/reports.ts';
 
 /** What a feature adds to the agent's machine. Only `part` has memory; the other methods read the applied state. */
 export interface FeatureNode extends Ranked {

@@ -17,8 +17,8 @@ import type { LossNote } from '../membership/loss.ts';
 import type { LogCondition, RaftWrite } from '../raft/contract.ts';
 import type { Entry, RaftSnapshot } from '../raft/entry.ts';
 import type { RaftNote } from '../raft/notes.ts';
-import type { Place } from './leader-place.ts';
-import type { MovedPeer } from './moved-peers.ts';
+import type { Place } from './leader/leader-place.ts';
+import type { MovedPeer } from './members/moved-peers.ts';
 import type { PeerMessage } from './peer-message.ts';
 
 export type NodeInput =

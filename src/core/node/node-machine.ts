@@ -10,16 +10,16 @@ import type { Raft } from '../raft/raft.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { ClientRequests } from './client-requests.ts';
 import { abstains, type NodeContext, type Unstamped } from './context.ts';
-import { DiskQueue } from './disk-queue.ts';
-import { needsWholeLog } from './log-health.ts';
+import { DiskQueue } from './log/disk-queue.ts';
+import { needsWholeLog } from './log/log-health.ts';
+import { openRaft } from './log/open-raft.ts';
+import { TRANSIT_LEVEL } from './members/transit-times.ts';
 import { NodeAssembly } from './node-assembly.ts';
 import type { NodeEffect, NodeInput, NodeStart } from './node-io.ts';
 import type { NodePart } from './node-part.ts';
-import { openRaft } from './open-raft.ts';
 import type { PeerMessage } from './peer-message.ts';
-import { mayWrite } from './shared-witness-work.ts';
 import { takeHeartMessage, takePeerMessage } from './take-message.ts';
-import { TRANSIT_LEVEL } from './transit-times.ts';
+import { mayWrite } from './work/shared-witness-work.ts';
 
 /**
  * The agent of a node as one machine. It connects the inner machines and has no rules of its own: Raft replicates the

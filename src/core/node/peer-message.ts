@@ -3,12 +3,12 @@ import type { Command } from '../../model/command.ts';
 import type { MembershipMessage } from '../membership/membership-message.ts';
 import type { PairMessage } from '../membership/pair.ts';
 import type { RaftMessage } from '../raft/messages.ts';
-import type { ClockMessage } from './cluster-clock.ts';
-import type { ReadMessage } from './current-reads.ts';
-import type { DistanceMessage } from './distances.ts';
-import type { LogHealthMessage } from './log-health.ts';
-import type { FeedMessage } from './log-relay.ts';
-import type { Sent } from './transit-times.ts';
+import type { DistanceMessage } from './leader/distances.ts';
+import type { ReadMessage } from './log/current-reads.ts';
+import type { LogHealthMessage } from './log/log-health.ts';
+import type { FeedMessage } from './log/log-relay.ts';
+import type { ClockMessage } from './members/cluster-clock.ts';
+import type { Sent } from './members/transit-times.ts';
 
 /** Messages between agents over their streams. Any of them may be lost when a stream breaks. */
 export type PeerMessage =

@@ -4,11 +4,11 @@ import { unreachable } from '../../base/assert.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { HeartToAgent, HeartView } from '../membership/heart-protocol.ts';
 import { abstains, type NodeContext } from './context.ts';
-import { needsWholeLog } from './log-health.ts';
-import { isLookUp } from './look-ups.ts';
+import { needsWholeLog } from './log/log-health.ts';
+import { arrivalFrom } from './members/transit-times.ts';
 import type { NodeAssembly } from './node-assembly.ts';
 import type { PeerMessage } from './peer-message.ts';
-import { arrivalFrom } from './transit-times.ts';
+import { isLookUp } from './requests/look-ups.ts';
 
 export function takePeerMessage(
   from: NodeId,

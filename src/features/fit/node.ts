@@ -2,7 +2,7 @@ import type { Instant } from '../../base/instant.ts';
 import type { NodeContext } from '../../core/node/context.ts';
 import type { FeatureNode } from '../../core/node/feature-node.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
-import type { Reports } from '../../core/node/reports.ts';
+import type { Reports } from '../../core/node/work/reports.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { FITNESS_LEVEL } from '../../core/store/fitness.ts';
 import { fitResources } from '../../model/fitness.ts';

@@ -1,8 +1,8 @@
 import type { ApiRequest, ApiResponse } from '../../api/requests.ts';
 import { type Instant, msBetween } from '../../base/instant.ts';
 import type { NodeContext } from '../../core/node/context.ts';
-import type { CurrentReads } from '../../core/node/current-reads.ts';
 import type { FeatureNode } from '../../core/node/feature-node.ts';
+import type { CurrentReads } from '../../core/node/log/current-reads.ts';
 import { errorResponse } from '../../core/node/next-command.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';

@@ -1,8 +1,8 @@
 import type { Instant } from '../../base/instant.ts';
 import type { NodeContext } from '../../core/node/context.ts';
 import type { FeatureNode, PartAround } from '../../core/node/feature-node.ts';
+import type { PendingProposals } from '../../core/node/log/pending-proposals.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
-import type { PendingProposals } from '../../core/node/pending-proposals.ts';
 import type { Command } from '../../model/command.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { taskProtocol } from './model/protocol.ts';

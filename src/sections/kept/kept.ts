@@ -16,7 +16,7 @@ interface KeepAttribute {
   readonly value: string | undefined;
 }
 
-/** Attributes that outlive the incarnation of a node; core/node/attributes.ts brings them into the log. */
+/** Attributes that outlive the incarnation of a node; core/node/work/attributes.ts brings them into the log. */
 export const kept: Section<Kept, KeepAttribute, readonly [string, Values]> = {
   name: 'kept',
   level: 1,

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { ApiResponse } from '../../../src/api/requests.ts';
 import { addMs } from '../../../src/base/instant.ts';
-import type { CurrentReads } from '../../../src/core/node/current-reads.ts';
+import type { CurrentReads } from '../../../src/core/node/log/current-reads.ts';
 import { CatalogKeeper } from '../../../src/features/services/node.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import { alpha, beta } from '../store/store-world.ts';

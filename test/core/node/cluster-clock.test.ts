@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { type Instant, instant } from '../../../src/base/instant.ts';
-import { ClusterClock } from '../../../src/core/node/cluster-clock.ts';
+import { ClusterClock } from '../../../src/core/node/members/cluster-clock.ts';
 import type { Applied } from '../../../src/core/node/node-part.ts';
 import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import { alpha, beta, gamma } from '../store/store-world.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
-import { CommitWatch } from '../../../src/core/node/commit-watch.ts';
+import { CommitWatch } from '../../../src/core/node/log/commit-watch.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 
 /** A follower that looks at its log, and says whether it is outdated. */

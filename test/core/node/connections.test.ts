@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
-import { Attributes } from '../../../src/core/node/attributes.ts';
-import { Connections } from '../../../src/core/node/connections.ts';
 import type { NodeContext } from '../../../src/core/node/context.ts';
-import { PendingProposals } from '../../../src/core/node/pending-proposals.ts';
+import { PendingProposals } from '../../../src/core/node/log/pending-proposals.ts';
+import { Attributes } from '../../../src/core/node/work/attributes.ts';
+import { Connections } from '../../../src/core/node/work/connections.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { alpha, configOf, primitive } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';

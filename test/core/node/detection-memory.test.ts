@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Instant, instant } from '../../../src/base/instant.ts';
 import type { NodeContext } from '../../../src/core/node/context.ts';
-import { DetectionMemory } from '../../../src/core/node/heart-link.ts';
+import { DetectionMemory } from '../../../src/core/node/members/heart-link.ts';
 import type { DiskWrite } from '../../../src/core/node/node-io.ts';
 
 /** The disk of a node, which is as slow as the test wants. */

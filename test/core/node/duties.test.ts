@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { dutiesOf } from '../../../src/core/node/duties.ts';
+import { dutiesOf } from '../../../src/core/node/work/duties.ts';
 import {
   type CloneConfig,
   type ClusterConfig,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { fencesFirst } from '../../../src/core/node/pair-controller.ts';
+import { fencesFirst } from '../../../src/core/node/members/pair-controller.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import { alpha, beta, configOf, primitive, StoreWorld } from '../store/store-world.ts';
 

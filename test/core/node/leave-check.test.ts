@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { mayStop, whyNotLeave } from '../../../src/core/node/leave-check.ts';
+import { mayStop, whyNotLeave } from '../../../src/core/node/leader/leave-check.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
 import { alpha, beta, gamma } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { HeartView, PeerView } from '../../../src/core/membership/heart-protocol.ts';
-import { linkTrouble } from '../../../src/core/node/planned-command.ts';
+import { linkTrouble } from '../../../src/core/node/requests/planned-command.ts';
 import { type ClusterConfig, defaultNode } from '../../../src/model/config.ts';
 import { linkId, type NodeId } from '../../../src/model/ids.ts';
 import type { MemberAddress } from '../../../src/model/status.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { apiError } from '../../../src/api/api-error.ts';
 import type { ApiResponse } from '../../../src/api/requests.ts';
-import { LookUps } from '../../../src/core/node/look-ups.ts';
-import { Requests } from '../../../src/core/node/requests.ts';
-import { SectionController } from '../../../src/core/node/section-controller.ts';
+import { SectionController } from '../../../src/core/node/leader/section-controller.ts';
+import { LookUps } from '../../../src/core/node/requests/look-ups.ts';
+import { Requests } from '../../../src/core/node/requests/requests.ts';
 import { alpha, beta } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';
 

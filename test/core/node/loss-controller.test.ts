@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
 import type { HeartView, PeerView } from '../../../src/core/membership/heart-protocol.ts';
-import { LossController } from '../../../src/core/node/loss-controller.ts';
+import { LossController } from '../../../src/core/node/members/loss-controller.ts';
 import type { Entry, RaftConfiguration } from '../../../src/core/raft/entry.ts';
 import { RaftLog } from '../../../src/core/raft/log.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { MovedPeers } from '../../../src/core/node/moved-peers.ts';
-import { OwnLinks } from '../../../src/core/node/own-links.ts';
+import { MovedPeers } from '../../../src/core/node/members/moved-peers.ts';
+import { OwnLinks } from '../../../src/core/node/members/own-links.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { linkId } from '../../../src/model/ids.ts';
 import type { MemberAddress } from '../../../src/model/status.ts';

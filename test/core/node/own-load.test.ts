@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
-import { Attributes } from '../../../src/core/node/attributes.ts';
 import type { NodeContext } from '../../../src/core/node/context.ts';
-import { OwnLoad } from '../../../src/core/node/own-load.ts';
-import { PendingProposals } from '../../../src/core/node/pending-proposals.ts';
+import { PendingProposals } from '../../../src/core/node/log/pending-proposals.ts';
+import { Attributes } from '../../../src/core/node/work/attributes.ts';
+import { OwnLoad } from '../../../src/core/node/work/own-load.ts';
 import type { NodeLoad } from '../../../src/model/load.ts';
 import { alpha } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';

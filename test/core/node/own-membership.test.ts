@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
-import { OwnMembership } from '../../../src/core/node/own-membership.ts';
-import { PendingProposals } from '../../../src/core/node/pending-proposals.ts';
+import { PendingProposals } from '../../../src/core/node/log/pending-proposals.ts';
+import { OwnMembership } from '../../../src/core/node/members/own-membership.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import { alpha, beta, gamma } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';

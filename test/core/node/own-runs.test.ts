@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { OwnRuns } from '../../../src/core/node/own-runs.ts';
+import { OwnRuns } from '../../../src/core/node/observe/own-runs.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { PeerBook } from '../../../src/core/node/peer-book.ts';
+import { PeerBook } from '../../../src/core/node/members/peer-book.ts';
 import { MESH_NODES_MAX } from '../../../src/model/cluster-size.ts';
 import { linkId, type NodeId, nodeId } from '../../../src/model/ids.ts';
 import type { MemberAddress } from '../../../src/model/status.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { addMs, instant } from '../../../src/base/instant.ts';
-import { PendingProposals } from '../../../src/core/node/pending-proposals.ts';
+import { PendingProposals } from '../../../src/core/node/log/pending-proposals.ts';
 import { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import type { Command } from '../../../src/model/command.ts';
 import { nodeId } from '../../../src/model/ids.ts';

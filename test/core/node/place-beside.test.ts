@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { placeBeside } from '../../../src/core/node/place-beside.ts';
+import { placeBeside } from '../../../src/core/node/leader/place-beside.ts';
 import { asResource } from '../../../src/features/tasks/state/task-place.ts';
 import { INFINITY_SCORE, type Rule } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';

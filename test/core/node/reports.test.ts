@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { PendingProposals } from '../../../src/core/node/pending-proposals.ts';
-import { Reports } from '../../../src/core/node/reports.ts';
+import { PendingProposals } from '../../../src/core/node/log/pending-proposals.ts';
+import { Reports } from '../../../src/core/node/work/reports.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { alpha, beta } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { ApiRequest } from '../../../src/api/requests.ts';
 import { instant } from '../../../src/base/instant.ts';
-import { Requests } from '../../../src/core/node/requests.ts';
-import { SectionController } from '../../../src/core/node/section-controller.ts';
+import { SectionController } from '../../../src/core/node/leader/section-controller.ts';
+import { Requests } from '../../../src/core/node/requests/requests.ts';
 import type { Entry } from '../../../src/core/raft/entry.ts';
 import type { PassedOn } from '../../../src/model/command.ts';
 import { INFINITY_SCORE } from '../../../src/model/config.ts';

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { NodeContext } from '../../../src/core/node/context.ts';
-import { PendingProposals } from '../../../src/core/node/pending-proposals.ts';
-import { Reports } from '../../../src/core/node/reports.ts';
-import { SharedWitnessWork } from '../../../src/core/node/shared-witness-work.ts';
+import { PendingProposals } from '../../../src/core/node/log/pending-proposals.ts';
+import { Reports } from '../../../src/core/node/work/reports.ts';
+import { SharedWitnessWork } from '../../../src/core/node/work/shared-witness-work.ts';
 import { schedule } from '../../../src/core/scheduler/schedule.ts';
 import { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import { nextOrders } from '../../../src/core/transition/next-orders.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
-import { SteadyConnection } from '../../../src/core/node/connections.ts';
+import { SteadyConnection } from '../../../src/core/node/work/connections.ts';
 
 /** The changes of a connection (`+`: it is there, `-`: it is gone) at these times, and each state that is reported. */
 function reported(connection: SteadyConnection, changes: Readonly<Record<number, '+' | '-'>>) {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
-import { TransitTimes } from '../../../src/core/node/transit-times.ts';
+import { TransitTimes } from '../../../src/core/node/members/transit-times.ts';
 import { beta } from '../store/store-world.ts';
 
 const WALL_MS = 1_700_000_000_000;

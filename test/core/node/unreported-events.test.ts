@@ -1,6 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
-import { UNREPORTED_MAX, UnreportedEvents } from '../../../src/core/node/unreported-events.ts';
+import {
+  UNREPORTED_MAX,
+  UnreportedEvents,
+} from '../../../src/core/node/observe/unreported-events.ts';
 import { instanceId, nodeId } from '../../../src/model/ids.ts';
 
 const stopped = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { VoterFacts } from '../../../src/core/node/voter-choice.ts';
-import { handedOver, nextConfiguration } from '../../../src/core/node/voter-policy.ts';
+import type { VoterFacts } from '../../../src/core/node/leader/voter-choice.ts';
+import { handedOver, nextConfiguration } from '../../../src/core/node/leader/voter-policy.ts';
 import type { RaftConfiguration } from '../../../src/core/raft/entry.ts';
 import { type ClusterConfig, defaultNode, type NodeConfig } from '../../../src/model/config.ts';
 import { type FenceDevice, noFencing } from '../../../src/model/fencing.ts';

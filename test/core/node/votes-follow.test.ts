@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { AWAY_MS, BACK_MS, type VoterFacts } from '../../../src/core/node/voter-choice.ts';
-import { nextConfiguration } from '../../../src/core/node/voter-policy.ts';
+import { AWAY_MS, BACK_MS, type VoterFacts } from '../../../src/core/node/leader/voter-choice.ts';
+import { nextConfiguration } from '../../../src/core/node/leader/voter-policy.ts';
 import type { RaftConfiguration } from '../../../src/core/raft/entry.ts';
 import { defaultNode, type NodeConfig } from '../../../src/model/config.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';

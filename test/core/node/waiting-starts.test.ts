@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
-import { PendingProposals } from '../../../src/core/node/pending-proposals.ts';
-import { WaitingStarts } from '../../../src/core/node/waiting-starts.ts';
+import { PendingProposals } from '../../../src/core/node/log/pending-proposals.ts';
+import { WaitingStarts } from '../../../src/core/node/observe/waiting-starts.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import { alpha } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { dutiesOf } from '../../../src/core/node/duties.ts';
+import { dutiesOf } from '../../../src/core/node/work/duties.ts';
 import { type InstanceId, instanceId, type NodeId, resourceId } from '../../../src/model/ids.ts';
 import type { Reason } from '../../../src/model/reason.ts';
 import type { OrderAction } from '../../../src/model/status.ts';

@@ -1,6 +1,6 @@
 import { CrashLoop } from '../../../src/core/membership/crash-loop.ts';
 import { PeerWatch } from '../../../src/core/membership/peer-watch.ts';
-import { ClusterClock } from '../../../src/core/node/cluster-clock.ts';
+import { ClusterClock } from '../../../src/core/node/members/cluster-clock.ts';
 import { SectionStates } from '../../../src/core/store/section-states.ts';
 import { agentLoop, clockAhead } from '../lasting-faults.ts';
 import { type Bug, replaceMethod } from './bug.ts';

@@ -1,6 +1,6 @@
-import { CurrentReads } from '../../../src/core/node/current-reads.ts';
+import { CurrentReads } from '../../../src/core/node/log/current-reads.ts';
 import type { NodeEffect, NodeInput } from '../../../src/core/node/node-io.ts';
-import { Requests } from '../../../src/core/node/requests.ts';
+import { Requests } from '../../../src/core/node/requests/requests.ts';
 import type { RaftMessage } from '../../../src/core/raft/messages.ts';
 import { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import { type InstanceId, nodeId } from '../../../src/model/ids.ts';

@@ -1,6 +1,6 @@
 import { PairRace, type RaceEffect } from '../../../src/core/fencing/pair-race.ts';
 import { Pair } from '../../../src/core/membership/pair.ts';
-import { InterimWork } from '../../../src/core/node/interim-work.ts';
+import { InterimWork } from '../../../src/core/node/alone/interim-work.ts';
 import { NodeMachine } from '../../../src/core/node/node-machine.ts';
 import { isExclusive } from '../../../src/model/ids.ts';
 import { type Bug, replaceMethod } from './bug.ts';

@@ -1,6 +1,6 @@
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../src/api/requests.ts';
 import { type Instant, msBetween } from '../../../src/base/instant.ts';
-import { GateWatch, type Stopped } from '../../../src/core/node/gate-watch.ts';
+import { GateWatch, type Stopped } from '../../../src/core/node/members/gate-watch.ts';
 import { NodeMachine } from '../../../src/core/node/node-machine.ts';
 import type { ClusterEvent } from '../../../src/model/event.ts';
 import { type Bug, replaceMethod } from './bug.ts';

@@ -1,5 +1,5 @@
 import type { ApiResponse } from '../../../src/api/requests.ts';
-import { CurrentReads } from '../../../src/core/node/current-reads.ts';
+import { CurrentReads } from '../../../src/core/node/log/current-reads.ts';
 import { CatalogKeeper } from '../../../src/features/services/node.ts';
 import { LeaveFirst } from '../../../src/features/services/state/leave-first.ts';
 import { type Bug, replaceMethod } from './bug.ts';

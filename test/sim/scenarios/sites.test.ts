@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Distances } from '../../../src/core/node/distances.ts';
+import { Distances } from '../../../src/core/node/leader/distances.ts';
 import { LeaderWatch } from '../../../src/core/raft/leader-watch.ts';
 import { statusScreen } from '../../../src/screen/status-screen.ts';
 import { replaceMethod } from '../bugs/bug.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import { quorumLines, quorumView } from '../../../src/cli/render/quorum-view.ts';
-import { AWAY_MS, BACK_MS } from '../../../src/core/node/voter-choice.ts';
+import { AWAY_MS, BACK_MS } from '../../../src/core/node/leader/voter-choice.ts';
 import { plainPaint } from '../../../src/screen/paint.ts';
 import type { Host } from '../host.ts';
 import { TAKEOVER_LIMIT_MS } from '../run-seed.ts';

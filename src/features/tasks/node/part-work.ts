@@ -1,6 +1,6 @@
 import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.ts';
 import type { NodeContext } from '../../../core/node/context.ts';
-import type { PendingProposals } from '../../../core/node/pending-proposals.ts';
+import type { PendingProposals } from '../../../core/node/log/pending-proposals.ts';
 import type { ResourceId } from '../../../model/ids.ts';
 import { hasPart, noParts, partCount, partNumbers, partSet } from '../model/part-set.ts';
 import { taskProtocol } from '../model/protocol.ts';

@@ -1,5 +1,5 @@
 import type { ApiResponse } from '../../../api/requests.ts';
-import { placeBeside } from '../../../core/node/place-beside.ts';
+import { placeBeside } from '../../../core/node/leader/place-beside.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { ResourceId } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';

@@ -1,8 +1,8 @@
 import type { Instant } from '../../base/instant.ts';
 import { later, type NodeContext } from '../../core/node/context.ts';
 import type { FeatureNode } from '../../core/node/feature-node.ts';
+import type { PendingProposals } from '../../core/node/log/pending-proposals.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
-import type { PendingProposals } from '../../core/node/pending-proposals.ts';
 import { isWitness } from '../../core/node/witness-role.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { fileProtocol } from './model.ts';

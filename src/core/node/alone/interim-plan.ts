@@ -1,0 +1,115 @@
+import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
+import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { schedule } from '../../scheduler/schedule.ts';
+import type { ClusterState } from '../../store/cluster-state.ts';
+import { nextOrders } from '../../transition/next-orders.ts';
+import type { NodeContext } from '../context.ts';
+import { assume, ownerAfter, stateWithout } from './interim-state.ts';
+
+/** How long after its return the cluster may take to decide about the resources that run here. */
+export const RETURN_MS = 10_000;
+
+/** Whether a node may ever start an instance without a quorum. */
+type MayOverlap = (instance: InstanceId, state: ClusterState) => boolean;
+
+/**
+ * The assumed state of the cluster while this node continues without a quorum, and the orders that it gives itself there.
+ * `interim-work.ts` decides when such a time begins and ends, and carries the orders out.
+ */
+export class InterimPlan {
+  /** Index of the log after which the assumption was made. */
+  readonly basis: number;
+  readonly state: ClusterState;
+  /** The incarnation of this node in the assumed state. */
+  readonly incarnation: number;
+  /** This node was no member when it began. */
+  readonly isOutside: boolean;
+  /** Orders of the log from this one on are newer than the assumption. */
+  readonly firstOrder: number;
+  readonly sinceMs: number;
+  /** The other node is heard again since then. */
+  returnedAt: Instant | undefined;
+  readonly #mayOverlap: MayOverlap;
+  #plannedAt = -1;
+  #planAgain: Instant | undefined;
+
+  /** Assumes that the peer is off, and gives the first orders. */
+  constructor(peer: NodeId, mayOverlap: MayOverlap, context: NodeContext) {
+    this.basis = context.state.index;
+    this.state = stateWithout(peer, context);
+    this.incarnation = this.state.member(context.self)?.incarnation ?? 0;
+    this.isOutside = context.incarnation === 0;
+    this.firstOrder = context.state.nextOrder;
+    this.sinceMs = context.wallMs;
+    this.#mayOverlap = mayOverlap;
+    this.schedule(context);
+  }
+
+  /** Whether nothing that the assumption rests on has changed since it was made. */
+  isCurrent({ state, incarnation }: NodeContext): boolean {
+    return this.basis === state.index && this.isOutside === (incarnation === 0);
+  }
+
+  deadline({ now }: NodeContext): Instant | undefined {
+    if (this.returnedAt === undefined) return this.#planAgain;
+    const lateAt = addMs(this.returnedAt, RETURN_MS);
+    return lateAt > now ? lateAt : undefined; // After that it waits only for results.
+  }
+
+  /** Orders on the assumed state what may overlap, and nothing else. */
+  schedule(context: NodeContext): void {
+    const { state } = this;
+    const isDue = this.#planAgain !== undefined && context.now >= this.#planAgain;
+    if (state.changed === this.#plannedAt && !isDue) return;
+    const input = state.schedulerInput(context.wallMs);
+    if (input === undefined) return;
+    const plan = schedule(input);
+    const orders = nextOrders(plan, state.facts()).filter(
+      ({ node, instance }) => node === context.self && this.#mayOverlap(instance, state),
+    );
+    if (orders.length > 0) {
+      assume(state, { kind: 'order', decision: state.index + 1, orders }, context);
+    }
+    this.#plannedAt = state.changed;
+    const againMs = (plan.recheckAtMs ?? Number.POSITIVE_INFINITY) - context.wallMs;
+    this.#planAgain = Number.isFinite(againMs)
+      ? addMs(context.now, Math.max(againMs, 10))
+      : undefined;
+  }
+
+  /**
+   * Orders the stop of what the log has given to the other node, and of what it has not decided in time. Returns whether
+   * nothing is left to do here: each instance that runs here is ordered for this node in the log, or stopped. One that
+   * cannot be stopped is left to the cluster.
+   */
+  handBack(returnedAt: Instant, context: NodeContext): boolean {
+    const { state, firstOrder } = this;
+    const { self } = context;
+    const isLate = msBetween(returnedAt, context.now) >= RETURN_MS;
+    const { instances, orders } = state.facts();
+    const isOpen = (instance: InstanceId): boolean =>
+      orders.some((order) => order.node === self && order.instance === instance);
+    // What is being started runs in a moment.
+    let isDecided = !orders.some(
+      ({ instance }) => isOpen(instance) && this.#mayOverlap(instance, context.state),
+    );
+    for (const { instance, node, assignment, role, blocked } of instances) {
+      if (node !== self || !this.#mayOverlap(instance, state)) continue;
+      if (blocked !== undefined || (assignment === undefined && role === 'stopped')) continue;
+      const owner = ownerAfter(instance, firstOrder, context);
+      if (owner === self) continue;
+      isDecided = false;
+      if (owner === undefined && !isLate) continue;
+      if (!isOpen(instance)) this.#orderStop(instance, context);
+    }
+    return isDecided;
+  }
+
+  #orderStop(instance: InstanceId, context: NodeContext): void {
+    const { state, incarnation } = this;
+    const reason = { rule: 'removed', resource: primitiveOf(instance) } as const;
+    const place = { instance, node: context.self, incarnation };
+    const order = { ...place, action: 'stop', takeover: false, reason } as const;
+    assume(state, { kind: 'order', decision: state.index + 1, orders: [order] }, context);
+  }
+}

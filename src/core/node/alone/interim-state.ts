@@ -1,0 +1,85 @@
+import type { Command } from '../../../model/command.ts';
+import { type InstanceId, isExclusive, type NodeId } from '../../../model/ids.ts';
+import { ClusterState } from '../../store/cluster-state.ts';
+import type { NodeContext, Unstamped } from '../context.ts';
+
+/**
+ * A node that is no member gets an incarnation above this in its assumed state. No index of the log is as high, so nothing
+ * that it has begun can end in the gate of a later membership.
+ */
+export const FIRST_OUTSIDE: number = 2 ** 40;
+
+/** The voter of a pair, if this node is the other one. */
+export function onlyVoterOf({ raft, self, state }: NodeContext): NodeId | undefined {
+  if (state.config?.options.twoNode === true) return undefined;
+  const { voters } = raft.configurationStatus().configuration;
+  const [voter] = voters;
+  return voters.length === 1 && voter !== self && state.members().length === 2 ? voter : undefined;
+}
+
+/** The heart has heard from a voter that the incarnation of this member is over. The applied log may not show that yet. */
+export function isLost({ view, incarnation }: NodeContext): boolean {
+  return incarnation !== 0 && view?.over === incarnation;
+}
+
+/** A copy of the applied state in which the peer is off. If this node is no member, it has joined again there. */
+export function stateWithout(peer: NodeId, context: NodeContext): ClusterState {
+  const { self, incarnation } = context;
+  const state = ClusterState.restore(context.state.snapshot());
+  const lost = state.member(peer);
+  if (lost !== undefined) {
+    const { incarnation } = lost;
+    assume(state, { kind: 'lost', node: peer, incarnation }, context);
+    assume(state, { kind: 'down', node: peer, incarnation, proof: 'lease' }, context);
+  }
+  const own = state.member(self);
+  if (incarnation !== 0 || own === undefined) return state;
+  const { addresses, selfStopMs, watchdogMs, version, level, incarnation: previous } = own;
+  const host = { addresses, selfStopMs, watchdogMs, version, level };
+  state.skip(FIRST_OUTSIDE + state.index);
+  assume(state, { kind: 'join', node: self, previous, ...host }, context);
+  return state;
+}
+
+/** Applies to an assumed state what would otherwise be an entry of the log. */
+export function assume(
+  state: ClusterState,
+  command: Unstamped<Command>,
+  { wallMs }: Pick<NodeContext, 'wallMs'>,
+): void {
+  state.apply({ ...command, atMs: wallMs } as Command, state.index + 1);
+}
+
+/**
+ * The node to which an instance belongs now that the peer is back: by a decision since the assumption was made
+ * (`firstOrder`), or by an earlier one about a node that has been running all the time.
+ */
+export function ownerAfter(
+  instance: InstanceId,
+  firstOrder: number,
+  { self, state, view }: Pick<NodeContext, 'self' | 'state' | 'view'>,
+): NodeId | undefined {
+  const isSame = (node: NodeId): boolean => {
+    if (node === self) return true;
+    const seen = view?.peers.find((peer) => peer.node === node);
+    const member = state.member(node);
+    return member?.presence === 'joined' && seen?.incarnation === member.incarnation;
+  };
+  const counts = (node: NodeId, order: number): boolean => order >= firstOrder || isSame(node);
+  const { instances, orders } = state.facts();
+  const owner = instances.find(
+    ({ instance: of, node, assignment }) =>
+      of === instance && assignment !== undefined && counts(node, assignment),
+  );
+  const starting = orders.find(
+    ({ instance: of, node, action, id }) =>
+      of === instance && action === 'start' && counts(node, id),
+  );
+  return owner?.node ?? starting?.node;
+}
+
+/** Whether the log gives an exclusive instance to another node, whatever has become of that since. */
+export function isOwnedElsewhere(instance: InstanceId, context: NodeContext): boolean {
+  const owner = isExclusive(instance) ? ownerAfter(instance, 0, context) : undefined;
+  return owner !== undefined && owner !== context.self;
+}

@@ -1,0 +1,36 @@
+import type { ClusterConfig } from '../../../model/config.ts';
+import type { Plan, Snapshot } from '../../../model/plan.ts';
+import { schedule } from '../../scheduler/schedule.ts';
+import { ClusterState } from '../../store/cluster-state.ts';
+import { isSettled } from '../../transition/next-orders.ts';
+import type { NodeContext } from '../context.ts';
+
+export interface Planned {
+  readonly plan: Plan;
+  readonly settled: boolean;
+}
+
+/** The scheduler's plan for the applied state. Any node can ask for it; only the leader acts on it. */
+export function planNow(context: NodeContext): Planned | undefined {
+  const input = snapshotNow(context);
+  if (input === undefined) return undefined;
+  const plan = schedule(input);
+  return { plan, settled: isSettled(plan) };
+}
+
+/**
+ * The plan after a change of the configuration. That changes more of the input than the configuration, such as the
+ * instances that run with an old definition, so it is applied to a copy of the state.
+ */
+export function planWith({ state, wallMs }: NodeContext, config: ClusterConfig): Plan | undefined {
+  const copy = ClusterState.fromImage(state.image());
+  const change = { config, ifVersion: state.configVersion, source: undefined, by: '', what: '' };
+  copy.apply({ kind: 'configure', ...change, atMs: wallMs }, state.index + 1);
+  const input = copy.schedulerInput(wallMs);
+  return input && schedule(input);
+}
+
+/** The complete input of the scheduler; undefined before the cluster has a configuration. */
+export function snapshotNow({ state, wallMs }: NodeContext): Snapshot | undefined {
+  return state.schedulerInput(wallMs);
+}

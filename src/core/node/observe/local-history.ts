@@ -1,0 +1,348 @@
+import type { ApiResponse } from '../../../api/requests.ts';
+import { addMs, earliest, type Instant, latest, msBetween } from '../../../base/instant.ts';
+import { type Command, HISTORY_LEVEL } from '../../../model/command.ts';
+import type { MonitorConfig } from '../../../model/config.ts';
+import { type ClusterEvent, type LocalHappening, UNREPORTED } from '../../../model/event.ts';
+import { isAloneBy } from '../../../model/event-order.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import { monitorsOf } from '../../../model/monitors.ts';
+import type { Operation, OperationResult } from '../../../model/operation.ts';
+import { knownEvents } from '../../../model/timeline.ts';
+import type { ExecutorEffect } from '../../executor/executor-io.ts';
+import type { HeartToAgent, ShutGate } from '../../membership/heart-protocol.ts';
+import type { ClusterState } from '../../store/cluster-state.ts';
+import { hasReport } from '../../store/event-log.ts';
+import { later, type NodeContext, type Unstamped } from '../context.ts';
+import type { PendingProposals } from '../log/pending-proposals.ts';
+import type { NodeStart } from '../node-io.ts';
+import type { Applied, NodePart } from '../node-part.ts';
+import { isWitness } from '../witness-role.ts';
+import { workOf } from '../work/duties.ts';
+import type { HeardPeers } from './heard-peers.ts';
+import { endedWithIncarnation, endedWithLease, inGate } from './lease-ends.ts';
+import { OwnStalls } from './own-stalls.ts';
+import { Survivors } from './survivors.ts';
+import { UnloggedRuns } from './unlogged-runs.ts';
+import { UnreportedEvents } from './unreported-events.ts';
+import { WaitingFailures } from './waiting-failures.ts';
+import { WaitingStarts } from './waiting-starts.ts';
+
+/** Times that were read from the disk went through the wall clock. */
+const SAME_TIME_MS = 1000;
+/** By then a node that has its lease again has heard all peers that are alive. */
+const PROPOSE_AFTER_MS = 1000;
+/** Within this time a new agent has checked all its instances. */
+const FIRST_MONITOR_MS = 60_000;
+/** Within this time a new agent watches all its instances. */
+const FIRST_WATCH_MS = 2000;
+const PROPOSAL = 'local events';
+
+export type Failure = ExecutorEffect & { readonly kind: 'failure' };
+type EventsAnswer = Extract<ApiResponse, { readonly kind: 'events' }>;
+
+/**
+ * What this node knows for the history of the cluster, and the log does not (docs/dev/adr/0068).
+ *
+ * From the end of its lease on it keeps events: the peers that it no longer hears, the instances that the heart stops, and
+ * what it does alone. They are on the disk, shown by this node meanwhile, and proposed when it has a lease again.
+ * Nothing but the history depends on them.
+ */
+export class LocalHistory implements NodePart {
+  readonly #events: UnreportedEvents;
+  readonly #proposals: PendingProposals;
+  readonly #heard: Pick<HeardPeers, 'lastHeard' | 'lastSign'>;
+  readonly #isSharedWitness: boolean;
+  readonly #unlogged = new UnloggedRuns();
+  readonly #survivors = new Survivors();
+  readonly #stalls = new OwnStalls();
+  readonly #failures: WaitingFailures;
+  readonly #starts: WaitingStarts;
+  #incarnation = 0;
+  #hasLease = false;
+  /** The lease of a member has ended, and none has begun since. */
+  #isCutOff = false;
+  /** The incarnations of silent peers that are in an event. */
+  readonly #silent = new Map<NodeId, number>();
+  #written: UnreportedEvents['all'];
+  /** Undefined: it has no lease, or has had it for long enough. */
+  #proposeAt: Instant | undefined;
+  /** An earlier process may have begun a time alone, and not lived to see its end. */
+  #mayInheritAlone = true;
+  #start: { readonly at: Instant; readonly unwatchedSince: Instant } | undefined;
+
+  constructor(
+    { disk, wallOffsetMs, now, isSharedWitness = false }: NodeStart,
+    proposals: PendingProposals,
+    heard: Pick<HeardPeers, 'lastHeard' | 'lastSign'>,
+  ) {
+    this.#events = new UnreportedEvents(disk.unreported ?? [], wallOffsetMs, now);
+    this.#written = this.#events.all;
+    for (const { what } of this.#written) {
+      if (what.kind !== 'contact-lost') continue;
+      for (const { node, incarnation } of what.peers) this.#silent.set(node, incarnation);
+    }
+    this.#proposals = proposals;
+    this.#failures = new WaitingFailures(proposals);
+    this.#starts = new WaitingStarts(proposals);
+    this.#heard = heard;
+    this.#isSharedWitness = isSharedWitness;
+  }
+
+  add(what: LocalHappening, context: NodeContext, at: Instant = context.now): void {
+    if (what.kind === 'alone-begun') this.#mayInheritAlone = false;
+    this.#events.add(what, at, context.state.lastEvent);
+    context.changed();
+  }
+
+  clockSet(offsetMs: number, context: NodeContext): void {
+    this.#events.clockSet(offsetMs);
+    context.changed();
+  }
+
+  heartSays(message: HeartToAgent, context: NodeContext): void {
+    if (message.kind === 'hello') {
+      this.#leaseIs(message.leaseUntil !== undefined, context);
+      this.#isCutOff = !this.#hasLease && message.incarnation !== 0;
+      this.#start ??= { at: context.now, unwatchedSince: message.unwatchedSince ?? context.now };
+      this.#unlogged.heartHello(context);
+      this.#survivors.heartHello();
+      // A heart that has restarted does not know of these.
+      for (const { what, at } of this.#events.all) {
+        if (what.kind === 'lease-ended') this.#unlogged.inherit({ ...what, at }, context);
+      }
+      if (message.wasShut !== undefined) this.#unlogged.wasShut(message.wasShut, context);
+      if (message.shut !== undefined) this.#missedShut(message.shut, context);
+    } else if (message.kind === 'lease') {
+      this.#leaseIs(message.standing, context);
+      this.#isCutOff = !message.standing && message.incarnation === context.incarnation;
+      this.#lookAtPeers(context);
+    } else if (message.kind === 'gate') {
+      this.#survivors.gate(message.open);
+      if (message.open) return;
+      // Also of an incarnation that this node has just given up, because it is being fenced.
+      this.#shut({ incarnation: message.incarnation, at: message.at ?? context.now }, context);
+    }
+  }
+
+  #leaseIs(isStanding: boolean, context: NodeContext): void {
+    this.#hasLease = isStanding;
+    const isWaiting = isStanding && this.#events.all.length > 0;
+    this.#proposeAt = isWaiting ? later(context, PROPOSE_AFTER_MS) : undefined;
+  }
+
+  applied({ entry }: Applied, context: NodeContext): void {
+    this.#unlogged.applied(entry.index, context);
+  }
+
+  operationBegan(operation: Operation): void {
+    this.#survivors.began(operation);
+  }
+
+  operationEnded(operation: number, result: OperationResult, context: NodeContext): void {
+    const history = (): readonly ClusterEvent[] => this.#known(context);
+    for (const what of this.#survivors.ended(operation, result, history, context))
+      this.add(what, context);
+  }
+
+  /** This node has carried out an order. */
+  carriedOut(
+    { order, result }: ExecutorEffect & { readonly kind: 'answer' },
+    context: NodeContext,
+  ): void {
+    const what = this.#unlogged.carriedOut(order, result, context);
+    if (what !== undefined) this.add(what, context);
+  }
+
+  /** A failure that is found after the end of a lease counts from then, if no event says that the instance ended there. */
+  dated(failure: Failure, context: NodeContext): Failure {
+    const workedAt =
+      this.#unlogged.endOf(failure.instance, context) ??
+      failure.workedAt ??
+      this.#lastFormerCheck(failure, context);
+    return this.#beforeStall(failure, workedAt, context);
+  }
+
+  /** Without a good monitor of its own, the executor of a time alone counts from the last one of the ordinary executor. */
+  datedAlone(failure: Failure, assumed: NodeContext): Failure {
+    const { monitor, workedAt = monitor && addMs(assumed.now, -monitor.intervalMs) } = failure;
+    return this.#beforeStall(failure, workedAt, assumed);
+  }
+
+  /** A failure that is found after a stall counts from its beginning. */
+  #beforeStall(failure: Failure, workedAt: Instant | undefined, context: NodeContext): Failure {
+    const stalledAt = this.#stalls.recent(context);
+    const knownAt = earliest(workedAt, stalledAt && latest(stalledAt, startOf(failure, context)));
+    return knownAt === undefined ? failure : { ...failure, workedAt: knownAt };
+  }
+
+  /** The executor has never seen the instance work. The one before it has, at the latest one monitor before its end. */
+  #lastFormerCheck(failure: Failure, context: NodeContext): Instant | undefined {
+    const monitor = failure.monitor ?? this.#formerMonitor(failure, context);
+    const { now } = context;
+    if (monitor === undefined) return undefined;
+    const start = this.#start;
+    const isFirst = start !== undefined && msBetween(start.at, now) < FIRST_MONITOR_MS;
+    const since = isFirst ? start.unwatchedSince : now;
+    return latest(addMs(since, -monitor.intervalMs), startOf(failure, context));
+  }
+
+  /** A new agent that begins to watch an instance gets its end immediately, however long ago that was. */
+  #formerMonitor(failure: Failure, context: NodeContext): MonitorConfig | undefined {
+    const { state, self, now } = context;
+    const startAt = this.#start?.at;
+    if (startAt === undefined || msBetween(startAt, now) >= FIRST_WATCH_MS) return undefined;
+    if (failure.action !== 'exit' || startOf(failure, context) >= startAt) return undefined;
+    const work = workOf(state, failure.instance, self);
+    const role =
+      state.instance(failure.instance, self)?.role === 'promoted' ? 'promoted' : 'started';
+    return work && monitorsOf(work.primitive, work.shape, role)[0];
+  }
+
+  viewChanged(context: NodeContext): void {
+    this.#stalls.viewChanged(context);
+    this.#lookAtPeers(context);
+  }
+
+  #lookAtPeers(context: NodeContext): void {
+    const { state, self, now, view } = context;
+    for (const { node, heard, incarnation } of view?.peers ?? []) {
+      if (!heard) continue;
+      if (this.#silent.get(node) === incarnation) this.#silent.delete(node);
+      this.#events.continued(node, incarnation);
+    }
+    if (!this.#isCutOff || isWitness(context) || state.halt !== undefined) return;
+    const peers = state.members().flatMap(({ node, incarnation, presence }) => {
+      const heardAt = this.#heard.lastHeard(node, incarnation);
+      if (
+        typeof heardAt !== 'number' ||
+        presence !== 'joined' ||
+        this.#silent.get(node) === incarnation
+      )
+        return [];
+      return [{ node, incarnation, silentMs: Math.round(msBetween(heardAt, now)) }];
+    });
+    for (const { node, incarnation } of peers) this.#silent.set(node, incarnation);
+    if (peers.length > 0) this.add({ kind: 'contact-lost', node: self, peers }, context);
+  }
+
+  deadline(context: NodeContext): Instant | undefined {
+    const failureAt = this.#isCutOff ? undefined : this.#failures.deadline(context);
+    return earliest(this.#proposeAt, failureAt, this.#starts.deadline(this.#isCutOff, context));
+  }
+
+  advance(context: NodeContext): void {
+    if (this.#proposeAt !== undefined && context.now >= this.#proposeAt)
+      this.#proposeAt = undefined;
+    if (context.incarnation !== this.#incarnation) this.#incarnationChanged(context);
+    for (const waiting of [this.#starts, this.#failures]) {
+      for (const { what, at } of waiting.newCopies(this.#isCutOff, context))
+        this.add(what, context, at);
+      this.#events.remove((event) => waiting.isLogged(event, context));
+    }
+    const isBack = this.#hasLease && this.#proposeAt === undefined;
+    if (isBack && this.#mayInheritAlone) this.#endInheritedAlone(context);
+    if (isBack && this.#events.all.length > 0) this.#propose(context);
+    if (this.#events.all === this.#written) return;
+    const isSame = this.#events.all.length === 0 && this.#written.length === 0;
+    this.#written = this.#events.all;
+    if (!isSame) context.persist({ unreported: this.#events.stored() }, () => undefined);
+  }
+
+  /** A node that is being fenced, or joins again by its own decision, stops everything before the log says so. */
+  #incarnationChanged(context: NodeContext): void {
+    const { state, self: node } = context;
+    const incarnation = this.#incarnation;
+    this.#incarnation = context.incarnation;
+    const member = state.member(node);
+    if (incarnation === 0 || member?.incarnation !== incarnation || member.presence !== 'joined')
+      return;
+    const ended = endedWithIncarnation(context);
+    if (ended !== undefined)
+      this.add({ kind: 'lease-ended', node, incarnation, ...ended }, context);
+  }
+
+  #endInheritedAlone(context: NodeContext): void {
+    const { self: node } = context;
+    this.#mayInheritAlone = false;
+    if (!isAloneBy(this.#known(context), node)) return;
+    this.add({ kind: 'alone-ended', node, stopped: [] }, context);
+  }
+
+  /** The events of the log, and those that only this node knows. */
+  #known(context: NodeContext): readonly ClusterEvent[] {
+    const { state } = context;
+    const events = state.eventsAfter(0, Number.MAX_SAFE_INTEGER);
+    return knownEvents(this.completed({ kind: 'events', events, last: state.lastEvent }, context));
+  }
+
+  /** A command of the leader that ends an incarnation, with the time since that was last heard. */
+  timed(command: Unstamped<Command>, { state, now }: NodeContext): Unstamped<Command> {
+    if (command.kind !== 'lost' && command.kind !== 'alone') return command;
+    const node = command.kind === 'lost' ? command.node : command.peer;
+    const heardAt = this.#heard.lastSign(node, command.incarnation, now);
+    if (heardAt === undefined || state.level < HISTORY_LEVEL) return command;
+    const silentMs = heardAt === 'unknown' ? heardAt : Math.round(msBetween(heardAt, now));
+    return { ...command, silentMs };
+  }
+
+  /** An answer with the events that only this node knows so far. */
+  completed(answer: EventsAnswer, context: NodeContext): EventsAnswer {
+    const { state, wallMs, now } = context;
+    const event = (agoMs: number, follows: number, what: ClusterEvent['what']): ClusterEvent => ({
+      ...{ number: UNREPORTED, index: 0 },
+      ...{ atMs: wallMs - agoMs, what, follows },
+    });
+    const known = state.eventsAfter(0, Number.MAX_SAFE_INTEGER);
+    const local = this.#events
+      .reports(now)
+      .filter(({ what, report }) => !hasReport(known, what.node, report))
+      .map(({ agoMs, follows, what, report }) => event(agoMs, follows, { ...what, report }));
+    const failures = (this.#hasLease ? [] : this.#failures.others(context)).map(({ what, at }) =>
+      event(Math.round(msBetween(at, now)), state.lastEvent, what),
+    );
+    const unreported = [...local, ...failures];
+    return unreported.length === 0 ? answer : { ...answer, unreported };
+  }
+
+  /** The heart has shut the gate before this process started. An earlier process may have noted that. */
+  #missedShut(shut: ShutGate, context: NodeContext): void {
+    const isKnown = this.#events.all.some(
+      ({ what, at }) => what.kind === 'lease-ended' && msBetween(shut.at, at) > -SAME_TIME_MS,
+    );
+    if (isKnown) this.#unlogged.shut(shut, inGate(context), context);
+    else this.#shut(shut, context, true);
+  }
+
+  #shut({ incarnation, at }: ShutGate, context: NodeContext, withoutAgent = false): void {
+    this.#starts.gateShut(at);
+    const { state, self: node } = context;
+    if (state.member(node)?.incarnation !== incarnation) return;
+    const bound = inGate(context);
+    this.#unlogged.shut({ incarnation, at }, bound, context);
+    const ended = endedWithLease(incarnation, context);
+    if (ended === undefined) return;
+    const cause = withoutAgent ? { withoutAgent } : {};
+    this.add({ kind: 'lease-ended', node, incarnation, ...ended, ...cause }, context, at);
+  }
+
+  #propose(context: NodeContext): void {
+    const { state, self, now, wallMs: atMs, incarnation } = context;
+    if (incarnation === 0 || this.#proposals.has(PROPOSAL)) return;
+    if (this.#failures.isWaiting(now) || this.#starts.isWaiting(now)) return;
+    const isIn = (known: ClusterState, report: number): boolean =>
+      hasReport(known.eventsAfter(0, Number.MAX_SAFE_INTEGER), self, report);
+    // The nodes accept no events from a shared witness.
+    const isWanted = state.level >= HISTORY_LEVEL && !this.#isSharedWitness;
+    this.#events.remove(({ report }) => !isWanted || isIn(state, report));
+    this.#events.remove((event) => this.#failures.isRefuted(event, this.#events.all, context));
+    const reports = this.#events.reports(now);
+    const [first] = reports;
+    if (first === undefined) return;
+    const command = { kind: 'local-events', reports, atMs } as const;
+    this.#proposals.add(PROPOSAL, command, (known) => isIn(known, first.report), now);
+  }
+}
+
+function startOf({ instance }: Failure, { state, self, now, wallMs }: NodeContext): Instant {
+  return addMs(now, -Math.max(0, wallMs - (state.instance(instance, self)?.sinceMs ?? 0)));
+}

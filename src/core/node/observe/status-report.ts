@@ -1,0 +1,228 @@
+import type { FencingReport } from '../../../api/fencing-report.ts';
+import {
+  API_VERSION,
+  type LinkReport,
+  type LogTrouble,
+  type PeerReport,
+  type StatusReport,
+} from '../../../api/requests.ts';
+import { JOIN_HEARD_MS, SILENT_MS } from '../../../api/seen-status.ts';
+import { type Instant, msBetween } from '../../../base/instant.ts';
+import { defaultOptions } from '../../../model/config.ts';
+import { isAloneBy } from '../../../model/event-order.ts';
+import { canFence, mayLookAt, noFencing } from '../../../model/fencing.ts';
+import { firstStarts } from '../../../model/first-start.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import { certainEndMs } from '../../../model/watchdog.ts';
+import { heldByStorm } from '../../fencing/fence-step.ts';
+import type { PeerView } from '../../membership/heart-protocol.ts';
+import type { ClusterState } from '../../store/cluster-state.ts';
+import { RETURN_MS } from '../alone/interim-plan.ts';
+import type { NodeContext } from '../context.ts';
+import { featureNodes } from '../feature-node.ts';
+import { mayStop } from '../leader/leave-check.ts';
+import { planNow } from '../leader/planning.ts';
+import { lastVoters } from '../log/voters-reached.ts';
+import { isWitness } from '../witness-role.ts';
+
+/** What a node knows beside its applied state. */
+export interface OwnKnowledge extends Pick<StatusReport, 'twoNode' | 'interim' | 'own'> {
+  readonly isOutdated: boolean;
+  readonly logTroubles: readonly LogTrouble[];
+  readonly peersLateMs: number | undefined;
+  /** The state by which it acts while it continues alone. */
+  readonly assumed: ClusterState | undefined;
+  readonly hearsForMs: (node: NodeId) => number;
+}
+
+/** Everything that `status` and similar commands show, from this node's own applied state and its heart's view. */
+export function statusReport(
+  context: NodeContext,
+  incarnation: number,
+  trouble: readonly string[],
+  { twoNode, interim, own, isOutdated, logTroubles, peersLateMs, hearsForMs }: OwnKnowledge,
+): StatusReport {
+  const { state, view } = context;
+  const planned = planNow(context);
+  const options = state.config?.options ?? defaultOptions;
+  const metrics = [...state.sections.all].flatMap(
+    ({ section, state: own }) => section.metrics?.(own) ?? [],
+  );
+  return {
+    apiVersion: API_VERSION,
+    version: context.version,
+    cluster: state.config?.name ?? '',
+    clusterId: state.clusterId,
+    self: context.self,
+    configVersion: state.configVersion,
+    raft: { ...raftReport(context), ...(isOutdated ? { outdated: true } : {}) },
+    ...(logTroubles.length === 0 ? {} : { logTroubles }),
+    lease: {
+      standing: view?.leaseMs !== undefined,
+      incarnation,
+      leftMs: view?.leaseMs,
+    },
+    failover: failoverTimes(context),
+    links: linkReports(context),
+    peers: peerReports(context, hearsForMs),
+    ...(peersLateMs === undefined ? {} : { peersLateMs }),
+    options,
+    nodes: state.config?.nodes ?? {},
+    resources: state.config?.resources ?? [],
+    ...(state.config?.defaults === undefined ? {} : { defaults: state.config.defaults }),
+    facts: state.facts(),
+    leaving: state.leaving,
+    assignments: planned?.plan.assignments ?? [],
+    actions: planned?.plan.actions ?? [],
+    bans: planned?.plan.bans ?? [],
+    ...firstStartReport(context),
+    ...(planned?.settled === false ? unprobedReport(context) : {}),
+    fencing: fencingReport(context),
+    ...featureReports(context),
+    ...(metrics.length === 0 ? {} : { metrics }),
+    settled: planned?.settled ?? false,
+    mayStop: mayStop(context),
+    trouble,
+    ...(twoNode === undefined ? {} : { twoNode }),
+    ...(interim === undefined ? {} : { interim }),
+    ...(own === undefined ? {} : { own }),
+    wallMs: context.wallMs,
+  };
+}
+
+function firstStartReport({ state, wallMs }: NodeContext): Pick<StatusReport, 'firstStarts'> {
+  const history = () => state.eventsAfter(0, Number.POSITIVE_INFINITY);
+  const clones = firstStarts(state.config?.resources ?? [], state.facts(), history, wallMs);
+  return clones.length === 0 ? {} : { firstStarts: clones };
+}
+
+function unprobedReport({ state, self }: NodeContext): Pick<StatusReport, 'unprobed'> {
+  const unprobed = [...new Set(state.unprobedCopies().map(({ node }) => node))].filter(
+    (node) => node !== self && state.member(node)?.presence === 'joined',
+  );
+  return unprobed.length === 0 ? {} : { unprobed };
+}
+
+function featureReports(context: NodeContext): Partial<StatusReport> {
+  return Object.assign({}, ...featureNodes.map((feature) => feature.report?.(context)));
+}
+
+function raftReport(context: NodeContext): StatusReport['raft'] {
+  const status = context.raft.status(context.now);
+  const { voters, learners } = lastVoters(context);
+  return {
+    role: voters.includes(context.self) ? status.role : 'learner',
+    term: status.term,
+    leader: status.leader,
+    quorate: status.leader !== undefined,
+    voters,
+    learners,
+    commitIndex: status.commit,
+    appliedIndex: status.applied,
+    lastIndex: status.lastIndex,
+    ...(context.stalledMs === undefined ? {} : { stalledMs: context.stalledMs }),
+  };
+}
+
+/** Computed from the present grants: after which silence a node is lost, and when others may take over. */
+function failoverTimes(context: NodeContext): StatusReport['failover'] {
+  const options = context.state.config?.options ?? defaultOptions;
+  const grants = context.view?.peers.map((peer) => peer.grantMs) ?? [];
+  const detectMs = Math.max(options.detectMinMs, ...grants);
+  const ends = context.state
+    .members()
+    .filter(({ presence, node }) => presence === 'joined' && !isWitness(context, node))
+    .map(({ selfStopMs, watchdogMs }) => certainEndMs(selfStopMs, watchdogMs));
+  return { detectMs, takeoverMs: detectMs + Math.max(options.selfStopMs, ...ends) };
+}
+
+export function linkReports(context: NodeContext): readonly LinkReport[] {
+  return (context.view?.peers ?? []).flatMap((peer) =>
+    peer.links.map((link) => ({ peer: peer.node, ...link })),
+  );
+}
+
+function peerReports(
+  context: NodeContext,
+  hearsForMs: OwnKnowledge['hearsForMs'],
+): readonly PeerReport[] {
+  const { voters } = context.raft.configurationStatus().configuration;
+  const isSlow = (node: NodeId): boolean => {
+    const both = [context.self, node];
+    return both.some((one) => isWitness(context, one)) || !both.some((one) => voters.includes(one));
+  };
+  // A new heart may hear a peer by its acks, seconds before its first slow heartbeat.
+  const isUntold = ({ node, heard, forMs, agent, incarnation, hears }: PeerView): boolean =>
+    heard &&
+    !agent &&
+    incarnation === 0 &&
+    hears.length === 0 &&
+    forMs <= JOIN_HEARD_MS &&
+    isSlow(node);
+  return (context.view?.peers ?? []).map((peer) => ({
+    ...aheadOf(context, peer.node),
+    node: peer.node,
+    ...hearing(peer, context.now),
+    agent: peer.agent || isUntold(peer),
+    hears: peer.hears,
+    ...(isSlow(peer.node) ? {} : { hearsForMs: Math.round(hearsForMs(peer.node)) }),
+    grantMs: peer.grantMs,
+    ...(peer.reportsLate ? { reportsLate: true as const } : {}),
+    ...(hasRejoined(context, peer) ? { hasRejoined: true as const } : {}),
+    ...(isReturning(context, peer) ? { isReturning: true as const } : {}),
+    ...(peer.heard && peer.incarnation === 0 && !isUntold(peer)
+      ? { isOutside: true as const }
+      : {}),
+  }));
+}
+
+/**
+ * After a stall of this node, or late heartbeats, its heart waits for peers that may have been gone for long. The silence
+ * that is shown includes the stall.
+ */
+function hearing(
+  { heard, forMs, overdueMs = 0, lastAt }: PeerView,
+  now: Instant,
+): Pick<PeerReport, 'heard' | 'forMs'> {
+  if (heard && overdueMs < SILENT_MS) return { heard, forMs };
+  const silentMs = lastAt === undefined ? 0 : msBetween(lastAt, now);
+  return { heard: false, forMs: Math.max(heard ? overdueMs : forMs, silentMs) };
+}
+
+function hasRejoined({ state }: NodeContext, { node, incarnation }: PeerView): boolean {
+  return incarnation > (state.member(node)?.incarnation ?? incarnation);
+}
+
+/** The report of the end of its time alone may be lost, so the time is limited. */
+function isReturning({ state }: NodeContext, { node, heard, forMs }: PeerView): boolean {
+  if (!heard || forMs > RETURN_MS || state.members().length !== 2) return false;
+  return isAloneBy(state.eventsAfter(0, Number.POSITIVE_INFINITY), node);
+}
+
+/** Undefined if there is no device and no node was ever to be fenced. */
+function fencingReport({ state, wallMs }: NodeContext): FencingReport | undefined {
+  const { fencing: status, config } = state;
+  if (config?.fencing === undefined && status.requests.length === 0) return undefined;
+  const fencing = config?.fencing ?? noFencing;
+  const members = state.members();
+  const nodes = members.map(({ node }) => node);
+  return {
+    devices: fencing.devices.map((device) => ({
+      id: device.id,
+      agent: device.agent,
+      ...(device.disks === undefined ? {} : { disks: device.disks }),
+      nodes: device.targets.map(({ node }) => node),
+      runners: nodes.filter((node) => mayLookAt(device, node)),
+      checkEveryMs: device.checkEveryMs,
+    })),
+    action: fencing.action,
+    unfenceable: nodes.filter((node) => !fencing.devices.some((device) => canFence(device, node))),
+    status,
+    held: heldByStorm(status.requests, fencing, members, wallMs).map(({ id }) => id),
+  };
+}
+
+function aheadOf(context: NodeContext, node: NodeId): Pick<PeerReport, 'clockAheadMs'> {
+  const clockAheadMs = context.clockAheadMs(node);
+  return clockAheadMs === undefined ? {} : { clockAheadMs };
+}

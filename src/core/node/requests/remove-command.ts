@@ -1,0 +1,22 @@
+import type { ApiRequest } from '../../../api/requests.ts';
+import { isVoteNeeded } from '../../../model/needed-vote.ts';
+import { unprovenRemoval } from '../../store/unproven-removal.ts';
+import { isHeard, type NodeContext } from '../context.ts';
+import { append, type Next, refuse } from '../next-command.ts';
+
+/** The leader's answer to `node remove`. The store refuses a working member and a lost one. */
+export function removeCommand(
+  { node, newDatagramSecret, by }: Extract<ApiRequest, { kind: 'remove-node' }>,
+  context: NodeContext,
+): Next {
+  const { voters } = context.raft.configurationStatus().configuration;
+  const isWorking = context.state.member(node)?.presence === 'joined';
+  if (!isWorking && isVoteNeeded(node, voters, (voter) => isHeard(context, voter))) {
+    const text = `${node} still has a vote without which the cluster would lose its quorum`;
+    const hint = 'try again when "holdfast quorum status" shows that it no longer votes';
+    return refuse('unavailable', text, hint);
+  }
+  const unproven = unprovenRemoval(context.state, node);
+  if (unproven !== undefined) return refuse('unsafe', unproven.text, unproven.hint);
+  return append({ kind: 'remove-node', node, newDatagramSecret, by });
+}

@@ -1,0 +1,207 @@
+import { unreachable } from '../../../base/assert.ts';
+import { earliest, type Instant } from '../../../base/instant.ts';
+import type { InstanceId } from '../../../model/ids.ts';
+import type { Order } from '../../../model/status.ts';
+import { Executor } from '../../executor/executor.ts';
+import type { Duties, ExecutorEffect, ExecutorInput } from '../../executor/executor-io.ts';
+import { isOwnedElsewhere } from '../alone/interim-state.ts';
+import type { InterimWork } from '../alone/interim-work.ts';
+import type { NodeContext } from '../context.ts';
+import type { GateWatch } from '../members/gate-watch.ts';
+import type { HeartLink } from '../members/heart-link.ts';
+import type { OwnMembership } from '../members/own-membership.ts';
+import type { NodeStart } from '../node-io.ts';
+import type { NodePart } from '../node-part.ts';
+import type { LocalHistory } from '../observe/local-history.ts';
+import { OwnRuns } from '../observe/own-runs.ts';
+import { dutiesOf } from './duties.ts';
+import { FencingFailures, type Finding } from './fencing-failures.ts';
+import { OutsideProbes } from './outside-probes.ts';
+import type { Reports } from './reports.ts';
+import { ReturningCopies } from './returning-copies.ts';
+
+/** The operations of this node: passes what the log requires to the executor, and the results to the log. */
+export class OwnWork implements NodePart {
+  readonly runs: OwnRuns = new OwnRuns();
+  readonly #executor: Executor;
+  readonly #processors: number | undefined;
+  readonly #membership: OwnMembership;
+  readonly #heartLink: HeartLink;
+  readonly #gates: GateWatch;
+  readonly #reports: Reports;
+  readonly #interim: InterimWork;
+  readonly #history: Pick<
+    LocalHistory,
+    'carriedOut' | 'dated' | 'operationBegan' | 'operationEnded'
+  >;
+  readonly #fencing = new FencingFailures();
+  readonly #returning = new ReturningCopies();
+  readonly #outside: OutsideProbes;
+  /** The inputs from which the executor's present duties were computed. */
+  #reportedFrom: readonly unknown[] = [];
+  #vetoers: readonly NodePart[] = [];
+
+  constructor(
+    start: NodeStart,
+    membership: OwnMembership,
+    heartLink: HeartLink,
+    gates: GateWatch,
+    reports: Reports,
+    interim: InterimWork,
+    history: Pick<LocalHistory, 'carriedOut' | 'dated' | 'operationBegan' | 'operationEnded'>,
+  ) {
+    this.#executor = new Executor(start.firstOperation);
+    this.#outside = new OutsideProbes(start, this.runs);
+    this.#processors = start.processors;
+    this.#membership = membership;
+    this.#heartLink = heartLink;
+    this.#gates = gates;
+    this.#reports = reports;
+    this.#interim = interim;
+    this.#history = history;
+  }
+
+  /** From now on these parts are asked before an order begins. */
+  obey(parts: readonly NodePart[]): void {
+    this.#vetoers = parts.filter((part) => part.vetoes !== undefined);
+  }
+
+  /** The instances that a former agent has started, and the applied log does not show that. */
+  get startedAhead(): readonly InstanceId[] {
+    const { inherited } = this.#outside;
+    return inherited.length === 0
+      ? []
+      : this.runs.seenRunning.filter((id) => inherited.includes(id));
+  }
+
+  get stops(): readonly Order[] {
+    return this.#executor.stops;
+  }
+
+  assertInvariants(): void {
+    this.#executor.assertInvariants();
+  }
+
+  deadline(): Instant | undefined {
+    return earliest(this.#executor.deadline(), this.#fencing.deadline(), this.#outside.deadline());
+  }
+
+  wake(context: NodeContext): void {
+    for (const { finding, fences } of this.#fencing.due(context.now))
+      this.#report(finding, fences, context);
+    this.take({ kind: 'wake' }, context);
+  }
+
+  /** Passes the present duties to the executor, if they have changed. */
+  advance(context: NodeContext): void {
+    const { state, self, incarnation } = context;
+    this.#returning.follow(context);
+    const probe = this.#outside.next((instance) => this.#interim.takes(instance, context), context);
+    if (probe !== undefined) this.#perform({ kind: 'operate', operation: probe }, context);
+    const gateOpen = this.#gates.isOpen(incarnation) && this.#heartLink.isGuarded;
+    const awaitsGuard = this.#gates.isOpen(incarnation) && !gateOpen;
+    const gateShut = this.#gates.isShut(incarnation);
+    const vetoes = this.#vetoers.flatMap((part) => part.vetoes?.(context) ?? []);
+    const { stillStopping } = this.#interim;
+    const basis = [
+      stillStopping.join(),
+      vetoes.map(([order, { kind }]) => `${order} ${kind}`).join(),
+      state,
+      state.changed,
+      state.configVersion,
+      state.level,
+      incarnation,
+      gateOpen,
+      awaitsGuard,
+      gateShut,
+      this.#interim.state,
+    ];
+    if (basis.every((item, at) => item === this.#reportedFrom[at])) return;
+    this.#reportedFrom = basis;
+    this.#fencing.gate(this.#gates.isOpen(incarnation));
+    const gate = { gateOpen, awaitsGuard, gateShut };
+    const duties = dutiesOf(state, self, incarnation, gate, this.#processors);
+    const byOrder = new Map(vetoes);
+    const orders = duties.orders
+      .filter(({ order }) => !stillStopping.includes(order.instance))
+      .map((item) => ({ ...item, veto: byOrder.get(item.order.id) }));
+    const own = this.#withoutInterim({ ...duties, orders }, context);
+    this.take({ kind: 'duties', duties: own }, context);
+  }
+
+  /**
+   * The duties without the instances for which the interim part is responsible at present. The log may still ask what runs. But
+   * the answer makes this node the owner, so it waits while the log has another one.
+   */
+  #withoutInterim(duties: Duties, context: NodeContext): Duties {
+    if (this.#interim.state === undefined) return duties;
+    const isOwn = ({ instance }: { readonly instance: InstanceId }): boolean =>
+      !this.#interim.takes(instance, context);
+    const mayAsk = ({ action, instance }: Order): boolean =>
+      action === 'probe' && !isOwnedElsewhere(instance, context);
+    return {
+      ...duties,
+      orders: duties.orders.filter(({ order }) => isOwn(order) || mayAsk(order)),
+      owned: duties.owned.filter(isOwn),
+      absent: duties.absent.filter(isOwn),
+    };
+  }
+
+  take(input: ExecutorInput, context: NodeContext): void {
+    if (input.kind === 'operation-done') {
+      this.#fencing.ended(input.operation, input.result);
+      this.runs.ended(input.operation, input.result);
+      this.#outside.ended(input.operation);
+      this.#history.operationEnded(input.operation, input.result, context);
+    }
+    if (input.kind === 'ended' && input.certain) this.runs.exited(input.instance);
+    for (const effect of this.#executor.step(input, context.now)) this.#perform(effect, context);
+  }
+
+  #perform(effect: ExecutorEffect, context: NodeContext): void {
+    switch (effect.kind) {
+      case 'operate':
+        this.#fencing.began(effect.operation);
+        this.runs.began(effect.operation);
+        this.#history.operationBegan(effect.operation);
+        return context.emit(effect);
+      case 'prepare':
+      case 'cancel':
+      case 'watch':
+        return context.emit(effect);
+      case 'answer':
+        this.#history.carriedOut(effect, context);
+        return this.#found(effect, context);
+      case 'demoted':
+        this.#heartLink.demoted(effect.instance, effect.assignment);
+        return context.changed();
+      case 'notified':
+        return this.#reports.notified(effect, context);
+      case 'degraded':
+        return this.#reports.degraded(effect, this.#membership.incarnation, context);
+      case 'found':
+        return this.#reports.found(effect.instance, this.#membership.incarnation, context);
+      case 'failure':
+        return this.#found(this.#history.dated(effect, context), context);
+      default:
+        return unreachable(effect);
+    }
+  }
+
+  #found(finding: Finding, context: NodeContext): void {
+    if (!this.#fencing.holds(finding, context)) this.#report(finding, false, context);
+  }
+
+  #report(finding: Finding, fences: boolean, context: NodeContext): void {
+    const marked = fences ? { ...finding, fences } : finding;
+    if (marked.kind === 'answer') {
+      const { order, result } = marked;
+      const isOwn =
+        this.#interim.takes(order.instance, context) ||
+        this.#returning.continues(order, result, context);
+      this.#reports.answer(marked, context, isOwn);
+    } else {
+      this.#reports.failure(marked, this.#membership.incarnation, context);
+    }
+  }
+}

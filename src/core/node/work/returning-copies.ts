@@ -1,0 +1,125 @@
+/**
+ * Copies of a plain clone need no lease, so they keep running while their node is cut off. The next join forgets them, and
+ * a probe finds them again. Only this node knows that the cluster had started them in this boot: it marks the answer
+ * (`isOwn`), so that they continue. A copy that may have missed something is restarted, like any instance that a probe finds.
+ * So is every copy if the agent process restarts while the node is no member.
+ */
+
+import { Basis } from '../../../base/basis.ts';
+import { cloneShapeOf, isBound } from '../../../model/clone-shape.ts';
+import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
+import { connectionAttributes, missingConnections } from '../../../model/connections.ts';
+import type { Happening } from '../../../model/event.ts';
+import { fitResources } from '../../../model/fitness.ts';
+import { type InstanceId, isExclusive, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { loadAttribute, loadKinds } from '../../../model/load.ts';
+import type { OperationResult } from '../../../model/operation.ts';
+import { primitivesNamed } from '../../../model/primitives-named.ts';
+import { lacksAttribute, listensAttribute } from '../../../model/readiness/lacks.ts';
+import { allPrimitives, primitiveById, resourceById } from '../../../model/resources.ts';
+import { ruleNames } from '../../../model/rule-names.ts';
+import type { Order } from '../../../model/status.ts';
+import type { NodeContext } from '../context.ts';
+
+/** From this feature level on, all nodes read `isOwn` in the answer to a probe. */
+const RETURNING_LEVEL = 12;
+/** OCF exit codes: running, and running but degraded. */
+const RUNNING: readonly number[] = [0, 190];
+
+type Attributes = Readonly<Record<string, string>>;
+
+/** The last moment at which the log said that a copy works on this node. */
+interface LastKnown {
+  readonly event: number;
+  /** Attributes of the node; they end with its membership. */
+  readonly attributes: Attributes;
+}
+
+export class ReturningCopies {
+  readonly #known = new Map<InstanceId, LastKnown>();
+  readonly #basis = new Basis();
+
+  /** Called after each step. A copy without a status keeps its entry: it has not been probed since the join. */
+  follow({ state, self, incarnation }: NodeContext): void {
+    const member = state.member(self);
+    if (member?.presence !== 'joined' || member.incarnation !== incarnation) return;
+    if (!this.#basis.isNew(state, state.changed, state.lastEvent)) return;
+    const last = { event: state.lastEvent, attributes: member.attributes ?? {} };
+    for (const { instance, role, assignment, failed, blocked } of state.instancesOn(self)) {
+      if (isExclusive(instance)) continue;
+      const works = role === 'started' && assignment !== undefined && !failed && !blocked;
+      if (works) this.#known.set(instance, last);
+      else this.#known.delete(instance);
+    }
+    for (const { instance, node, action } of state.orders()) {
+      if (node === self && action !== 'probe') this.#known.delete(instance);
+    }
+  }
+
+  /** Whether a probe has found a copy that may continue without a restart. */
+  continues({ action, instance }: Order, result: OperationResult, { state }: NodeContext): boolean {
+    const { config, level } = state;
+    const last = action === 'probe' ? this.#known.get(instance) : undefined;
+    if (last === undefined || config === undefined || level < RETURNING_LEVEL) return false;
+    if (result.status !== 'done' || !RUNNING.includes(result.exitCode)) return false;
+    const primitive = primitiveById(config, primitiveOf(instance));
+    const shape = cloneShapeOf(config, primitiveOf(instance));
+    if (primitive === undefined || shape === undefined) return false;
+    // Without a start, a copy with `fit` would get clients before its first check.
+    if (isBound(instance, shape) || shape.notify || fitResources(config).has(primitive.id)) {
+      return false;
+    }
+    if (primitive.agent.kind === 'ocf' && hasAgentAttributes(config, last.attributes)) return false;
+    const events = state.eventsAfter(last.event, state.lastEvent - last.event);
+    if (events.length < state.lastEvent - last.event) return false;
+    const isMissed = restartCauses(config, primitive, shape.clone);
+    return !events.some(({ what }) => isMissed(what));
+  }
+}
+
+/** Whether a resource agent may have set one of these: it may do that only in its start. */
+function hasAgentAttributes(config: ClusterConfig, attributes: Attributes): boolean {
+  const checks = allPrimitives(config).filter(({ agent }) => agent.kind === 'check');
+  const repeated = new Set([
+    ...[lacksAttribute, listensAttribute, ...loadKinds.map(loadAttribute)],
+    ...Object.keys(connectionAttributes(missingConnections(attributes))),
+    ...checks.map(({ parameters }) => parameters.attribute),
+  ]);
+  return Object.keys(attributes).some((name) => !repeated.has(name));
+}
+
+/**
+ * Events that would have stopped a copy on a member: a planned stop of its clone, a replacement for it, or a new start of
+ * a resource that must start before it.
+ */
+function restartCauses(
+  config: ClusterConfig,
+  { id }: PrimitiveConfig,
+  clone: ResourceId,
+): (what: Happening) => boolean {
+  const resource = resourceById(config, clone);
+  const isLimited = resource?.kind === 'clone' && resource.max !== undefined;
+  const before = prerequisites(config, id);
+  return (what) => {
+    if (what.kind !== 'ordered') return false;
+    const ordered = primitiveOf(what.instance);
+    if (ordered !== id) return before.has(ordered) && ['start', 'promote'].includes(what.action);
+    return what.action === 'stop'
+      ? what.reason.rule !== 'failed'
+      : what.action === 'start' && isLimited;
+  };
+}
+
+/** Of a rule with sets, all resources count. */
+function prerequisites(config: ClusterConfig, id: ResourceId): ReadonlySet<ResourceId> {
+  const idsOf = (names: readonly ResourceId[]): readonly ResourceId[] =>
+    names.flatMap((name) => primitivesNamed(config, name)).map((primitive) => primitive.id);
+  return new Set(
+    config.rules.flatMap((rule) => {
+      const isOrder = rule.kind === 'order' || rule.kind === 'order-sets';
+      if (!isOrder || rule.strength !== 'mandatory') return [];
+      const dependents = rule.kind === 'order' ? [rule.then] : ruleNames(rule);
+      return idsOf(dependents).includes(id) ? idsOf(ruleNames(rule)) : [];
+    }),
+  );
+}
