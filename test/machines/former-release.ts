@@ -24,6 +24,7 @@ const releases: readonly string[] = [
   'ea724139',
   '4adcda0e',
   '6d952ebb',
+  '816e21c3',
 ];
 
 /** What nodes run before an upgrade: the commits or tags in `HOLDFAST_UPGRADE_FROM`, with commas, or else all releases above. */
