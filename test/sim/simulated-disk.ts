@@ -33,6 +33,7 @@ export class SimulatedDisk<Image, Write> {
   quality: DiskQuality = calmDisk;
   #full = false;
   #isFailing = false;
+  #hangs = false;
   #isTroubled = false;
   readonly #queue: EventQueue;
   readonly #prng: Prng;
@@ -65,6 +66,7 @@ export class SimulatedDisk<Image, Write> {
     this.quality = calmDisk;
     this.#full = false;
     this.#isFailing = false;
+    this.#hangs = false;
     if (this.#isTroubled) {
       this.#isTroubled = false;
       this.#reader?.trouble(undefined);
@@ -80,6 +82,11 @@ export class SimulatedDisk<Image, Write> {
   /** Each sync ends with an error until the repair. As after a crash, some of its writes may be on the disk. */
   fail(): void {
     this.#isFailing = true;
+  }
+
+  /** Writes neither end nor fail until the repair, as on a frozen file system. */
+  hang(): void {
+    this.#hangs = true;
   }
 
   write(ticket: number, write: Write): void {
@@ -101,6 +108,7 @@ export class SimulatedDisk<Image, Write> {
   }
 
   #sync(): void {
+    if (this.#hangs) return;
     if (this.#full) {
       this.#complain();
       return;

@@ -66,6 +66,30 @@ describe('streams', () => {
     expect(setup.run(100)).toEqual(['1 got 8 from 0']);
   });
 
+  it('lose nothing behind a filter that goes soon', () => {
+    const setup = connected();
+    const remove = setup.streams.filter(() => true);
+    setup.streams.send(0, 1, 7);
+    expect(setup.run(3000)).toEqual([]);
+    remove();
+    expect(setup.run(10_000)).toEqual(['1 got 7 from 0']);
+  });
+
+  it('end in silence behind a filter that stays, and come back if one end can call', () => {
+    const setup = connected();
+    setup.streams.filter(({ caller }) => caller === 0);
+    expect(setup.run(8000)).toEqual(['0 down 1', '1 down 0', '0 up 1', '1 up 0']);
+    setup.streams.filter(({ caller }) => caller === 1);
+    expect(setup.run(30_000)).toEqual(['0 down 1', '1 down 0']);
+  });
+
+  it('carry small messages over a path that loses large ones, until one of those is sent', () => {
+    const setup = connected();
+    setup.streams.filter(({ bytes }) => bytes > 3);
+    for (const message of [1, 1000, 2]) setup.streams.send(0, 1, message);
+    expect(setup.run(30_000)).toEqual(['1 got 1 from 0', '0 down 1', '1 down 0']);
+  });
+
   it('tell the surviving end soon when a process died, and late when its host lost its power', () => {
     const told = connected();
     told.streams.close(1, 'closed');

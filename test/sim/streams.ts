@@ -1,5 +1,6 @@
 import type { Prng } from '../../src/base/prng.ts';
 import { MESH_NODES_MAX } from '../../src/model/cluster-size.ts';
+import { defaultStreamLimits } from '../../src/runtime/net/stream-contract.ts';
 import type { EventQueue } from './event-queue.ts';
 import { between } from './random-streams.ts';
 
@@ -21,11 +22,28 @@ export interface Paths {
   roundTripMs?(a: number, b: number): number;
 }
 
-interface Connection {
+/** Drops packets of streams without a word, and lets heartbeats pass. Gets the two ends and the size of a message. */
+export type Filter = (packet: {
+  readonly from: number;
+  readonly to: number;
+  /** The end that has opened the connection. */
+  readonly caller: number;
+  readonly bytes: number;
+}) => boolean;
+
+/** The largest message of a TLS handshake, in each direction. */
+const HANDSHAKE_BYTES = 1600;
+
+interface Connection<Message> {
   readonly a: number;
   readonly b: number;
   up: boolean;
   link: number;
+  caller: number;
+  /** What waits behind a dropped packet, towards a and towards b. */
+  held: [Message[], Message[]];
+  /** Since when a filter drops its packets. */
+  stuckSince: number | undefined;
   /** Grows with every connection and break: what was sent before is void. */
   epoch: number;
   /** A dial is under way, or the surviving end does not know yet that the other one is gone. */
@@ -52,8 +70,9 @@ export class Streams<Message> {
   readonly #prng: Prng;
   readonly #ends: (End<Message> | undefined)[] = [];
   /** Those that an end has ever wanted, and the same for each host. */
-  readonly #connections = new Map<number, Connection>();
-  readonly #ofHost: Connection[][];
+  readonly #connections = new Map<number, Connection<Message>>();
+  readonly #ofHost: Connection<Message>[][];
+  readonly #filters = new Set<Filter>();
 
   /** `seal`: is called with every message, for example to make it immutable. */
   constructor(queue: EventQueue, network: Paths, prng: Prng, seal?: (message: Message) => void) {
@@ -112,6 +131,11 @@ export class Streams<Message> {
     if (!this.#network.passes(from, to, connection.link)) return;
     this.#seal?.(message);
     const side = to === connection.a ? 0 : 1;
+    if (connection.held[side].length > 0 || this.#drops(connection, from, to, message)) {
+      connection.held[side].push(message);
+      this.#stick(connection);
+      return;
+    }
     const delay = this.#network.streamDelayMs(from, to, connection.link);
     const at = Math.max(connection.arrival[side], this.#queue.now + delay);
     connection.arrival[side] = at;
@@ -133,29 +157,97 @@ export class Streams<Message> {
       connection.arrival[to === connection.a ? 0 : 1] = this.#queue.now + ms;
   }
 
+  /**
+   * A firewall, or a path that loses large packets. The ends notice nothing until their stream has been silent for too long, and
+   * lose nothing if the filter goes before that. Returns what removes it.
+   */
+  filter(filter: Filter): () => void {
+    this.#filters.add(filter);
+    for (const connection of this.#connections.values()) {
+      if (connection.up && !this.#passes(connection, connection.caller, 0)) this.#stick(connection);
+    }
+    return () => {
+      if (!this.#filters.delete(filter)) return;
+      for (const connection of this.#connections.values()) {
+        if (connection.up) this.#unstick(connection);
+        else this.#attemptSoon(connection);
+      }
+    };
+  }
+
+  #drops({ caller }: Connection<Message>, from: number, to: number, message: Message): boolean {
+    if (this.#filters.size === 0) return false;
+    const packet = { from, to, caller, bytes: JSON.stringify(message).length };
+    return this.#filters.values().some((filter) => filter(packet));
+  }
+
+  /** Whether messages of this size pass in both directions. */
+  #passes({ a, b }: Connection<Message>, caller: number, bytes: number): boolean {
+    const drops = (filter: Filter): boolean =>
+      filter({ from: a, to: b, caller, bytes }) || filter({ from: b, to: a, caller, bytes });
+    return !this.#filters.values().some(drops);
+  }
+
+  #stick(connection: Connection<Message>): void {
+    if (connection.stuckSince !== undefined) return;
+    const since = this.#queue.now;
+    connection.stuckSince = since;
+    const { silenceMaxMs, pingAfterMs } = defaultStreamLimits;
+    const ms = between(this.#prng, silenceMaxMs - pingAfterMs, silenceMaxMs + 1000);
+    this.#breakAfter(connection, ms, () => connection.stuckSince === since);
+  }
+
+  #unstick(connection: Connection<Message>): void {
+    const { a, b, held, stuckSince } = connection;
+    if (stuckSince === undefined || !this.#passes(connection, connection.caller, 0)) return;
+    connection.stuckSince = undefined;
+    connection.held = [[], []];
+    // TCP doubles its pause with each attempt.
+    const retryAt = this.#queue.now + between(this.#prng, 0, this.#queue.now - stuckSince);
+    for (const side of [0, 1] as const) {
+      connection.arrival[side] = Math.max(connection.arrival[side], retryAt);
+    }
+    for (const message of held[0]) this.send(b, a, message);
+    for (const message of held[1]) this.send(a, b, message);
+  }
+
+  /** The end whose call gets through. */
+  #caller(connection: Connection<Message>): number | undefined {
+    return [connection.a, connection.b].find((end) =>
+      this.#passes(connection, end, HANDSHAKE_BYTES),
+    );
+  }
+
   isUp(a: number, b: number): boolean {
     return this.#between(a, b)?.up ?? false;
   }
 
-  #between(x: number, y: number): Connection | undefined {
+  #between(x: number, y: number): Connection<Message> | undefined {
     return this.#connections.get(Math.min(x, y) * this.#network.hosts + Math.max(x, y));
   }
 
   #add(x: number, y: number): void {
     const [a, b] = [Math.min(x, y), Math.max(x, y)];
-    const start = { up: false, link: 0, epoch: 0, waiting: false };
-    const connection: Connection = { a, b, ...start, arrival: [0, 0] };
+    const start = {
+      up: false,
+      link: 0,
+      caller: a,
+      stuckSince: undefined,
+      epoch: 0,
+      waiting: false,
+    };
+    const connection: Connection<Message> = { a, b, ...start, held: [[], []], arrival: [0, 0] };
     this.#connections.set(a * this.#network.hosts + b, connection);
     for (const host of [a, b]) this.#ofHost[host]?.push(connection);
   }
 
-  #isWanted({ a, b }: Connection): boolean {
+  #isWanted({ a, b }: Connection<Message>): boolean {
     const ends = [this.#ends[a], this.#ends[b]];
     const isCalled = ends[0]?.called.has(b) === true || ends[1]?.called.has(a) === true;
     return isCalled && ends[0]?.peers.has(b) === true && ends[1]?.peers.has(a) === true;
   }
 
-  #wholeLink({ a, b }: Connection): number | undefined {
+  #wholeLink({ a, b }: Connection<Message>): number | undefined {
     for (let link = 0; link < this.#network.links; link += 1) {
       if (this.#network.isWhole(a, b, link)) return link;
     }
@@ -174,14 +266,14 @@ export class Streams<Message> {
     }
   }
 
-  #breakAfter(connection: Connection, ms: number, still: () => boolean): void {
+  #breakAfter(connection: Connection<Message>, ms: number, still: () => boolean): void {
     const epoch = connection.epoch;
     this.#queue.after(ms, () => {
       if (connection.epoch === epoch && still()) this.#break(connection);
     });
   }
 
-  #break(connection: Connection): void {
+  #break(connection: Connection<Message>): void {
     connection.up = false;
     connection.epoch += 1;
     const { a, b, epoch } = connection;
@@ -192,20 +284,25 @@ export class Streams<Message> {
     this.#attemptSoon(connection);
   }
 
-  #attemptSoon(connection: Connection): void {
+  #attemptSoon(connection: Connection<Message>): void {
     if (connection.up || connection.waiting || !this.#isWanted(connection)) return;
-    if (this.#wholeLink(connection) === undefined) return;
+    if (this.#wholeLink(connection) === undefined || this.#caller(connection) === undefined) return;
     connection.waiting = true;
     // TCP, TLS and the welcome take one round trip each.
     const farMs = 3 * (this.#network.roundTripMs?.(connection.a, connection.b) ?? 0);
     this.#queue.after(farMs + between(this.#prng, 5, 60), () => this.#connect(connection));
   }
 
-  #connect(connection: Connection): void {
+  #connect(connection: Connection<Message>): void {
     connection.waiting = false;
     const link = this.#wholeLink(connection);
+    const caller = this.#caller(connection);
     if (connection.up || link === undefined || !this.#isWanted(connection)) return;
+    if (caller === undefined) return;
     connection.up = true;
+    connection.caller = caller;
+    connection.held = [[], []];
+    connection.stuckSince = undefined;
     connection.link = link;
     connection.epoch += 1;
     connection.arrival[0] = this.#queue.now;
