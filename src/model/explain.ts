@@ -1,4 +1,7 @@
+import { type Arrival, lastArrival, type StayRole } from './arrival.ts';
+import { arrivalCause, sinceText } from './arrival-text.ts';
 import type { ClusterConfig, ClusterOptions, DefaultsConfig, ResourceConfig } from './config.ts';
+import type { ClusterEvent } from './event.ts';
 import { unfitCopies } from './fitness.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
 import { nextStep } from './next-step.ts';
@@ -27,6 +30,8 @@ export interface ExplainInput {
   readonly canBeFenced?: (node: NodeId) => boolean;
   /** What was weighed for the instances of a primitive; without it only what decided is known. */
   readonly placementsOf?: (primitive: ResourceId) => readonly Placement[];
+  /** With it, the explanation of a resource that runs says since when, and what has brought it there. */
+  readonly history?: { readonly events: readonly ClusterEvent[]; readonly nowMs: number };
 }
 
 /** Why a resource runs where it runs, or why it does not. */
@@ -88,7 +93,7 @@ function explainPlace(input: ExplainInput, resource: ResourceId): Explanation | 
   const worst = mostUrgent(isClone ? cases.filter((item) => !isSpare(item)) : cases);
   if (worst !== undefined && worst.state !== 'running') return worst;
   if (own.length === 1 && worst !== undefined) return worst;
-  return explainAll(resource, own, cases, input.actions);
+  return explainAll(input, resource, own, cases);
 }
 
 /** A group with a warm standby is where its addresses are. Its servers on other nodes are only named. */
@@ -118,7 +123,7 @@ function explainWarm(
     .filter((item) => !isSpare(item));
   const worst = mostUrgent([...ofServers, ...cases]);
   if (worst !== undefined && worst.state !== 'running') return worst;
-  const found = explainAll(group, addresses, cases, input.actions);
+  const found = explainAll(input, group, addresses, cases);
   const candidates = addresses
     .flatMap(({ resource }) => input.placementsOf?.(resource) ?? [])
     .flatMap(({ candidates }) => candidates);
@@ -157,20 +162,53 @@ function mostUrgent(cases: readonly Explanation[]): Explanation | undefined {
 
 /** Every part runs as it should. */
 function explainAll(
+  input: ExplainInput,
   resource: ResourceId,
   own: readonly Assignment[],
   cases: readonly Explanation[],
-  actions: readonly PlannedAction[],
 ): Explanation {
   const nodes = [...new Set(own.flatMap((item) => item.node ?? []))];
   const first = cases.find((item) => item.state === 'running') ?? cases[0];
+  const promotion = promotionCause(input, own);
+  if (promotion !== undefined) {
+    const text = `${resource} runs on ${listText(nodes)}, and is promoted on ${promotion}`;
+    return explained('running', first?.reason, text, undefined);
+  }
   const isPlain = nodes.length === 1 && notPromotedText(own) === undefined;
   if (isPlain && first?.reason !== undefined) {
-    return running(resource, nodes[0], first.reason, own[0]);
+    return running(input, resource, nodes[0], first.reason, own[0]);
   }
   if (nodes.length === 0) return explainNoCopy(resource, own);
   const text = `no rule excludes these nodes, so ${resource} runs on ${listText(nodes)}`;
-  return explained('running', first?.reason, `${text}${promotionText(own, actions)}`, undefined);
+  return explained(
+    'running',
+    first?.reason,
+    `${text}${promotionText(own, input.actions)}`,
+    undefined,
+  );
+}
+
+/** `charlie since 06:40:57 UTC, because bravo lost contact`, if one copy is promoted, and has replaced another one. */
+function promotionCause(input: ExplainInput, own: readonly Assignment[]): string | undefined {
+  const promoted = own.filter(({ role }) => role === 'promoted');
+  const isSettled = !input.actions.some(({ instance }) =>
+    own.some((item) => item.instance === instance),
+  );
+  if (!isSettled || new Set(promoted.map(({ node }) => node)).size !== 1) return undefined;
+  const found = arrivalAt(input, promoted[0], 'promoted');
+  if (found?.arrival.end === undefined) return undefined;
+  return `${found.arrival.node}${found.since}, because ${arrivalCause(found.arrival)}`;
+}
+
+function arrivalAt(
+  { history }: ExplainInput,
+  assignment: Assignment | undefined,
+  role: StayRole,
+): { readonly arrival: Arrival; readonly since: string } | undefined {
+  if (history === undefined || assignment === undefined) return undefined;
+  const arrival = lastArrival(history.events, assignment.resource, role);
+  if (arrival === undefined || arrival.node !== assignment.node) return undefined;
+  return { arrival, since: sinceText(arrival, history.nowMs) };
 }
 
 /** Where a promotable clone is promoted, or why nowhere; empty for other resources. */
@@ -242,7 +280,7 @@ export function explainInstance(input: ExplainInput, assignment: Assignment): Ex
     return hindered('waiting', obstacles, end);
   }
   if (node !== undefined && active.some((item) => item.node === node)) {
-    return running(instance, node, reason, assignment);
+    return running(input, instance, node, reason, assignment);
   }
   if (active.length > 0) {
     const text = `${reasonText(reason)}, so ${instance} stays on ${places} unchanged`;
@@ -340,16 +378,21 @@ function resourceOf(input: ExplainInput, action: PlannedAction): ResourceId | In
 
 /** It runs on its assigned node; a cause with another node explains why it is not there. */
 function running(
+  input: ExplainInput,
   name: string,
   node: NodeId | undefined,
   reason: Reason,
   assignment: Assignment | undefined,
 ): Explanation {
+  const isSingle = assignment !== undefined && isExclusive(assignment.instance);
+  const found = isSingle ? arrivalAt(input, assignment, 'started') : undefined;
+  const fact = `${name} runs on ${node}${found?.since ?? ''}`;
   if (reason.rule === 'stickiness') {
-    const text = `${name} runs on ${node}; no other node is preferred`;
-    return explained('running', reason, text, undefined);
+    const cause = found && arrivalCause(found.arrival);
+    const why = cause === undefined ? '; no other node is preferred' : `, because ${cause}`;
+    return explained('running', reason, `${fact}${why}`, undefined);
   }
-  const text = `${reasonText(reason)}, so ${name} runs on ${node}`;
+  const text = `${reasonText(reason)}, so ${fact}`;
   const command = assignment && nextStep(reason, assignment.resource)?.command;
   return explained('running', reason, text, command);
 }

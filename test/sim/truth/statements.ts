@@ -67,7 +67,7 @@ export function whyStatements(
   const parts = primitivesIn(status, resource);
   const nodes = nodesOf(status);
   const claims: Claim[] = [];
-  const places = /(?<!part of )\b(\S+) runs on ([^;.]+)/g;
+  const places = /(?<!part of )\b(\S+) runs on ((?:(?! since )[^;.])+)/g;
   for (const [, name = '', where = ''] of statement.matchAll(places)) {
     const named = name === 'it' ? parts : primitivesIn(status, name);
     for (const node of namesIn(where, nodes)) claims.push(...each('runs', named, node));
@@ -76,7 +76,7 @@ export function whyStatements(
   const changing = changingResources(status);
   const steady = parts.filter((part) => !changing.has(part));
   if (absentOn !== undefined) claims.push(...each('absent', steady, absentOn));
-  const [, primary = ''] = / is promoted on ([^;.]+)/.exec(statement) ?? [];
+  const [, primary = ''] = / is promoted on ((?:(?! since )[^;.])+)/.exec(statement) ?? [];
   for (const node of namesIn(primary, nodes))
     claims.push(...each('runs', parts.map(promoted), node));
   const [only, second] = parts;

@@ -7,6 +7,7 @@ import { resourceById } from '../../../model/resources.ts';
 import { placementsOf } from '../../scheduler/explain-placement.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
+import { EVENTS_KEPT } from '../../store/event-log.ts';
 import type { NodeContext } from '../context.ts';
 import { featureNodes } from '../feature-node.ts';
 import { snapshotNow } from '../leader/planning.ts';
@@ -74,6 +75,7 @@ function whyAnswer(
     ...{ assignments, actions, facts: (alone ?? snapshot).status },
     quorate: alone !== undefined || status.raft.quorate,
     placementsOf: placements,
+    history: { events: context.state.eventsAfter(0, EVENTS_KEPT), nowMs: status.wallMs },
     canBeFenced: (node: NodeId) => canBeFenced(config.fencing, node),
   };
   const planned = explain(input, resource);
