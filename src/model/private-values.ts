@@ -1,4 +1,5 @@
 import { featureModels } from './feature-model.ts';
+import { publicCheck } from './health/public-check.ts';
 import { isSecretName, SECRET_MASK } from './mask-secrets.ts';
 import { publicValue } from './public-parameters.ts';
 
@@ -75,6 +76,9 @@ function shownText(
 ): string {
   const [above, key = ''] = [keys.at(-2), keys.at(-1)];
   if (isParameterRecord(above)) return open.has(key) ? text : publicValue(agent, key, text);
+  if (above === 'health' && key === 'check') return publicCheck(text);
+  // The short form, in the file.
+  if (key === 'health' && keys.length === 3) return publicCheck(text);
   const isPrivate =
     key === 'webhook' ||
     above === 'environment' ||

@@ -101,6 +101,6 @@ function floatingOf(primitive: PrimitiveConfig): readonly FloatingAddress[] {
 }
 
 /** One spelling for each address. */
-function keyOf(address: string): string {
+export function keyOf(address: string): string {
   return networkOf(address, address.includes(':') ? 128 : 32);
 }

@@ -17,7 +17,7 @@ import {
 } from '../settings/setting.ts';
 import type { MemberAddress } from '../status.ts';
 import { parseUtc, utcText } from '../utc-time.ts';
-import { isRecord, readMap } from './fields.ts';
+import { describe, isRecord, readMap } from './fields.ts';
 import type { Place } from './findings.ts';
 import type { Plain } from './plain.ts';
 import { amounts, type Shape, since, text } from './shape-parts.ts';
@@ -47,7 +47,10 @@ export function shapeOf(settings: Settings): Shape {
 function typeOf(setting: Setting): z.ZodType {
   if ('choice' in setting) return z.enum(setting.choice);
   if ('choices' in setting) return z.array(z.enum(setting.choices)).min(1);
-  if ('map' in setting) return mapOf(setting.map);
+  if ('map' in setting) {
+    const map = mapOf(setting.map);
+    return setting.short === undefined ? map : z.union([simpleTypes.word, map]);
+  }
   if ('maps' in setting) return z.array(mapOf(setting.maps));
   if ('duration' in setting) return durationType(setting.words, setting.wordsSince);
   if ('amount' in setting) {
@@ -86,6 +89,10 @@ function durationType(words: readonly string[] | undefined, level: number | unde
 const simpleTypes: Readonly<Record<SimpleType, z.ZodType>> = {
   flag: z.boolean(),
   text: z.string(),
+  word: z.union([z.string(), z.number(), z.boolean()], {
+    error: ({ input }) =>
+      input === undefined ? 'is missing' : `must be one text or number, not ${describe(input)}`,
+  }),
   time: z.string(),
   list: z.array(z.string()),
   texts: z.record(z.string(), text),
@@ -126,6 +133,9 @@ function readValue(setting: Setting, written: unknown, place: Place): unknown {
   const number = valueOfWord(setting, written);
   if (number !== undefined) return number;
   if ('duration' in setting) return readTime(place, String(written), setting.duration);
+  if ('map' in setting && setting.short !== undefined && !isRecord(written)) {
+    return complete(setting.map, { [setting.short]: wordOf(written, place) });
+  }
   if ('map' in setting || 'maps' in setting) {
     const settings = 'map' in setting ? setting.map : setting.maps;
     const readMap = (fields: unknown) =>
@@ -133,6 +143,8 @@ function readValue(setting: Setting, written: unknown, place: Place): unknown {
     return Array.isArray(written) ? written.map(readMap) : readMap(written);
   }
   switch ('type' in setting && setting.type) {
+    case 'word':
+      return wordOf(written, place);
     case 'time': {
       const ms = parseUtc(String(written));
       if (ms !== undefined) return ms;
@@ -149,6 +161,11 @@ function readValue(setting: Setting, written: unknown, place: Place): unknown {
     default:
       return written;
   }
+}
+
+/** Exactly as it is written: `1.10` is not `1.1`. */
+function wordOf(written: unknown, place: Place): string {
+  return place.source ?? String(written);
 }
 
 /** The ms of a duration; reports one that is not within its bounds. */
@@ -196,7 +213,16 @@ function writtenValue(setting: Setting, value: unknown, usual: unknown): unknown
   if (word !== undefined) return word;
   if ('duration' in setting) return durationText(Number(value));
   if ('map' in setting) {
-    return settingsBody(setting.map, Object(value), Object(usual ?? usualValues(setting.map)));
+    const body = settingsBody(
+      setting.map,
+      Object(value),
+      Object(usual ?? usualValues(setting.map)),
+    );
+    const { short } = setting;
+    return short !== undefined && String(Object.keys(body)) === short ? body[short] : body;
+  }
+  if ('type' in setting && setting.type === 'word') {
+    return /^[1-9]\d{0,8}$/.test(String(value)) ? Number(value) : value;
   }
   if ('maps' in setting) {
     const usualParts = usualValues(setting.maps);

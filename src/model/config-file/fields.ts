@@ -38,7 +38,7 @@ export function readFields<S extends Shape>(
     if (type === undefined) reportUnknownKey(place.in(key), Object.keys(shape));
     else if (item === null) place.in(key).add('has no value');
     else {
-      const parsed = readValue(item, place.in(key), type);
+      const parsed = readValue(item, place.in(key), formOf(type, item));
       if (parsed !== undefined) fields[key] = parsed;
     }
   }
@@ -53,6 +53,14 @@ export function reportUnknownKey(place: Place, known: readonly string[]): void {
   const { key } = place;
   const hint = didYouMean(key, known) ?? `possible: ${known.join(', ')}`;
   place.addKey(`unknown key '${shown(key)}'`, hint);
+}
+
+/** Of a setting with a short and a long form the one that is written, so that a message names the wrong key in the map. */
+function formOf(type: z.ZodType, value: unknown): z.ZodType {
+  const [short, long] =
+    type.def.error === undefined && 'options' in type ? Object(type.options) : [];
+  if (knownKeys(Object(long)).length === 0) return type;
+  return isRecord(value) ? long : short;
 }
 
 function readValue(value: unknown, place: Place, type: z.ZodType): unknown {

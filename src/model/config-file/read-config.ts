@@ -16,6 +16,7 @@ import { operationSettings } from '../settings/operations.ts';
 import { complete } from '../settings/setting.ts';
 import { writesSharedData } from '../shared-data.ts';
 import { parseShallow, tooDeepText } from '../yaml-depth.ts';
+import { refuseHealth } from './check-health.ts';
 import { checkLeaseLost, sectionOf } from './check-lease-lost.ts';
 import { checkWarmStandby } from './check-warm-standby.ts';
 import type { ConfigProblem } from './config-problem.ts';
@@ -353,7 +354,9 @@ function readResourceDefaults(value: unknown, place: Place): ResourceDefaults | 
   const fields = readFields(value, place, { ...whenShape, ...metaShape });
   if (fields === undefined) return undefined;
   const when = readCondition(fields.when, place.in('when'), defaultNames);
-  return { meta: readMeta(fields, place), ...(when === undefined ? {} : { when }) };
+  const meta = readMeta(fields, place);
+  refuseHealth(meta, place);
+  return { meta, ...(when === undefined ? {} : { when }) };
 }
 
 function readOperationDefaults(value: unknown, place: Place): OperationDefaults | undefined {

@@ -2,6 +2,7 @@ import type { MetaConfig } from '../config.ts';
 import { cloneSettings } from '../settings/copies.ts';
 import { resourceSettings } from '../settings/resources.ts';
 import type { Setting } from '../settings/setting.ts';
+import { checkHealth } from './check-health.ts';
 import { readSettings } from './declared-settings.ts';
 import { isRecord } from './fields.ts';
 import type { Place } from './findings.ts';
@@ -29,6 +30,8 @@ export function readMeta(fields: Readonly<Record<string, unknown>>, place: Place
     if (own === undefined) continue;
     place.in('meta', name).addKey(`has its own key: ${own}`);
   }
+  if (meta.health !== undefined)
+    checkHealth(meta.health, place.in('health'), isRecord(fields.health));
   const targetRole = targetRoleOf(stopped, promoted);
   return targetRole === undefined ? meta : { targetRole, ...meta };
 }

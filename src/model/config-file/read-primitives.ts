@@ -17,6 +17,7 @@ import { isName, nodeId, resourceId } from '../ids.ts';
 import { operationTimeoutMs } from '../resource-settings.ts';
 import { guestSettings, monitorSettings, operationSettings } from '../settings/operations.ts';
 import { complete } from '../settings/setting.ts';
+import { refuseHealth } from './check-health.ts';
 import { readSettings } from './declared-settings.ts';
 import { describe, type FieldsOf, isRecord, readFields } from './fields.ts';
 import type { Place } from './findings.ts';
@@ -266,6 +267,7 @@ export function readVariants(
       at.in('when').add('parameters cannot depend on the time');
     }
     const meta = readMeta(fields, at);
+    refuseHealth(meta, at);
     return when === undefined ? [] : [{ when, parameters, meta }];
   });
 }

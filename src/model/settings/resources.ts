@@ -1,3 +1,5 @@
+import { healthSettings } from './health.ts';
+
 /** Settings that primitives, groups, clones and bundles share, and that `defaults` can give all resources. */
 export const resourceSettings = {
   stopped: { type: 'flag', default: false, omitted: true, means: '`true`: keep it stopped' },
@@ -163,6 +165,13 @@ export const resourceSettings = {
     since: 8,
     means:
       'conditions for each copy: one that does not meet them gets no clients, and is not promoted ([more](fit.md))',
+  },
+  health: {
+    map: healthSettings as typeof healthSettings,
+    short: 'check',
+    since: 14,
+    means:
+      'how the cluster asks whether the service answers: a port, a path, a URL or a command ([more](health.md))',
   },
   more: { key: 'meta', type: 'texts', means: 'further settings, passed on to the agent' },
 } as const;

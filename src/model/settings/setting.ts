@@ -44,8 +44,8 @@ export type SettingType =
   | { readonly duration: readonly [min: string, max: string]; readonly words?: Words }
   /** An amount as it is written, in one of these units. */
   | { readonly amount: readonly AmountUnit[] }
-  /** A map of settings, and a list of such maps. */
-  | { readonly map: Settings }
+  /** A map of settings, and a list of such maps. A single value in place of the map is its setting `short`. */
+  | { readonly map: Settings; readonly short?: string }
   | { readonly maps: Settings };
 
 export type SimpleType = keyof SimpleTypes;
@@ -53,6 +53,8 @@ export type SimpleType = keyof SimpleTypes;
 interface SimpleTypes {
   readonly flag: boolean;
   readonly text: string;
+  /** A text that may look like a number or a truth value: `80`, `off`. */
+  readonly word: string;
   /** UTC in the file, ms since 1970 in the configuration. */
   readonly time: number;
   readonly list: readonly string[];

@@ -1,0 +1,64 @@
+import type { MetaConfig } from '../config.ts';
+import {
+  type HealthForm,
+  isHostName,
+  isIpAddress,
+  readHealthForm,
+  readStatuses,
+} from '../health/health-form.ts';
+import type { Place } from './findings.ts';
+
+type Health = NonNullable<MetaConfig['health']>;
+
+/** The settings that only some forms have, each with its key and the words for these forms. */
+const limited: readonly (readonly [keyof Health, string, readonly HealthForm['kind'][], string])[] =
+  [
+    ['status', 'status', ['http', 'https', 'socket'], 'an HTTP check'],
+    ['text', 'text', ['http', 'https', 'socket'], 'an HTTP check'],
+    ['host', 'host', ['http', 'https', 'socket'], 'an HTTP check'],
+    ['ca', 'ca', ['https'], 'an https:// check'],
+    ['verify', 'verify', ['https'], 'an https:// check'],
+    ['connectOnly', 'connect-only', ['port'], 'the check of a port'],
+  ];
+
+/** Reports what is wrong with one `health:`. `isLong`: it is written as a map. */
+export function checkHealth(health: Health, place: Place, isLong: boolean): void {
+  const form = readHealthForm(health.check);
+  if (form.kind === 'wrong') {
+    (isLong ? place.in('check') : place).add(form.message, form.hint);
+    return;
+  }
+  if (form.kind === 'off') return;
+  const idle = limited.filter(
+    ([name, , kinds]) => health[name] !== undefined && !kinds.includes(form.kind),
+  );
+  for (const [, key, , needed] of idle)
+    place.in(key).addKey(`needs ${needed}`, 'remove it, or change `check`');
+  if (idle.length === 0) checkValues(health, place);
+}
+
+function checkValues({ status, text, host, ca, verify }: Health, place: Place): void {
+  if (status !== undefined && readStatuses(status) === undefined) {
+    place.in('status').add('is not an HTTP status', 'such as 200, 200-299 or "200, 401"');
+  }
+  if (text === '') place.in('text').add('must not be empty');
+  if (host !== undefined && !isHostName(host)) {
+    const hint = isIpAddress(host)
+      ? 'write the address into `check`'
+      : 'such as shop.example, without scheme and port';
+    place.in('host').add('is not a host name', hint);
+  }
+  if (ca?.startsWith('/') === false)
+    place.in('ca').add('is not an absolute path', 'such as /etc/ssl/shop-ca.pem');
+  if (ca !== undefined && verify === false) {
+    place.in('ca').addKey('has no effect with `verify: false`', 'remove one of them');
+  }
+}
+
+/** A check asks one certain service, at all times. */
+export function refuseHealth(meta: MetaConfig, place: Place): void {
+  if (meta.health === undefined) return;
+  place
+    .in('health')
+    .addKey('cannot be set here', 'write it on a resource, group, clone or template');
+}

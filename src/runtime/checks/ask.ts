@@ -1,0 +1,46 @@
+import { howEnded } from '../../base/program-end.ts';
+import type { CommandQuestion, Finding, Question } from '../../model/health/question.ts';
+import { runProgram } from '../run-program.ts';
+import { askDns } from './ask-dns.ts';
+import { askHttp } from './ask-http.ts';
+import { askPort } from './ask-port.ts';
+import { attempt, cancelled, noAnswer } from './attempt.ts';
+
+const LINE_MAX = 200;
+
+/** Asks a service once. Never rejects, and never blocks this process; only a command starts another one. */
+export function ask(question: Question, signal?: AbortSignal): Promise<Finding> {
+  const { timeoutMs } = question;
+  switch (question.kind) {
+    case 'port':
+      return attempt(timeoutMs, signal, (run) => askPort(question, run));
+    case 'http':
+      return attempt(timeoutMs, signal, (run) => askHttp(question, run));
+    case 'dns':
+      return attempt(timeoutMs, signal, (run) => askDns(question, run));
+    case 'command':
+      return askCommand(question, signal);
+  }
+}
+
+async function askCommand(
+  { line, environment = {}, timeoutMs }: CommandQuestion,
+  signal: AbortSignal | undefined,
+): Promise<Finding> {
+  const began = performance.now();
+  const options = { env: environment, timeoutMs, endsWithParent: true, ...(signal && { signal }) };
+  const end = await runProgram(['/bin/sh', '-c', line], options);
+  if (signal?.aborted) return cancelled;
+  const { exitCode, stdout, stderr } = end;
+  if (exitCode === 0) return { kind: 'passed', text: 'exit code 0' };
+  if (end.kind === 'timed-out') return noAnswer('no-answer', timeoutMs, performance.now() - began);
+  if (end.kind === 'not-started' || end.kind === 'missing')
+    return { kind: 'unasked', cause: 'exhausted', text: `the command ${howEnded(end)}` };
+  const [first = ''] = (stderr.trim() || stdout.trim()).split('\n');
+  const said = first.slice(0, LINE_MAX).replace(/\p{C}/gu, ' ').trim();
+  const how = exitCode === undefined ? `the command ${howEnded(end)}` : `exit code ${exitCode}`;
+  const text = said === '' ? how : `${how}: ${said}`;
+  // The shell did not find the program, or could not run it.
+  if (exitCode === 126 || exitCode === 127) return { kind: 'unasked', cause: 'unusable', text };
+  return { kind: 'failed', cause: 'status', text };
+}
