@@ -44,8 +44,8 @@ const deciding: readonly string[] = ['log', 'leader', 'work', 'alone', 'members'
 /** Parts are handed to each other when the machine is assembled, so they know the types of later ones. */
 const nodeFloors: readonly Floor[] = [...deciding, 'core/node/observe'].map((folder, index) => ({
   folder,
-  imports: [...nodeGround, ...deciding.slice(0, index), 'core/node/observe/own-runs.ts'],
-  types: [...deciding, 'core/node/observe/local-history.ts'],
+  imports: [...nodeGround, ...deciding.slice(0, index)],
+  types: deciding,
   isPure: true,
 }));
 

@@ -9,10 +9,10 @@ import type { CurrentReads } from './log/current-reads.ts';
 import type { LogHealth } from './log/log-health.ts';
 import type { PendingProposals } from './log/pending-proposals.ts';
 import type { GateWatch } from './members/gate-watch.ts';
+import type { HeardPeers } from './members/heard-peers.ts';
 import type { OwnMembership } from './members/own-membership.ts';
 import type { PairController } from './members/pair-controller.ts';
 import type { NodePart } from './node-part.ts';
-import type { HeardPeers } from './observe/heard-peers.ts';
 import type { LocalHistory } from './observe/local-history.ts';
 import { ownReport } from './observe/own-report.ts';
 import { configAnswer, readAnswer } from './observe/reads.ts';
@@ -20,6 +20,7 @@ import type { OwnKnowledge } from './observe/status-report.ts';
 import { isLookUp, type LookUps } from './requests/look-ups.ts';
 import { noLeader, type Requests } from './requests/requests.ts';
 import type { Attributes } from './work/attributes.ts';
+import type { OwnRuns } from './work/own-runs.ts';
 import type { OwnWork } from './work/own-work.ts';
 
 /** The parts of the node that answer requests, or know something that answers contain. */
@@ -40,6 +41,7 @@ export interface AnsweringParts {
   readonly pair: PairController;
   readonly proposals: PendingProposals;
   readonly requests: Requests;
+  readonly runs: OwnRuns;
   readonly work: OwnWork;
   /** The problems of this node's disk. */
   readonly trouble: () => readonly string[];

@@ -12,6 +12,8 @@ import type { PeerMessage } from './peer-message.ts';
 /** A command before the leader has added its wall clock. */
 export type Unstamped<C> = C extends unknown ? Omit<C, 'atMs'> : never;
 
+export type Silence = Pick<Extract<Command, { readonly kind: 'lost' }>, 'silentMs'>;
+
 /** What the parts of a node share within one step. */
 export interface NodeContext {
   readonly self: NodeId;
@@ -26,6 +28,8 @@ export interface NodeContext {
   readonly wallMs: number;
   /** How far the wall clock of a peer is ahead of that of this node; undefined: not known. */
   readonly clockAheadMs: (peer: NodeId) => number | undefined;
+  /** For a command that ends an incarnation of a peer: how long ago this node last heard that. */
+  readonly silenceOf: (peer: NodeId, incarnation: number) => Silence;
   /** Whether a peer has reported that its log is not whole, so that it does not vote. */
   readonly peerAbstains: (peer: NodeId) => boolean;
   /** Incarnation of this node; 0 while it is no member. */

@@ -20,6 +20,7 @@ import { ClusterClock } from './members/cluster-clock.ts';
 import { FenceController } from './members/fence-controller.ts';
 import { FormerJoins } from './members/former-joins.ts';
 import { GateWatch } from './members/gate-watch.ts';
+import { HeardPeers } from './members/heard-peers.ts';
 import { HeartDeadlines } from './members/heart-deadlines.ts';
 import { HeartLink } from './members/heart-link.ts';
 import { LossController } from './members/loss-controller.ts';
@@ -31,9 +32,9 @@ import { ShorterSelfStop } from './members/shorter-self-stop.ts';
 import { TransitTimes } from './members/transit-times.ts';
 import type { NodeStart } from './node-io.ts';
 import type { NodePart } from './node-part.ts';
-import { HeardPeers } from './observe/heard-peers.ts';
 import { LateReports } from './observe/late-reports.ts';
 import { LocalHistory } from './observe/local-history.ts';
+import { OutsideProbes } from './observe/outside-probes.ts';
 import { LookUps } from './requests/look-ups.ts';
 import { Requests } from './requests/requests.ts';
 import { TopicWatch } from './topic-watch.ts';
@@ -41,8 +42,10 @@ import { WitnessRole } from './witness-role.ts';
 import { Attributes } from './work/attributes.ts';
 import { Connections } from './work/connections.ts';
 import { ExpectedStarts } from './work/expected-starts.ts';
+import { FailureTimes } from './work/failure-times.ts';
 import { OwnLoad } from './work/own-load.ts';
 import { OwnReadiness } from './work/own-readiness.ts';
+import { OwnRuns } from './work/own-runs.ts';
 import { OwnWork } from './work/own-work.ts';
 import { Reports } from './work/reports.ts';
 import { SharedWitnessWork } from './work/shared-witness-work.ts';
@@ -81,6 +84,7 @@ export class NodeAssembly {
   readonly heartLink: HeartLink;
   readonly deadlines: HeartDeadlines;
   readonly health: LogHealth;
+  readonly runs: OwnRuns = new OwnRuns();
   readonly work: OwnWork;
   readonly interim: InterimWork;
   readonly formerInterim: FormerInterim;
@@ -92,6 +96,8 @@ export class NodeAssembly {
   readonly sections: SectionController;
   /** The parts, in the order in which they act. */
   readonly all: readonly NodePart[];
+  /** Those that get the messages of the heart, in this order. */
+  readonly listening: readonly NodePart[];
   /** Those that may act with a log in each condition. The others only follow the applied entries. */
   readonly acting: Readonly<Record<LogCondition, readonly NodePart[]>>;
 
@@ -119,11 +125,11 @@ export class NodeAssembly {
     this.deadlines = new HeartDeadlines(this.heartLink);
     this.health = new LogHealth(this.heartLink, this.membership);
     this.history = new LocalHistory(start, this.proposals, this.heard);
+    const failures = new FailureTimes(this.runs);
     this.interim = new InterimWork(start.firstOperation, {
       record: (what) => this.history.add(what, context()),
-      dated: (failure, assumed) => this.history.datedAlone(failure, assumed),
+      found: (failure, assumed) => failures.found(failure, assumed),
       appeared: (id) => this.reports.appeared(id, this.membership.incarnation, context()),
-      began: (operation) => this.work.runs.began(operation),
       isGuarded: () => this.heartLink.isGuarded,
       isOpen: (incarnation) => this.gates.isOpen(incarnation),
       wasOpen: (incarnation) => this.gates.wasOpen(incarnation),
@@ -132,8 +138,13 @@ export class NodeAssembly {
     });
     this.formerInterim = new FormerInterim(disk.unreported ?? [], this.interim, this.reports);
     this.work = new OwnWork(
-      ...[start, this.membership, this.heartLink, this.gates, this.reports, this.interim],
-      this.history,
+      start,
+      this.membership,
+      this.heartLink,
+      this.gates,
+      this.reports,
+      this.interim,
+      failures,
     );
     const around: PartAround = {
       proposals: this.proposals,
@@ -166,6 +177,9 @@ export class NodeAssembly {
       start.isSharedWitness ? new SharedWitnessWork(this.proposals, this.reports) : this.work,
       this.interim,
       this.formerInterim,
+      ...(start.isSharedWitness ? [] : [new OutsideProbes(start, this.runs, this.interim)]),
+      this.runs,
+      failures,
       ...featureNodes.flatMap((feature) => feature.part?.(around) ?? []),
       this.connections,
       this.load,
@@ -193,6 +207,7 @@ export class NodeAssembly {
       this.log,
       this.health,
     ];
+    this.listening = [this.gates, this.deadlines, ...this.all, this.membership];
     const answering = [this.clock, this.currentReads, this.requests, this.health];
     this.acting = {
       whole: this.all,

@@ -157,9 +157,12 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         if (input.message.kind === 'hello') this.#heartIsThere = true;
         return takeHeartMessage(input.message, this.#parts, this.#context);
       case 'operation-done':
+        for (const part of this.#parts.all)
+          part.operationEnded?.(input.operation, input.result, this.#context);
         this.#parts.interim.take(input, this.#context);
         return this.#parts.work.take(input, this.#context);
       case 'ended': {
+        if (input.certain) this.#parts.runs.ended(input.instance);
         const isInterim = this.#parts.interim.takes(input.instance, this.#context);
         return (isInterim ? this.#parts.interim : this.#parts.work).take(input, this.#context);
       }
@@ -318,7 +321,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#proposed = undefined;
     const atMs = this.#parts.clock.stampMs(this.#now);
     const stamped = commands
-      .map((command) => ({ ...this.#parts.history.timed(command, this.#context), atMs }) as Command)
+      .map((command) => ({ ...command, atMs }) as Command)
       .filter(
         (command) => !this.#start.isSharedWitness || mayWrite(command, this.#parts.log.state),
       );
@@ -411,6 +414,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         return machine.#parts.clock.wallMs(machine.#now);
       },
       clockAheadMs: (peer) => this.#parts.clock.aheadMs(peer),
+      silenceOf: (peer, incarnation) =>
+        this.#parts.heard.silenceOf(peer, incarnation, this.#context),
       peerAbstains: (peer) => this.#parts.health.abstains(peer, this.#context),
       get incarnation() {
         return machine.#parts.membership.incarnation;
@@ -426,6 +431,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       },
       emit: (effect) => {
         this.#out.push(effect);
+        if (effect.kind !== 'operate') return;
+        for (const part of this.#parts.all) part.operationBegan?.(effect.operation, this.#context);
       },
       send: (to, message) => this.#send(to, message),
       toHeart: (message) => {

@@ -2,9 +2,12 @@ import type { ApiRequest, ApiResponse } from '../../api/requests.ts';
 import type { Instant } from '../../base/instant.ts';
 import type { Command } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
+import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { Outcome } from '../../model/outcome.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
+import type { Order } from '../../model/status.ts';
 import type { Veto } from '../executor/executor-io.ts';
+import type { HeartToAgent } from '../membership/heart-protocol.ts';
 import type { Entry } from '../raft/entry.ts';
 import type { NodeContext } from './context.ts';
 
@@ -18,6 +21,14 @@ export interface NodePart {
   roleChanged?(role: Role, context: NodeContext): void;
   /** An entry of the log was applied. */
   applied?(applied: Applied, context: NodeContext): void;
+  /** The heart has sent a message. A view is in the context by then. */
+  fromHeart?(message: HeartToAgent, context: NodeContext): void;
+  /** Any part of this node has begun an operation. */
+  operationBegan?(operation: Operation, context: NodeContext): void;
+  /** Called before the part that has begun the operation gets its result. */
+  operationEnded?(id: number, result: OperationResult, context: NodeContext): void;
+  /** This node has carried out an order of the log. */
+  carriedOut?(order: Order, result: OperationResult, context: NodeContext): void;
   /** A port has answered. Every part gets every answer, and picks its own with `PortProtocol.answerIn`. */
   answered?(input: PortAnswer, context: NodeContext): void;
   /** A client of this node asks. Returns whether the request is for this part, which then responds once. */

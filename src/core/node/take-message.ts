@@ -1,8 +1,7 @@
 /** Passes each message of a peer or of the heart to the parts that it concerns. */
 
-import { unreachable } from '../../base/assert.ts';
 import type { NodeId } from '../../model/ids.ts';
-import type { HeartToAgent, HeartView } from '../membership/heart-protocol.ts';
+import type { HeartToAgent } from '../membership/heart-protocol.ts';
 import { abstains, type NodeContext } from './context.ts';
 import { needsWholeLog } from './log/log-health.ts';
 import { arrivalFrom } from './members/transit-times.ts';
@@ -82,68 +81,16 @@ export function takeHeartMessage(
   parts: NodeAssembly,
   context: NodeContext,
 ): void {
-  parts.history.heartSays(message, context);
-  switch (message.kind) {
-    case 'hello':
-      parts.gates.heartHello();
-      if (message.shut !== undefined) parts.work.runs.gateShut();
-      parts.heartLink.reset();
-      parts.deadlines.heartHello(message.deadlines);
-      parts.formerInterim.heartHello(message);
-      parts.pair.heartHello(message.incarnation, context);
-      parts.loss.heartHello(message.promises, context);
-      parts.membership.heartHello(message.incarnation, context);
-      parts.interim.leaseChanged(message.leaseUntil !== undefined);
-      break;
-    case 'lease':
-      parts.interim.leaseChanged(message.standing); // For all else the gate decides what follows.
-      break;
-    case 'gate':
-      parts.gates.changed(message);
-      if (!message.open) parts.work.runs.gateShut();
-      break;
-    case 'view':
-      takeView(message.view, parts, context);
-      break;
-    case 'promised':
-    case 'heard':
-    case 'drained':
-      parts.loss.heartSays(message, context);
-      break;
-    case 'guarded':
-      parts.heartLink.guarded(message.version);
-      break;
-    case 'deadline-passed':
-      parts.membership.rejoin(message.incarnation, context);
-      break;
-    case 'address-done':
-      break; // For the address agent; the runtime passes it on.
-    case 'all-down':
-      parts.gates.allDown(message);
-      parts.interim.allDown(message, context);
-      if (message.isUnused) parts.work.runs.booted();
-      parts.membership.allDown(message.retired, context);
-      break;
-    case 'ping':
-      return parts.lateReports.pinged(message.ping, context);
-    default:
-      return unreachable(message);
-  }
+  if (message.kind === 'ping') return parts.lateReports.pinged(message.ping, context);
+  const news = message.kind === 'view' ? parts.heard.changed(message.view, context.now) : [];
+  for (const part of parts.listening) part.fromHeart?.(message, context);
+  // Raft needs its new rank before it learns of a silent leader.
+  if (message.kind === 'view') parts.distances.advance(context);
+  for (const input of news) context.raftStep(input);
   context.changed();
 }
 
 function commitIn({ message }: PeerMessage & { readonly kind: 'raft' }): number | undefined {
   if (message.kind === 'append') return message.commit;
   return message.kind === 'snapshot' ? message.index : undefined;
-}
-
-function takeView(view: HeartView, parts: NodeAssembly, context: NodeContext): void {
-  const news = parts.heard.changed(view, context.now);
-  parts.history.viewChanged(context);
-  parts.loss.viewChanged(context);
-  parts.pair.viewChanged(context);
-  parts.interim.viewChanged(context);
-  parts.expected.viewChanged(context);
-  parts.distances.advance(context); // Raft needs its new rank before it learns of a silent leader.
-  for (const input of news) context.raftStep(input);
 }

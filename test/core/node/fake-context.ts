@@ -20,6 +20,7 @@ export class FakeContext {
   heard: readonly NodeId[] = [beta, gamma];
   /** Peers whose logs are not whole. */
   abstaining: readonly NodeId[] = [];
+  readonly silenceOf: NodeContext['silenceOf'] = () => ({});
   readonly peerAbstains = (peer: NodeId): boolean => this.abstaining.includes(peer);
   /** Whom these peers hear in turn. */
   readonly heardBy: Set<NodeId> = new Set([alpha]);

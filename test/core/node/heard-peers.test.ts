@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
 import type { HeartView, PeerView } from '../../../src/core/membership/heart-protocol.ts';
-import { HeardPeers } from '../../../src/core/node/observe/heard-peers.ts';
+import { HeardPeers } from '../../../src/core/node/members/heard-peers.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
 import { alpha, beta, gamma } from '../store/store-world.ts';
 

@@ -261,7 +261,7 @@ describe('the status', () => {
     for (const other of simulation.hosts) if (other !== host) other.powerOff();
     cluster.run(4000);
     const why = cluster.ask(host.index, { kind: 'why', resource: resourceId('cache') });
-    const statement = expect.stringMatching(`; it is being stopped on ${host.id}$`);
+    const statement = expect.stringMatching(`; it does not run on ${host.id}$`);
     expect(why).toMatchObject({ explanation: { statement } });
   });
 

@@ -27,7 +27,9 @@ export class FormerInterim implements NodePart {
   }
 
   /** The disk may lack the last events, and a heart that has restarted does not know that the lease has ended. */
-  heartHello({ incarnation, shut, wasShut }: HeartToAgent & { readonly kind: 'hello' }): void {
+  fromHeart(message: HeartToAgent): void {
+    if (message.kind !== 'hello') return;
+    const { incarnation, shut, wasShut } = message;
     const hasEnded = (shut ?? wasShut)?.incarnation === incarnation;
     if (incarnation !== 0 && (hasEnded || this.#wasAlone)) this.#incarnation = incarnation;
   }

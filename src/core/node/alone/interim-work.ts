@@ -10,7 +10,6 @@ import {
   primitiveOf,
   type ResourceId,
 } from '../../../model/ids.ts';
-import type { Operation } from '../../../model/operation.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
 import { allPrimitives } from '../../../model/resources.ts';
 import { mayRunAlone } from '../../../model/runs-alone.ts';
@@ -24,8 +23,8 @@ import { isHeard, type NodeContext } from '../context.ts';
 import { PendingProposals } from '../log/pending-proposals.ts';
 import type { OwnMembership } from '../members/own-membership.ts';
 import type { NodePart } from '../node-part.ts';
-import type { Failure } from '../observe/local-history.ts';
 import { dutiesOf } from '../work/duties.ts';
+import type { FoundFailure } from '../work/failure-times.ts';
 import { Reports } from '../work/reports.ts';
 import { InterimEvents } from './interim-events.ts';
 import { InterimPlan } from './interim-plan.ts';
@@ -50,20 +49,13 @@ export interface InterimHost {
   readonly isConnected: () => boolean;
   /** Keeps an event for the history of the cluster. */
   readonly record: (what: LocalHappening) => void;
-  /** Adds when the instance was last known to work. */
-  readonly dated: (failure: Failure, assumed: NodeContext) => Failure;
-  readonly began: (operation: Operation) => void;
+  /** Enters it into the table of this node, and adds when the instance was last known to work. */
+  readonly found: (failure: FoundFailure, assumed: NodeContext) => FoundFailure;
   /** Has the cluster probe a resource on this node. */
   readonly appeared: (resource: ResourceId) => void;
   readonly membership: Pick<
     OwnMembership,
-    | 'waitsSince'
-    | 'awaitsAllDown'
-    | 'isAlone'
-    | 'beAlone'
-    | 'endAlone'
-    | 'hasJoinedItself'
-    | 'rejoin'
+    'waitsSince' | 'isAlone' | 'beAlone' | 'endAlone' | 'hasJoinedItself' | 'rejoin'
   >;
 }
 
@@ -101,9 +93,6 @@ export class InterimWork implements NodePart {
   /** The other node has answered recently enough: it cannot be off for long, however busy both are. */
   #hasLease = false;
   #lookAt: Instant | undefined;
-  #leftovers: readonly InstanceId[] = [];
-  /** What it has started alone and left to the ordinary executor, and when by the wall clock. */
-  #handedBack: { readonly instances: readonly InstanceId[]; readonly atMs: number } | undefined;
   /** The settings of each resource, because they are asked for in every step. */
   readonly #settings = new WeakMap<ClusterConfig, ReadonlyMap<ResourceId, Settings>>();
 
@@ -123,24 +112,9 @@ export class InterimWork implements NodePart {
     return this.#interim?.state;
   }
 
-  /** Instances that it ran alone and that still run: exclusive ones until the heart has stopped them, copies until their probe. */
-  get leftovers(): readonly InstanceId[] {
-    return this.#leftovers;
-  }
-
   /** Instances whose stop has outlasted the time alone. It would undo what the ordinary executor does with them meanwhile. */
   get stillStopping(): readonly InstanceId[] {
     return this.#interim === undefined ? this.#executor.stops.map(({ instance }) => instance) : [];
-  }
-
-  /** Whether it has restarted the instance since this failure. The log does not learn of that. */
-  hasRepaired({ instance, failed }: InstanceStatus): boolean {
-    const back = this.#handedBack;
-    return (
-      failed !== undefined &&
-      back?.instances.includes(instance) === true &&
-      failed.atMs <= back.atMs
-    );
   }
 
   report(context: NodeContext): InterimReport | undefined {
@@ -198,19 +172,22 @@ export class InterimWork implements NodePart {
     assume(state, { kind: 'attribute', node, incarnation, name, value, by }, context);
   }
 
-  leaseChanged(isStanding: boolean): void {
-    this.#hasLease = isStanding;
+  fromHeart(message: HeartToAgent, context: NodeContext): void {
+    if (message.kind === 'hello') this.#hasLease = message.leaseUntil !== undefined;
+    if (message.kind === 'lease') this.#hasLease = message.standing;
+    if (message.kind === 'view') this.#viewChanged(context);
+    if (message.kind === 'all-down') this.#allDown(message, context);
   }
 
   /** If the peer is still silent, the heart has stopped everything because holdfast ends. No later process could say when. */
-  allDown(down: HeartToAgent & { readonly kind: 'all-down' }, context: NodeContext): void {
+  #allDown(down: HeartToAgent & { readonly kind: 'all-down' }, context: NodeContext): void {
     if (this.#interim === undefined || this.#interim.returnedAt !== undefined) return;
     const { isOutside, incarnation, state } = this.#interim;
     const isDown = isOutside ? down.incarnation === incarnation : down.retired >= incarnation;
     if (isDown) this.#events.putDown(this.#running(context, isAlive), state, context);
   }
 
-  viewChanged(context: NodeContext): void {
+  #viewChanged(context: NodeContext): void {
     const peer = onlyVoterOf(context);
     const seen = context.view?.peers.find(({ node }) => node === peer);
     const isSilent = seen !== undefined && !seen.heard;
@@ -225,7 +202,6 @@ export class InterimWork implements NodePart {
   }
 
   advance(context: NodeContext): void {
-    this.#leftovers = this.#leftovers.filter((instance) => this.#isLeftOver(instance, context));
     const interim = this.#interim;
     if (interim === undefined) return this.#consider(context);
     if (!this.#hasAll) {
@@ -245,12 +221,6 @@ export class InterimWork implements NodePart {
     if (interim.returnedAt === undefined) interim.schedule(context);
     else if (interim.handBack(interim.returnedAt, context)) return this.#end(context);
     this.#follow(interim, context);
-  }
-
-  #isLeftOver(instance: InstanceId, { state, self, incarnation }: NodeContext): boolean {
-    if (isExclusive(instance)) return this.#host.membership.awaitsAllDown;
-    const isProbed = incarnation !== 0 && state.instance(instance, self) !== undefined;
-    return !isProbed && this.mayOverlap(instance, state);
   }
 
   #isOver({ isOutside, incarnation }: InterimPlan, context: NodeContext): boolean {
@@ -353,14 +323,6 @@ export class InterimWork implements NodePart {
     const { incarnation } = context;
     const running = isStopped ? this.#running(context, isAlive) : [];
     this.#events.end(running.filter(isExclusive), context);
-    this.#leftovers = running;
-    const firstOrder = this.#interim?.firstOrder ?? 0;
-    const isNew = (status: InstanceStatus): boolean =>
-      works(status) && (status.assignment ?? 0) >= firstOrder;
-    this.#handedBack = {
-      instances: isStopped ? [] : this.#running(context, isNew),
-      atMs: context.wallMs,
-    };
     const own = isStopped ? [] : (this.#interim?.state.instancesOn(context.self) ?? []);
     for (const { instance, blocked } of own) {
       if (blocked !== undefined && this.takes(instance, context))
@@ -382,8 +344,6 @@ export class InterimWork implements NodePart {
     const interim = this.#interim;
     switch (effect.kind) {
       case 'operate':
-        this.#host.began(effect.operation);
-        return context.emit(effect);
       case 'prepare':
       case 'cancel':
       case 'watch':
@@ -401,7 +361,7 @@ export class InterimWork implements NodePart {
       case 'degraded':
         return this.#reports.degraded(effect, interim.incarnation, assumed);
       case 'failure': {
-        const dated = this.#host.dated(effect, assumed);
+        const dated = this.#host.found(effect, assumed);
         return this.#reports.failure(dated, interim.incarnation, assumed);
       }
       default:

@@ -21,22 +21,28 @@ export class GateWatch {
   /** The gate is shut, and its processes have not all ended yet. */
   #isClosing = false;
 
+  fromHeart(message: HeartToAgent): void {
+    if (message.kind === 'hello') this.#heartHello();
+    if (message.kind === 'gate') this.#changed(message);
+    if (message.kind === 'all-down') this.#allDown(message);
+  }
+
   /** Forgets everything. If a gate is open, the heart reports that next. */
-  heartHello(): void {
+  #heartHello(): void {
     this.#open = 0;
     this.#shut = 0;
     this.#retired = undefined;
     this.#isClosing = false;
   }
 
-  changed({ incarnation, open }: HeartToAgent & { readonly kind: 'gate' }): void {
+  #changed({ incarnation, open }: HeartToAgent & { readonly kind: 'gate' }): void {
     this.#open = open ? incarnation : 0;
     this.#shut = open ? 0 : incarnation;
     this.#isClosing = !open;
     if (open) this.#opened = incarnation;
   }
 
-  allDown({ incarnation, retired }: HeartToAgent & { readonly kind: 'all-down' }): void {
+  #allDown({ incarnation, retired }: HeartToAgent & { readonly kind: 'all-down' }): void {
     this.#open = 0;
     // After a time alone without a membership, the heart also retires the incarnation from before the boot.
     if (this.#retired !== 0 || incarnation < FIRST_OUTSIDE) this.#retired = retired;

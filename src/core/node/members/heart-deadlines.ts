@@ -1,5 +1,5 @@
 import { isSameData } from '../../../base/same-data.ts';
-import type { TicketDeadline } from '../../membership/heart-protocol.ts';
+import type { HeartToAgent, TicketDeadline } from '../../membership/heart-protocol.ts';
 import type { NodeContext } from '../context.ts';
 import type { HeartLink } from './heart-link.ts';
 
@@ -18,9 +18,10 @@ export class HeartDeadlines {
     return this.#inherited;
   }
 
-  heartHello(deadlines: readonly TicketDeadline[] | undefined): void {
-    this.#inherited = deadlines;
-    this.#kept = deadlines;
+  fromHeart(message: HeartToAgent): void {
+    if (message.kind !== 'hello') return;
+    this.#inherited = message.deadlines;
+    this.#kept = message.deadlines;
   }
 
   /** Replaces all. No operation begins before the heart has saved a deadline that is new or earlier; a renewal may be lost. */

@@ -7,7 +7,12 @@ import { detectMinMsOf, isLargeCluster } from '../../../model/cluster-size.ts';
 import { SELF_STOP_LEVEL } from '../../../model/command.ts';
 import { defaultOptions } from '../../../model/config.ts';
 import { type InstanceId, isExclusive, type NodeId } from '../../../model/ids.ts';
-import type { GuardEntry, HeartPeer, HeartTiming } from '../../membership/heart-protocol.ts';
+import type {
+  GuardEntry,
+  HeartPeer,
+  HeartTiming,
+  HeartToAgent,
+} from '../../membership/heart-protocol.ts';
 import { marginMs } from '../../membership/margin.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import { isLarge, type NodeContext } from '../context.ts';
@@ -48,6 +53,11 @@ export class HeartLink implements NodePart {
 
   wake(context: NodeContext): void {
     this.#detection.wake(context);
+  }
+
+  fromHeart(message: HeartToAgent): void {
+    if (message.kind === 'hello') this.reset();
+    if (message.kind === 'guarded') this.guarded(message.version);
   }
 
   /** There is a new heart, or a new channel to the same one: it knows nothing yet. */

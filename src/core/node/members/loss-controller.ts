@@ -111,12 +111,19 @@ export class LossController implements NodePart {
     }
   }
 
-  heartHello(promises: readonly HeldPromise[], context: NodeContext): void {
+  fromHeart(message: HeartToAgent, context: NodeContext): void {
+    if (message.kind === 'hello') this.#heartHello(message.promises, context);
+    if (message.kind === 'view') this.viewChanged(context);
+    if (message.kind === 'promised' || message.kind === 'heard' || message.kind === 'drained')
+      this.#heartSays(message, context);
+  }
+
+  #heartHello(promises: readonly HeldPromise[], context: NodeContext): void {
     this.#bookStep({ kind: 'heart-hello', promises }, context);
     this.#drained(this.#drain.step({ kind: 'heart-up' }, context.now), context);
   }
 
-  heartSays(message: HeartAnswer, context: NodeContext): void {
+  #heartSays(message: HeartAnswer, context: NodeContext): void {
     if (message.kind === 'drained') {
       const { configuration } = message;
       const effects = this.#drain.step({ kind: 'drained', configuration }, context.now);
@@ -308,7 +315,10 @@ export class LossController implements NodePart {
 
   #pay(context: NodeContext): void {
     while (this.#leads && this.#deferred[0] !== undefined) {
-      if (context.append(this.#deferred[0]) === undefined) return;
+      const command = this.#deferred[0];
+      const silence =
+        command.kind === 'lost' && context.silenceOf(command.node, command.incarnation);
+      if (context.append({ ...command, ...silence }) === undefined) return;
       this.#deferred.shift();
     }
   }

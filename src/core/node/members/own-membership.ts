@@ -6,7 +6,7 @@ import { defaultOptions } from '../../../model/config.ts';
 import { isBeingFenced } from '../../../model/fencing.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { MemberStatus } from '../../../model/status.ts';
-import type { MemberFact } from '../../membership/heart-protocol.ts';
+import type { HeartToAgent, MemberFact } from '../../membership/heart-protocol.ts';
 import { abstains, isWorker, type NodeContext } from '../context.ts';
 import { featureNodes } from '../feature-node.ts';
 import { mayStop } from '../leader/leave-check.ts';
@@ -96,11 +96,6 @@ export class OwnMembership {
     return this.#phase.kind === 'putting-down' && this.#phase.former !== 0;
   }
 
-  /** The same, also for what it ran without an incarnation. */
-  get awaitsAllDown(): boolean {
-    return this.#phase.kind === 'putting-down';
-  }
-
   /** The present incarnation began with a join of this process. */
   get hasJoinedItself(): boolean {
     return this.#joinedAt !== undefined && this.incarnation !== 0;
@@ -108,6 +103,12 @@ export class OwnMembership {
 
   get hasLeft(): boolean {
     return this.#phase.kind === 'left';
+  }
+
+  fromHeart(message: HeartToAgent, context: NodeContext): void {
+    if (message.kind === 'hello') this.heartHello(message.incarnation, context);
+    if (message.kind === 'deadline-passed') this.rejoin(message.incarnation, context);
+    if (message.kind === 'all-down') this.allDown(message.retired, context);
   }
 
   /** A heart is connected: the same as before, one that continues from its memory, or a new one. */

@@ -8,6 +8,7 @@ import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
 import { twoNodeLack } from '../../../model/two-node.ts';
 import { PairRace, type RaceEffect } from '../../fencing/pair-race.ts';
+import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import { Pair, type PairEffect, type PairFacts, type PairMessage } from '../../membership/pair.ts';
 import { abstains, isHeard, type NodeContext } from '../context.ts';
 import { errorResponse } from '../next-command.ts';
@@ -75,8 +76,13 @@ export class PairController implements NodePart {
     if (lonePeer(context) !== undefined) context.raftStep({ kind: 'hold', on: true });
   }
 
+  fromHeart(message: HeartToAgent, context: NodeContext): void {
+    if (message.kind === 'hello') this.#heartHello(message.incarnation, context);
+    if (message.kind === 'view') this.#viewChanged(context);
+  }
+
   /** `incarnation`: what the heart holds; 0 after a boot. */
-  heartHello(incarnation: number, context: NodeContext): void {
+  #heartHello(incarnation: number, context: NodeContext): void {
     if (this.#held !== 'unknown') return;
     const peer = lonePeer(context);
     const member = peer === undefined ? undefined : context.state.member(peer);
@@ -86,7 +92,7 @@ export class PairController implements NodePart {
     else this.#free(context);
   }
 
-  viewChanged(context: NodeContext): void {
+  #viewChanged(context: NodeContext): void {
     const { peer } = factsOf(context);
     const seen = context.view?.peers.find(({ node }) => node === peer);
     const { now } = context;
@@ -246,7 +252,8 @@ export class PairController implements NodePart {
     const { voters } = raft.configurationStatus().configuration;
     const isAlone = voters.length === 1 && voters[0] === self;
     if (isAlone && raft.role === 'leader') {
-      if (context.append({ kind: 'alone', node: self, ...this.#claim }) !== undefined) {
+      const silence = context.silenceOf(this.#claim.peer, this.#claim.incarnation);
+      if (context.append({ kind: 'alone', node: self, ...this.#claim, ...silence }) !== undefined) {
         this.#claim = undefined;
       }
     } else if (!isAlone && !raft.isClaiming) {

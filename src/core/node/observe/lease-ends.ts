@@ -5,8 +5,7 @@ import { isBound } from '../../../model/clone-shape.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import type { Work } from '../../executor/executor-io.ts';
 import type { NodeContext } from '../context.ts';
-import { workOf } from '../work/duties.ts';
-import { needsLease } from './unlogged-runs.ts';
+import { needsLease, workOf } from '../work/duties.ts';
 
 interface Ended {
   readonly stopped: readonly InstanceId[];
@@ -52,7 +51,7 @@ function onTheirWay(incarnation: number, context: NodeContext): readonly Instanc
 }
 
 /** The instances that run inside the gate of this node. */
-export function inGate({ state, self }: NodeContext): readonly InstanceId[] {
+function inGate({ state, self }: NodeContext): readonly InstanceId[] {
   return state.facts().instances.flatMap(({ instance, node, role, failed }) => {
     const isRunning = node === self && role !== 'stopped' && failed === undefined;
     const work = isRunning ? workOf(state, instance, self) : undefined;

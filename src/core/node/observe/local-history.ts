@@ -1,26 +1,22 @@
 import type { ApiResponse } from '../../../api/requests.ts';
-import { addMs, earliest, type Instant, latest, msBetween } from '../../../base/instant.ts';
-import { type Command, HISTORY_LEVEL } from '../../../model/command.ts';
-import type { MonitorConfig } from '../../../model/config.ts';
+import { earliest, type Instant, msBetween } from '../../../base/instant.ts';
+import { HISTORY_LEVEL } from '../../../model/command.ts';
 import { type ClusterEvent, type LocalHappening, UNREPORTED } from '../../../model/event.ts';
 import { isAloneBy } from '../../../model/event-order.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { monitorsOf } from '../../../model/monitors.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
+import type { Order } from '../../../model/status.ts';
 import { knownEvents } from '../../../model/timeline.ts';
-import type { ExecutorEffect } from '../../executor/executor-io.ts';
 import type { HeartToAgent, ShutGate } from '../../membership/heart-protocol.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { hasReport } from '../../store/event-log.ts';
-import { later, type NodeContext, type Unstamped } from '../context.ts';
+import { later, type NodeContext } from '../context.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';
+import type { HeardPeers } from '../members/heard-peers.ts';
 import type { NodeStart } from '../node-io.ts';
 import type { Applied, NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';
-import { workOf } from '../work/duties.ts';
-import type { HeardPeers } from './heard-peers.ts';
-import { endedWithIncarnation, endedWithLease, inGate } from './lease-ends.ts';
-import { OwnStalls } from './own-stalls.ts';
+import { endedWithIncarnation, endedWithLease } from './lease-ends.ts';
 import { Survivors } from './survivors.ts';
 import { UnloggedRuns } from './unlogged-runs.ts';
 import { UnreportedEvents } from './unreported-events.ts';
@@ -31,13 +27,8 @@ import { WaitingStarts } from './waiting-starts.ts';
 const SAME_TIME_MS = 1000;
 /** By then a node that has its lease again has heard all peers that are alive. */
 const PROPOSE_AFTER_MS = 1000;
-/** Within this time a new agent has checked all its instances. */
-const FIRST_MONITOR_MS = 60_000;
-/** Within this time a new agent watches all its instances. */
-const FIRST_WATCH_MS = 2000;
 const PROPOSAL = 'local events';
 
-export type Failure = ExecutorEffect & { readonly kind: 'failure' };
 type EventsAnswer = Extract<ApiResponse, { readonly kind: 'events' }>;
 
 /**
@@ -50,11 +41,10 @@ type EventsAnswer = Extract<ApiResponse, { readonly kind: 'events' }>;
 export class LocalHistory implements NodePart {
   readonly #events: UnreportedEvents;
   readonly #proposals: PendingProposals;
-  readonly #heard: Pick<HeardPeers, 'lastHeard' | 'lastSign'>;
+  readonly #heard: Pick<HeardPeers, 'lastHeard'>;
   readonly #isSharedWitness: boolean;
   readonly #unlogged = new UnloggedRuns();
   readonly #survivors = new Survivors();
-  readonly #stalls = new OwnStalls();
   readonly #failures: WaitingFailures;
   readonly #starts: WaitingStarts;
   #incarnation = 0;
@@ -68,12 +58,11 @@ export class LocalHistory implements NodePart {
   #proposeAt: Instant | undefined;
   /** An earlier process may have begun a time alone, and not lived to see its end. */
   #mayInheritAlone = true;
-  #start: { readonly at: Instant; readonly unwatchedSince: Instant } | undefined;
 
   constructor(
     { disk, wallOffsetMs, now, isSharedWitness = false }: NodeStart,
     proposals: PendingProposals,
-    heard: Pick<HeardPeers, 'lastHeard' | 'lastSign'>,
+    heard: Pick<HeardPeers, 'lastHeard'>,
   ) {
     this.#events = new UnreportedEvents(disk.unreported ?? [], wallOffsetMs, now);
     this.#written = this.#events.all;
@@ -99,22 +88,23 @@ export class LocalHistory implements NodePart {
     context.changed();
   }
 
-  heartSays(message: HeartToAgent, context: NodeContext): void {
+  fromHeart(message: HeartToAgent, context: NodeContext): void {
     if (message.kind === 'hello') {
       this.#leaseIs(message.leaseUntil !== undefined, context);
       this.#isCutOff = !this.#hasLease && message.incarnation !== 0;
-      this.#start ??= { at: context.now, unwatchedSince: message.unwatchedSince ?? context.now };
       this.#unlogged.heartHello(context);
       this.#survivors.heartHello();
       // A heart that has restarted does not know of these.
       for (const { what, at } of this.#events.all) {
         if (what.kind === 'lease-ended') this.#unlogged.inherit({ ...what, at }, context);
       }
-      if (message.wasShut !== undefined) this.#unlogged.wasShut(message.wasShut, context);
+      if (message.wasShut !== undefined) this.#unlogged.inherit(message.wasShut, context);
       if (message.shut !== undefined) this.#missedShut(message.shut, context);
     } else if (message.kind === 'lease') {
       this.#leaseIs(message.standing, context);
       this.#isCutOff = !message.standing && message.incarnation === context.incarnation;
+      this.#lookAtPeers(context);
+    } else if (message.kind === 'view') {
       this.#lookAtPeers(context);
     } else if (message.kind === 'gate') {
       this.#survivors.gate(message.open);
@@ -144,63 +134,9 @@ export class LocalHistory implements NodePart {
       this.add(what, context);
   }
 
-  /** This node has carried out an order. */
-  carriedOut(
-    { order, result }: ExecutorEffect & { readonly kind: 'answer' },
-    context: NodeContext,
-  ): void {
+  carriedOut(order: Order, result: OperationResult, context: NodeContext): void {
     const what = this.#unlogged.carriedOut(order, result, context);
     if (what !== undefined) this.add(what, context);
-  }
-
-  /** A failure that is found after the end of a lease counts from then, if no event says that the instance ended there. */
-  dated(failure: Failure, context: NodeContext): Failure {
-    const workedAt =
-      this.#unlogged.endOf(failure.instance, context) ??
-      failure.workedAt ??
-      this.#lastFormerCheck(failure, context);
-    return this.#beforeStall(failure, workedAt, context);
-  }
-
-  /** Without a good monitor of its own, the executor of a time alone counts from the last one of the ordinary executor. */
-  datedAlone(failure: Failure, assumed: NodeContext): Failure {
-    const { monitor, workedAt = monitor && addMs(assumed.now, -monitor.intervalMs) } = failure;
-    return this.#beforeStall(failure, workedAt, assumed);
-  }
-
-  /** A failure that is found after a stall counts from its beginning. */
-  #beforeStall(failure: Failure, workedAt: Instant | undefined, context: NodeContext): Failure {
-    const stalledAt = this.#stalls.recent(context);
-    const knownAt = earliest(workedAt, stalledAt && latest(stalledAt, startOf(failure, context)));
-    return knownAt === undefined ? failure : { ...failure, workedAt: knownAt };
-  }
-
-  /** The executor has never seen the instance work. The one before it has, at the latest one monitor before its end. */
-  #lastFormerCheck(failure: Failure, context: NodeContext): Instant | undefined {
-    const monitor = failure.monitor ?? this.#formerMonitor(failure, context);
-    const { now } = context;
-    if (monitor === undefined) return undefined;
-    const start = this.#start;
-    const isFirst = start !== undefined && msBetween(start.at, now) < FIRST_MONITOR_MS;
-    const since = isFirst ? start.unwatchedSince : now;
-    return latest(addMs(since, -monitor.intervalMs), startOf(failure, context));
-  }
-
-  /** A new agent that begins to watch an instance gets its end immediately, however long ago that was. */
-  #formerMonitor(failure: Failure, context: NodeContext): MonitorConfig | undefined {
-    const { state, self, now } = context;
-    const startAt = this.#start?.at;
-    if (startAt === undefined || msBetween(startAt, now) >= FIRST_WATCH_MS) return undefined;
-    if (failure.action !== 'exit' || startOf(failure, context) >= startAt) return undefined;
-    const work = workOf(state, failure.instance, self);
-    const role =
-      state.instance(failure.instance, self)?.role === 'promoted' ? 'promoted' : 'started';
-    return work && monitorsOf(work.primitive, work.shape, role)[0];
-  }
-
-  viewChanged(context: NodeContext): void {
-    this.#stalls.viewChanged(context);
-    this.#lookAtPeers(context);
   }
 
   #lookAtPeers(context: NodeContext): void {
@@ -275,16 +211,6 @@ export class LocalHistory implements NodePart {
     return knownEvents(this.completed({ kind: 'events', events, last: state.lastEvent }, context));
   }
 
-  /** A command of the leader that ends an incarnation, with the time since that was last heard. */
-  timed(command: Unstamped<Command>, { state, now }: NodeContext): Unstamped<Command> {
-    if (command.kind !== 'lost' && command.kind !== 'alone') return command;
-    const node = command.kind === 'lost' ? command.node : command.peer;
-    const heardAt = this.#heard.lastSign(node, command.incarnation, now);
-    if (heardAt === undefined || state.level < HISTORY_LEVEL) return command;
-    const silentMs = heardAt === 'unknown' ? heardAt : Math.round(msBetween(heardAt, now));
-    return { ...command, silentMs };
-  }
-
   /** An answer with the events that only this node knows so far. */
   completed(answer: EventsAnswer, context: NodeContext): EventsAnswer {
     const { state, wallMs, now } = context;
@@ -309,7 +235,7 @@ export class LocalHistory implements NodePart {
     const isKnown = this.#events.all.some(
       ({ what, at }) => what.kind === 'lease-ended' && msBetween(shut.at, at) > -SAME_TIME_MS,
     );
-    if (isKnown) this.#unlogged.shut(shut, inGate(context), context);
+    if (isKnown) this.#unlogged.inherit(shut, context);
     else this.#shut(shut, context, true);
   }
 
@@ -317,8 +243,7 @@ export class LocalHistory implements NodePart {
     this.#starts.gateShut(at);
     const { state, self: node } = context;
     if (state.member(node)?.incarnation !== incarnation) return;
-    const bound = inGate(context);
-    this.#unlogged.shut({ incarnation, at }, bound, context);
+    this.#unlogged.inherit({ incarnation, at }, context);
     const ended = endedWithLease(incarnation, context);
     if (ended === undefined) return;
     const cause = withoutAgent ? { withoutAgent } : {};
@@ -341,8 +266,4 @@ export class LocalHistory implements NodePart {
     const command = { kind: 'local-events', reports, atMs } as const;
     this.#proposals.add(PROPOSAL, command, (known) => isIn(known, first.report), now);
   }
-}
-
-function startOf({ instance }: Failure, { state, self, now, wallMs }: NodeContext): Instant {
-  return addMs(now, -Math.max(0, wallMs - (state.instance(instance, self)?.sinceMs ?? 0)));
 }

@@ -5,7 +5,7 @@ import { isExclusive } from '../../../model/ids.ts';
 import type { Order } from '../../../model/status.ts';
 import type { NodeContext } from '../context.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';
-import { needsLease } from './unlogged-runs.ts';
+import { needsLease } from '../work/duties.ts';
 import type { Kept, Waiting } from './waiting-failures.ts';
 
 /** Shorter stays are not worth a write to the disk. */

@@ -1,3 +1,4 @@
+import { beyondLease } from '../../../model/beyond-lease.ts';
 import { cloneShapeOf, isBound } from '../../../model/clone-shape.ts';
 import type { PrimitiveConfig } from '../../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
@@ -6,7 +7,7 @@ import { nodesThatMayRun } from '../../../model/may-run.ts';
 import { monitorsOf } from '../../../model/monitors.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
 import { primitivesOf } from '../../../model/resources.ts';
-import type { InstanceStatus, Order } from '../../../model/status.ts';
+import type { InstanceRole, InstanceStatus, Order } from '../../../model/status.ts';
 import { endsWithLease, mayOverlap } from '../../../model/takeover-needs.ts';
 import type {
   AbsentInstance,
@@ -18,7 +19,9 @@ import type {
 } from '../../executor/executor-io.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { noticeTypeOf } from '../../store/notified.ts';
+import type { NodeContext } from '../context.ts';
 import { featureNodes } from '../feature-node.ts';
+import type { Stopped } from '../members/gate-watch.ts';
 import { FOUND_LEVEL } from './reports.ts';
 
 /** Operations for each processor that may be starting at the same time, if the configuration sets no number. */
@@ -211,4 +214,29 @@ function cloneView(state: ClusterState, id: ResourceId): CloneView {
     available:
       config === undefined || clone === undefined ? nodes : nodesThatMayRun(config, clone, nodes),
   };
+}
+
+/** The role of an instance of this node after the heart has ended that much. */
+export function roleAfter(
+  stopped: Stopped,
+  instance: InstanceId,
+  role: InstanceRole,
+  { state, self }: Pick<NodeContext, 'state' | 'self'>,
+): InstanceRole {
+  if (stopped === 'nothing' || role === 'stopped') return role;
+  if (stopped === 'everything') return 'stopped';
+  const work = workOf(state, instance, self);
+  if (work === undefined || !isBound(instance, work.shape)) return role;
+  if (beyondLease(work.primitive) !== undefined || (stopped === 'gate' && work.isKept)) return role;
+  return work.isOnlyDemoted ? 'started' : 'stopped';
+}
+
+/** Whether the end of the lease ends the instance, or its role. */
+export function needsLease(
+  instance: InstanceId,
+  isPromoted: boolean,
+  context: Pick<NodeContext, 'state' | 'self'>,
+): boolean {
+  const role = isPromoted ? 'promoted' : 'started';
+  return roleAfter('gate', instance, role, context) !== role;
 }

@@ -2,6 +2,7 @@ import { isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
 import { mayOverlap } from '../../../model/takeover-needs.ts';
 import { expectedStart } from '../../executor/operations.ts';
+import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import { isLarge, type NodeContext } from '../context.ts';
 import type { Applied, NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';
@@ -21,8 +22,8 @@ export class ExpectedStarts implements NodePart {
   /** Prepared since the other node was heard last. */
   #isPrepared = false;
 
-  viewChanged(context: NodeContext): void {
-    if (isLarge(context)) return;
+  fromHeart({ kind }: HeartToAgent, context: NodeContext): void {
+    if (kind !== 'view' || isLarge(context)) return;
     const peer = onlyPeer(context);
     const seen = context.view?.peers.find(({ node }) => node === peer);
     const isMissed = seen !== undefined && (seen.late === true || !seen.heard);

@@ -12,17 +12,14 @@ import type { HeartLink } from '../members/heart-link.ts';
 import type { OwnMembership } from '../members/own-membership.ts';
 import type { NodeStart } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
-import type { LocalHistory } from '../observe/local-history.ts';
-import { OwnRuns } from '../observe/own-runs.ts';
 import { dutiesOf } from './duties.ts';
+import type { FailureTimes } from './failure-times.ts';
 import { FencingFailures, type Finding } from './fencing-failures.ts';
-import { OutsideProbes } from './outside-probes.ts';
 import type { Reports } from './reports.ts';
 import { ReturningCopies } from './returning-copies.ts';
 
 /** The operations of this node: passes what the log requires to the executor, and the results to the log. */
 export class OwnWork implements NodePart {
-  readonly runs: OwnRuns = new OwnRuns();
   readonly #executor: Executor;
   readonly #processors: number | undefined;
   readonly #membership: OwnMembership;
@@ -30,15 +27,12 @@ export class OwnWork implements NodePart {
   readonly #gates: GateWatch;
   readonly #reports: Reports;
   readonly #interim: InterimWork;
-  readonly #history: Pick<
-    LocalHistory,
-    'carriedOut' | 'dated' | 'operationBegan' | 'operationEnded'
-  >;
+  readonly #failures: FailureTimes;
   readonly #fencing = new FencingFailures();
   readonly #returning = new ReturningCopies();
-  readonly #outside: OutsideProbes;
   /** The inputs from which the executor's present duties were computed. */
   #reportedFrom: readonly unknown[] = [];
+  #parts: readonly NodePart[] = [];
   #vetoers: readonly NodePart[] = [];
 
   constructor(
@@ -48,30 +42,22 @@ export class OwnWork implements NodePart {
     gates: GateWatch,
     reports: Reports,
     interim: InterimWork,
-    history: Pick<LocalHistory, 'carriedOut' | 'dated' | 'operationBegan' | 'operationEnded'>,
+    failures: FailureTimes,
   ) {
     this.#executor = new Executor(start.firstOperation);
-    this.#outside = new OutsideProbes(start, this.runs);
     this.#processors = start.processors;
     this.#membership = membership;
     this.#heartLink = heartLink;
     this.#gates = gates;
     this.#reports = reports;
     this.#interim = interim;
-    this.#history = history;
+    this.#failures = failures;
   }
 
-  /** From now on these parts are asked before an order begins. */
+  /** From now on these parts are asked before an order begins, and notified when it is carried out. */
   obey(parts: readonly NodePart[]): void {
+    this.#parts = parts;
     this.#vetoers = parts.filter((part) => part.vetoes !== undefined);
-  }
-
-  /** The instances that a former agent has started, and the applied log does not show that. */
-  get startedAhead(): readonly InstanceId[] {
-    const { inherited } = this.#outside;
-    return inherited.length === 0
-      ? []
-      : this.runs.seenRunning.filter((id) => inherited.includes(id));
   }
 
   get stops(): readonly Order[] {
@@ -83,7 +69,7 @@ export class OwnWork implements NodePart {
   }
 
   deadline(): Instant | undefined {
-    return earliest(this.#executor.deadline(), this.#fencing.deadline(), this.#outside.deadline());
+    return earliest(this.#executor.deadline(), this.#fencing.deadline());
   }
 
   wake(context: NodeContext): void {
@@ -96,8 +82,6 @@ export class OwnWork implements NodePart {
   advance(context: NodeContext): void {
     const { state, self, incarnation } = context;
     this.#returning.follow(context);
-    const probe = this.#outside.next((instance) => this.#interim.takes(instance, context), context);
-    if (probe !== undefined) this.#perform({ kind: 'operate', operation: probe }, context);
     const gateOpen = this.#gates.isOpen(incarnation) && this.#heartLink.isGuarded;
     const awaitsGuard = this.#gates.isOpen(incarnation) && !gateOpen;
     const gateShut = this.#gates.isShut(incarnation);
@@ -148,13 +132,7 @@ export class OwnWork implements NodePart {
   }
 
   take(input: ExecutorInput, context: NodeContext): void {
-    if (input.kind === 'operation-done') {
-      this.#fencing.ended(input.operation, input.result);
-      this.runs.ended(input.operation, input.result);
-      this.#outside.ended(input.operation);
-      this.#history.operationEnded(input.operation, input.result, context);
-    }
-    if (input.kind === 'ended' && input.certain) this.runs.exited(input.instance);
+    if (input.kind === 'operation-done') this.#fencing.ended(input.operation, input.result);
     for (const effect of this.#executor.step(input, context.now)) this.#perform(effect, context);
   }
 
@@ -162,15 +140,13 @@ export class OwnWork implements NodePart {
     switch (effect.kind) {
       case 'operate':
         this.#fencing.began(effect.operation);
-        this.runs.began(effect.operation);
-        this.#history.operationBegan(effect.operation);
         return context.emit(effect);
       case 'prepare':
       case 'cancel':
       case 'watch':
         return context.emit(effect);
       case 'answer':
-        this.#history.carriedOut(effect, context);
+        for (const part of this.#parts) part.carriedOut?.(effect.order, effect.result, context);
         return this.#found(effect, context);
       case 'demoted':
         this.#heartLink.demoted(effect.instance, effect.assignment);
@@ -182,7 +158,7 @@ export class OwnWork implements NodePart {
       case 'found':
         return this.#reports.found(effect.instance, this.#membership.incarnation, context);
       case 'failure':
-        return this.#found(this.#history.dated(effect, context), context);
+        return this.#found(this.#failures.found(effect, context), context);
       default:
         return unreachable(effect);
     }

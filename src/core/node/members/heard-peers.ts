@@ -1,9 +1,10 @@
 import { addMs, type Instant, latest, msBetween } from '../../../base/instant.ts';
+import { HISTORY_LEVEL } from '../../../model/command.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { HeartView, PeerView } from '../../membership/heart-protocol.ts';
 import { viewPeriodMs } from '../../membership/view-schedule.ts';
 import type { RaftInput } from '../../raft/contract.ts';
-import { peerView } from '../context.ts';
+import { type NodeContext, peerView, type Silence } from '../context.ts';
 
 /** A busy host delays a report of the heart by less. */
 const LATE_MS = 500;
@@ -98,6 +99,12 @@ export class HeardPeers {
     const isReportNew = this.#viewAt !== undefined && this.#viewAt > earliestAt;
     if (isReportNew && peer.lastAt !== undefined) return peer.lastAt;
     return latest(earliestAt, peer.lastAt ?? earliestAt);
+  }
+
+  silenceOf(node: NodeId, incarnation: number, { state, now }: NodeContext): Silence {
+    const heardAt = this.lastSign(node, incarnation, now);
+    if (heardAt === undefined || state.level < HISTORY_LEVEL) return {};
+    return { silentMs: heardAt === 'unknown' ? heardAt : Math.round(msBetween(heardAt, now)) };
   }
 
   /** Whether the heart reports that the peer is silent, or that it does not hear this node. */

@@ -2,12 +2,13 @@ import type { Instant } from '../../../base/instant.ts';
 import { isBound } from '../../../model/clone-shape.ts';
 import type { Command } from '../../../model/command.ts';
 import { type InstanceId, isExclusive } from '../../../model/ids.ts';
-import type { Operation } from '../../../model/operation.ts';
 import { probeOperation } from '../../executor/operations.ts';
+import type { InterimWork } from '../alone/interim-work.ts';
 import { later, type NodeContext } from '../context.ts';
 import type { NodeStart } from '../node-io.ts';
-import type { OwnRuns } from '../observe/own-runs.ts';
-import { workOf } from './duties.ts';
+import type { NodePart } from '../node-part.ts';
+import { workOf } from '../work/duties.ts';
+import type { OwnRuns } from '../work/own-runs.ts';
 
 /** Most nodes have joined again by then, and the cluster has ordered its own probes. */
 const FIRST_MS = 500;
@@ -21,7 +22,8 @@ const FIRST_ID = 2 ** 41;
  * that this one cannot apply yet. So that the screens of the node stay true, it probes them itself, one after the other. Nothing
  * else depends on the results.
  */
-export class OutsideProbes {
+export class OutsideProbes implements NodePart {
+  readonly #interim: Pick<InterimWork, 'takes'>;
   readonly #runs: Pick<OwnRuns, 'isStopped'>;
   #nextId: number;
   #left: InstanceId[] = [];
@@ -35,7 +37,12 @@ export class OutsideProbes {
   /** Copies that a former agent has started alone. The log learns of them only by the probes after the next join. */
   #startedAlone: readonly InstanceId[];
 
-  constructor({ firstOperation, disk }: NodeStart, runs: Pick<OwnRuns, 'isStopped'>) {
+  constructor(
+    { firstOperation, disk }: NodeStart,
+    runs: Pick<OwnRuns, 'isStopped'>,
+    interim: Pick<InterimWork, 'takes'>,
+  ) {
+    this.#interim = interim;
     this.#startedAlone = (disk.unreported ?? []).flatMap(({ what }) =>
       what.kind === 'alone-started' && !isExclusive(what.instance) ? [what.instance] : [],
     );
@@ -47,17 +54,11 @@ export class OutsideProbes {
     return this.#roundAt;
   }
 
-  /** The instances that a former agent may have started, and the applied log does not show that. */
-  get inherited(): readonly InstanceId[] {
-    return [...this.#unapplied, ...this.#startedAlone];
-  }
-
-  ended(operation: number): void {
+  operationEnded(operation: number): void {
     if (operation === this.#running) this.#running = undefined;
   }
 
-  /** The probe to begin now, if any. `isWatched`: another part monitors that instance. */
-  next(isWatched: (instance: InstanceId) => boolean, context: NodeContext): Operation | undefined {
+  advance(context: NodeContext): void {
     const { state, self, incarnation, now, raft } = context;
     this.#inheritedUpTo ??= raft.configurationStatus().lastIndex;
     const isBehind = state.index < this.#inheritedUpTo;
@@ -74,20 +75,23 @@ export class OutsideProbes {
       this.#roundAt = undefined;
       if (isBehind) this.#unapplied = unappliedStarts(context);
       const plain = incarnation === 0 ? plainCopies(context) : copies;
-      this.#left = [...new Set([...plain, ...this.inherited])].filter(
-        (id) => !isWatched(id) && !this.#runs.isStopped(id) && hasMonitors(id, context),
+      this.#left = [...new Set([...plain, ...this.#unapplied, ...this.#startedAlone])].filter(
+        (id) =>
+          !this.#interim.takes(id, context) &&
+          !this.#runs.isStopped(id) &&
+          hasMonitors(id, context),
       );
     }
-    if (!this.#isNeeded || this.#running !== undefined || this.#roundAt !== undefined)
-      return undefined;
+    if (!this.#isNeeded || this.#running !== undefined || this.#roundAt !== undefined) return;
     const instance = this.#left.pop();
     const work = instance && workOf(state, instance, self);
     if (instance === undefined || work === undefined) {
       this.#roundAt = later(context, PAUSE_MS);
-      return undefined;
+      return;
     }
     this.#running = this.#nextId++;
-    return probeOperation(this.#running, { instance, incarnation }, work);
+    const operation = probeOperation(this.#running, { instance, incarnation }, work);
+    context.emit({ kind: 'operate', operation });
   }
 }
 

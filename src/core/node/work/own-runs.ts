@@ -1,0 +1,134 @@
+import type { Instant } from '../../../base/instant.ts';
+import type { InstanceId } from '../../../model/ids.ts';
+import type { AgentAction, Operation, OperationResult } from '../../../model/operation.ts';
+import { type Failure, type InstanceRole, NOT_RUNNING } from '../../../model/status.ts';
+import { isActive, isHealthy } from '../../executor/role-check.ts';
+import type { HeartToAgent } from '../../membership/heart-protocol.ts';
+import { FIRST_OUTSIDE } from '../alone/interim-state.ts';
+import type { NodeContext } from '../context.ts';
+import type { Stopped } from '../members/gate-watch.ts';
+import type { NodePart } from '../node-part.ts';
+import { roleAfter } from './duties.ts';
+
+/** One instance on this node, as this agent has last seen it. */
+export interface OwnRun {
+  readonly role: InstanceRole;
+  /** When an action or the heart gave it that role; undefined: it was found so. */
+  readonly since?: Instant | undefined;
+  /** The last moment at which it was known to work; undefined: this agent has never seen it work. */
+  readonly confirmedAt?: Instant | undefined;
+  /** The heart has stopped or demoted it, and it has not worked since. */
+  readonly isSwept?: true | undefined;
+  readonly failure?: Pick<Failure, 'action' | 'exitCode' | 'reason' | 'atMs'> | undefined;
+}
+
+/** The role that each action leaves if it succeeds. */
+const rolesAfter = {
+  start: 'started',
+  'migrate-from': 'started',
+  demote: 'started',
+  promote: 'promoted',
+  stop: 'stopped',
+  'migrate-to': 'stopped',
+} as const satisfies Partial<Record<AgentAction, InstanceRole>>;
+
+/**
+ * The table of what runs on this node. The results of all operations, the ends of processes and the gate messages of the heart
+ * write it. The log does not, so the table is also right without a quorum.
+ */
+export class OwnRuns implements NodePart {
+  readonly #runs = new Map<InstanceId, OwnRun>();
+  readonly #underWay = new Map<number, Pick<Operation, 'instance' | 'action'>>();
+  #shutAt: Instant | undefined;
+  #unlisted: Stopped = 'nothing';
+
+  get all(): ReadonlyMap<InstanceId, OwnRun> {
+    return this.#runs;
+  }
+
+  /** What the heart has ended of the instances that are not in the table. */
+  get unlisted(): Stopped {
+    return this.#unlisted;
+  }
+
+  isStopped(instance: InstanceId): boolean {
+    const run = this.#runs.get(instance);
+    return run === undefined ? this.#unlisted === 'everything' : run.role === 'stopped';
+  }
+
+  fromHeart(message: HeartToAgent, context: NodeContext): void {
+    if (message.kind === 'hello' && message.shut !== undefined) this.#unlisted = 'gate';
+    if (message.kind === 'gate' && !message.open) this.#shutAt = message.at ?? context.now;
+    if (message.kind !== 'all-down') return;
+    const isOver = message.incarnation <= message.retired || message.incarnation >= FIRST_OUTSIDE;
+    this.#sweep(isOver ? 'incarnation' : 'gate', this.#shutAt ?? context.now, context);
+    this.#shutAt = undefined;
+    if (message.isUnused) this.#unlisted = 'everything';
+    else if (this.#unlisted === 'nothing') this.#unlisted = 'gate';
+  }
+
+  operationBegan({ id, instance, action }: Operation, { now }: NodeContext): void {
+    this.#underWay.set(id, { instance, action });
+    if (action === 'start') this.#runs.set(instance, { role: 'started', since: now });
+  }
+
+  operationEnded(id: number, result: OperationResult, context: NodeContext): void {
+    const operation = this.#underWay.get(id);
+    this.#underWay.delete(id);
+    if (operation === undefined || result.status === 'cancelled') return;
+    const { instance, action } = operation;
+    const { status, exitCode, reason } = result;
+    const { now } = context;
+    if (action === 'monitor') return this.#monitored(instance, result, now);
+    if (!(action in rolesAfter)) return;
+    const change = action as keyof typeof rolesAfter;
+    const role = rolesAfter[change];
+    if (status === 'done' && exitCode === 0) {
+      this.#runs.set(instance, { role, since: now, confirmedAt: now });
+    } else if (status === 'refused' || status === 'not-installed') {
+      if (action === 'start') this.ended(instance);
+    } else {
+      this.failed({ instance, action: change, exitCode, reason }, context);
+    }
+  }
+
+  /** Its process has ended, or a monitor has not found it. */
+  ended(instance: InstanceId): void {
+    this.#runs.set(instance, { ...this.#runs.get(instance), role: 'stopped' });
+  }
+
+  /** An action has failed, or an executor takes the instance to have failed. What the heart has ended is no failure of its own. */
+  failed(
+    { instance, action, exitCode, reason }: Omit<Failure, 'node' | 'atMs'>,
+    { wallMs: atMs }: NodeContext,
+  ): void {
+    const run = this.#runs.get(instance) ?? { role: 'started' };
+    if (run.isSwept) return;
+    this.#runs.set(instance, { ...run, failure: { action, exitCode, reason, atMs } });
+  }
+
+  #monitored(instance: InstanceId, result: OperationResult, now: Instant): void {
+    if (result.status === 'done' && result.exitCode === NOT_RUNNING) return this.ended(instance);
+    if (!isActive(result)) return;
+    const role = isHealthy('promoted', result) ? 'promoted' : 'started';
+    const run = this.#runs.get(instance);
+    if (run?.role === role && run.isSwept) return;
+    const since = run?.role === role ? run.since : undefined;
+    this.#runs.set(instance, { role, since, confirmedAt: now, failure: run?.failure });
+  }
+
+  /** An operation that began before may still succeed, although nothing remains of it. */
+  #sweep(stopped: Stopped, at: Instant, context: NodeContext): void {
+    for (const [id, { instance, action }] of this.#underWay) {
+      if (roleAfter(stopped, instance, 'promoted', context) === 'promoted') continue;
+      if (action !== 'stop' && action !== 'demote') this.#underWay.delete(id);
+    }
+    for (const [instance, run] of this.#runs) {
+      // It may have been found dead while the gate was closing.
+      const former = run.failure !== undefined && run.role === 'stopped' ? 'started' : run.role;
+      const role = roleAfter(stopped, instance, former, context);
+      if (role !== former)
+        this.#runs.set(instance, { role, since: at, confirmedAt: at, isSwept: true });
+    }
+  }
+}
