@@ -15,6 +15,7 @@ import type { DeclaredRequest } from './declared/declared.ts';
 import type { FencingReport } from './fencing-report.ts';
 import type { BegunCommand } from './host-commands.ts';
 import type { HostResponse } from './host-questions.ts';
+import type { ProgressReport } from './progress-report.ts';
 import type { OwnReport } from './seen-status.ts';
 import type { TwoNodeReport } from './two-node-report.ts';
 
@@ -317,6 +318,8 @@ export interface StatusReport {
   readonly failover: { readonly detectMs: number; readonly takeoverMs: number };
   readonly links: readonly LinkReport[];
   readonly peers: readonly PeerReport[];
+  /** How far the members are, including the asked one. Those of an older version are missing. */
+  readonly progress?: readonly ProgressReport[] | undefined;
   /** The regular report of the heart is this late, so `peers` is old; absent: it is in time. */
   readonly peersLateMs?: number;
   readonly options: ClusterConfig['options'];

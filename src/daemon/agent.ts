@@ -18,6 +18,8 @@ import type { MemberAddress } from '../model/status.ts';
 import { DecisionKeeper } from '../runtime/decisions/decision-keeper.ts';
 import { damageText } from '../runtime/disk/damaged-log.ts';
 import type { LogStore } from '../runtime/disk/log-store.ts';
+import { writeCheckPath } from '../runtime/disk/log-store.ts';
+import { WriteCheck } from '../runtime/disk/write-check.ts';
 import { openGates } from '../runtime/gate/open-gates.ts';
 import { hasSystemd } from '../runtime/has-systemd.ts';
 import {
@@ -101,6 +103,7 @@ export class Agent {
   readonly #copied: CopiedNodes;
   readonly #load: LoadMeter;
   readonly #readiness: ReadinessWatch;
+  readonly #writeCheck: WriteCheck;
   readonly #machine: NodeMachine;
   readonly #driver: Driver<NodeInput, NodeEffect>;
   readonly #waiting = new Map<number, (response: ApiResponse) => void>();
@@ -261,6 +264,7 @@ export class Agent {
       directory: decisionDirectory(directories),
       onTrouble: (reason) => journal('warning', `agent: decisions cannot be recorded: ${reason}`),
     });
+    this.#writeCheck = new WriteCheck({ path: writeCheckPath(logDirectory(directories)) });
     this.#machine = new NodeMachine(
       machineStart({
         node,
@@ -341,6 +345,7 @@ export class Agent {
       this.#ports.close(),
     ]);
     this.#peerRequests.close();
+    this.#writeCheck.close();
     this.#resources.close();
     this.#fenceDevices.close();
     this.#heart.close();
@@ -413,6 +418,11 @@ export class Agent {
     switch (effect.kind) {
       case 'send':
         this.#peerGate.send(effect.to, effect.message);
+        return;
+      case 'check-disk':
+        void this.#writeCheck
+          .run()
+          .then((error) => this.#driver.feed({ kind: 'disk-checked', error }));
         return;
       case 'persist':
         return this.#log.write(effect.ticket, effect.write);

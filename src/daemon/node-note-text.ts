@@ -2,6 +2,7 @@ import { unreachable } from '../base/assert.ts';
 import type { LossNote } from '../core/membership/loss.ts';
 import type { NodeNote } from '../core/node/node-io.ts';
 import type { RaftNote } from '../core/raft/notes.ts';
+import { behindText } from '../model/progress.ts';
 import type { Urgency } from '../runtime/journal.ts';
 
 interface Line {
@@ -51,6 +52,14 @@ export function nodeNoteText(note: NodeNote): Line | undefined {
       };
     case 'decided':
       return undefined; // The orders are events of the cluster.
+    case 'disk-check':
+      return note.error === undefined
+        ? undefined
+        : { urgency: 'error', text: `a test write beside the log has failed: ${note.error}` };
+    case 'behind':
+      return note.cause === undefined
+        ? { urgency: 'notice', text: 'this node can work again' }
+        : { urgency: 'warning', text: `this node cannot work: ${behindText(note.cause)}` };
     case 'disk-trouble':
       return note.reason === undefined
         ? { urgency: 'notice', text: 'the disk is writable again: this node votes again' }

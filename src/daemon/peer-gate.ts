@@ -72,7 +72,8 @@ export class PeerGate {
       this.#announced.add(peer.number);
     }
     // A node that is behind may not know yet that its leader is a witness.
-    return message.kind === 'raft' ? this.#fromRaft(from, message.message, true) : message;
+    const hasEntries = message.kind === 'raft' && message.padding === undefined;
+    return hasEntries ? this.#fromRaft(from, message.message, true) : message;
   }
 
   /** False if it was not sent. */
@@ -198,6 +199,8 @@ export class PeerGate {
       case 'pair':
       case 'clock':
       case 'distances':
+      case 'echo-request':
+      case 'echo':
       case 'log-health':
       case 'read-request':
       case 'package-offer':

@@ -29,6 +29,8 @@ const senders: Readonly<Record<IncomingMessage['kind'], readonly PeerKind[]>> = 
   'read-index': members,
   'term-request': nodes,
   'term-reply': nodes,
+  'echo-request': members,
+  echo: members,
   distances: members,
   'log-health': members,
   'feed-request': nodes,

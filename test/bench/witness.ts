@@ -8,6 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { bundle } from '../../build/bundle.ts';
 import { ClusterVoter } from '../../src/features/witness/process/cluster-voter.ts';
 import { nodeId } from '../../src/model/ids.ts';
+import { WriteCheck } from '../../src/runtime/disk/write-check.ts';
 import { floatingIp, TestCluster, webConfig } from '../e2e/cluster.ts';
 import { createWitnessedPair, startWitness } from '../e2e/witnessed-pair.ts';
 import { Lab } from '../lab/lab.ts';
@@ -182,6 +183,7 @@ class ManyClusters {
 
 function startNode(directories: Parameters<typeof ClusterVoter.start>[0]['directories']) {
   return ClusterVoter.start({
+    writeCheck: new WriteCheck({ path: `${directories.state}/check` }),
     directories,
     hasRole: () => true,
     isSharedWitness: false,

@@ -31,6 +31,8 @@ const allowed: Readonly<Record<IncomingMessage['kind'] | 'sealed-snapshot' | 'un
   'read-index': 'voter learner witness',
   'term-request': 'voter learner',
   'term-reply': 'voter learner',
+  'echo-request': 'voter learner witness',
+  echo: 'voter learner witness',
   distances: 'voter learner witness',
   'log-health': 'voter learner witness',
   'feed-request': 'voter learner',

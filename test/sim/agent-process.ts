@@ -17,6 +17,7 @@ export interface AgentOutlets {
   readonly ports: HostPorts;
   send(to: NodeId, message: PeerMessage): void;
   persist(ticket: number, write: DiskWrite): void;
+  checkDisk(): void;
   toHeart(message: AgentToHeart): void;
   peers(peers: readonly PeerAddress[]): void;
   respond(id: number, response: ApiResponse): void;
@@ -79,6 +80,9 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
     switch (effect.kind) {
       case 'send':
         this.#outlets.send(effect.to, effect.message);
+        break;
+      case 'check-disk':
+        this.#outlets.checkDisk();
         break;
       case 'persist':
         this.#outlets.persist(effect.ticket, effect.write);

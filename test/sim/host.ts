@@ -539,6 +539,7 @@ export class Host {
         if (target !== undefined) this.#world.streams.send(this.index, target, message);
       },
       persist: (ticket, write) => this.disk.write(ticket, write),
+      checkDisk: () => this.disk.check((error) => agent.deliver({ kind: 'disk-checked', error })),
       toHeart: (message) => this.#toHeart(message),
       peers: (peers) => this.#setPeers(peers),
       respond: (id, response) => this.#world.respond(this.index, id, response),

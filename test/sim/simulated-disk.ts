@@ -42,6 +42,8 @@ export class SimulatedDisk<Image, Write> {
   #syncing: Waiting<Write>[] = [];
   #epoch = 0;
   #reader: DiskReader | undefined;
+  /** A check that waits for the end of a hang. */
+  #hangingCheck: (() => void) | undefined;
   writes = 0;
 
   constructor(
@@ -67,6 +69,8 @@ export class SimulatedDisk<Image, Write> {
     this.#full = false;
     this.#isFailing = false;
     this.#hangs = false;
+    this.#hangingCheck?.();
+    this.#hangingCheck = undefined;
     if (this.#isTroubled) {
       this.#isTroubled = false;
       this.#reader?.trouble(undefined);
@@ -93,6 +97,18 @@ export class SimulatedDisk<Image, Write> {
     this.writes += 1;
     this.#waiting.push({ ticket, write });
     if (this.#syncing.length === 0) this.#sync();
+  }
+
+  /** A write beside the log, which takes the mean time of a sync. It needs no new space. */
+  check(done: (error: string | undefined) => void): void {
+    if (this.#hangs) {
+      this.#hangingCheck = () => this.check(done);
+      return;
+    }
+    const { syncMinMs, syncMaxMs } = this.quality;
+    this.#queue.after((syncMinMs + syncMaxMs) / 2, () =>
+      done(this.#isFailing ? 'input/output error' : undefined),
+    );
   }
 
   /** The process is gone (or the whole host): some of its unsynced writes got to the disk, in order. */

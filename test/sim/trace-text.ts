@@ -6,6 +6,10 @@ const noise: ReadonlySet<string> = new Set([
   'remember',
   'remember-lease',
   'persisted',
+  'check-disk',
+  'disk-checked',
+  'echo-request',
+  'echo',
 ]);
 const LONGEST = 320;
 

@@ -11,6 +11,7 @@ import { Witness } from '../../src/features/witness/process/witness.ts';
 import type { ClusterReport } from '../../src/features/witness/process/witness-protocol.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { NodeDirectories } from '../../src/model/node-directories.ts';
+import { WriteCheck } from '../../src/runtime/disk/write-check.ts';
 import { removeScratch } from '../remove-scratch.ts';
 import { sendAsCopy } from './impostor.ts';
 import { createLoopbackCluster, type LoopbackCluster } from './loopback-cluster.ts';
@@ -77,6 +78,7 @@ async function startNode(
   onEnd: (end: VoterEnd) => void = () => {},
 ): Promise<ClusterVoter> {
   const node = await ClusterVoter.start({
+    writeCheck: new WriteCheck({ path: `${directories.state}/check` }),
     directories,
     hasRole: () => true,
     isSharedWitness: false,

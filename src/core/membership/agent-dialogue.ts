@@ -70,7 +70,7 @@ export class AgentDialogue {
         agent.leaves();
         break;
       case 'pong':
-        agent.reportsLate = message.reportsLate === true;
+        this.#takePong(message, now);
         break;
       default:
         unreachable(message);
@@ -136,9 +136,10 @@ export class AgentDialogue {
     const { leaseUntil } = guard;
     const leaseMs = leaseUntil === undefined ? undefined : msBetween(now, leaseUntil);
     const { configuration, voters } = guard.lease;
-    const peers = this.#parts.peers.view(now, timing);
+    const peers = this.#parts.peers.view(now, timing, views.fixedPeriodMs);
     const over = guard.lost ? { over: guard.lease.incarnation } : {};
-    const view = { leaseMs, peers, newest: { configuration, voters }, ...over };
+    const progress = this.#parts.progress.present(now);
+    const view = { leaseMs, progress, peers, newest: { configuration, voters }, ...over };
     out.toAgent({ kind: 'view', view });
   }
 
@@ -159,6 +160,15 @@ export class AgentDialogue {
     });
     guard.greet();
     views.changed();
+  }
+
+  #takePong(message: AgentToHeart & { readonly kind: 'pong' }, now: Instant): void {
+    const { agent, guard, progress } = this.#parts;
+    agent.reportsLate = message.reportsLate === true;
+    const before = progress.present(now)?.behind;
+    progress.take(message.progress, guard.shutGate.shut !== undefined, now);
+    // The next round of a witness may be seconds away.
+    if (progress.present(now)?.behind !== before) this.#parts.hurry(now);
   }
 
   #takeApplied(message: AgentToHeart & { readonly kind: 'applied' }, now: Instant): void {

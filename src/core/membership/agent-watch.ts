@@ -13,6 +13,12 @@ const firstWordMs = 15_000;
 /** A killed agent that is still there after this time is killed again. */
 const killAgainMs = 5000;
 
+/** A node is behind when it has had no working agent for this long. A restart takes less. */
+const downMs = 2000;
+/** Number of crashes in a row from which the agent counts as restarting, until one has answered for the time below. */
+const restartingCrashes = 2;
+const settledMs = 5000;
+
 interface Ping {
   readonly kind: 'ping';
   readonly ping: number;
@@ -65,6 +71,14 @@ export class AgentWatch {
   /** How long no agent has worked, in ms; 0 while one does. */
   idleMs(now: Instant): number {
     return this.#idleSince === undefined ? 0 : msBetween(this.#idleSince, now);
+  }
+
+  /** Why the agents of this node cannot be relied on at present; undefined: they can. */
+  trouble(now: Instant): 'agent-restarts' | 'agent-down' | undefined {
+    const state = this.#state;
+    const isSettled = state.kind === 'up' && msBetween(state.since, this.#signAt) >= settledMs;
+    if (this.#crashes >= restartingCrashes && !isSettled) return 'agent-restarts';
+    return this.idleMs(now) >= downMs ? 'agent-down' : undefined;
   }
 
   /** The end of the last agent that has worked for a while, or the start of this heart. */
@@ -191,6 +205,7 @@ export class AgentWatch {
 
   #kill(now: Instant): readonly AgentAction[] {
     if (this.#isSteady(now)) this.#unwatchedSince = addMs(this.#signAt, -pingMs);
+    if (this.#isSteady(now)) this.#crashes = 0;
     this.#state = { kind: 'killed', againAt: addMs(now, killAgainMs) };
     this.#idleSince ??= now;
     return [{ kind: 'kill' }];

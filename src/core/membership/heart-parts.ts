@@ -6,6 +6,7 @@ import type { HeartStart } from './heart-machine.ts';
 import { HeartOutbox } from './heart-outbox.ts';
 import type { AgentToHeart, HeartTiming } from './heart-protocol.ts';
 import { LeaseGuard } from './lease-guard.ts';
+import { OwnProgress } from './own-progress.ts';
 import { Pace } from './pace.ts';
 import { Peers } from './peers.ts';
 import { Rounds } from './rounds.ts';
@@ -26,6 +27,7 @@ export class HeartParts {
   readonly guard: LeaseGuard;
   readonly voter: Voter;
   readonly agent: AgentWatch;
+  readonly progress: OwnProgress;
   readonly pace: Pace;
   readonly views: ViewSchedule;
   readonly out: HeartOutbox;
@@ -37,6 +39,7 @@ export class HeartParts {
     this.self = self;
     this.run = start.run;
     this.agent = new AgentWatch(now, start.isEmbedded);
+    this.progress = new OwnProgress(this.agent, now);
     this.views = new ViewSchedule(start.isEmbedded === true);
     this.out = new HeartOutbox(() => this.agent.working);
     this.voter = new Voter(self, now, start.note);

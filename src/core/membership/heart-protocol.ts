@@ -1,6 +1,7 @@
 import type { Instant } from '../../base/instant.ts';
 import type { GateNumber } from '../../model/gate-number.ts';
 import type { InstanceId, LinkId, NodeId } from '../../model/ids.ts';
+import type { BehindCause, Progress } from '../../model/progress.ts';
 import type { ConfigurationIndex, Incarnation } from './packet.ts';
 
 /*
@@ -85,6 +86,17 @@ export interface TicketDeadline {
   readonly at: Instant;
 }
 
+/** The part of `Progress` that an agent knows by itself. */
+export interface AgentProgress {
+  readonly applied: number;
+  /** The log up to `applied` has all that happened on this node until then. Undefined: the last testimony stays. */
+  readonly completeUntil: Instant | undefined;
+  /** Undefined: this agent has not passed its first checks yet. */
+  readonly ableAt: Instant | undefined;
+  readonly behind: BehindCause | undefined;
+  readonly waitingSince: Instant | undefined;
+}
+
 export type AgentToHeart =
   /** First message of each agent process; what was promised and reported before, from disk (R8). */
   | {
@@ -152,10 +164,15 @@ export type AgentToHeart =
   /** The agent is about to end as planned (upgrade, restart): start it again immediately, and do not count a crash. */
   | { readonly kind: 'bye' }
   /**
-   * `reportsLate`: reports of the agent have waited too long for the log. When that changes, the last answer is repeated: an
-   * older heart would end at a new kind of message.
+   * `reportsLate`: reports of the agent have waited too long for the log. When that or `progress` changes, the last answer
+   * is repeated: an older heart would end at a new kind of message. An older agent sends no `progress`.
    */
-  | { readonly kind: 'pong'; readonly ping: number; readonly reportsLate?: true };
+  | {
+      readonly kind: 'pong';
+      readonly ping: number;
+      readonly reportsLate?: true;
+      readonly progress?: AgentProgress | undefined;
+    };
 
 export interface ShutGate {
   readonly incarnation: Incarnation;
@@ -223,6 +240,8 @@ export interface HeartView {
   readonly leaseMs: number | undefined;
   /** This incarnation is over, so the heart also stops what needs no lease. The applied log may not show that yet. */
   readonly over?: Incarnation;
+  /** What the heart states about this node. Absent: it is of an older version. */
+  readonly progress?: Progress | undefined;
   /** On a node without a vote in a large cluster: only the voters. */
   readonly peers: readonly PeerView[];
   /** The newest voter set that the heart knows, also from other nodes (R14). Absent: a heart of an older version. */
@@ -250,6 +269,10 @@ export interface PeerView {
   readonly agent: boolean;
   /** Its reports have waited too long for the log. */
   readonly reportsLate?: true;
+  /** Its last statement, also if it is silent now. Absent: one of the two nodes is of an older version. */
+  readonly progress?: Progress | undefined;
+  /** The greatest age that its testimony has in the agent while all works, in ms. */
+  readonly ageLimitMs?: number | undefined;
   readonly incarnation: Incarnation;
   readonly hears: readonly NodeId[];
   /** The D that this node grants it at present, in ms. */

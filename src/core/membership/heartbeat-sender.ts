@@ -6,7 +6,7 @@ import type { HeartTiming } from './heart-protocol.ts';
 import type { Lease } from './lease.ts';
 import { LinkTurns } from './link-turns.ts';
 import type { LinkWatch } from './link-watch.ts';
-import type { HeartbeatPacket, Incarnation } from './packet.ts';
+import type { HeartbeatPacket, Incarnation, StatedProgress } from './packet.ts';
 import type { PeerWatch } from './peer-watch.ts';
 import type { Peers } from './peers.ts';
 
@@ -19,6 +19,7 @@ export interface Round {
   readonly sequence: number;
   readonly agent: boolean;
   readonly reportsLate: boolean;
+  readonly progress: StatedProgress | undefined;
   readonly isWitness: boolean;
   /** A restart or an outage is announced: every copy is sent, and is to be answered. */
   readonly isAnnounced: boolean;
@@ -115,6 +116,7 @@ export class HeartbeatSender {
     if (round.takesTurns || watch.skipped > 0) packet.skipped = watch.skipped;
     if (round.isWitness) packet.witness = true;
     if (round.reportsLate) packet.reportsLate = true;
+    if (round.progress !== undefined) packet.progress = round.progress;
     if (this.#lease.isLearner) packet.learner = true;
     if (peer.isSpared) packet.pauseMs = peer.ownPauseMs;
     return packet;

@@ -5,6 +5,8 @@ import type { Configure, HeartParts } from './heart-parts.ts';
 import type { HeartTiming } from './heart-protocol.ts';
 import { HeartbeatSender, type Round } from './heartbeat-sender.ts';
 import { sooner } from './never.ts';
+import { newsOf } from './own-progress.ts';
+import type { StatedProgress } from './packet.ts';
 import type { PeerWatch } from './peer-watch.ts';
 import { Workers } from './workers.ts';
 
@@ -21,6 +23,8 @@ export class OwnRounds {
   #hasNewRuns = false;
   /** What the last round said about the reports of the agent. */
   #reportsLate = false;
+  /** The same about the progress (`newsOf`). */
+  #news = '';
 
   constructor(parts: HeartParts, departure: Departure) {
     this.#parts = parts;
@@ -57,7 +61,8 @@ export class OwnRounds {
     const isOut = guard.lost || this.#givenUp || this.#loop === 'gives-up' || hasWithdrawn;
     const incarnation = isOut ? 0 : lease.incarnation;
     pace.choose(peers, lease, timing, isAnnounced || isOut, now);
-    this.#followReports();
+    const progress = this.#parts.progress.inAges(now);
+    this.#followReports(progress);
     const isWorker = (peer: PeerWatch): boolean => pace.isWorker(peer, lease);
     const receivers = peers.list.filter((peer) => now >= peer.sendAt && !isWorker(peer));
     if (receivers.length === 0 && peers.list.length > 0 && configure.isLarge !== true) {
@@ -70,6 +75,7 @@ export class OwnRounds {
       sequence: sends.sent(now),
       agent: agent.working && this.#loop === 'none',
       reportsLate: this.#reportsLate,
+      progress,
       isWitness: pace.isWitness,
       isAnnounced,
       asksForLongest: isAnnounced || configure.wantsLongLease === true,
@@ -82,10 +88,13 @@ export class OwnRounds {
   }
 
   /** A slow heartbeat would bring the change seconds later. A witness runs nothing. */
-  #followReports(): void {
-    const { agent, pace, peers, guard } = this.#parts;
+  #followReports(progress: StatedProgress | undefined): void {
+    const { agent, pace, peers, guard, views } = this.#parts;
     const areLate = agent.reportsLate && !pace.isWitness;
-    if (areLate === this.#reportsLate) return;
+    const news = newsOf(progress);
+    if (areLate === this.#reportsLate && news === this.#news) return;
+    if (news !== this.#news) views.changed();
+    this.#news = news;
     this.#reportsLate = areLate;
     for (const peer of peers.list) {
       if (!pace.isWorker(peer, guard.lease)) peer.sendSoon();
@@ -99,7 +108,13 @@ export class OwnRounds {
     const { peers, guard, pace } = this.#parts;
     const { lease } = guard;
     const workers = peers.list.filter((peer) => pace.isWorker(peer, lease));
-    const news = [incarnation, agent, reportsLate, ...peers.heardOf(lease.voters)].join();
+    const news = [
+      incarnation,
+      agent,
+      reportsLate,
+      this.#news,
+      ...peers.heardOf(lease.voters),
+    ].join();
     return this.#workers.receivers(workers, news, timing, now);
   }
 

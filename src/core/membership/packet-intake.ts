@@ -72,6 +72,7 @@ export class PacketIntake {
       if (wasSlow && !peer.isSlow && pace.isWitness) this.#parts.askAll(now, timing);
       if (change === 'heard') this.#heard(peer, timing, now);
       else if (change === 'figures') views.changed();
+      if (this.#needsView(peer, timing, now)) views.restart(now);
       if (!isCopy && !peer.isSlow && this.#follows(peer)) {
         rounds.follow(now, timing.intervalMs);
       }
@@ -89,6 +90,12 @@ export class PacketIntake {
     if (grantMs > 0) this.#granted(peer.node, packet.incarnation, addMs(now, grantMs));
     this.#answer(peer.node, link, packet, refusal, grantMs);
     if (fresh && isLeaving) this.#departure.answered(peer.node);
+  }
+
+  /** The agent is to have the newer testimony of a peer before the last one is too old. */
+  #needsView(peer: PeerWatch, { intervalMs }: HeartTiming, now: Instant): boolean {
+    const isPrompt = this.#parts.views.fixedPeriodMs === undefined && !peer.isWitness;
+    return isPrompt && !peer.isSlow && peer.progress.needsView(intervalMs, now);
   }
 
   #answer(

@@ -1,4 +1,5 @@
 import type { LinkId, NodeId } from '../../model/ids.ts';
+import type { BehindCause } from '../../model/progress.ts';
 
 /**
  * Number of one admission of a node to the cluster: the log index of its join entry, so it only grows.
@@ -29,8 +30,10 @@ export interface HeartbeatPacket {
   readonly hears: readonly NodeId[];
   /** Whether the sender's agent works: without one a node stays a member only for a limited time. */
   readonly agent: boolean;
-  /** Reports of the sender's agent have waited too long for the log. Only the screens depend on it. */
+  /** Reports of the sender's agent have waited too long for the log. It is for older versions, which do not read `progress`. */
   readonly reportsLate?: true;
+  /** Absent: the sender's heart or agent is of an older version. */
+  readonly progress?: StatedProgress;
   /** Round-trip time to the receiver on this link as last measured, in ms; undefined before the first. */
   readonly rttMs: number | undefined;
   /** Whether one answer to this round is enough: then copies that arrive later need none. */
@@ -49,6 +52,15 @@ export interface HeartbeatPacket {
    * from a witness. Without this field the next one comes after an interval.
    */
   readonly pauseMs?: number;
+}
+
+/** `Progress` with ages in whole ms, because the receiver has another clock. */
+export interface StatedProgress {
+  readonly applied: number;
+  readonly testimony: { readonly index: number; readonly agoMs: number } | undefined;
+  readonly ableAgoMs: number;
+  readonly behind: BehindCause | undefined;
+  readonly waitingMs: number | undefined;
 }
 
 /** A voter's answer to one heartbeat, on the link on which that came. */

@@ -6,6 +6,7 @@ import type { PeerView } from './heart-protocol.ts';
 import { type LinkPauses, LinkWatch } from './link-watch.ts';
 import { never } from './never.ts';
 import type { HeartbeatPacket, Incarnation } from './packet.ts';
+import { ageLimitMs, PeerProgress } from './peer-progress.ts';
 
 /** Intervals without a packet on any link after which a peer is silent: more than one lost round. */
 const silentIntervals = 2.5;
@@ -30,6 +31,7 @@ const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
 export class PeerWatch {
   readonly node: NodeId;
   readonly grant: Grant = new Grant();
+  readonly progress: PeerProgress = new PeerProgress();
   #links: readonly LinkWatch[] = [];
   /** The peer's run as last proven; 0 before that. */
   #run = 0;
@@ -242,10 +244,13 @@ export class PeerWatch {
       this.#admission = packet.incarnation;
     }
     this.grant.arrived(now, packet.rttMs, bounds);
-    const isProof = this.#isUnproven && msBetween(this.#resumedAt, now) > backlogMs;
+    const hasWaited = msBetween(this.#resumedAt, now) <= backlogMs;
+    const hasNews = !hasWaited && this.progress.take(packet.progress, now);
+    const isProof = this.#isUnproven && !hasWaited;
     if (isProof) this.#isUnproven = false;
     const same =
       !isProof &&
+      !hasNews &&
       this.#agent === packet.agent &&
       this.#reportsLate === (packet.reportsLate === true) &&
       this.#incarnation === packet.incarnation &&
@@ -322,7 +327,9 @@ export class PeerWatch {
     for (const watch of this.#links) watch.stalled(now);
   }
 
-  view(now: Instant, bounds: GrantBounds): PeerView {
+  view(now: Instant, bounds: GrantBounds, viewMs?: number): PeerView {
+    const { intervalMs } = bounds;
+    const pauseMs = this.#heard ? this.#pauseMs : 0;
     return {
       node: this.node,
       heard: this.#heard,
@@ -332,6 +339,8 @@ export class PeerWatch {
       ...this.#overdue(now, bounds),
       agent: this.#agent,
       ...(this.#reportsLate ? { reportsLate: true } : {}),
+      progress: this.progress.view(),
+      ageLimitMs: ageLimitMs({ intervalMs, pauseMs, viewMs, isWitness: this.#isWitness }),
       incarnation: this.#incarnation,
       hears: this.#hears,
       grantMs: this.grant.grantMs(bounds),

@@ -135,8 +135,9 @@ export class Peers {
     for (const peer of this.#list) peer.stalled(now);
   }
 
-  view(now: Instant, bounds: GrantBounds): readonly PeerView[] {
-    return this.#list.map((peer) => peer.view(now, bounds));
+  /** `viewMs`: the time until the next view, if none is sent early. */
+  view(now: Instant, bounds: GrantBounds, viewMs?: number): readonly PeerView[] {
+    return this.#list.map((peer) => peer.view(now, bounds, viewMs));
   }
 }
 

@@ -20,6 +20,7 @@ export class ViewSchedule {
   #routineAt: Instant = never;
   #earliestAt: Instant = instant(Number.NEGATIVE_INFINITY);
   #isStale = false;
+  #fixedPeriodMs: number | undefined;
 
   constructor(isEmbedded: boolean) {
     this.#isEmbedded = isEmbedded;
@@ -40,11 +41,16 @@ export class ViewSchedule {
     return this.#isStale ? this.#earliestAt : never;
   }
 
+  /** The time between two views where they are not sent early for new figures, because that would cost too much. */
+  get fixedPeriodMs(): number | undefined {
+    return this.#fixedPeriodMs;
+  }
+
   changed(): void {
     this.#isStale = true;
   }
 
-  /** A new agent needs a view immediately. */
+  /** The regular view is due immediately, and the next ping goes with it. */
   restart(now: Instant): void {
     this.#routineAt = now;
   }
@@ -55,7 +61,9 @@ export class ViewSchedule {
 
   sent(peers: number, now: Instant): void {
     this.#isStale = false;
-    this.#routineAt = addMs(now, this.#isEmbedded ? periodMs.embedded : viewPeriodMs(peers));
+    const nextMs = this.#isEmbedded ? periodMs.embedded : viewPeriodMs(peers);
+    this.#routineAt = addMs(now, nextMs);
+    this.#fixedPeriodMs = this.#isEmbedded || peers > promptPeersMax ? nextMs : undefined;
     this.#earliestAt = peers > promptPeersMax ? addMs(now, peers * gapPerPeerMs) : now;
   }
 }

@@ -12,6 +12,7 @@ import type { GateWatch } from './members/gate-watch.ts';
 import type { HeardPeers } from './members/heard-peers.ts';
 import type { OwnMembership } from './members/own-membership.ts';
 import type { PairController } from './members/pair-controller.ts';
+import type { PeerStatements } from './members/peer-statements.ts';
 import type { NodePart } from './node-part.ts';
 import type { LocalHistory } from './observe/local-history.ts';
 import { ownReport } from './observe/own-report.ts';
@@ -42,6 +43,7 @@ export interface AnsweringParts {
   readonly proposals: PendingProposals;
   readonly requests: Requests;
   readonly runs: OwnRuns;
+  readonly statements: PeerStatements;
   readonly work: OwnWork;
   /** The problems of this node's disk. */
   readonly trouble: () => readonly string[];
@@ -82,6 +84,7 @@ export class ClientRequests {
       own: ownReport(this.#parts, context),
       isOutdated: commits.isOutdated(context.now),
       logTroubles: this.#parts.health.troubles(context),
+      progress: this.#parts.statements.reports(context),
       assumed: interim.state,
       peersLateMs: heard.lateMs(context.now),
       hearsForMs: (node) => heard.hearsForMs(node, context.now),

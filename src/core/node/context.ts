@@ -2,6 +2,7 @@ import { addMs, type Instant } from '../../base/instant.ts';
 import { isLargeCluster } from '../../model/cluster-size.ts';
 import type { Command } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
+import type { Progress } from '../../model/progress.ts';
 import type { AgentToHeart, HeartView, PeerView } from '../membership/heart-protocol.ts';
 import type { RaftInput } from '../raft/contract.ts';
 import type { Raft } from '../raft/raft.ts';
@@ -90,6 +91,14 @@ export function peerView(
   const peers = peersByName.get(view) ?? new Map(view.peers.map((peer) => [peer.node, peer]));
   peersByName.set(view, peers);
   return peers.get(node);
+}
+
+/** The last statement of a node, which may be this one, or silent by now. Undefined: not watched, or of an older version. */
+export function progressOf(
+  context: Pick<NodeContext, 'view' | 'self'>,
+  node: NodeId,
+): Progress | undefined {
+  return node === context.self ? context.view?.progress : peerView(context, node)?.progress;
 }
 
 /** The round trip on the best path to a peer, in ms; undefined: it is not heard, or not measured yet. */

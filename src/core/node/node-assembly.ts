@@ -26,13 +26,15 @@ import { HeartLink } from './members/heart-link.ts';
 import { LossController } from './members/loss-controller.ts';
 import { OwnLinks } from './members/own-links.ts';
 import { OwnMembership } from './members/own-membership.ts';
+import { OwnStatement } from './members/own-statement.ts';
 import { PairController } from './members/pair-controller.ts';
 import { PeerBook } from './members/peer-book.ts';
+import { PeerStatements } from './members/peer-statements.ts';
 import { ShorterSelfStop } from './members/shorter-self-stop.ts';
 import { TransitTimes } from './members/transit-times.ts';
+import { WaitingReports } from './members/waiting-reports.ts';
 import type { NodeStart } from './node-io.ts';
 import type { NodePart } from './node-part.ts';
-import { LateReports } from './observe/late-reports.ts';
 import { LocalHistory } from './observe/local-history.ts';
 import { OutsideProbes } from './observe/outside-probes.ts';
 import { LookUps } from './requests/look-ups.ts';
@@ -63,7 +65,8 @@ export class NodeAssembly {
   readonly load: OwnLoad = new OwnLoad(this.attributes);
   readonly readiness: OwnReadiness = new OwnReadiness(this.attributes);
   readonly requests: Requests;
-  readonly lateReports: LateReports;
+  readonly progress: OwnStatement;
+  readonly statements: PeerStatements = new PeerStatements();
   readonly lookUps: LookUps;
   readonly currentReads: CurrentReads;
   readonly links: OwnLinks;
@@ -102,17 +105,27 @@ export class NodeAssembly {
   readonly acting: Readonly<Record<LogCondition, readonly NodePart[]>>;
 
   /** `context`: that of the machine, which is made after its parts. */
-  constructor(start: NodeStart, context: () => NodeContext) {
+  constructor(start: NodeStart, context: () => NodeContext, isLogWriting: () => boolean) {
     const { disk, self, prng, now } = start;
     this.clock = new ClusterClock(start.wallOffsetMs);
     this.log = new AppliedLog(disk.snapshot, start.logLimits?.snapshotEvery);
     const firstId = prng.uint32() * FORWARDS_PER_PROCESS;
     this.sections = new SectionController(start.firstOperation);
     this.requests = new Requests(firstId, this.sections);
-    this.lateReports = new LateReports(
+    const waiting = new WaitingReports(
       this.proposals,
       this.requests.reports,
       ({ incarnation }) => this.gates.isShut(incarnation) || this.interim.state !== undefined,
+    );
+    this.progress = new OwnStatement(
+      {
+        waiting,
+        source: () => this.source.voter,
+        isLogWriting,
+        isGateOpen: (incarnation) => this.gates.isOpen(incarnation),
+        isHeartEmbedded: start.isHeartEmbedded === true,
+      },
+      now,
     );
     this.currentReads = new CurrentReads(firstId);
     this.lookUps = new LookUps(this.requests);
@@ -202,13 +215,13 @@ export class NodeAssembly {
       this.relay,
       this.source,
       this.requests,
-      this.lateReports,
+      this.progress,
       this.heartLink,
       this.log,
       this.health,
     ];
-    this.listening = [this.gates, this.deadlines, ...this.all, this.membership];
-    const answering = [this.clock, this.currentReads, this.requests, this.health];
+    this.listening = [this.gates, this.deadlines, this.statements, ...this.all, this.membership];
+    const answering = [this.clock, this.currentReads, this.requests, this.health, this.progress];
     this.acting = {
       whole: this.all,
       damaged: [...answering, this.log],

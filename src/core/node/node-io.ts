@@ -7,6 +7,7 @@ import type { FenceRun, FenceRunResult } from '../../model/fencing.ts';
 import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
 import type { NodeLoad } from '../../model/load.ts';
 import type { PortAnswer, PortCall } from '../../model/port-protocol.ts';
+import type { BehindCause } from '../../model/progress.ts';
 import type { ReachTarget } from '../../model/reach-targets.ts';
 import type { Lack, Listening } from '../../model/readiness/lacks.ts';
 import type { KeptDecision } from '../../model/saved-state.ts';
@@ -32,6 +33,7 @@ export type NodeInput =
   | { readonly kind: 'persisted'; readonly ticket: number }
   /** The disk accepts no writes at present (full, read-only), or accepts them again (undefined). */
   | { readonly kind: 'disk-trouble'; readonly reason: string | undefined }
+  | { readonly kind: 'disk-checked'; readonly error: string | undefined }
   | { readonly kind: 'heart'; readonly message: HeartToAgent }
   | Extract<ExecutorInput, { readonly kind: 'operation-done' | 'ended' }>
   /** A resource runs here that this node has not started. */
@@ -62,6 +64,8 @@ export type NodeInput =
 export type NodeEffect =
   | { readonly kind: 'send'; readonly to: NodeId; readonly message: PeerMessage }
   | { readonly kind: 'persist'; readonly ticket: number; readonly write: DiskWrite }
+  /** Makes a small durable write beside the log; answered by `disk-checked`, unless the disk hangs. */
+  | { readonly kind: 'check-disk' }
   | { readonly kind: 'heart'; readonly message: AgentToHeart }
   | Extract<ExecutorEffect, { readonly kind: 'operate' | 'cancel' | 'prepare' | 'watch' }>
   /** The connections to follow from now on; answered by inputs `connections`. */
@@ -225,4 +229,8 @@ export type NodeNote =
       readonly orders: number;
     }
   | { readonly kind: 'disk-trouble'; readonly reason: string | undefined }
+  /** The check of the disk fails, or passes again. */
+  | { readonly kind: 'disk-check'; readonly error: string | undefined }
+  /** This node cannot work, or can again (undefined). */
+  | { readonly kind: 'behind'; readonly cause: BehindCause | undefined }
   | { readonly kind: 'refused'; readonly text: string };

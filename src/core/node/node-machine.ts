@@ -68,7 +68,11 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#now = start.now;
     this.#raft = openRaft(start);
     this.#isRefilling = this.#raft.condition === 'damaged';
-    this.#parts = new NodeAssembly(start, () => this.#context);
+    this.#parts = new NodeAssembly(
+      start,
+      () => this.#context,
+      () => this.#disk.isWriting,
+    );
     this.#clients = new ClientRequests({ ...this.#parts, trouble: () => this.#trouble });
     this.#context = this.#makeContext();
   }
@@ -140,6 +144,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         this.#parts.clock.connected(input.peer, this.#context);
         this.#raftStep({ kind: 'stream-up', peer: input.peer });
         if (input.peer !== this.#raft.leader) return;
+        this.#parts.progress.feed.askAgain(this.#context);
         this.#parts.proposals.repeat(this.#now);
         this.#parts.requests.leaderConnected(this.#context);
         return;
@@ -150,7 +155,10 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         return this.#raftStep({ ...input, kind: 'snapshot', dropsTail });
       }
       case 'persisted':
+        this.#parts.progress.disk.written(this.#now);
         return this.#disk.persisted(input.ticket);
+      case 'disk-checked':
+        return this.#parts.progress.diskChecked(input.error, this.#context);
       case 'disk-trouble':
         return this.#diskTrouble(input.reason);
       case 'heart':
@@ -231,6 +239,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   #diskTrouble(reason: string | undefined): void {
     this.#trouble = reason === undefined ? [] : [reason];
     this.#parts.membership.diskChanged(reason, this.#now);
+    this.#parts.progress.disk.logTroubleChanged(reason);
     this.#raftStep({ kind: 'disk', isFull: reason !== undefined });
     this.#out.push({ kind: 'note', note: { kind: 'disk-trouble', reason } });
     if (reason !== undefined) this.#parts.leadership.handOver(this.#context);
@@ -263,8 +272,11 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
           this.#raftStep({ kind: 'persisted', ticket }),
         );
       }
-      case 'send':
-        return this.#send(effect.to, { kind: 'raft', message: effect.message });
+      case 'send': {
+        const { to, message } = effect;
+        const echo = this.#parts.progress.heartbeats.fieldsFor(to, message, this.#context);
+        return this.#send(to, { kind: 'raft', message, ...echo });
+      }
       case 'apply':
         for (const entry of effect.entries) this.#apply(entry);
         return;
@@ -452,6 +464,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 function isRoutine(input: NodeInput): boolean {
   return (
     input.kind === 'wake' ||
+    input.kind === 'disk-checked' ||
+    (input.kind === 'message' && input.message.kind.startsWith('echo')) ||
     (input.kind === 'message' &&
       input.message.kind === 'raft' &&
       (input.message.message.kind === 'heartbeat' ||

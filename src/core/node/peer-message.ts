@@ -8,11 +8,12 @@ import type { ReadMessage } from './log/current-reads.ts';
 import type { LogHealthMessage } from './log/log-health.ts';
 import type { FeedMessage } from './log/log-relay.ts';
 import type { ClockMessage } from './members/cluster-clock.ts';
+import type { EchoMessage, HeartbeatEcho } from './members/echoes.ts';
 import type { Sent } from './members/transit-times.ts';
 
 /** Messages between agents over their streams. Any of them may be lost when a stream breaks. */
 export type PeerMessage =
-  | { readonly kind: 'raft'; readonly message: RaftMessage }
+  | ({ readonly kind: 'raft'; readonly message: RaftMessage } & HeartbeatEcho)
   /** Promises of R4 to R6, and reports of R15. */
   | { readonly kind: 'loss'; readonly message: MembershipMessage }
   /** Pledges of T2, T3 and T7, and the question of T6. */
@@ -30,5 +31,6 @@ export type PeerMessage =
   | ReadMessage
   | DistanceMessage
   | FeedMessage
+  | EchoMessage
   | LogHealthMessage
   | ClockMessage;

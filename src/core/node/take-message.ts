@@ -19,6 +19,7 @@ export function takePeerMessage(
   switch (message.kind) {
     case 'raft':
       if (message.message.kind === 'heartbeat') parts.health.leaderHeard(context.now);
+      parts.progress.raftSays(from, message, context);
       context.raftStep({ kind: 'message', from, message: message.message });
       if (from === context.raft.leader) parts.commits.leaderHeard(context.now, commitIn(message));
       return doubtLeader(from, parts, context);
@@ -47,6 +48,9 @@ export function takePeerMessage(
     case 'term-request':
     case 'term-reply':
       return parts.currentReads.receive(from, message, context);
+    case 'echo-request':
+    case 'echo':
+      return parts.progress.receive(from, message, context);
     case 'log-health':
       return parts.health.receive(from, message, context);
     case 'distances':
@@ -81,7 +85,7 @@ export function takeHeartMessage(
   parts: NodeAssembly,
   context: NodeContext,
 ): void {
-  if (message.kind === 'ping') return parts.lateReports.pinged(message.ping, context);
+  if (message.kind === 'ping') return parts.progress.pinged(message.ping, context);
   const news = message.kind === 'view' ? parts.heard.changed(message.view, context.now) : [];
   for (const part of parts.listening) part.fromHeart?.(message, context);
   // Raft needs its new rank before it learns of a silent leader.

@@ -23,6 +23,11 @@ const SEGMENTS = 'segments';
 /** The segments have this name until the log of format 1 is retired. */
 const UNFINISHED = 'segments.new';
 
+/** The file of the `WriteCheck` for the log in this directory. It is beside the segments, so that it has their faults. */
+export function writeCheckPath(directory: string): string {
+  return join(directory, SEGMENTS, 'check');
+}
+
 export interface LogSettings
   extends Pick<
     RecordLogSettings,
@@ -166,7 +171,7 @@ export class LogStore {
   /** Copies the log to a new directory. No write may be queued. */
   async copyTo(directory: string): Promise<void> {
     // A process loses its lock when it closes any descriptor of that file (fcntl(2)).
-    const filter = (path: string): boolean => !/^(?:lock|spare-\d+)$/.test(basename(path));
+    const filter = (path: string): boolean => !/^(?:lock|check|spare-\d+)$/.test(basename(path));
     const options = { recursive: true, force: false, errorOnExist: true, filter };
     await cp(this.#settings.directory, directory, options);
   }

@@ -4,6 +4,8 @@ import type { NodeId } from '../../model/ids.ts';
 
 /** The small numbers (1 … 65535) that stand for node names in datagrams; the configuration gives them out. */
 export class NodeNumbers {
+  /** The greatest number in use. */
+  readonly highest: number;
   readonly #numbers = new Map<NodeId, number>();
   readonly #names = new Map<number, NodeId>();
   readonly #sorted: readonly NodeId[];
@@ -16,6 +18,7 @@ export class NodeNumbers {
       this.#numbers.set(node, number);
       this.#names.set(number, node);
     }
+    this.highest = Math.max(0, ...this.#names.keys());
     this.#sorted = sortedTexts(this.#numbers.keys());
   }
 

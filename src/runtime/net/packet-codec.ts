@@ -7,6 +7,7 @@ import type {
 } from '../../core/membership/packet.ts';
 import { isName, type NodeId, nodeId } from '../../model/ids.ts';
 import type { NodeNumbers } from './node-numbers.ts';
+import { FIRST_WORD, isWord, progressWords, readProgress, WORDS_MAX } from './progress-words.ts';
 
 /*
  * The plain text inside a sealed datagram: big-endian, fixed layout.
@@ -24,6 +25,8 @@ import type { NodeNumbers } from './node-numbers.ts';
  *
  *   0xffff: the sender is a witness | 0xff00: it has no vote | 0xff00 + n: a slow heartbeat, the next one within n × 100 ms
  *   0xfeff: its reports are late, which a witness never says
+ *
+ * Numbers from 0xe000 to 0xefff carry the progress of the sender in the same way (`progress-words.ts`).
  *
  * The voters of a newer set are sent by name: the receiver may not know their numbers yet.
  */
@@ -72,8 +75,8 @@ export type PacketProblem =
 export function packetBytesMax(nodes: number): number {
   const half = Math.max(listMax.short, Math.ceil(nodes / 2));
   return Math.max(
-    heartbeatBytes + 2 * (Math.min(nodes, listMax.any) + marksMax),
-    heartbeatBytes + skippedBytes + 2 * (half + marksMax),
+    heartbeatBytes + 2 * (Math.min(nodes + WORDS_MAX, listMax.any) + marksMax),
+    heartbeatBytes + skippedBytes + 2 * (half + marksMax + WORDS_MAX),
     ackBytes + 7 + votersMax * 65,
   );
 }
@@ -120,7 +123,9 @@ function encodeHeartbeat(
     at += 2;
     count += 1;
   }
-  for (const mark of marksOf(packet)) {
+  const hasRoom = count + WORDS_MAX <= listMax.any && numbers.highest < FIRST_WORD;
+  const words = hasRoom && packet.progress !== undefined ? progressWords(packet.progress) : [];
+  for (const mark of [...marksOf(packet), ...words]) {
     out.writeUInt16BE(mark, at);
     at += 2;
     count += 1;
@@ -201,6 +206,7 @@ function decodeHeartbeat(plain: Buffer, numbers: NodeNumbers): HeartbeatPacket |
   const length = listAt + 2 * plain.readUInt16BE(33);
   if (plain.length !== length) return plain.length < length ? 'truncated' : 'trailing-bytes';
   const listed: NodeId[] = [];
+  const words: number[] = [];
   const packet: { -readonly [K in keyof HeartbeatPacket]: HeartbeatPacket[K] } = {
     kind: 'heartbeat',
     incarnation: plain.readUIntBE(3, 6),
@@ -219,11 +225,14 @@ function decodeHeartbeat(plain: Buffer, numbers: NodeNumbers): HeartbeatPacket |
     const node = numbers.nameOf(number);
     if (node !== undefined)
       listed.push(node); // An unknown one joined just now: not an error.
+    else if (isWord(number)) words.push(number);
     else if (number === witnessMark) packet.witness = true;
     else if (number === learnerMark) packet.learner = true;
     else if (number === lateMark) packet.reportsLate = true;
     else if (number > marksFrom) packet.pauseMs = (number - marksFrom) * pauseUnitMs;
   }
+  const progress = readProgress(words);
+  if (progress !== undefined) packet.progress = progress;
   if ((flags & missesFlag) !== 0) packet.hears = numbers.allExcept(listed);
   return packet;
 }

@@ -11,6 +11,10 @@ export class DiskQueue {
     this.#emit = emit;
   }
 
+  get isWriting(): boolean {
+    return this.#writes.length > 0;
+  }
+
   /** `done` is called once the write is durable, in the order of the writes. */
   write(write: DiskWrite, done: () => void): void {
     const ticket = this.#nextTicket;

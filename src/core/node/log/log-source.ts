@@ -34,6 +34,11 @@ export class LogSource implements NodePart {
   #source: Source | undefined;
   #isFed = false;
 
+  /** The voter that feeds this node at present; undefined: the leader does. */
+  get voter(): NodeId | undefined {
+    return this.#isFed ? this.#source?.voter : undefined;
+  }
+
   deadline(): Instant | undefined {
     return this.#source?.answerBy ?? this.#source?.askAt;
   }

@@ -26,7 +26,8 @@ import { lastVoters } from '../log/voters-reached.ts';
 import { isWitness } from '../witness-role.ts';
 
 /** What a node knows beside its applied state. */
-export interface OwnKnowledge extends Pick<StatusReport, 'twoNode' | 'interim' | 'own'> {
+export interface OwnKnowledge
+  extends Pick<StatusReport, 'twoNode' | 'interim' | 'own' | 'progress'> {
   readonly isOutdated: boolean;
   readonly logTroubles: readonly LogTrouble[];
   readonly peersLateMs: number | undefined;
@@ -40,7 +41,16 @@ export function statusReport(
   context: NodeContext,
   incarnation: number,
   trouble: readonly string[],
-  { twoNode, interim, own, isOutdated, logTroubles, peersLateMs, hearsForMs }: OwnKnowledge,
+  {
+    twoNode,
+    interim,
+    own,
+    progress,
+    isOutdated,
+    logTroubles,
+    peersLateMs,
+    hearsForMs,
+  }: OwnKnowledge,
 ): StatusReport {
   const { state, view } = context;
   const planned = planNow(context);
@@ -66,6 +76,7 @@ export function statusReport(
     links: linkReports(context),
     peers: peerReports(context, hearsForMs),
     ...(peersLateMs === undefined ? {} : { peersLateMs }),
+    progress,
     options,
     nodes: state.config?.nodes ?? {},
     resources: state.config?.resources ?? [],

@@ -24,6 +24,7 @@ import { FEATURE_LEVEL, VERSION } from '../../../model/version.ts';
 import { damageText } from '../../../runtime/disk/damaged-log.ts';
 import { witnessLog } from '../../../runtime/disk/log-kinds.ts';
 import { LogStore } from '../../../runtime/disk/log-store.ts';
+import type { WriteCheck } from '../../../runtime/disk/write-check.ts';
 import { keepSeeds } from '../../../runtime/identity/keep-seeds.ts';
 import {
   failedSyncMark,
@@ -68,6 +69,8 @@ export interface ClusterVoterOptions {
   readonly hasRole: (voter: ClusterVoter) => boolean;
   /** False: it does not report itself as a shared witness, and answers no orders. */
   readonly isSharedWitness: boolean;
+  /** The voters of a process share it. */
+  readonly writeCheck: Pick<WriteCheck, 'run'>;
   /** Called once. The ports are closed by then, or will be soon. */
   readonly onEnd: (end: VoterEnd) => void;
 }
@@ -426,6 +429,11 @@ export class ClusterVoter {
     switch (effect.kind) {
       case 'send':
         this.#streams.send(effect.to, effect.message);
+        return;
+      case 'check-disk':
+        void this.#options.writeCheck
+          .run()
+          .then((error) => this.feed({ kind: 'disk-checked', error }));
         return;
       case 'persist':
         return this.#log.write(effect.ticket, effect.write);

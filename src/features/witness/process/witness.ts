@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { isLargeCluster } from '../../../model/cluster-size.ts';
 import { nodeId } from '../../../model/ids.ts';
 import type { NodeDirectories } from '../../../model/node-directories.ts';
+import { WriteCheck } from '../../../runtime/disk/write-check.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { everySecond } from '../../../runtime/time/every-second.ts';
 import { ClusterVoter, type VoterEnd } from './cluster-voter.ts';
@@ -46,6 +47,7 @@ interface Place {
 export class Witness {
   readonly #options: WitnessOptions;
   readonly #places = new Map<string, Place>();
+  readonly #writeCheck: WriteCheck;
   #joins = 0;
   #joined: Promise<unknown> = Promise.resolve();
   #isEnding = false;
@@ -53,6 +55,7 @@ export class Witness {
 
   constructor(options: WitnessOptions) {
     this.#options = options;
+    this.#writeCheck = new WriteCheck({ path: join(options.stateDirectory, '.check') });
   }
 
   async start(): Promise<void> {
@@ -143,6 +146,7 @@ export class Witness {
     this.#endLooks?.();
     for (const { timer } of this.#places.values()) clearTimeout(timer);
     await Promise.all([...this.#places.values()].map(({ voter }) => voter?.stop()));
+    this.#writeCheck.close();
   }
 
   #placeOf(id: string): Place {
@@ -170,6 +174,7 @@ export class Witness {
         directories,
         report: (urgency, text) => journal(urgency, `${place.voter?.node.cluster ?? id}: ${text}`),
         isSharedWitness: true,
+        writeCheck: this.#writeCheck,
         hasRole: (starting) => {
           role ??= new OwnRole(nodeId(starting.node.node), (request) => starting.ask(request));
           return role.check(starting.state);

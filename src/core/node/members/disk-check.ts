@@ -1,0 +1,51 @@
+import type { Instant } from '../../../base/instant.ts';
+import type { BehindCause } from '../../../model/progress.ts';
+import type { NodeContext } from '../context.ts';
+import { type Slowness, TimedCheck } from './timed-check.ts';
+
+/** A disk that stalls now and then, for example during each backup, is to be reported only the first time. */
+const slowness: Slowness = { maxMs: 5000, rememberedMs: 600_000 };
+
+/** Whether the disk completes durable writes. Those of the log show that; without any, the node makes one of its own. */
+export class DiskCheck {
+  readonly times: TimedCheck = new TimedCheck(slowness);
+  #isUnderWay = false;
+  #hasFailed = false;
+  #logTrouble: string | undefined;
+  /** The last write ended, but took too long. Only a quicker one shows that the disk works again. */
+  #wasTooSlow = false;
+
+  get cause(): BehindCause | undefined {
+    if (this.#hasFailed || this.#logTrouble !== undefined) return 'disk-fails';
+    return this.times.isOverdue || this.#wasTooSlow ? 'disk-hangs' : undefined;
+  }
+
+  /** `isLogWriting`: a write of the log is under way, and serves as the check. */
+  tick(isLogWriting: boolean, context: NodeContext): void {
+    if (!this.times.isDue(context.now) && this.cause === undefined) return;
+    this.times.begin(context.now);
+    if (isLogWriting || this.#isUnderWay) return;
+    this.#isUnderWay = true;
+    context.emit({ kind: 'check-disk' });
+  }
+
+  checked(error: string | undefined, context: NodeContext): void {
+    this.#isUnderWay = false;
+    if (this.#hasFailed !== (error !== undefined)) {
+      context.emit({ kind: 'note', note: { kind: 'disk-check', error } });
+    }
+    this.#hasFailed = error !== undefined;
+    if (error === undefined) this.written(context.now);
+  }
+
+  /** A write is durable. */
+  written(now: Instant): void {
+    const isFault = this.times.pass(now);
+    this.#wasTooSlow = isFault && !this.#hasFailed;
+  }
+
+  /** `reason`: why the log cannot be written; undefined: it can again. */
+  logTroubleChanged(reason: string | undefined): void {
+    this.#logTrouble = reason;
+  }
+}

@@ -1,0 +1,156 @@
+import { addMs, earliest, type Instant, instant } from '../../../base/instant.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import { AGE_LIMIT_MS, type BehindCause, WITNESS_CHECK_MS } from '../../../model/progress.ts';
+import type { AgentProgress } from '../../membership/heart-protocol.ts';
+import type { RaftMessage } from '../../raft/messages.ts';
+import { abstains, type NodeContext } from '../context.ts';
+import type { NodePart } from '../node-part.ts';
+import { DiskCheck } from './disk-check.ts';
+import {
+  type EchoMessage,
+  echoOf,
+  type HeartbeatEcho,
+  HeartbeatEchoes,
+  PADDING,
+} from './echoes.ts';
+import { FeedCheck } from './feed-check.ts';
+import type { WaitingReports } from './waiting-reports.ts';
+
+/** The clusters of a shared witness check at multiples of this time, so that several of them wake its process once. */
+const GRID_MS = 500;
+/** A witness repeats a question that has no answer after this time. */
+const RETRY_MS = 1000;
+
+export interface StatementSources {
+  readonly waiting: WaitingReports;
+  /** The voter that passes the log on to this worker. */
+  readonly source: () => NodeId | undefined;
+  readonly isLogWriting: () => boolean;
+  readonly isGateOpen: (incarnation: number) => boolean;
+  /** Such a heart sends no pings. */
+  readonly isHeartEmbedded: boolean;
+}
+
+/**
+ * Reports to the heart how far this node is (docs/dev/adr/0104): in the answer to each ping, and by repeating that answer when
+ * something changes. The pings also start the checks, so an idle agent needs no timer for them.
+ */
+export class OwnStatement implements NodePart {
+  readonly disk: DiskCheck = new DiskCheck();
+  readonly feed: FeedCheck;
+  readonly heartbeats: HeartbeatEchoes = new HeartbeatEchoes();
+  readonly #sources: StatementSources;
+  #lastPing = 0;
+  /** Without pings: when the next checks are due. */
+  #tickAt: Instant | undefined;
+  /** When the oldest waiting report becomes late. */
+  #lateAt: Instant | undefined;
+  /** What the last answer said, without the times. */
+  #said: string | undefined;
+  #behind: BehindCause | undefined;
+
+  constructor(sources: StatementSources, now: Instant) {
+    this.#sources = sources;
+    this.feed = new FeedCheck(sources.source);
+    this.#tickAt = sources.isHeartEmbedded ? now : undefined;
+  }
+
+  pinged(ping: number, context: NodeContext): void {
+    this.#lastPing = ping;
+    this.disk.tick(this.#sources.isLogWriting(), context);
+    this.feed.tick(context);
+    this.#said = undefined;
+    this.advance(context);
+  }
+
+  receive(from: NodeId, message: EchoMessage, context: NodeContext): void {
+    if (message.kind === 'echo-request') {
+      context.send(from, { kind: 'echo', ...echoOf(context), padding: PADDING });
+    } else if (Number.isInteger(message.commit)) {
+      this.feed.answered(from, message, false, context);
+      this.advance(context);
+    }
+  }
+
+  /** Call it before Raft gets the message. */
+  raftSays(
+    from: NodeId,
+    { message, padding, echo }: HeartbeatEcho & { readonly message: RaftMessage },
+    context: NodeContext,
+  ): void {
+    if (padding === undefined) return;
+    this.heartbeats.received(from, message);
+    if (echo === undefined) return;
+    this.feed.answered(from, echo, true, context);
+    this.advance(context);
+  }
+
+  diskChecked(error: string | undefined, context: NodeContext): void {
+    this.disk.checked(error, context);
+    this.advance(context);
+  }
+
+  roleChanged(_role: unknown, context: NodeContext): void {
+    this.feed.askAgain(context);
+  }
+
+  deadline(): Instant | undefined {
+    return earliest(this.disk.times.deadline, this.feed.times.deadline, this.#lateAt, this.#tickAt);
+  }
+
+  wake(context: NodeContext): void {
+    const { now } = context;
+    this.disk.times.wake(now);
+    this.feed.times.wake(now);
+    if (this.#tickAt === undefined || now < this.#tickAt) return;
+    const waitMs = this.feed.times.isOpen ? RETRY_MS : WITNESS_CHECK_MS;
+    this.#tickAt = instant(Math.floor((now + waitMs) / GRID_MS) * GRID_MS);
+    this.pinged(0, context);
+  }
+
+  advance(context: NodeContext): void {
+    const { now } = context;
+    this.feed.advance(context);
+    const { since, resultsSince } = this.#sources.waiting.look(context);
+    const lateAt = since === undefined ? undefined : addMs(since, AGE_LIMIT_MS);
+    // Less one millisecond, because the deadline is rounded.
+    const isLate = lateAt !== undefined && now > addMs(lateAt, -1);
+    this.#lateAt = isLate ? undefined : lateAt;
+    const progress: AgentProgress = {
+      applied: context.state.index,
+      completeUntil: this.#testifies(context) ? (since ?? now) : undefined,
+      ableAt: this.#ableAt,
+      behind: this.#cause(context),
+      waitingSince: resultsSince,
+    };
+    const has = [progress.completeUntil, progress.ableAt, since, resultsSince];
+    const said = [progress.behind, isLate, ...has.map((at) => at !== undefined)].join();
+    if (said === this.#said) return;
+    this.#said = said;
+    const late = isLate ? { reportsLate: true as const } : {};
+    context.toHeart({ kind: 'pong', ping: this.#lastPing, progress, ...late });
+  }
+
+  #cause(context: NodeContext): BehindCause | undefined {
+    const cause = this.disk.cause ?? this.feed.cause(context);
+    if (cause === this.#behind) return cause;
+    // Without a leader all nodes wait, and the journal says that already.
+    if ((cause ?? this.#behind) !== 'no-leader') {
+      context.emit({ kind: 'note', note: { kind: 'behind', cause } });
+    }
+    this.#behind = cause;
+    return cause;
+  }
+
+  get #ableAt(): Instant | undefined {
+    const [disk, feed] = [this.disk.times.passedAt, this.feed.times.passedAt];
+    return disk === undefined || feed === undefined ? undefined : earliest(disk, feed);
+  }
+
+  /** An agent that has never been current does not know what the log says about its node. */
+  #testifies(context: NodeContext): boolean {
+    const { waiting, isGateOpen } = this.#sources;
+    const wasCurrent = this.feed.times.passedAt !== undefined && !abstains(context);
+    return wasCurrent && isGateOpen(context.incarnation) && !waiting.isAheadOfLog;
+  }
+}

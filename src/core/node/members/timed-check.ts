@@ -1,0 +1,90 @@
+import { addMs, type Instant, latest, msBetween } from '../../../base/instant.ts';
+
+/** A check is repeated with the first ping after this time: every second one. */
+const AGAIN_MS = 1500;
+/** The time for a check while recent ones were quick. */
+const PATIENCE_MS = 2000;
+/** Recent slow checks extend that to this multiple of the slowest one. */
+const SLOW_FACTOR = 1.5;
+/** An agent that is woken up later than this has been stalled, and the answer may be waiting to be read. */
+const STALL_MS = 200;
+/** The least time for an answer. */
+const LEAST_MS = 700;
+
+export interface Slowness {
+  /** A check that takes longer has met a fault. One that takes less was only slow. */
+  readonly maxMs: number;
+  readonly rememberedMs: number;
+}
+
+/** The times of a check that is repeated: when it has last passed, and whether the present one takes too long. */
+export class TimedCheck {
+  readonly #slowness: Slowness;
+  #passedAt: Instant | undefined;
+  #open: { readonly since: Instant; overdueAt: Instant; wasExtended: boolean } | undefined;
+  #isOverdue = false;
+  #slowest: { readonly ms: number; readonly until: Instant } | undefined;
+
+  constructor(slowness: Slowness) {
+    this.#slowness = slowness;
+  }
+
+  /** Undefined: not since this agent has started. */
+  get passedAt(): Instant | undefined {
+    return this.#passedAt;
+  }
+
+  get isOpen(): boolean {
+    return this.#open !== undefined;
+  }
+
+  get isOverdue(): boolean {
+    return this.#isOverdue;
+  }
+
+  /** It passes before that while all works, so this wakes nothing up. */
+  get deadline(): Instant | undefined {
+    return this.#isOverdue ? undefined : this.#open?.overdueAt;
+  }
+
+  isDue(now: Instant): boolean {
+    const agoMs = this.#passedAt === undefined ? AGAIN_MS : msBetween(this.#passedAt, now);
+    return this.#open === undefined && agoMs >= AGAIN_MS;
+  }
+
+  /** `since`: the answer has been expected from then on. */
+  begin(now: Instant, since: Instant = now): void {
+    const patienceMs = Math.max(PATIENCE_MS, SLOW_FACTOR * this.#slowestMs(now));
+    const overdueAt = latest(addMs(since, patienceMs), addMs(now, LEAST_MS));
+    this.#open ??= { since, overdueAt, wasExtended: false };
+  }
+
+  wake(now: Instant): void {
+    const open = this.#open;
+    if (open === undefined || now < open.overdueAt) return;
+    if (open.wasExtended || msBetween(open.overdueAt, now) <= STALL_MS) {
+      this.#isOverdue = true;
+      return;
+    }
+    open.wasExtended = true;
+    open.overdueAt = addMs(now, LEAST_MS);
+  }
+
+  /** Returns whether it took so long that this was a fault. */
+  pass(now: Instant): boolean {
+    const ms = msBetween(this.#open?.since ?? now, now);
+    const isFault = ms > this.#slowness.maxMs;
+    if (!isFault && ms >= Math.max(PATIENCE_MS, this.#slowestMs(now)) / SLOW_FACTOR) {
+      const until = addMs(now, this.#slowness.rememberedMs);
+      this.#slowest = { ms: Math.max(ms, this.#slowestMs(now)), until };
+    }
+    this.#open = undefined;
+    this.#isOverdue = false;
+    this.#passedAt = now;
+    return isFault;
+  }
+
+  #slowestMs(now: Instant): number {
+    return this.#slowest !== undefined && now < this.#slowest.until ? this.#slowest.ms : 0;
+  }
+}
