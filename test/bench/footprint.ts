@@ -11,6 +11,7 @@ import {
   unitProcessesOf,
 } from './node-processes.ts';
 import { type BenchOptions, eachAge } from './options.ts';
+import { profileOf } from './perf-profile.ts';
 
 /** What was busy at the start settles in this time. */
 const settleSeconds = 10;
@@ -73,15 +74,22 @@ async function measure(subject: Subject, options: BenchOptions): Promise<void> {
     );
   const before = await look();
   const began = performance.now();
+  const isProfiled = options.perf && name === 'node';
+  const profile = isProfiled ? profileOf(active, options.seconds) : undefined;
   await pause(options.seconds * 1000);
   const after = await look();
   const percents = (performance.now() - began) / 100;
   if (after.some(({ length }) => length < 2))
     throw new Error(`a heart or agent of the ${name} has ended`);
-  const report = (metric: string, unit: string, samples: readonly number[], most: number): void => {
+  const report = (
+    metric: string,
+    unit: string,
+    samples: readonly number[],
+    most?: number,
+  ): void => {
     const title = (of: string) => ({ name: 'footprint', metric: `${of} (${where})`, unit });
     const ofActive = samples.filter((_, at) => hosts[at] === active);
-    const target = name === 'node' ? { medianMost: most } : {};
+    const target = name === 'node' && most !== undefined ? { medianMost: most } : {};
     options.report(measurement(title(`${metric} of a ${name}`), samples, target));
     if (!isBooted) return;
     options.report(
@@ -100,23 +108,30 @@ async function measure(subject: Subject, options: BenchOptions): Promise<void> {
     return (ticks * tickMs) / percents;
   });
   report('idle processor time', '% of a core', used, 1);
+  const wakeUps = after.map((processes, at) => {
+    const count = sum(processes, (it) => it.wakeUps) - sum(before[at] ?? [], (it) => it.wakeUps);
+    return (count * 10) / percents;
+  });
+  report('wake-ups', 'a second', wakeUps);
   for (const [at, host] of hosts.entries()) {
     const roles = `${host === leader ? ', leader' : ''}${host === active ? ', service' : ''}`;
     const details = describe(before[at] ?? [], after[at] ?? [], percents);
     options.progress(`${name} ${host.name}${roles}: ${details}`);
   }
+  if (profile !== undefined) options.progress(await profile);
 }
 
-/** The share of each process. */
+/** Memory, processor time and wake-ups of each process. */
 function describe(
   before: readonly NodeProcess[],
   after: readonly NodeProcess[],
   percents: number,
 ): string {
-  const parts = after.map(({ pid, name, pssKb, ticks }) => {
-    const earlier = before.find((other) => other.pid === pid)?.ticks ?? 0;
-    const percent = ((ticks - earlier) * tickMs) / percents;
-    return `${name} ${(pssKb / 1024).toFixed(1)} MiB ${percent.toFixed(2)} %`;
+  const parts = after.map(({ pid, name, pssKb, ticks, wakeUps }) => {
+    const earlier = before.find((other) => other.pid === pid);
+    const percent = ((ticks - (earlier?.ticks ?? 0)) * tickMs) / percents;
+    const rate = ((wakeUps - (earlier?.wakeUps ?? 0)) * 10) / percents;
+    return `${name} ${(pssKb / 1024).toFixed(1)} MiB ${percent.toFixed(2)} % ${rate.toFixed(1)}/s`;
   });
   return parts.join(', ');
 }

@@ -75,7 +75,7 @@ const withAgents: readonly string[] = ['failover', 'phases', 'pair', 'footprint'
 const withBothKinds: readonly string[] = ['failover', 'phases'];
 
 const usage = `usage: npm run bench -- NAME [--json] [--runs N] [--profile default|fast] [--minutes N] [--only TEXT,TEXT]
-                               [--seconds N] [--after SECONDS,SECONDS] [--floor] [--machines] [--agent AGENT,AGENT]
+                               [--seconds N] [--after SECONDS,SECONDS] [--floor] [--perf] [--machines] [--agent AGENT,AGENT]
 names: ${Object.keys(benches).join(', ')}
 agents (${withAgents.join(', ')}): ${webAgents.join(', ')}
 --machines: on hosts booted by systemd, the same as --agent systemd:nginx`;
@@ -94,6 +94,7 @@ function parsed() {
       seconds: { type: 'string', default: '60' },
       after: { type: 'string' },
       floor: { type: 'boolean', default: false },
+      perf: { type: 'boolean', default: false },
       machines: { type: 'boolean', default: false },
       profile: { type: 'string' },
       only: { type: 'string' },
@@ -136,11 +137,11 @@ async function main(): Promise<number> {
     ...(needsMachines ? machinePackages : []),
   ];
   if ((await prepareAsRoot({ packages, say: progress })).length > 0) return exitUnavailable;
-  const { json, profile, floor } = values;
+  const { json, profile, floor, perf } = values;
   const only = values.only?.split(',') ?? [];
   const profiles: readonly Profile[] =
     profile === 'default' || profile === 'fast' ? [profile] : ['default', 'fast'];
-  const options = { runs, minutes, seconds, after, floor, profiles, agents, only };
+  const options = { runs, minutes, seconds, after, floor, perf, profiles, agents, only };
   return await measure(await bench(), options, json);
 }
 

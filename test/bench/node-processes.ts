@@ -11,6 +11,8 @@ export interface NodeProcess {
   readonly name: string;
   readonly pssKb: number;
   readonly ticks: number;
+  /** How often its threads have gone to sleep. Other work on the machine hardly changes that. */
+  readonly wakeUps: number;
 }
 
 /** With the ticks of children that have ended, such as monitors. */
@@ -55,7 +57,8 @@ async function listed(host: Host, pids: string): Promise<readonly NodeProcess[]>
   const script = `for pid in $(${pids}); do
     pss=$(sed -n 's/^Pss: *\\([0-9]*\\) kB/\\1/p' /proc/$pid/smaps_rollup) || continue
     name=$(tr '\\0' ' ' </proc/$pid/cmdline | grep -oE 'heart|agent|batch|daemon' | tail -1)
-    echo "$pid $pss \${name:-$(tr ' ' _ </proc/$pid/comm)} $(sed 's/.*) //' /proc/$pid/stat)"
+    wakes=$(awk '/^voluntary_ctxt/ { n += $2 } END { print n + 0 }' /proc/$pid/task/*/status)
+    echo "$pid $pss $wakes \${name:-$(tr ' ' _ </proc/$pid/comm)} $(sed 's/.*) //' /proc/$pid/stat)"
   done`;
   const text = await host.execOrThrow(['/bin/bash', '-c', script]);
   return text
@@ -67,7 +70,7 @@ async function listed(host: Host, pids: string): Promise<readonly NodeProcess[]>
 
 /** Fields from `state` on (proc_pid_stat(5)): utime, stime, cutime, cstime are the 12th to 15th. */
 function readProcess(line: string): NodeProcess {
-  const [pid = '', pss, name = '', ...stat] = line.split(' ');
+  const [pid = '', pss, wakeUps, name = '', ...stat] = line.split(' ');
   const ticks = stat.slice(11, 15).reduce((total, field) => total + Number(field), 0);
-  return { pid, name, pssKb: Number(pss), ticks };
+  return { pid, name, pssKb: Number(pss), ticks, wakeUps: Number(wakeUps) };
 }

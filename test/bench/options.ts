@@ -24,6 +24,8 @@ export interface BenchOptions {
   readonly after: readonly number[];
   /** The smallest program with the same packets runs beside it, and is measured too. */
   readonly floor: boolean;
+  /** perf(1) shows where the node with the service spends its time. */
+  readonly perf: boolean;
   /** Only scenarios whose metric contains one of these texts; all, where there is none. */
   readonly only: readonly string[];
   /** For people: what is under way. */
