@@ -163,6 +163,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         return this.#diskTrouble(input.reason);
       case 'heart':
         if (input.message.kind === 'hello') this.#heartIsThere = true;
+        // The heartbeats of a resting leader need no wake-up of their own.
+        if (input.message.kind === 'ping' && this.#raft.role === 'leader')
+          this.#raftStep({ kind: 'wake' });
         return takeHeartMessage(input.message, this.#parts, this.#context);
       case 'operation-done':
         for (const part of this.#parts.all)

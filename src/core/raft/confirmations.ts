@@ -31,13 +31,18 @@ export class Confirmations<Question> {
     return this.#round;
   }
 
+  /** Whether a quorum has yet to answer the latest round. */
+  get isOpen(): boolean {
+    return this.#answered < this.#round;
+  }
+
   ask(question: Question): void {
     this.#waiting.push(question);
   }
 
   /** Begins a round if one is needed and none is in progress; returns true if its heartbeats must be sent. */
   begin(commit: number): boolean {
-    if (this.#waiting.length === 0 || this.#answered < this.#round) return false;
+    if (this.#waiting.length === 0 || this.isOpen) return false;
     this.#round += 1;
     for (const question of this.#waiting) {
       this.#asked.push({ question, round: this.#round, index: commit });

@@ -57,7 +57,7 @@ export interface RaftStart<Data extends SnapshotData = string> {
 }
 
 export type RaftInput<Data extends SnapshotData = string> =
-  /** The deadline has passed. */
+  /** The deadline has passed. A resting leader also uses an earlier one for its heartbeats. */
   | { readonly kind: 'wake' }
   | { readonly kind: 'message'; readonly from: NodeId; readonly message: RaftMessage }
   /** All writes up to this ticket are on disk. */

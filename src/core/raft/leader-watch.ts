@@ -25,6 +25,8 @@ export class LeaderWatch {
   patienceMs = 0;
   /** The leader sends only rare heartbeats, because another node passes the log on. */
   #isFed = false;
+  /** The leader has announced that its next heartbeat may come this much later, in ms. */
+  #restMs = 0;
   #rank = 0;
   /** 0: the voters are near to each other. */
   #roundTripMs = 0;
@@ -45,11 +47,15 @@ export class LeaderWatch {
     return this.#isFed;
   }
 
+  get restMs(): number {
+    return this.#restMs;
+  }
+
   /** Without a source this node expects the leader's heartbeats as often as others do. */
   setFed(isFed: boolean, now: Instant): void {
     this.#isFed = isFed;
     if (!isFed) this.#campaignBy(addMs(now, this.#settings.electionMaxMs));
-    else if (this.isHeard(now)) this.rearm(now);
+    else if (this.isHeard(now)) this.#arm(now);
   }
 
   /**
@@ -69,21 +75,30 @@ export class LeaderWatch {
   /** A voter that hears its leader refuses candidates, so that a node that returns disturbs no leader (4.2.3). */
   isHeard(now: Instant): boolean {
     if (this.#isSilent || this.#heardAt === undefined) return false;
-    return msBetween(this.#heardAt, now) < this.#settings.electionMinMs;
+    return msBetween(this.#heardAt, now) < this.#settings.electionMinMs + this.#restMs;
   }
 
   /** A message of the leader has arrived. */
-  heard(now: Instant): void {
+  heard(now: Instant, restMs: number): void {
     this.#heardAt = now;
     this.#isSilent = false;
-    this.rearm(now);
+    this.#restMs = restMs;
+    this.#arm(now);
   }
 
   /** A whole election timeout from now. */
   rearm(now: Instant): void {
+    this.#restMs = 0;
+    this.#arm(now);
+  }
+
+  /** After a rest the timeouts vary less, so that a leader that hangs is replaced nearly as soon as otherwise. */
+  #arm(now: Instant): void {
     const { electionMinMs, electionMaxMs } = this.#settings;
     const patienceMs = this.#isFed ? 1.5 * FED_HEARTBEAT_MS : this.patienceMs;
-    this.#campaignAt = addMs(now, patienceMs + this.#waitMs(electionMinMs, electionMaxMs));
+    const mostMs = electionMaxMs - Math.min(this.#restMs, (electionMaxMs - electionMinMs) / 2);
+    const waitMs = Math.max(patienceMs, this.#restMs) + this.#waitMs(electionMinMs, mostMs);
+    this.#campaignAt = addMs(now, waitMs);
     this.#queuedAt = undefined;
   }
 
@@ -137,7 +152,7 @@ export class LeaderWatch {
   leaderHeard(now: Instant): void {
     if (!this.#isSilent) return;
     this.#isSilent = false;
-    this.rearm(now);
+    this.#arm(now);
   }
 
   /** Another node is about to be elected: leaves it the time. */

@@ -17,6 +17,7 @@ import type { StepDownReason } from './notes.ts';
 import type { Progress } from './progress.ts';
 import { majority, reachedByMajority } from './quorum.ts';
 import { Replication } from './replication.ts';
+import { Rest } from './rest.ts';
 
 export type FollowerMessage =
   | AppendAccepted
@@ -48,6 +49,7 @@ export class Leadership {
   readonly #confirmations: Confirmations<Question> = new Confirmations();
   /** The no-op of this term: once it is committed, everything before it is too (5.4.2). */
   readonly #firstIndex: number;
+  readonly #rest: Rest;
   #heartbeatAt: Instant;
   #transfer: Transfer | undefined;
   /** The latest configuration whose removed members were dropped. */
@@ -62,6 +64,7 @@ export class Leadership {
     this.#core = core;
     this.#replication = new Replication(core);
     this.#replication.addMembers(log.lastIndex + 1, now);
+    this.#rest = new Rest(core, this.#replication);
     this.#firstIndex = log.lastIndex + 1;
     this.#settledConfiguration = log.committedConfiguration.index;
     this.#heartbeatAt = addMs(now, core.settings.heartbeatMs);
@@ -81,7 +84,7 @@ export class Leadership {
   deadline(): Instant | undefined {
     // Without peers there are no heartbeats.
     if (this.#replication.peers.length === 0) return undefined;
-    return earliest(this.#heartbeatAt, this.#transfer?.giveUpAt);
+    return earliest(addMs(this.#heartbeatAt, this.#rest.pauseMs), this.#transfer?.giveUpAt);
   }
 
   wake(now: Instant): void {
@@ -93,6 +96,7 @@ export class Leadership {
       return;
     }
     this.#replication.noteAcknowledgements();
+    this.#rest.beginRound(this.#isBusy, now);
     this.#sparePatient(now);
     const { commit } = this.#core.log;
     const isDue = (peer: NodeId): boolean =>
@@ -103,13 +107,28 @@ export class Leadership {
   }
 
   /** A follower has given up waiting for this leader: it gets all heartbeats until it asks to be spared again. */
-  missedBy(peer: NodeId): void {
+  missedBy(peer: NodeId, now: Instant): void {
     const progress = this.#replication.progressOf(peer);
     if (progress !== undefined) progress.patienceMs = 0;
+    this.#endRest(now);
+  }
+
+  /** The heart no longer hears a peer: a follower that is spared may soon be needed. */
+  peerSilent(peer: NodeId, now: Instant): void {
+    const progress = this.#replication.progressOf(peer);
+    if (progress === undefined || progress.feeding.isFed) return;
+    progress.restMs = 0;
+    this.#endRest(now);
+  }
+
+  /** Call it after every step. */
+  endRestIfBusy(now: Instant): void {
+    if (this.#isBusy) this.#endRest(now);
   }
 
   /** This node was stalled for this long, in milliseconds: it does not judge others by that time. */
   forgive(stalledMs: number, now: Instant): void {
+    this.#rest.end();
     this.#heartbeatAt = now;
     if (this.#transfer !== undefined) {
       const { giveUpAt } = this.#transfer;
@@ -169,14 +188,16 @@ export class Leadership {
     this.#confirmRound();
   }
 
-  streamUp(peer: NodeId): void {
+  streamUp(peer: NodeId, now: Instant): void {
     this.#replication.streamUp(peer);
+    this.#endRest(now);
   }
 
   /** A follower's message of this term. */
   receive(from: NodeId, reply: FollowerMessage, now: Instant): void {
     const progress = this.#replication.progressOf(from);
     if (progress === undefined) return; // Removed in the meantime.
+    if (reply.kind === 'heartbeat-reply' && reply.restMs === undefined) this.#endRest(now);
     if (reply.kind === 'heartbeat-reply' && reply.repair !== undefined) {
       if (reply.repair !== progress.repair?.request) this.#beginRepair(from, reply.repair);
       return;
@@ -237,6 +258,21 @@ export class Leadership {
     this.#replication.assertInvariants();
     const { log, term } = this.#core;
     assert(log.lastTerm === term, 'raft: a leader without an entry of its term');
+  }
+
+  get #isBusy(): boolean {
+    const { commit, lastIndex, stable } = this.#core.log;
+    const isWaiting = Math.min(commit, stable) < lastIndex;
+    return isWaiting || this.#transfer !== undefined || this.#confirmations.isOpen;
+  }
+
+  /** The next heartbeats come as usual, or at the end of the pause if that is earlier. */
+  #endRest(now: Instant): void {
+    const { pauseMs } = this.#rest;
+    if (pauseMs === 0) return;
+    const waitMs = msBetween(now, this.#heartbeatAt) + pauseMs;
+    this.#heartbeatAt = addMs(now, Math.min(waitMs, this.#core.settings.heartbeatMs));
+    this.#rest.end();
   }
 
   /**
@@ -414,7 +450,7 @@ export class Leadership {
     for (const peer of to) {
       const progress = this.#replication.progressOf(peer);
       if (progress === undefined || progress.sparedUntil !== undefined) continue;
-      this.#replication.heartbeat(peer, this.#confirmations.round);
+      this.#replication.heartbeat(peer, this.#confirmations.round, this.#rest.announcedMs);
     }
   }
 
@@ -428,21 +464,21 @@ export class Leadership {
     const answering = voters.filter((voter) => {
       const progress = this.#replication.progressOf(voter);
       if (progress === undefined) return voter === self;
-      const silentMs = msBetween(progress.heardAt, now);
-      return progress.patienceMs === 0 && silentMs < 2 * settings.heartbeatMs;
+      return progress.patienceMs === 0 && progress.silentMs(now) < 2 * settings.heartbeatMs;
     });
     const isQuorum = answering.length >= majority(voters.length);
     for (const peer of this.#replication.peers) {
       const progress = this.#replication.progressOf(peer);
       if (progress === undefined) continue;
-      const { patienceMs, match, heardAt, sparedUntil } = progress;
+      const { patienceMs, match, sparedUntil } = progress;
       const isComplete = match === log.lastIndex && voters.includes(peer);
       const isIdle =
         sparedUntil === undefined
-          ? msBetween(heardAt, now) < 2 * settings.heartbeatMs
+          ? progress.silentMs(now) < 2 * settings.heartbeatMs
           : now < sparedUntil;
       if (!isQuorum || patienceMs === 0 || !isComplete || !isIdle) progress.sparedUntil = undefined;
-      else progress.sparedUntil ??= addMs(now, patienceMs);
+      // The rounds before and after that time may each be later by a rest.
+      else progress.sparedUntil ??= addMs(now, patienceMs - 2 * (settings.restMs ?? 0));
     }
   }
 
@@ -453,7 +489,7 @@ export class Leadership {
     const heard = voters.filter((voter) => {
       if (voter === self) return true;
       const progress = this.#replication.progressOf(voter);
-      return progress !== undefined && msBetween(progress.heardAt, now) < settings.electionMaxMs;
+      return progress !== undefined && progress.silentMs(now) < settings.electionMaxMs;
     });
     return heard.length >= majority(voters.length);
   }

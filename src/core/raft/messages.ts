@@ -132,6 +132,8 @@ export interface HeartbeatMessage extends Reminder {
   readonly compareAfter?: number | undefined;
   /** The receiver has reported this hash, and a majority of the voters has other entries there (R19). */
   readonly outvoted?: HistoryHash | undefined;
+  /** Nothing happens, so the next heartbeat may come this much later than usual, in ms. */
+  readonly restMs?: number | undefined;
 }
 
 export interface HeartbeatReply {
@@ -148,6 +150,8 @@ export interface HeartbeatReply {
    * ignore it.
    */
   readonly patienceMs?: number;
+  /** The sender waits this much longer than usual for the next heartbeat, as it was asked. Older versions do not. */
+  readonly restMs?: number | undefined;
   /** Set while another node passes the committed entries on to the sender: it has them up to here. */
   readonly fedTo?: number;
   /** The sender's log is damaged, and this random number names its request for a repair. The reply counts for nothing else. */

@@ -53,6 +53,8 @@ export class Progress {
   patienceMs = 0;
   /** The follower is not needed at present: no heartbeat goes to it before this time. */
   sparedUntil: Instant | undefined;
+  /** How much longer than usual it waits for the next heartbeat, in ms, according to its last reply. */
+  restMs = 0;
   readonly feeding: Feeding = new Feeding();
   /** R17: its last request for a repair, and the entry that this leader has appended for it. */
   repair: HeartbeatMessage['repair'];
@@ -86,6 +88,11 @@ export class Progress {
   /** It has asked for a repair, and does not have the entry yet that completes it. */
   get isDamaged(): boolean {
     return this.repair !== undefined && this.#match < this.repair.index;
+  }
+
+  /** The time since its last answer, without the rest in which it was not asked, in ms. */
+  silentMs(now: Instant): number {
+    return Math.max(0, msBetween(this.heardAt, now) - this.restMs);
   }
 
   /** Whether another append may go out now. */
@@ -162,6 +169,7 @@ export class Progress {
   /** Forgets what is in flight, and probes again from the last match. */
   restart(): void {
     this.patienceMs = 0; // Another process may be at the other end.
+    this.restMs = 0;
     this.acknowledgementsSent = undefined;
     if (this.#state.kind !== 'snapshot') this.probeFrom(this.#match + 1);
   }

@@ -232,7 +232,7 @@ export class Raft<Data extends SnapshotData = string>
         else if (this.#watch.isFed && input.peer === this.#lastLeader) this.#reportFeeding();
         return;
       case 'stream-up':
-        if (this.#role.kind === 'leader') this.#role.leadership.streamUp(input.peer);
+        if (this.#role.kind === 'leader') this.#role.leadership.streamUp(input.peer, now);
         else this.#watch.peerReached(now);
         return;
       case 'snapshot':
@@ -261,6 +261,7 @@ export class Raft<Data extends SnapshotData = string>
     this.#core.apply();
     const leadership = this.#role.kind === 'leader' ? this.#role.leadership : undefined;
     leadership?.answerReads();
+    leadership?.endRestIfBusy(now);
     this.#core.releaseFiles((file) => leadership?.replication.isSending(file) ?? false);
     const roleChange = this.#roleChange();
     this.#answerQuestions(roleChange !== undefined);
@@ -383,7 +384,7 @@ export class Raft<Data extends SnapshotData = string>
     }
     this.#noteRefusal(from, refusal);
     outbox.send(from, { kind: 'pre-vote-reply', term, granted: false, ...reminder });
-    if (this.#role.kind === 'leader') this.#role.leadership.missedBy(from);
+    if (this.#role.kind === 'leader') this.#role.leadership.missedBy(from, now);
     // Both have lost the leader, and only this one of them can win.
     if (refusal === 'log-behind' && this.#role.kind === 'follower') this.#watch.hurry(now);
   }
@@ -450,6 +451,7 @@ export class Raft<Data extends SnapshotData = string>
   }
 
   #peerSilent(peer: NodeId, now: Instant): void {
+    if (this.#role.kind === 'leader') this.#role.leadership.peerSilent(peer, now);
     if (this.#role.kind === 'follower' && peer === this.#role.leader) this.#watch.leaderSilent(now);
   }
 
@@ -550,12 +552,13 @@ export class Raft<Data extends SnapshotData = string>
   #onLeader(from: NodeId, message: LeaderMessage, now: Instant): void {
     assert(this.#role.kind !== 'leader', 'raft: a second leader in one term');
     if (message.kind === 'heartbeat' && this.#checks.asksForRepair(from, message)) return;
+    const formerRestMs = this.leader === from ? this.#watch.restMs : 0;
+    this.#watch.heard(now, message.kind === 'heartbeat' ? (message.restMs ?? 0) : formerRestMs);
     if (this.leader !== from) {
       this.#role = { kind: 'follower', leader: from };
       this.#lastLeader = from;
       if (this.#watch.isFed) this.#reportFeeding();
     }
-    this.#watch.heard(now);
     switch (message.kind) {
       case 'append':
         if (!this.#checks.doubts(from, message, now)) acceptAppend(this.#core, from, message);
@@ -587,13 +590,14 @@ export class Raft<Data extends SnapshotData = string>
   #answerHeartbeat(leader: NodeId, round: number, compareAfter?: number): void {
     const history = compareAfter === undefined ? undefined : this.#core.history.next(compareAfter);
     const { log, outbox, received, term } = this.#core;
-    const { patienceMs, isFed } = this.#watch;
+    const { patienceMs, isFed, restMs } = this.#watch;
     outbox.send(leader, {
       kind: 'heartbeat-reply',
       term,
       round,
       ...(received === undefined ? {} : { received }),
       ...(patienceMs > 0 ? { patienceMs } : {}),
+      ...(restMs > 0 ? { restMs } : {}),
       ...(isFed ? { fedTo: log.commit } : {}),
       ...(history === undefined ? {} : { history }),
     });

@@ -85,7 +85,7 @@ export class Replication {
     for (const peer of this.#peers) this.#announceCommitTo(peer, this.#known(peer));
   }
 
-  heartbeat(peer: NodeId, round: number): void {
+  heartbeat(peer: NodeId, round: number, restMs: number): void {
     const { log, outbox, term } = this.#core;
     const progress = this.#known(peer);
     const { repair } = progress;
@@ -100,6 +100,7 @@ export class Replication {
       ...this.#reminder(peer, progress),
       ...this.#newAcknowledgements(peer, progress),
       ...this.comparison.question(peer),
+      ...(restMs > 0 ? { restMs } : {}),
     });
   }
 
@@ -181,6 +182,7 @@ export class Replication {
     const progress = this.#known(peer);
     if (reply.history !== undefined) this.comparison.answered(peer, reply.history);
     progress.patienceMs = patienceMs;
+    progress.restMs = reply.restMs ?? 0;
     progress.hasReceived(received === undefined ? received : Math.min(received, log.lastIndex));
     if (received !== undefined) this.replicate(peer);
     const isStuck = progress.heartbeatAnswered(round, now);

@@ -10,6 +10,11 @@ export interface RaftSettings {
   readonly electionMaxMs: number;
   /** How often an idle leader sends a heartbeat. At most half of `electionMinMs`. */
   readonly heartbeatMs: number;
+  /**
+   * While nothing happens, the leader waits this much longer between two heartbeats, and its followers for them (`Rest`).
+   * Undefined: it never does.
+   */
+  readonly restMs?: number | undefined;
   /** Largest number of entries in a message … */
   readonly maxEntriesPerMessage: number;
   /**

@@ -13,6 +13,8 @@ export interface PeerStatus {
   readonly state: ProgressState['kind'];
   /** The time since the peer's last answer. */
   readonly silentMs: number;
+  /** The leader rests: the peer is asked this much later than usual, in ms. */
+  readonly restMs?: number | undefined;
   /** Another node passes the log on to it: `match` is old, and it answers rarely. */
   readonly isFed?: true;
   /** Absent: its log is whole, as far as the leader knows. One that differs may still vote. */
@@ -64,9 +66,11 @@ function peersOf(replication: Replication, now: Instant): readonly PeerStatus[] 
   return replication.peers.flatMap((peer): PeerStatus[] => {
     const progress = replication.progressOf(peer);
     if (progress === undefined) return [];
-    const { match, state, heardAt, feeding } = progress;
+    const { match, state, heardAt, feeding, restMs } = progress;
     const fed = feeding.isFed ? { isFed: true as const } : {};
-    const status = { peer, match, state: state.kind, silentMs: msBetween(heardAt, now), ...fed };
+    const rest = restMs > 0 ? { restMs } : {};
+    const silentMs = msBetween(heardAt, now);
+    const status = { peer, match, state: state.kind, silentMs, ...fed, ...rest };
     if (progress.isDamaged) return [{ ...status, condition: 'damaged' }];
     return [replication.comparison.differs(peer) ? { ...status, condition: 'differs' } : status];
   });

@@ -41,6 +41,7 @@ const EXTRAS = [
   'history',
   'previousHash',
   'outvoted',
+  'restMs',
 ];
 
 /** Most messages are smaller. */

@@ -174,9 +174,12 @@ export class Leadership implements NodePart {
 }
 
 /** The newest entries are always on their way to some followers. */
-function isInStep({ state, silentMs, match, isFed }: PeerStatus, commit: number): boolean {
+function isInStep(peer: PeerStatus, commit: number): boolean {
+  const { state, silentMs, match, isFed, restMs = 0 } = peer;
   if (isFed === true) return silentMs < 2 * FED_HEARTBEAT_MS;
-  return state === 'replicate' && silentMs < IN_STEP_MS && match + IN_STEP_ENTRIES >= commit;
+  return (
+    state === 'replicate' && silentMs < IN_STEP_MS + restMs && match + IN_STEP_ENTRIES >= commit
+  );
 }
 
 /** The leader's scheduling: after every change of the facts it makes a new plan, and orders what that allows now. */

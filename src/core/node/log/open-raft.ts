@@ -6,8 +6,10 @@ import { Raft } from '../../raft/raft.ts';
 import { defaultRaftSettings } from '../../raft/settings.ts';
 import { type DiskState, defaultLogLimits, type NodeStart } from '../node-io.ts';
 
-/** The heart notices a dead leader long before: this is for one that hangs, and costs little when idle. */
+/** The heart notices a dead leader long before: this is for one that hangs. */
 const RAFT_HEARTBEAT_MS = 400;
+/** A resting leader sends its heartbeats when the heart's ping wakes it anyway. That comes about once a second. */
+const RAFT_REST_MS = 800;
 
 /** A shared witness sees these commands as they are. Other versions compare by the same list, so it must not change. */
 const outlined: readonly string[] = ['lead', 'join', 'leave', 'lost', 'down'];
@@ -32,7 +34,12 @@ export function openRaft({ self, disk, admittedAt, prng, now, logLimits }: NodeS
       admittedAt,
       condition: disk.condition,
       commandView,
-      settings: { ...defaultRaftSettings, heartbeatMs: RAFT_HEARTBEAT_MS, tailEntries },
+      settings: {
+        ...defaultRaftSettings,
+        heartbeatMs: RAFT_HEARTBEAT_MS,
+        restMs: RAFT_REST_MS,
+        tailEntries,
+      },
       prng,
       ...(disk.votedFor === undefined ? {} : { votedFor: disk.votedFor }),
       ...(disk.snapshot === undefined ? {} : { snapshot: disk.snapshot }),
