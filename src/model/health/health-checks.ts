@@ -168,7 +168,13 @@ export function questionOf({ form, timeoutMs, written }: HealthCheck, address: s
   }
   const to = { host: address, port: form.port };
   if (form.kind === 'port')
-    return { kind: 'port', to, needsReaction: written.connectOnly !== true, timeoutMs };
+    return {
+      kind: 'port',
+      to,
+      needsReaction: written.connectOnly !== true,
+      isFrequent: true,
+      timeoutMs,
+    };
   if (form.kind === 'dns') {
     const { name = '.', type } = form;
     return {
@@ -189,6 +195,7 @@ export function questionOf({ form, timeoutMs, written }: HealthCheck, address: s
     path: form.path,
     headers: name === undefined ? undefined : { host: isUsualPort ? name : `${name}:${form.port}` },
     login: form.login,
+    isFrequent: true,
     tls: form.kind === 'https' ? { name, trusts: trustOf(written, name) } : undefined,
     ...expected,
   };

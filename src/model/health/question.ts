@@ -11,7 +11,12 @@ export interface Endpoint {
   readonly port: number;
 }
 
-export interface PortQuestion extends Timed {
+interface Connected extends Timed {
+  /** It is repeated so often that its connections must not remain in TIME_WAIT. The host is an IP address then. */
+  readonly isFrequent?: boolean | undefined;
+}
+
+export interface PortQuestion extends Connected {
   readonly kind: 'port';
   readonly to: Endpoint;
   /**
@@ -21,7 +26,7 @@ export interface PortQuestion extends Timed {
   readonly needsReaction?: boolean | undefined;
 }
 
-export interface HttpQuestion extends Timed {
+export interface HttpQuestion extends Connected {
   readonly kind: 'http';
   readonly to: Endpoint | { readonly socket: string };
   /** With its query; percent-encoded. */
@@ -84,15 +89,15 @@ export interface CommandQuestion extends Timed {
 
 /**
  * `failed` is a fact about the service or the way to it. `unasked` is one about the node that asks, and says nothing about the
- * service. The text is a fragment for people, and never contains the body of an answer.
+ * service. The text is a fragment for people, and never contains the body of an answer. `error`: the message of the system.
  */
 export type Finding =
-  | { readonly kind: 'passed'; readonly text: string; readonly status?: number | undefined }
+  | { readonly kind: 'passed'; readonly text: string; readonly status?: HttpStatus | undefined }
   | {
       readonly kind: 'failed';
       readonly cause: FailureCause;
       readonly text: string;
-      readonly status?: number | undefined;
+      readonly status?: HttpStatus | undefined;
       readonly error?: string | undefined;
     }
   | {
@@ -101,6 +106,12 @@ export type Finding =
       readonly text: string;
       readonly error?: string | undefined;
     };
+
+export interface HttpStatus {
+  readonly code: number;
+  /** The words after the code. */
+  readonly phrase: string;
+}
 
 export type FailureCause =
   /** Nothing listens, or a firewall rejects. */

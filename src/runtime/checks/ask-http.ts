@@ -31,7 +31,7 @@ export function askHttp(question: HttpQuestion, run: Attempt): void {
     stream.on('end', () => judge(true));
     stream.write(request, 'latin1');
   };
-  openConnection(to, run, (socket) => {
+  openConnection(to, { resets: question.isFrequent }, run, (socket) => {
     if (tls === undefined) exchange(socket);
     else secure(socket, 'host' in to ? to.host : 'localhost', tls, run, exchange);
   });
@@ -50,7 +50,7 @@ function requestOf({ to, tls, path, method = 'GET', headers = {}, login }: HttpQ
   // A line break would let the author of a check send a request of another kind.
   const isSound = ([name, value]: readonly [string, string]): boolean =>
     /^[\w!#$%&'*+.^`|~-]+$/.test(name) && /^[\t -~\x80-\xff]*$/.test(value);
-  if (!/^[A-Z]+ [!-~]+$/.test(`${method} ${path}`) || ![...fields].every(isSound)) {
+  if (!/^[A-Z]+ [!-~\x80-\xff]+$/.test(`${method} ${path}`) || ![...fields].every(isSound)) {
     throw new Error('the request has an invalid character');
   }
   const lines = [...fields].map(
@@ -74,9 +74,10 @@ function findingOf(
   if (answer === 'foreign') return failed('protocol', 'the answer is not HTTP');
   if (answer === undefined)
     return isClosed ? failed('closed', 'connection closed without an answer') : undefined;
-  const { status, phrase, body, isComplete } = answer;
-  const line = `status ${status} ${phrase}`.trim();
-  if (!statuses.some(([first, last]) => first <= status && status <= last)) {
+  const { status: code, phrase, body, isComplete } = answer;
+  const status = { code, phrase };
+  const line = `HTTP status ${code}`;
+  if (!statuses.some(([first, last]) => first <= code && code <= last)) {
     return { kind: 'failed', cause: 'status', text: line, status };
   }
   if (text === undefined || body.includes(Buffer.from(text).toString('latin1')))

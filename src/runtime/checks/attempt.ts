@@ -117,7 +117,7 @@ export function findingOf(thrown: Error, isDatagram = false): Finding {
   const obstacle = obstacles[isOwnRoute ? 'EINVAL' : code];
   if (obstacle !== undefined)
     return { kind: 'unasked', cause: obstacle[0], text: obstacle[1], error };
-  const reason = 'reason' in first ? `TLS: ${first.reason}` : error;
-  const [cause, text] = failures[code] ?? ['protocol', reason];
+  if ('reason' in first) return failed('protocol', `TLS: ${first.reason}`);
+  const [cause, text] = failures[code] ?? ['protocol', error];
   return { kind: 'failed', cause, text, error };
 }

@@ -74,6 +74,7 @@ function certificateProblem(stream: TLSSocket, name: string, trusts: Trust): str
   const code = String(stream.authorizationError);
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return `certificate is not for ${name}`;
   if (code === 'CERT_HAS_EXPIRED') return 'certificate of its CA has expired';
+  if (/SELF_SIGNED|^UNABLE_TO/.test(code)) return 'certificate is not signed by a trusted CA';
   return `certificate is not trusted (${code})`;
 }
 

@@ -5,12 +5,13 @@ import { type InstanceId, instanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { Redactor } from '../../model/redactor.ts';
 import { secretOfParameter } from '../../model/secret-names.ts';
+import { type CheckAround, type CheckLimits, instanceProblem } from '../checks/instance-check.ts';
 import { killGroup } from '../gate/control-group.ts';
 import type { Cell } from '../gate/gate.ts';
 import { isAlive } from '../gate/proc.ts';
 import { journal } from '../journal.ts';
 import { pause, runCommand } from '../resources/command.ts';
-import type { ReadyCheck } from '../resources/process-parameters.ts';
+import { type ReadyCheck, readReady } from '../resources/process-parameters.ts';
 import { programTrouble } from '../resources/program-trouble.ts';
 import { commandResult, gateShut, ocf, result } from '../resources/result.ts';
 import { servicePath } from '../resources/service-command.ts';
@@ -18,19 +19,19 @@ import { missingSecretText, storedBytes, storedSecret, storedSecrets } from '../
 import { ContainerFiles, type ContainerRecord } from './container-files.ts';
 import { causeInOutput, type ExitPlace, exitCodeOf, exitText, KILLED_CODE } from './end-cause.ts';
 import { isRunning, watchEnd } from './end-watch.ts';
-import { type HealthAround, healthCheck, healthProblem } from './health.ts';
 import { containerLogPath } from './log-file.ts';
 import { Networks, releaseNameServer } from './networks.ts';
 import {
   containerName,
   hasUnifiedGroups,
   podman,
+  podmanEnvironment,
   podmanError,
   unifiedGroupsText,
 } from './podman.ts';
 import { prepareRun, type RunSpec } from './run-arguments.ts';
 
-export interface ContainersOptions extends HealthAround {
+export interface ContainersOptions extends CheckAround {
   readonly runDirectory: string;
   /** Contains a directory for each container that podman may still know. */
   readonly recordDirectory: string;
@@ -362,6 +363,29 @@ function definitionOf(operation: Operation): Definition | string {
   if (spec.image === '') return 'image is missing';
   const check = spec.health === undefined ? undefined : healthCheck(operation, spec.health);
   return typeof check === 'string' ? check : { spec, check };
+}
+
+/** The parameter `health` as a check on the host, or why it is invalid. */
+function healthCheck({ instance }: Operation, health: string): ReadyCheck | string {
+  const name = containerName(instance);
+  if (health === 'image') return { kind: 'command', argv: ['podman', 'healthcheck', 'run', name] };
+  const check = readReady(health, 'health');
+  if (typeof check === 'string' || check.kind !== 'command') return check;
+  return { kind: 'command', argv: ['podman', 'exec', name, ...check.argv] };
+}
+
+/** Why the container is not healthy; undefined: it is. */
+function healthProblem(
+  around: CheckAround,
+  operation: Operation,
+  check: ReadyCheck,
+  limits: CheckLimits,
+): Promise<string | undefined> {
+  // `podman exec` leaves its conmon for a moment, so the cell of the last check may remain.
+  const cells = check.kind === 'command' ? around.gate.cellsOf(operation.instance) : [];
+  for (const cell of cells) if (cell.name.startsWith('ready-')) cell.remove();
+  const manner = { environment: podmanEnvironment, reasonIn: podmanError };
+  return instanceProblem(around, operation, check, limits, manner);
 }
 
 /** The container with the values of its secrets, or which of them this node lacks. */

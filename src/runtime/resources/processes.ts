@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { gateOf } from '../../model/gate-number.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
+import { instanceProblem } from '../checks/instance-check.ts';
 import { type Cell, type Gate, gateShutCode, gateShutText } from '../gate/gate.ts';
 import {
   ageMs,
@@ -21,7 +22,7 @@ import {
   readText,
   signalProcess,
 } from '../gate/proc.ts';
-import { pause, reasonLine, runCommand } from './command.ts';
+import { pause, reasonLine } from './command.ts';
 import {
   causeInJournal,
   causeLine,
@@ -37,7 +38,6 @@ import {
   readProcessParameters,
 } from './process-parameters.ts';
 import { programTrouble } from './program-trouble.ts';
-import { answerProblem } from './ready-checks.ts';
 import { leaseEnded, ocf, result } from './result.ts';
 import {
   isPreparing,
@@ -282,23 +282,9 @@ export class Processes {
     tryMs: number,
     signal: AbortSignal | undefined,
   ): Promise<string | undefined> {
-    if (ready.kind !== 'command') return await answerProblem(ready, tryMs, signal);
-    const { gate, outputDirectory } = this.#options;
-    const name = `ready-${operation.id}-${Math.round(performance.now() * 1000)}`;
-    const cell = gate.makeCell(gateOf(operation), operation.instance, name);
-    if (cell === undefined) return leaseEnded;
-    const { end, stderr } = await runCommand({
-      launcher: this.#options.launcher,
-      cell,
-      argv: ready.argv,
-      environment: { PATH: servicePath },
-      timeoutMs: tryMs,
-      ...(signal && { signal }),
-      outputDirectory,
-    });
-    if (end.kind === 'exited' && end.code === 0) return undefined;
-    if (end.kind === 'not-run') return end.error;
-    return reasonLine(stderr) ?? (end.kind === 'exited' ? `exit code ${end.code}` : end.kind);
+    const manner = { environment: { PATH: servicePath }, reasonIn: reasonLine };
+    const limits = { timeoutMs: tryMs, signal };
+    return await instanceProblem(this.#options, operation, ready, limits, manner);
   }
 
   async #stop(

@@ -1,12 +1,15 @@
 import { lookup } from 'node:dns/promises';
-import { request as requestPlain } from 'node:http';
-import { request as requestTls } from 'node:https';
-import { connect, isIP } from 'node:net';
+import { isIP } from 'node:net';
+import type {
+  Endpoint,
+  Finding,
+  HttpQuestion,
+  PortQuestion,
+} from '../../../../model/health/question.ts';
+import { ask } from '../../../../runtime/checks/ask.ts';
+import { urlQuestion } from '../../../../runtime/checks/url-question.ts';
 import type { CheckResult } from '../../core/watched-check.ts';
 import { checkMethods, type ProbeKind } from '../../model/registration.ts';
-
-type HttpProbe = Extract<ProbeKind, { readonly kind: 'http' }>;
-type TcpProbe = Extract<ProbeKind, { readonly kind: 'tcp' }>;
 
 /**
  * Asks an instance whether it works. The result never contains what it answered, which could be meant for others, and no
@@ -22,20 +25,21 @@ export async function probe(
   if (kind.kind === 'http' && !checkMethods.includes(kind.method)) {
     return { status: 'critical', output: `${name}: not sent, because checks change nothing` };
   }
+  const late: CheckResult = {
+    status: 'critical',
+    output: `${name}: no answer within ${kind.timeoutMs / 1000} s`,
+  };
   try {
     const signal = AbortSignal.timeout(kind.timeoutMs);
-    const host =
-      kind.kind === 'tcp' ? kind.host : new URL(kind.url).hostname.replace(/^\[|\]$/g, '');
-    const address = await addressOf(host, mayReach, signal);
-    const ask =
-      kind.kind === 'tcp' ? askTcp(kind, address, signal) : askHttp(kind, address, signal);
-    const { status, output } = await ask;
+    const question = questionOf(kind);
+    const host = await addressOf(question.to.host, mayReach, signal);
+    const finding = await ask({ ...question, to: { ...question.to, host } }, signal);
+    if (isLate(finding)) return late;
+    const { status, output } = resultOf(finding);
     return { status, output: `${name}: ${output}` };
   } catch (error) {
     const { name: reason, message } = error as Error;
-    const isLate = reason === 'AbortError' || reason === 'TimeoutError';
-    const output = isLate ? `no answer within ${kind.timeoutMs / 1000} s` : message;
-    return { status: 'critical', output: `${name}: ${output}` };
+    return reason === 'TimeoutError' ? late : { status: 'critical', output: `${name}: ${message}` };
   }
 }
 
@@ -60,54 +64,31 @@ async function addressesOf(host: string, signal: AbortSignal): Promise<readonly 
   return found.map(({ address }) => address);
 }
 
-function askTcp({ port }: TcpProbe, host: string, signal: AbortSignal): Promise<CheckResult> {
-  return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, signal });
-    socket.on('connect', () => {
-      socket.destroy();
-      resolve({ status: 'passing', output: 'connected' });
-    });
-    socket.on('error', reject);
-  });
+function questionOf(kind: ProbeKind): (PortQuestion | HttpQuestion) & { readonly to: Endpoint } {
+  const { timeoutMs } = kind;
+  if (kind.kind === 'tcp')
+    return { kind: 'port', to: { host: kind.host, port: kind.port }, timeoutMs };
+  // Instances have certificates of their own making, and nothing secret is sent or read.
+  const question = urlQuestion(kind.url, 'anything', timeoutMs);
+  const headers = { ...question.headers, 'user-agent': 'holdfast-discovery', ...kind.headers };
+  return { ...question, method: kind.method, headers, login: undefined, statuses: [[200, 299]] };
 }
 
-function askHttp(
-  { url, method, headers }: HttpProbe,
-  address: string,
-  signal: AbortSignal,
-): Promise<CheckResult> {
-  const { protocol, hostname, host, port, pathname, search } = new URL(url);
-  const isTls = protocol === 'https:';
-  const options = {
-    host: address,
-    port: port === '' ? (isTls ? 443 : 80) : Number(port),
-    path: `${pathname}${search}`,
-    method,
-    // One from the program replaces its own.
-    headers: { host, 'user-agent': 'holdfast-discovery', ...headers },
-    agent: false,
-    signal,
-  } as const;
-  return new Promise((resolve, reject) => {
-    const request = isTls
-      ? // Instances have certificates of their own making, and nothing secret is sent or read.
-        requestTls({
-          ...options,
-          servername: isIP(hostname) === 0 ? hostname : '',
-          rejectUnauthorized: false,
-        })
-      : requestPlain(options);
-    request.on('response', ({ statusCode = 0, statusMessage = '' }) => {
-      request.destroy();
-      resolve({ status: statusOf(statusCode), output: `${statusCode} ${statusMessage}`.trim() });
-    });
-    request.on('error', reject);
-    request.end();
-  });
+function isLate(finding: Finding): boolean {
+  return (
+    finding.kind !== 'passed' && ['cancelled', 'no-answer', 'no-connection'].includes(finding.cause)
+  );
 }
 
 /** The status as Consul judges: 429 is a warning. */
-function statusOf(code: number): CheckResult['status'] {
-  if (code >= 200 && code < 300) return 'passing';
-  return code === 429 ? 'warning' : 'critical';
+function resultOf(finding: Finding): CheckResult {
+  if (finding.kind === 'unasked')
+    return { status: 'critical', output: finding.error ?? finding.text };
+  const { status: http, text } = finding;
+  const line = http && `${http.code} ${http.phrase}`.trim();
+  if (finding.kind === 'passed') return { status: 'passing', output: line ?? text };
+  return {
+    status: http?.code === 429 ? 'warning' : 'critical',
+    output: line ?? finding.error ?? text,
+  };
 }
