@@ -33,7 +33,8 @@ export class StreamConnection {
   #end: StreamEnd | undefined;
   #ended = false;
   #heardAtMs: number;
-  #pinged = false;
+  /** When the ping was sent that has no answer yet. */
+  #pingedAtMs: number | undefined;
   /** The frames of this turn are gathered, so that they become one record of TLS and one system call. */
   #isGathering = false;
 
@@ -53,7 +54,7 @@ export class StreamConnection {
     const reader = new FrameReader(limits.messageBytesMax, (type, body) => this.#take(type, body));
     socket.on('data', (chunk: Buffer) => {
       this.#heardAtMs = performance.now();
-      this.#pinged = false;
+      this.#pingedAtMs = undefined;
       if (!reader.push(chunk)) this.cut('malformed');
     });
     socket.on('error', () => this.cut('failed'));
@@ -97,15 +98,21 @@ export class StreamConnection {
     const quietMs = (nowMs - this.#heardAtMs) / patience;
     if (quietMs > this.#limits.silenceMaxMs) {
       this.cut('silent');
-    } else if (quietMs > this.#limits.pingAfterMs && !this.#pinged) {
-      this.#pinged = true;
+    } else if (quietMs > this.#limits.pingAfterMs && this.#pingedAtMs === undefined) {
+      this.#pingedAtMs = nowMs;
       this.#write(frameType.ping, '');
     }
+  }
+
+  /** For how long a ping has been without an answer; 0 if none is. */
+  unansweredMs(nowMs: number): number {
+    return nowMs - (this.#pingedAtMs ?? nowMs);
   }
 
   /** This process was stalled: what came meanwhile was not read yet, so the silence does not count. */
   forgive(nowMs: number): void {
     this.#heardAtMs = nowMs;
+    this.#pingedAtMs = undefined;
   }
 
   #write(type: number, body: string | Uint8Array): boolean {

@@ -29,12 +29,15 @@ const workerPatience = 5;
 const waitingMax = 256;
 /** A call takes one round trip each for TCP, TLS, `welcome` and `use`. */
 const roundTripsOfCall = 4;
+/** The time for the answer to a ping in one building, before another link is tried. */
+const pongMs = 800;
 
 /**
  * The connections to one peer. Both nodes may call; the one with the smaller name, the *chooser*, says with `use` which
  * connection both use, so that there is no tie to break. Which of them calls first is a matter of `Calls`.
  *
- * A link that goes down ends the stream on it immediately. A move to a better link makes the new connection first.
+ * A link that goes down ends the stream on it immediately. A move to a better link makes the new connection first,
+ * and so does a move away from a link that carries heartbeats and no TCP, or only small packets.
  */
 export class StreamPeer {
   readonly node: NodeId;
@@ -227,7 +230,11 @@ export class StreamPeer {
     }
     const isIdle = this.#calls === 'on-demand' && nowMs - this.#usedAtMs > this.#limits.idleMs;
     if (isIdle) this.#active?.finish('idle');
-    if (this.#chooser && this.#active !== undefined) this.#considerMove(this.#active, nowMs);
+    const active = this.#active;
+    if (active === undefined) return;
+    const isStuck = active.unansweredMs(nowMs) > pongMs + this.distanceMs;
+    if (isStuck && active !== this.#outdated) this.#evade(active, nowMs);
+    else if (this.#chooser) this.#considerMove(active, nowMs);
   }
 
   close(end: 'removed' | 'shutdown'): void {
@@ -287,6 +294,17 @@ export class StreamPeer {
     this.noteUse();
     for (const message of this.#waiting.splice(0)) connection.send(message);
     this.#callbacks.onUp(connection.link);
+  }
+
+  /** Either node does this, because only one of them may notice a fault in one direction. */
+  #evade(active: StreamConnection, nowMs: number): void {
+    if (this.#dial !== undefined) return;
+    const others = this.#candidates().filter(({ link, up }) => up === true && link !== active.link);
+    const order = linksToTry(others);
+    const link = order[this.#attempts % order.length];
+    if (link === undefined) return;
+    this.#better = { link, sinceMs: nowMs };
+    this.#dialOn(link);
   }
 
   #considerMove(active: StreamConnection, nowMs: number): void {
