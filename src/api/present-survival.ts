@@ -18,6 +18,7 @@ export function presentSurvival(status: StatusReport): Survival | undefined {
   // A node that cannot reach the log can neither vote nor take over.
   if (peers.some(({ heard, reportsLate }) => heard && reportsLate)) return undefined;
   if (status.logTroubles !== undefined) return undefined;
+  if (presentNodes(status).some(({ behind }) => behind !== undefined)) return undefined;
   const nodes = presentNodes(status).map(({ node }) => node);
   const isTwoNode = twoNode !== undefined && twoNode.why.kind !== 'lack';
   // One of the two has just joined, and gets its vote in a moment; or it has a problem of its own.

@@ -10,7 +10,7 @@ import { problem, type StatusProblem } from './status-problem.ts';
 export interface Redundancy {
   /** Voters that the asked node reaches, itself included. */
   readonly reached: readonly string[];
-  /** Those of them that neither leave nor have left, whose disk takes writes, and whose log is whole. */
+  /** Those of them that neither leave nor have left, are not behind, whose disk takes writes, and whose log is whole. */
   readonly staying: readonly string[];
   readonly needed: number;
   /** Number of voters that may fail while the others keep a quorum. */
@@ -18,7 +18,7 @@ export interface Redundancy {
 }
 
 export function redundancyOf(status: StatusReport): Redundancy {
-  const mute = status.facts.members.filter(({ diskTrouble }) => diskTrouble !== undefined);
+  const mute = status.facts.members.filter(isMute);
   const gone = new Set([...goneNodes(status), ...mute].map(({ node }) => node));
   const { reached, needed } = votersInReach(status);
   const abstaining = abstainingNodes(status);
@@ -39,12 +39,16 @@ export function survivedInTurn(status: StatusReport): number {
 /** Members without a vote that may get one. */
 function successorsOf(status: StatusReport): readonly MemberStatus[] {
   return presentNodes(status).filter(
-    ({ node, diskTrouble }) =>
-      !abstainingNodes(status).includes(node) &&
-      !status.raft.voters.includes(node) &&
-      status.nodes[node]?.role !== 'learner' &&
-      diskTrouble === undefined,
+    (member) =>
+      !abstainingNodes(status).includes(member.node) &&
+      !status.raft.voters.includes(member.node) &&
+      status.nodes[member.node]?.role !== 'learner' &&
+      !isMute(member),
   );
+}
+
+function isMute({ diskTrouble, behind }: MemberStatus): boolean {
+  return diskTrouble !== undefined || behind !== undefined;
 }
 
 /** A node gets its vote when it has worked for 10 s and has the log. */

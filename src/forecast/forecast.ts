@@ -79,6 +79,7 @@ const nodeIsOut: ReadonlySet<Reason['rule']> = new Set([
   'node-standby',
   'node-leaving',
   'node-unsteady',
+  'node-behind',
   'node-maintenance',
   'not-joined',
   'witness',

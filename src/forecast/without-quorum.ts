@@ -17,7 +17,7 @@ export type QuorumFate =
   | { readonly kind: 'lost'; readonly left: readonly NodeId[]; readonly alone: NodeId | undefined };
 
 export function quorumFate(voters: readonly NodeId[], { state, config }: DryRun): QuorumFate {
-  const left = voters.filter((voter) => isJoined(state, voter));
+  const left = voters.filter((voter) => isJoined(state, voter) && !state.member(voter)?.behind);
   if (left.length * 2 > voters.length) return { kind: 'stays' };
   const nodes = state.members().map(({ node }) => node);
   if (config.options.twoNode) {

@@ -32,6 +32,7 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
   'node-maintenance': 'mode',
   'node-leaving': 'mode',
   'node-unsteady': 'mode',
+  'node-behind': 'mode',
   'node-left': 'mode',
   'node-lost': 'mode',
   'node-health': 'mode',

@@ -4,6 +4,7 @@ import type { LocalHappening } from './event.ts';
 import type { FenceAction, FenceCause, FenceTry } from './fencing.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
+import type { BehindCause } from './progress.ts';
 import type { Reason } from './reason.ts';
 import type {
   FailedMonitor,
@@ -103,6 +104,13 @@ export type Command = (
       readonly node: NodeId;
       readonly incarnation: number;
       readonly selfStopMs: number;
+    }
+  /** The leader finds that a member is behind, or has caught up (`cause` undefined). Since feature level 14. */
+  | {
+      readonly kind: 'behind';
+      readonly node: NodeId;
+      readonly incarnation: number;
+      readonly cause: BehindCause | undefined;
     }
   /** A member reports that it is a shared witness. Since feature level 11 (`SHARED_WITNESS_LEVEL`). */
   | { readonly kind: 'shared-witness'; readonly node: NodeId }

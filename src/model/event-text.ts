@@ -1,4 +1,5 @@
 import { unreachable } from '../base/assert.ts';
+import { markText } from './behind.ts';
 import { clockDifferenceText, spanText } from './duration.ts';
 import type { ClusterEvent, Happening, LocalHappening } from './event.ts';
 import type { FenceCause } from './fencing.ts';
@@ -48,6 +49,10 @@ export function happeningText(what: Happening): string {
       return `${what.node} is leaving the cluster: its resources move away first`;
     case 'node-stays':
       return `${what.node} is no longer leaving: it stays in the cluster`;
+    case 'node-behind':
+      return `${markText(what.node, what.cause)}: it gets no new resources`;
+    case 'node-caught-up':
+      return `${what.node} has caught up: it gets resources again`;
     case 'node-lost':
       return `${what.node} is lost: its heartbeats do not reach a majority of the voters${silenceText(what.silentMs)}`;
     case 'contact-lost':

@@ -1,6 +1,7 @@
 import type { FenceAction, FenceCause } from './fencing.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
+import type { BehindCause } from './progress.ts';
 import type { Reason } from './reason.ts';
 import type { InstanceRole, NoticeType, OrderAction } from './status.ts';
 
@@ -104,6 +105,8 @@ export type Happening =
       readonly node: NodeId;
       readonly incarnation: number;
     }
+  | { readonly kind: 'node-behind'; readonly node: NodeId; readonly cause: BehindCause }
+  | { readonly kind: 'node-caught-up'; readonly node: NodeId }
   | {
       readonly kind: 'node-lost';
       readonly node: NodeId;

@@ -52,6 +52,7 @@ const steps: Steps = {
   'node-standby': online,
   'node-maintenance': online,
   'node-leaving': nodeStatus,
+  'node-behind': nodeStatus,
   'node-unsteady': ({ node }) => fix(`resource cleanup --node ${node}`),
   'node-left': nodeStatus,
   'node-lost': nodeStatus,

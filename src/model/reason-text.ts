@@ -1,4 +1,5 @@
 import { sortedTexts } from '../base/order.ts';
+import { markText } from './behind.ts';
 import { inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
 import { type NodeId, primitiveOf } from './ids.ts';
@@ -46,6 +47,8 @@ const texts: Texts = {
   'node-lost': ({ node }) => `${node} is lost`,
   'node-left': ({ node }) => `${node} has left the cluster`,
   'node-standby': ({ node }) => `${node} is on standby`,
+  'node-behind': ({ node, cause, score }) =>
+    `${markText(node, cause)}${score === undefined ? '' : ' and keeps its resources'}`,
   'node-unsteady': ({ node, losses }) =>
     `${node} was lost ${losses} times within an hour, too often to get resources now`,
   'node-leaving': ({ node }) => `${node} is leaving the cluster`,

@@ -1,4 +1,5 @@
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
+import type { BehindCause } from './progress.ts';
 
 /** The actions that an order rule can connect. */
 export type OrderedAction = 'start' | 'stop' | 'promote' | 'demote';
@@ -33,6 +34,14 @@ export type Reason =
   | { readonly rule: 'node-left'; readonly node: NodeId }
   | { readonly rule: 'node-standby'; readonly node: NodeId }
   | { readonly rule: 'node-leaving'; readonly node: NodeId }
+  /** It has heartbeats and does not follow the log. */
+  | {
+      readonly rule: 'node-behind';
+      readonly node: NodeId;
+      readonly cause: BehindCause;
+      /** By how much a resource that is there prefers to stay; undefined: the node is excluded. */
+      readonly score?: number | undefined;
+    }
   /** Lost so often recently that it gets no resources for a while. */
   | {
       readonly rule: 'node-unsteady';

@@ -1,3 +1,4 @@
+import type { Behind } from './behind.ts';
 import type { MonitorConfig } from './config.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
@@ -102,6 +103,8 @@ export interface MemberStatus {
   readonly lossesMs?: readonly number[];
   /** Why its disk takes no writes at present: it does not vote then. */
   readonly diskTrouble?: string | undefined;
+  /** It has heartbeats and does not follow the log. It outlasts a join, until the leader has seen the node work. Since feature level 14. */
+  readonly behind?: Behind | undefined;
   /** The member's program only votes, also for other clusters, so its role is always `witness`. Since feature level 11. */
   readonly isSharedWitness?: true;
   /** Version of its program. */

@@ -25,9 +25,10 @@ export function unsteadyNodes(
   wallMs: number,
 ): ReadonlyMap<NodeId, Unsteady> {
   const { lossLimit = defaultOptions.lossLimit } = options;
-  const workers = members.filter(({ node, presence }) => {
+  const workers = members.filter(({ node, presence, behind }) => {
     const { role, standby, maintenance } = nodes[node] ?? defaultNode;
-    return presence === 'joined' && role !== 'witness' && !standby && !maintenance;
+    const isWorking = presence === 'joined' && behind === undefined;
+    return isWorking && role !== 'witness' && !standby && !maintenance;
   });
   const found = workers.flatMap((member) => unsteady(member, lossLimit, wallMs) ?? []);
   if (found.length === workers.length) return new Map();

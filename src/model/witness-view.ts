@@ -41,6 +41,7 @@ export function shownCommand(command: Command, digest: Digest): Command | undefi
     case 'join':
     case 'program':
     case 'self-stop':
+    case 'behind':
     case 'shared-witness':
     case 'raise-level':
     case 'leaving':

@@ -92,6 +92,14 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
     { kind: 'node-leaving', node: alpha, incarnation: 5 },
     'alpha is leaving the cluster: its resources move away first',
   ],
+  'node-behind': [
+    { kind: 'node-behind', node: alpha, cause: 'leader-stream' },
+    'alpha is behind (it has no working TCP connection to the leader): it gets no new resources',
+  ],
+  'node-caught-up': [
+    { kind: 'node-caught-up', node: alpha },
+    'alpha has caught up: it gets resources again',
+  ],
   'node-stays': [
     { kind: 'node-stays', node: alpha, incarnation: 5 },
     'alpha is no longer leaving: it stays in the cluster',

@@ -289,7 +289,8 @@ export class FenceLeader implements Machine<FenceLeaderInput, FenceLeaderEffect>
 
 /**
  * Members that can run the device, best first: those whose last check of it succeeded, then those without a check, then
- * those whose last check failed; among equals this node first. Never the target itself.
+ * those whose last check failed; among equals this node first. Never the target itself, and one that is behind only if there is
+ * no other.
  */
 export function runnersOf(
   device: FenceDevice,
@@ -301,11 +302,13 @@ export function runnersOf(
     const trust = check === undefined ? 1 : check.succeeded ? 0 : 2;
     return trust * 2 + (node === self ? 0 : 1);
   };
-  return members
+  const runners = members
     .filter(({ node, presence }) => presence === 'joined' && node !== target && isHeard(node))
     .filter(({ isSharedWitness }) => isSharedWitness !== true)
     .filter(({ node }) => device.runners === undefined || device.runners.includes(node))
     .toSorted((a, b) => rank(a.node) - rank(b.node));
+  const working = runners.filter(({ behind }) => behind === undefined);
+  return working.length > 0 ? working : runners;
 }
 
 function toPhase(

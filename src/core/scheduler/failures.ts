@@ -13,7 +13,8 @@ export function limitsOf(situation: Situation): readonly FailureLimit[] {
   const units = situation.units.map((unit) => ({
     primitives: unit.parts.map(({ primitive, settings }) => ({ id: primitive.id, meta: settings })),
     nodes: situation.nodes
-      .filter((node) => node.refusal === undefined && isAllowed(situation, unit.parts, node.index))
+      .filter(({ refusal, behind }) => refusal === undefined && behind === undefined)
+      .filter(({ index }) => isAllowed(situation, unit.parts, index))
       .map((node) => node.id),
     isCloned: unit.clone !== undefined,
   }));

@@ -2,7 +2,7 @@ import { sortedBy } from '../../base/order.ts';
 import { defaultNode } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Snapshot } from '../../model/plan.ts';
-import type { Reason } from '../../model/reason.ts';
+import type { Reason, ReasonOf } from '../../model/reason.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import { type Unsteady, unsteadyNodes } from '../../model/unsteady.ts';
 
@@ -20,6 +20,8 @@ export interface NodeView {
   readonly worker: boolean;
   /** Why it accepts no resources; undefined: it does. */
   readonly refusal: Reason | undefined;
+  /** Set while it gets no new resources, and keeps those that it has. */
+  readonly behind: ReasonOf<'node-behind'> | undefined;
   /** The node leaves the cluster, and stops everything that it runs, including resources in maintenance. */
   readonly leaving: boolean;
   /** Why the cluster must not touch its resources. */
@@ -40,6 +42,7 @@ export function readNodes(
     const node = member.node;
     const config = snapshot.config.nodes[node] ?? defaultNode;
     const joined = member.presence === 'joined';
+    const cause = joined ? member.behind?.cause : undefined;
     const maintenance: Reason | undefined = config.maintenance
       ? { rule: 'node-maintenance', node }
       : undefined;
@@ -59,6 +62,7 @@ export function readNodes(
         (config.standby ? { rule: 'node-standby', node } : undefined) ??
         onStandby.get(node) ??
         unsteadyReason(unsteady.get(node)),
+      behind: cause && { rule: 'node-behind', node, cause },
       leaving: leaving.has(node),
       handsOff: leaving.has(node) ? undefined : maintenance,
       attributes: member.attributes ?? {},

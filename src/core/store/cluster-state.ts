@@ -20,6 +20,7 @@ import { type Digest, shownConfig } from '../../model/witness-view.ts';
 import { kept } from '../../sections/kept/kept.ts';
 import { tickets } from '../../sections/tickets/tickets.ts';
 import { tokens } from '../../sections/tokens/tokens.ts';
+import { markBehind } from './behind.ts';
 import { cleanup, refresh } from './cleanup.ts';
 import { clockSet } from './clock-set.ts';
 import { bootstrap, configure, wish, wishDone } from './configuration.ts';
@@ -370,6 +371,8 @@ export class ClusterState {
         return program(state, command);
       case 'self-stop':
         return shortenSelfStop(state, command);
+      case 'behind':
+        return markBehind(state, command);
       case 'shared-witness':
         return sharedWitness(state, command);
       case 'raise-level':

@@ -79,6 +79,8 @@ export function alertKindOf(what: Happening): AlertKind | undefined {
     case 'node-left':
     case 'node-lost':
     case 'node-down':
+    case 'node-behind':
+    case 'node-caught-up':
     case 'went-alone':
     case 'contact-lost':
     case 'lease-ended':

@@ -42,13 +42,13 @@ function imbalanceOf(config: ClusterConfig, facts: ClusterStatus): Imbalance | u
 
 function usualNodes({ nodes }: ClusterConfig, { members, failures }: ClusterStatus): Set<NodeId> {
   const troubled = new Set([...failures, ...lacksOf(members)].map(({ node }) => node));
-  const usual = members.filter(({ node, presence, lossesMs = [], attributes = {} }) => {
+  const usual = members.filter(({ node, presence, behind, lossesMs = [], attributes = {} }) => {
     const { standby, maintenance, role } = Object.hasOwn(nodes, node)
       ? (nodes[node] ?? defaultNode)
       : defaultNode;
     const isOut = standby || maintenance || role === 'witness' || lossesMs.length > 1;
     const isJudged = Object.keys(attributes).some((name) => name.startsWith('#health'));
-    return presence === 'joined' && !isOut && !isJudged && !troubled.has(node);
+    return presence === 'joined' && !behind && !isOut && !isJudged && !troubled.has(node);
   });
   return new Set(usual.map(({ node }) => node));
 }

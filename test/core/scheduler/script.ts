@@ -27,6 +27,7 @@ import { World } from './world.ts';
  *   level 11                     raises the feature level, which is 1 at first
  *   node alpha standby           also: standby soft, online, maintenance, witness
  *   lose|down|leave|join|leaving|stay alpha
+ *   behind alpha, caught-up alpha          the leader's mark; its cause is the disk
  *   option maintenance|opt-in|no-maintenance, option stickiness 0, option shutdown-lock 60
  *   primitive web [address] [restarts=1] [never-forgets] [stickiness=5] [priority=1] [stopped] [unmanaged] [maintenance] [on-fail=stop]
  *   group site ip web [stopped …]          of primitives given before
@@ -101,6 +102,15 @@ export class Script {
           kind: 'leaving',
           node: nodeId(first),
           on: verb === 'leaving',
+          ...this.#incarnation(first),
+        });
+        return undefined;
+      case 'behind':
+      case 'caught-up':
+        world.apply({
+          kind: 'behind',
+          node: nodeId(first),
+          cause: verb === 'behind' ? 'disk-hangs' : undefined,
           ...this.#incarnation(first),
         });
         return undefined;

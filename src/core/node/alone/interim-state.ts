@@ -33,6 +33,11 @@ export function stateWithout(peer: NodeId, context: NodeContext): ClusterState {
     assume(state, { kind: 'down', node: peer, incarnation, proof: 'lease' }, context);
   }
   const own = state.member(self);
+  if (own?.behind !== undefined) {
+    // The work without a quorum needs neither the log nor the leader.
+    const mark = { node: self, incarnation: own.incarnation, cause: undefined };
+    assume(state, { kind: 'behind', ...mark }, context);
+  }
   if (incarnation !== 0 || own === undefined) return state;
   const { addresses, selfStopMs, watchdogMs, version, level, incarnation: previous } = own;
   const host = { addresses, selfStopMs, watchdogMs, version, level };

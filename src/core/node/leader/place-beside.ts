@@ -46,9 +46,15 @@ export function placeBeside(
   );
   return assignments
     .filter(({ resource }) => names.has(resource))
-    .map((assignment) =>
-      blocked.has(assignment.instance) ? { ...assignment, node: undefined } : assignment,
-    );
+    .map((assignment): Assignment => {
+      // The scheduler allows a node that is behind for the companions of resources that are there.
+      const { node, behind } = members.find((member) => member.node === assignment.node) ?? {};
+      if (node !== undefined && behind !== undefined) {
+        const reason = { rule: 'node-behind', node, cause: behind.cause } as const;
+        return { ...assignment, node: undefined, reason };
+      }
+      return blocked.has(assignment.instance) ? { ...assignment, node: undefined } : assignment;
+    });
 }
 
 /** What is placed with a clone runs with a copy that is in use. */

@@ -190,6 +190,11 @@ class WaitFinder {
       const under = drafts.filter(
         ({ action, inFlight: isOn }) => isOn && (action === 'promote' || action === 'demote'),
       );
+      // Usually a promotion waits for probes through the starts of the other copies. A node that is behind gets no start.
+      const behind = situation.nodes.filter((node) => node.behind).map(({ id }) => id);
+      const probes = drafts.filter(
+        ({ action, node }) => action === 'probe' && behind.includes(node),
+      );
       const lost = situation.nodes.find(
         (node) =>
           mustWaitFor(situation, part, node) &&
@@ -203,7 +208,7 @@ class WaitFinder {
       );
       const reason = lost && waitForLost(situation, part, [lost]);
       for (const promotion of promotions) {
-        this.#wait(promotion, ...under);
+        this.#wait(promotion, ...under, ...probes);
         if (reason !== undefined) this.#blocked.set(promotion, reason);
       }
     }

@@ -14,6 +14,7 @@ import type { BanInput, ConstraintInput, PolicyInput, ResourceInput } from '../p
 import { nodeAt, partOf, readSituation, type Situation } from '../situation.ts';
 import { type Ties, tiedUnits } from '../ties.ts';
 import type { Instance, Unit } from '../units.ts';
+import { behindBans, behindCopies, isProbeDeferred } from './behind-nodes.ts';
 import { Names } from './names.ts';
 import { outdatedCopies } from './outdated-copies.ts';
 import { readinessWishes } from './readiness-wishes.ts';
@@ -121,11 +122,12 @@ function inputFor(
     // With utilization, the policy itself places settled units first.
     resources: countsCapacity ? known : stayingFirst(situation, known),
     constraints: own.toSorted(byStrength),
-    unpromotable: [...outdatedCopies(snapshot), ...wanted.unpromotable],
+    unpromotable: [...outdatedCopies(snapshot), ...behindCopies(situation), ...wanted.unpromotable],
     bans: [
       ...failureBans(situation),
       ...copyBans(situation),
       ...unfencingBans(situation),
+      ...behindBans(situation),
       ...connectionWishes(situation),
       ...readinessWishes(situation),
       ...warmWishes(situation).bans,
@@ -359,7 +361,8 @@ function unprobedNodes(situation: Situation, ties: Ties, unit: Unit): readonly N
       instances.some(
         (instance) =>
           (instance.home === undefined || instance.home === node.index) &&
-          localAt(instance.locals, node.index).state === 'unknown',
+          localAt(instance.locals, node.index).state === 'unknown' &&
+          !isProbeDeferred(situation, instance, node),
       ),
     )
     .map((node) => node.id);

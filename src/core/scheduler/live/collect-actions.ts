@@ -6,6 +6,7 @@ import type { NodeView } from '../nodes.ts';
 import { nodeAt, partOf, type Situation } from '../situation.ts';
 import type { Instance } from '../units.ts';
 import { startReason, stopReason } from './action-reasons.ts';
+import { isProbeDeferred } from './behind-nodes.ts';
 import type { Draft } from './draft.ts';
 import { type ActionInput, DraftBook, isHere } from './draft-book.ts';
 import type { OwnStep } from './judge.ts';
@@ -39,7 +40,7 @@ class Collector {
 
   /** Adds orders in progress, and probes of unknown states. */
   #addKnown(): void {
-    const { situation } = this.#input;
+    const { situation, verdicts } = this.#input;
     const empty = findEmptyNodes(situation);
     const joined = situation.nodes.filter((node) => node.presence === 'joined');
     const isNew = situation.nodes.map(({ index, id: node }): Reason | undefined =>
@@ -51,6 +52,9 @@ class Collector {
       for (const node of joined) {
         if (!isHere(instance, node)) continue;
         const local = localAt(locals, node.index);
+        // A start needs the probe on its own node in any case.
+        const isComing = local.state === 'unknown' && verdicts[instance.index]?.node === node.index;
+        if (!isComing && isProbeDeferred(situation, instance, node)) continue;
         if (local.order !== undefined) {
           this.#book.add(instance, this.#book.pad.inFlight(local.order, node));
         } else if ((local.state === 'unknown' && node.worker) || local.lookAgain) {

@@ -89,7 +89,9 @@ function wishesOf(situation: Situation, units: WarmUnits): WarmWishes {
   const { parts } = units.addresses;
   const resource = parts[0]?.primitive.id ?? units.addresses.id;
   const holders = new Set(parts.flatMap(({ instances }) => instances.flatMap(placesOf)));
-  const standbys = standbysOf(situation, units);
+  const standbys = standbysOf(situation, units).filter(
+    ({ node }) => node.behind === undefined || holders.has(node.index),
+  );
   const working = standbys.filter(({ missing }) => missing === undefined);
   const firstMs = Math.min(...working.map(({ sinceMs }) => sinceMs));
   const bans = [...stickinessOfServers(situation, units)];

@@ -8,6 +8,7 @@ import { INFINITE } from '../policy/scores.ts';
 import { nodeAt, type Situation } from '../situation.ts';
 import type { Instance, Unit } from '../units.ts';
 import type { Answer } from './ask-policy.ts';
+import { staysReason } from './behind-nodes.ts';
 
 /** Completes the reasons of the policy with facts that only the cluster has: former nodes, and the names of copies. */
 export class WhyPlaced {
@@ -28,6 +29,8 @@ export class WhyPlaced {
       if (former !== undefined) return { rule: 'copy-replaced', resource, node: former };
       return { rule: 'should-run', resource };
     }
+    const stays = staysReason(nodeAt(this.#situation, node));
+    if (stays !== undefined && placement.places.length > 0) return stays;
     const nodes = this.#answer.waiting.get(unit.index);
     if (nodes !== undefined) return { rule: 'waits-for-probe', resource, nodes };
     const from = formerNode(this.#situation, unit, instance);

@@ -2,6 +2,7 @@ import { problemsOf } from '../../../api/problems.ts';
 import type { StatusReport } from '../../../api/requests.ts';
 import type { StatusProblem } from '../../../api/status-problem.ts';
 import { upgradeObstacle } from '../../../cli/upgrade-plan.ts';
+import { markText } from '../../../model/behind.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { resourceViews } from '../../../screen/resource-view.ts';
 import type { Baseline } from '../model.ts';
@@ -77,13 +78,15 @@ function newProblems(status: StatusReport, baseline: Baseline): readonly StatusP
   return seriousProblems(status).filter((item) => !known.has(problemKey(item)));
 }
 
-/** Another node that has failed, has left or is shutting down, in words. */
+/** Another node that has failed, has left, is shutting down or is behind, in words. */
 export function missingNode({ facts, self, leaving = [] }: StatusReport): string | undefined {
   const missing = facts.members.find(
     ({ node, presence }) =>
       node !== self && (presence === 'joined' ? leaving.includes(node) : presence !== 'absent'),
   );
-  return missing && `${missing.node} is not online`;
+  if (missing !== undefined) return `${missing.node} is not online`;
+  const late = facts.members.find(({ node, behind }) => node !== self && behind !== undefined);
+  return late?.behind && markText(late.node, late.behind.cause);
 }
 
 export function unsettled(status: StatusReport): string | undefined {

@@ -14,6 +14,7 @@ export function addressProbes(
 ): readonly AddressProbe[] {
   const able = members
     .filter(({ node, presence }) => presence === 'joined' && nodes[node]?.role !== 'witness')
+    .filter(({ behind }) => behind === undefined)
     .map(({ node }) => node);
   return services.flatMap(({ name: service, at = [], check }) => {
     if (check === undefined || (check.http === undefined && !check.tcp)) return [];
