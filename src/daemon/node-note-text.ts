@@ -45,6 +45,11 @@ export function nodeNoteText(note: NodeNote): Line | undefined {
       const text = `transferring leadership to ${note.to}: it reaches ${note.node}, and this node does not`;
       return { urgency: 'warning', text };
     }
+    case 'behind-leader':
+      return {
+        urgency: 'warning',
+        text: `transferring leadership to ${note.to}: this node is behind`,
+      };
     case 'being-fenced':
       return {
         urgency: 'error',

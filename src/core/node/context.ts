@@ -61,7 +61,14 @@ export function isHeard(context: NodeContext, node: NodeId): boolean {
 
 /** Whether the vote of a node can be relied on. */
 export function canVote(context: NodeContext, node: NodeId): boolean {
+  const isMarked = context.state.member(node)?.behind !== undefined;
+  if (isMarked && progressOf(context, node)?.behind !== undefined) return false;
   return isHeard(context, node) && !context.peerAbstains(node);
+}
+
+/** Whether the log marks a node as behind, or the node states that itself. */
+export function isBehind(context: NodeContext, node: NodeId): boolean {
+  return (context.state.member(node)?.behind ?? progressOf(context, node)?.behind) !== undefined;
 }
 
 /** R17, R19: the log of this node is not whole, so it votes on nothing, and does not act on its state. */

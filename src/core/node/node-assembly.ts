@@ -4,10 +4,13 @@ import { FormerInterim } from './alone/former-interim.ts';
 import { InterimWork } from './alone/interim-work.ts';
 import type { NodeContext } from './context.ts';
 import { featureNodes, type PartAround } from './feature-node.ts';
+import { BehindLeader } from './leader/behind-leader.ts';
+import { BehindMarks } from './leader/behind-marks.ts';
 import { CutLeader } from './leader/cut-leader.ts';
 import { Distances } from './leader/distances.ts';
 import { Leadership } from './leader/leadership.ts';
 import { SectionController } from './leader/section-controller.ts';
+import { Troubles } from './leader/troubles.ts';
 import { AppliedLog } from './log/applied-log.ts';
 import { CommitWatch } from './log/commit-watch.ts';
 import { CurrentReads } from './log/current-reads.ts';
@@ -185,6 +188,7 @@ export class NodeAssembly {
       () => this.loss.mayChangeVoters,
       (context) => this.pair.mayLeave(context),
     );
+    const troubles = new Troubles(now);
     this.all = [
       this.clock,
       start.isSharedWitness ? new SharedWitnessWork(this.proposals, this.reports) : this.work,
@@ -211,6 +215,10 @@ export class NodeAssembly {
       this.witnessRole,
       this.distances,
       new CutLeader(),
+      troubles,
+      new BehindLeader(troubles),
+      // A shared witness may not write marks, and leads only until a node can.
+      ...(start.isSharedWitness ? [] : [new BehindMarks(troubles)]),
       this.batch,
       this.relay,
       this.source,

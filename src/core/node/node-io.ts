@@ -222,6 +222,7 @@ export type NodeNote =
   | { readonly kind: 'better-place'; readonly own: Place; readonly best: Place }
   /** The same, because it has no contact with a member that the other voter reaches. */
   | { readonly kind: 'cut-leader'; readonly node: NodeId; readonly to: NodeId }
+  | { readonly kind: 'behind-leader'; readonly to: NodeId }
   | { readonly kind: 'loss'; readonly note: LossNote }
   | {
       readonly kind: 'decided';

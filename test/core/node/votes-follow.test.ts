@@ -20,6 +20,8 @@ interface Situation {
   readonly back?: string;
   /** Do not receive the log. */
   readonly behind?: string;
+  /** Have the mark of a node that is behind. */
+  readonly marked?: string;
   /** How long ago all that happened. */
   readonly agoMs?: number;
   readonly leader?: string;
@@ -31,7 +33,7 @@ interface Situation {
 function factsOf(situation: Situation): VoterFacts {
   const { voters, learners = '', agoMs = 0, leader = '', roles = {}, sites = [] } = situation;
   const is = (
-    key: 'lost' | 'down' | 'left' | 'leaving' | 'back' | 'behind',
+    key: 'lost' | 'down' | 'left' | 'leaving' | 'back' | 'behind' | 'marked',
     node: string,
   ): boolean => situation[key]?.includes(node) === true;
   const names = [...voters, ...learners].toSorted().map(nodeId);
@@ -46,6 +48,7 @@ function factsOf(situation: Situation): VoterFacts {
       sinceMs: 0,
       version: '1',
       lossesMs: is('back', node) ? [0] : [],
+      behind: is('marked', node) ? { cause: 'stream', sinceMs: 0 } : undefined,
     }),
   );
   const settings = (node: NodeId): NodeConfig => {
@@ -83,6 +86,29 @@ function setsAfter(situation: Situation): readonly string[] {
 const cases: readonly (readonly [string, Situation, string])[] = [
   ['a learner takes the vote', { voters: 'abcde', learners: 'f', down: 'a' }, 'bcde bcdef'],
   ['of three the learner comes first', { voters: 'abc', learners: 'd', down: 'a' }, 'abcd bcd'],
+  [
+    'a voter that is behind loses it too',
+    { voters: 'abc', learners: 'd', marked: 'b' },
+    'abcd acd',
+  ],
+  [
+    'also with the role of a voter or witness',
+    { voters: 'abcde', learners: 'fg', marked: 'ab', roles: { a: 'voter', b: 'witness' } },
+    'bcde bcdef cdef cdefg',
+  ],
+  ['without a learner it keeps it at first', { voters: 'abcde', marked: 'b' }, ''],
+  [
+    'and is the first to go when the voters shrink',
+    { voters: 'abcde', marked: 'b', down: 'c', agoMs: AWAY_MS },
+    'acde ade',
+  ],
+  ['three voters stay three', { voters: 'abc', marked: 'b', agoMs: AWAY_MS }, ''],
+  [
+    'a learner that is behind gets none',
+    { voters: 'abc', learners: 'd', down: 'a', marked: 'd' },
+    '',
+  ],
+  ['not even on request', { voters: 'abc', learners: 'd', marked: 'd', roles: { d: 'voter' } }, ''],
   ['a lost node keeps it', { voters: 'abcde', learners: 'f', lost: 'a', agoMs: AWAY_MS }, ''],
   [
     'three that are down are replaced one after the other',

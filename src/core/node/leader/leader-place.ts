@@ -3,7 +3,7 @@ import { compareText } from '../../../base/order.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { siteOf } from '../../../model/sites.ts';
 import { majority } from '../../raft/quorum.ts';
-import { isHeard, type NodeContext, peerView } from '../context.ts';
+import { isBehind, isHeard, type NodeContext, peerView } from '../context.ts';
 import { isWitness } from '../witness-role.ts';
 import { goingNodes } from './leave-check.ts';
 
@@ -87,10 +87,14 @@ function isBetter(other: Place, own: Place): boolean {
 
 /** Whether a voter could lead now. */
 export function isAble(node: NodeId, context: NodeContext): boolean {
+  return isWell(node, context) && (node === context.self || reachesAll(node, context));
+}
+
+/** Whether a member works and stays. */
+export function isWell(node: NodeId, context: NodeContext): boolean {
   const member = context.state.member(node);
-  const isWell = member?.presence === 'joined' && member.diskTrouble === undefined;
-  const stays = isWell && isHeard(context, node) && !goingNodes(context).includes(node);
-  return stays && (node === context.self || reachesAll(node, context));
+  if (member?.presence !== 'joined' || member.diskTrouble !== undefined) return false;
+  return isHeard(context, node) && !isBehind(context, node) && !goingNodes(context).includes(node);
 }
 
 /** In both directions, as far as the heartbeats to this node show. */

@@ -8,7 +8,7 @@ import type { RaftConfiguration } from '../../raft/entry.ts';
 import { FED_HEARTBEAT_MS } from '../../raft/feeding.ts';
 import type { PeerStatus, RaftStatus } from '../../raft/status.ts';
 import { nextOrders } from '../../transition/next-orders.ts';
-import { canVote, isLarge, later, type NodeContext, type Unstamped } from '../context.ts';
+import { canVote, isBehind, isLarge, later, type NodeContext, type Unstamped } from '../context.ts';
 import { savedState } from '../log/saved-state.ts';
 import type { Applied, NodePart, Role } from '../node-part.ts';
 import { startsWithoutSource } from './copy-sources.ts';
@@ -111,7 +111,8 @@ export class Leadership implements NodePart {
     if (raft.role !== 'leader') return;
     const status = raft.status(now);
     const going = goingNodes(context);
-    const rank = (node: NodeId): number => (going.includes(node) ? 1 : 0);
+    const rank = (node: NodeId): number =>
+      Number(going.includes(node)) + 2 * Number(isBehind(context, node));
     const [best] = status.peers
       .filter((peer) => status.configuration.voters.includes(peer.peer))
       .toSorted((a, b) => rank(a.peer) - rank(b.peer) || b.match - a.match);
@@ -156,7 +157,7 @@ export class Leadership implements NodePart {
       config,
       leader: context.self,
       isHeard: heard,
-      isInStep: (node) => inStep.has(node),
+      isInStep: (node) => inStep.has(node) && !isBehind(context, node),
       going: leavers,
       wallMs: context.wallMs,
     });

@@ -29,10 +29,14 @@ export function roleOf(node: NodeId, { config }: VoterFacts): NodeConfig['role']
   return (config.nodes[node] ?? defaultNode).role;
 }
 
-/** Members that are proven to be down, or have left and are off; the one that went first comes first. */
+/** Members that are proven to be down, have left and are off, or are behind; the one that went first comes first. */
 export function awayMembers({ members, isHeard }: VoterFacts): readonly MemberStatus[] {
   return members
-    .filter(({ node, presence }) => presence === 'down' || (presence === 'left' && !isHeard(node)))
+    .flatMap((member) => {
+      const { node, presence, behind } = member;
+      if (presence === 'down' || (presence === 'left' && !isHeard(node))) return [member];
+      return presence === 'joined' && behind ? [{ ...member, sinceMs: behind.sinceMs }] : [];
+    })
     .toSorted((a, b) => a.sinceMs - b.sinceMs);
 }
 
@@ -41,14 +45,17 @@ export function hasLasted({ sinceMs }: MemberStatus, ms: number, { wallMs }: Vot
   return Math.abs(wallMs - sinceMs) >= ms;
 }
 
-/** A member that is heard and does not leave: its vote can be relied on. */
+/** A member that is heard, is not behind and does not leave: its vote can be relied on. */
 export function isStaying(node: NodeId, facts: VoterFacts): boolean {
   const member = facts.members.find((item) => item.node === node);
   return member !== undefined && staysAs(member, facts);
 }
 
-function staysAs({ node, presence }: MemberStatus, { isHeard, going }: VoterFacts): boolean {
-  return presence === 'joined' && isHeard(node) && !going.includes(node);
+function staysAs(
+  { node, presence, behind }: MemberStatus,
+  { isHeard, going }: VoterFacts,
+): boolean {
+  return presence === 'joined' && behind === undefined && isHeard(node) && !going.includes(node);
 }
 
 /**
@@ -85,7 +92,7 @@ export function candidatesFor(present: RaftConfiguration, facts: VoterFacts): re
 }
 
 /**
- * The voter that is missed least: one that is not there, then one with the most other votes on its site, not the leader,
+ * The voter that is missed least: one that is not there or is behind, then one with the most other votes on its site, not the leader,
  * and with the most losses. Never a requested voter or a witness.
  */
 export function surplusVoter({ voters }: RaftConfiguration, facts: VoterFacts): NodeId | undefined {
@@ -95,7 +102,7 @@ export function surplusVoter({ voters }: RaftConfiguration, facts: VoterFacts): 
   const ranked = sortedBy(chosen, (member) => {
     const { node } = member;
     return rankText(node, [
-      member.presence !== 'joined' || !facts.isHeard(node),
+      member.presence !== 'joined' || !facts.isHeard(node) || member.behind !== undefined,
       votesBeside(node, voters, facts.config),
       node !== facts.leader,
       lossesOf(member),

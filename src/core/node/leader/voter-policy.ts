@@ -22,8 +22,8 @@ import {
  * to change. The number of voters should be odd, because an even one survives no more losses. One
  * voter is added or removed at a time. Removed nodes go first, then new ones are added as learners,
  * then healthy learners become voters. If nodes name their site, votes are spread over the sites, so
- * that the loss of one site does not cost the others their quorum. Voters that are down lose their
- * vote (docs/dev/adr/0061).
+ * that the loss of one site does not cost the others their quorum. Voters that are down or behind lose
+ * their vote (docs/dev/adr/0061).
  */
 export function nextConfiguration(
   present: RaftConfiguration,

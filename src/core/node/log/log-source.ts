@@ -3,7 +3,7 @@ import type { Instant } from '../../../base/instant.ts';
 import { textHash } from '../../../base/text-hash.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { FAR_MS } from '../../../model/sites.ts';
-import { isWorker, later, type NodeContext, peerView, roundTripMs } from '../context.ts';
+import { isBehind, isWorker, later, type NodeContext, peerView, roundTripMs } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';
 import { FEED_WINDOW, type Feed } from './log-relay.ts';
@@ -102,7 +102,8 @@ export class LogSource implements NodePart {
       const ms = roundTripMs(context, voter);
       const isThere = this.#connected.has(voter) && peerView(context, voter)?.agent === true;
       const isAvoided = now < (this.#avoided.get(voter) ?? now) || isWitness(context, voter);
-      return ms !== undefined && isThere && !isAvoided ? [{ voter, ms }] : [];
+      const isAble = isThere && !isAvoided && !isBehind(context, voter);
+      return ms !== undefined && isAble ? [{ voter, ms }] : [];
     });
     const nearMs = FAR_MS + 1.5 * Math.min(...able.map(({ ms }) => ms));
     const near = able.filter(({ ms }) => ms <= nearMs).map(({ voter }) => voter);

@@ -1,5 +1,6 @@
 import type { ApiRequest, ApiResponse, SectionChange } from '../../../api/requests.ts';
 import { unreachable } from '../../../base/assert.ts';
+import { markText } from '../../../model/behind.ts';
 import { AGREED_CLOCK_LEVEL } from '../../../model/command.ts';
 import { type ClusterConfig, INFINITY_SCORE } from '../../../model/config.ts';
 import { KEPT_LEVEL } from '../../../model/config-revision.ts';
@@ -38,8 +39,9 @@ type Of<K extends ApiRequest['kind']> = Extract<ApiRequest, { readonly kind: K }
 /** Transfers leadership to a voter: the requested one, or the one with the newest log. */
 export function transferred(wanted: NodeId | undefined, context: NodeContext): ApiResponse {
   const { peers, configuration } = context.raft.status(context.now);
+  const markOf = (node: NodeId) => context.state.member(node)?.behind?.cause;
   const others = peers.filter(({ peer }) => configuration.voters.includes(peer));
-  const heard = others.filter(({ peer }) => isHeard(context, peer));
+  const heard = others.filter(({ peer }) => isHeard(context, peer) && markOf(peer) === undefined);
   const to = wanted ?? heard.toSorted((a, b) => b.match - a.match)[0]?.peer;
   const unchanged = { kind: 'done', changed: false, index: context.state.index } as const;
   if (to === context.self) return { ...unchanged, plan: undefined };
@@ -48,6 +50,9 @@ export function transferred(wanted: NodeId | undefined, context: NodeContext): A
     return errorResponse('not-found', `${to} is no other voter`, 'see "holdfast quorum status"');
   }
   if (!isHeard(context, to)) return errorResponse('unsafe', `this node does not hear ${to}`);
+  const cause = markOf(to);
+  if (cause !== undefined)
+    return errorResponse('unsafe', markText(to, cause), `see "holdfast status ${to}"`);
   context.raftStep({ kind: 'transfer', to });
   return { ...unchanged, changed: true, plan: undefined };
 }
