@@ -39,6 +39,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/damaged-logs.test.ts',
   'test/e2e/warm-check.test.ts',
   'test/e2e/warm-standby.test.ts',
+  'test/e2e/wrong-health.test.ts',
   'test/e2e/data/data-trial.test.ts',
   'test/e2e/data/galera.test.ts',
   'test/e2e/data/mariadb.test.ts',

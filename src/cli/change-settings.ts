@@ -1,6 +1,7 @@
 import type { ControlClient } from '../client/control-client.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { Setting } from '../model/config-file/edit-parts.ts';
+import { publicCheck } from '../model/health/public-check.ts';
 import { type ChangeOptions, type ChangeResult, changeConfig } from './change.ts';
 import { parseParameters } from './create-resource.ts';
 import { UserError } from './user-error.ts';
@@ -63,8 +64,10 @@ export async function setSettings(
   return changeConfig(client, `${what} ${settings.map(historyText).join(' ')}`, edit, options);
 }
 
-/** Parameters of agents may be secrets, and so may the address of a chat: the history names them only. */
+/** Parameters of agents may be secrets, and so may the address of a chat and a check: the history names them only. */
 function historyText({ key, path, value }: Setting): string {
   if (path[0] === 'with' || path[0] === 'webhook') return key;
+  const isCheck = /^health(?:\.check)?$/.test(key) && value !== undefined;
+  if (isCheck && publicCheck(shown(value)) !== shown(value)) return key;
   return `${key}=${value === undefined ? '' : shown(value)}`;
 }

@@ -11,6 +11,7 @@ import { lackLines } from '../model/readiness/lacks.ts';
 import { allPrimitives, primitiveById } from '../model/resources.ts';
 import { drbdWarnings } from './drbd-warnings.ts';
 import { commandFeatures } from './feature-commands.ts';
+import { healthWarnings } from './health-warnings.ts';
 import { lacksWith } from './lacks-with.ts';
 import { unstoppableWarnings } from './unstoppable-warnings.ts';
 
@@ -36,6 +37,7 @@ export async function parameterWarnings(
     ...(await drbdWarnings(client, after)),
     ...ofFeatures.flatMap((found) => found.lines),
     ...(await missingInCluster(client, after)),
+    ...(await healthWarnings(client, before, after)),
     ...earlyAddressStops(after).map(({ message, hint }) => `${message}; ${hint}`),
   ];
   let members: readonly NodeId[] | undefined;

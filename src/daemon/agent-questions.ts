@@ -19,7 +19,10 @@ import { prefixDoubts } from '../runtime/resources/prefix-doubts.ts';
 import type { Resources } from '../runtime/resources/resources.ts';
 import { storedSecrets } from '../runtime/stored-secrets.ts';
 
-type Question = Extract<ApiRequest, { kind: 'agents' | 'agent' | 'check-agent' | 'debug' }>;
+type Question = Extract<
+  ApiRequest,
+  { kind: 'agents' | 'agent' | 'check-agent' | 'check-health' | 'debug' }
+>;
 
 export interface AgentQuestionsOptions {
   readonly self: NodeId;
@@ -57,6 +60,8 @@ export class AgentQuestions {
         return await this.#describe(request.agent);
       case 'check-agent':
         return await this.#check(request);
+      case 'check-health':
+        return await (await import('./try-health.ts')).tryHealth(request);
       case 'debug':
         return await this.#debug(request);
     }
@@ -220,7 +225,7 @@ function debugAnswer(
   return { kind: 'debug', isLast, ...trace, ...output, result };
 }
 
-const questions: readonly string[] = ['agents', 'agent', 'check-agent', 'debug'];
+const questions: readonly string[] = ['agents', 'agent', 'check-agent', 'check-health', 'debug'];
 
 function unknownAgent(name: string): ApiResponse {
   const hint =

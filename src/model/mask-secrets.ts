@@ -25,6 +25,10 @@ function masked(value: unknown, isParameters: boolean, mask: (value: string) => 
   const entries = Object.entries(value).map(([key, item]) => {
     const isSecret = isParameters ? isSecretName(key) : key === 'webhook';
     if (isSecret && typeof item === 'string') return [key, mask(item)];
+    const check = key === 'health' && !isParameters ? Object(item).check : undefined;
+    // A login or a query in the URL of a check.
+    if (typeof check === 'string' && /:\/\/.*@|\/.*\?/.test(check))
+      return [key, { ...item, check: mask(check) }];
     return [key, masked(item, parameterRecords.has(key), mask)];
   });
   return Object.fromEntries(entries);

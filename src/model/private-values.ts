@@ -78,7 +78,8 @@ function shownText(
   if (isParameterRecord(above)) return open.has(key) ? text : publicValue(agent, key, text);
   if (above === 'health' && key === 'check') return publicCheck(text);
   // The short form, in the file.
-  if (key === 'health' && keys.length === 3) return publicCheck(text);
+  if (key === 'health' && /^(?:resource|group|clone|bundle|template)s$/.test(keys.at(-3) ?? ''))
+    return publicCheck(text);
   const isPrivate =
     key === 'webhook' ||
     above === 'environment' ||

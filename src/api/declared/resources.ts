@@ -72,6 +72,23 @@ export const resourceRequests = {
     answer: 'agent-check',
     means: '`doubts`; runs the agent as root with these parameters',
   },
+  'check-health': {
+    route: 'POST /v1/health-check',
+    role: 'configure',
+    args: {
+      check: { type: 'text', means: 'as in [`health`](health.md), like the optional arguments' },
+      address: { type: 'text', means: 'the IP address to ask' },
+      timeoutMs: { whole: [50, 20_000], default: 500 },
+      status: { type: 'text', optional: true },
+      text: { type: 'text', optional: true },
+      host: { type: 'text', optional: true },
+      ca: { type: 'text', optional: true },
+      verify: { type: 'flag', optional: true },
+      connectOnly: { type: 'flag', optional: true },
+    },
+    answer: 'agent-check',
+    means: '`doubts`: why the check fails from this node; runs a command as root',
+  },
 } as const;
 
 function placeText({ resource, node }: Values): string {

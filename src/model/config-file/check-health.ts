@@ -6,6 +6,7 @@ import {
   readHealthForm,
   readStatuses,
 } from '../health/health-form.ts';
+import { SECRET_MASK } from '../mask-secrets.ts';
 import type { Place } from './findings.ts';
 
 type Health = NonNullable<MetaConfig['health']>;
@@ -23,6 +24,8 @@ const limited: readonly (readonly [keyof Health, string, readonly HealthForm['ki
 
 /** Reports what is wrong with one `health:`. `isLong`: it is written as a map. */
 export function checkHealth(health: Health, place: Place, isLong: boolean): void {
+  // A role that may not see the line simulates with the mask; `masksForSecrets` keeps that out of a cluster.
+  if (health.check === SECRET_MASK) return;
   const form = readHealthForm(health.check);
   if (form.kind === 'wrong') {
     (isLong ? place.in('check') : place).add(form.message, form.hint);

@@ -6,6 +6,7 @@ import { droppedMarks } from './dropped-marks.ts';
 import { earlyAddressStops } from './early-address-stop.ts';
 import { featureConfigs } from './feature-config.ts';
 import { Findings } from './findings.ts';
+import { healthRemarks } from './health-remarks.ts';
 import { notRunYet } from './not-run-yet.ts';
 import { pastedSigns } from './pasted-text.ts';
 import type { LateProblem } from './problem-at.ts';
@@ -29,6 +30,7 @@ export function configRemarks(
     ...unprovenFencing(config),
     ...unwatchedRoutes(config),
     ...earlyAddressStops(config),
+    ...healthRemarks(config),
     ...more,
   ];
   for (const { path, message, hint } of late) {

@@ -168,6 +168,11 @@ function wordOf(written: unknown, place: Place): string {
   return place.source ?? String(written);
 }
 
+/** The value to write for a word: `80` needs no quotes. */
+export function plainWord(word: string): string | number {
+  return /^[1-9]\d{0,8}$/.test(word) ? Number(word) : word;
+}
+
 /** The ms of a duration; reports one that is not within its bounds. */
 function readTime(
   place: Place,
@@ -221,9 +226,7 @@ function writtenValue(setting: Setting, value: unknown, usual: unknown): unknown
     const { short } = setting;
     return short !== undefined && String(Object.keys(body)) === short ? body[short] : body;
   }
-  if ('type' in setting && setting.type === 'word') {
-    return /^[1-9]\d{0,8}$/.test(String(value)) ? Number(value) : value;
-  }
+  if ('type' in setting && setting.type === 'word') return plainWord(String(value));
   if ('maps' in setting) {
     const usualParts = usualValues(setting.maps);
     return (value as readonly object[]).map((part) => settingsBody(setting.maps, part, usualParts));

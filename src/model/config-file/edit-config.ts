@@ -2,6 +2,7 @@ import { type Document, isMap, isSeq, parseDocument, YAMLSeq } from 'yaml';
 import { resourceId } from '../ids.ts';
 import { settingsOf } from '../resource-settings.ts';
 import { resourceById } from '../resources.ts';
+import { plainWord } from './declared-settings.ts';
 import { editText, removeAt, setAt, setSwitch } from './edit-text.ts';
 import { featureConfigs, namedKeys, resourceLikeKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
@@ -19,6 +20,7 @@ export interface NewResource {
   readonly monitorEvery?: string | undefined;
   readonly monitorTimeout?: string | undefined;
   readonly restarts?: number | undefined;
+  readonly health?: string | undefined;
   readonly stopped: boolean;
   /** Becomes the last member of this group, which is made if it is not there. */
   readonly group?: string | undefined;
@@ -58,6 +60,7 @@ function bodyOf(resource: NewResource): Readonly<Record<string, unknown>> {
     ...(stopTimeout === undefined ? {} : { stop: { timeout: stopTimeout } }),
     ...(monitorEvery === 'off' ? { monitor: 'off' } : some('monitor', monitor)),
     ...(resource.restarts === undefined ? {} : { restarts: resource.restarts }),
+    ...(resource.health === undefined ? {} : { health: plainWord(resource.health) }),
     ...(resource.stopped ? { stopped: true } : {}),
   };
 }

@@ -1,6 +1,7 @@
 import {
   type Document,
   isCollection,
+  isMap,
   isNode,
   isScalar,
   isSeq,
@@ -9,6 +10,7 @@ import {
   YAMLSeq,
 } from 'yaml';
 import { canonicalJson } from '../../base/canonical-json.ts';
+import { plainWord } from './declared-settings.ts';
 import { editText, removeAt, setAt } from './edit-text.ts';
 import { isRecord } from './fields.ts';
 
@@ -44,6 +46,10 @@ export function readSetting(key: string, word: string): Setting | string {
   if (path.some((part) => part === '')) return `'${key}' is no key`;
   if (word === '') return { key, path, value: undefined };
   if (word === '""') return { key, path, value: '' };
+  // `[::1]:80` and `[ -e FILE ]` are no lists, and the text `1.10` is no number.
+  if (/^health(?:\.check|\.text)?$/.test(key) && !(key === 'health' && word.startsWith('{'))) {
+    return { key, path, value: plainWord(word) };
+  }
   // YAML would drop the `!` of the command `! cat FILE`, and take `*.example.org` for an alias.
   if ((path.length > 1 && textMaps.has(head)) || /^(?:! |\*)/.test(word)) {
     return { key, path, value: word };
@@ -64,8 +70,29 @@ export function changeSettings(
   settings: readonly Setting[],
 ): string {
   return editText(text, (document) => {
-    for (const { path, value } of settings) change(document, [...place, ...path], value);
+    for (const { path, value } of settings) {
+      const isHealth = path[0] === 'health' && place.length === 2 && value !== undefined;
+      change(
+        document,
+        [...place, ...(isHealth ? healthPath(document, place, path, value) : path)],
+        value,
+      );
+    }
   });
+}
+
+/** `health: 80` is short for `health: { check: 80 }`: a new line keeps the other settings, and a new setting keeps the line. */
+function healthPath(
+  document: Document,
+  place: readonly string[],
+  path: readonly string[],
+  value: unknown,
+): readonly string[] {
+  const at = [...place, 'health'];
+  const old = document.getIn(at, true);
+  if (path.length === 1) return isMap(old) && !isRecord(value) ? ['health', 'check'] : path;
+  if (isScalar(old)) change(document, at, { check: old.value });
+  return path;
 }
 
 function change(document: Document, path: readonly string[], value: unknown): void {

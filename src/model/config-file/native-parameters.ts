@@ -78,7 +78,9 @@ export function checkNativeParameters(
   for (const key of Object.keys(parameters)) {
     if (known.includes(key) || prefixes.some((prefix) => key.startsWith(prefix))) continue;
     const all = [...known, ...prefixes.map((prefix) => `${prefix}NAME`)];
-    const hint = didYouMean(key, known) ?? `it has: ${all.join(', ')}`;
+    const usual = didYouMean(key, known) ?? `it has: ${all.join(', ')}`;
+    const hint =
+      key === 'health' ? 'write `health` beside `with`; `resource create` has --health' : usual;
     place.in('with', key).addKey(`${agent.kind} has no parameter '${shown(key)}'`, hint);
   }
   for (const key of Object.keys(required)) {

@@ -151,8 +151,15 @@ export function fixedAddress(form: HealthForm): string | undefined {
   return host !== undefined && isIpAddress(host) ? host : undefined;
 }
 
+interface Asked extends Pick<HealthCheck, 'form' | 'timeoutMs'> {
+  readonly written: Pick<
+    HealthConfig,
+    'status' | 'text' | 'host' | 'ca' | 'verify' | 'connectOnly'
+  >;
+}
+
 /** The question of a check to the server at an address: the floating one, `ownAddress`, or that of a standby's node. */
-export function questionOf({ form, timeoutMs, written }: HealthCheck, address: string): Question {
+export function questionOf({ form, timeoutMs, written }: Asked, address: string): Question {
   if (form.kind === 'command') {
     return {
       kind: 'command',
@@ -202,7 +209,7 @@ export function questionOf({ form, timeoutMs, written }: HealthCheck, address: s
 }
 
 /** Without a name no public CA can confirm the server, so only the dates of its certificate count. */
-function trustOf({ verify, ca }: HealthConfig, name: string | undefined): TlsDemands['trusts'] {
+function trustOf({ verify, ca }: Asked['written'], name: string | undefined): TlsDemands['trusts'] {
   if (verify === false) return 'anything';
   if (ca !== undefined) return { file: ca };
   return name === undefined || name === 'localhost' ? 'dates' : 'system';

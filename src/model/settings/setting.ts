@@ -165,7 +165,10 @@ export function byKey(settings: Settings, above = ''): ReadonlyMap<string, Setti
   return new Map(
     Object.entries(settings).flatMap(([name, setting]): (readonly [string, Setting])[] => {
       const key = `${above}${setting.key ?? name}`;
-      return 'map' in setting ? [...byKey(setting.map, `${key}.`)] : [[key, setting]];
+      if (!('map' in setting)) return [[key, setting]];
+      const short = setting.map[setting.short ?? ''];
+      const inner = [...byKey(setting.map, `${key}.`)];
+      return short === undefined ? inner : [[key, { ...short, means: setting.means }], ...inner];
     }),
   );
 }

@@ -1,6 +1,8 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
 import { type ConfigProblem, problemText } from '../../../model/config-file/config-problem.ts';
+import { checkSentence } from '../../../model/health/check-sentence.ts';
+import { healthChecks } from '../../../model/health/health-checks.ts';
 import { counted, listText } from '../../../model/reason-text.ts';
 import { allRules } from '../../../model/rule-names.ts';
 import { safeText } from '../../../screen/safe-text.ts';
@@ -49,6 +51,9 @@ export default class ConfigCheck extends ClusterCommand {
     );
     const rules = ruleViews(allRules(config));
     for (const { id, text } of rules) this.log(`  ${id}: ${text}`);
+    for (const check of healthChecks(config)) {
+      this.log(safeText(`  health of ${check.subject}: ${checkSentence(check)}`));
+    }
     for (const remark of remarks) {
       this.log(this.paint('warn', safeText(`! ${problemText(remark)}`)));
     }

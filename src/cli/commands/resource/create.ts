@@ -20,6 +20,7 @@ interface CreateFlags {
   'monitor-interval': string | undefined;
   'monitor-timeout': string | undefined;
   restarts: number | undefined;
+  health: string | undefined;
   yes: boolean;
 }
 
@@ -57,6 +58,10 @@ export default class ResourceCreate extends ChangeCommand {
       description: 'restarts on the same node before it moves to another one',
       min: 0,
     }),
+    health: text({
+      description: 'how to ask whether it answers: a port, a path, a URL or a command',
+      helpValue: 'CHECK',
+    }),
     yes: yesFlag(),
   };
 
@@ -91,6 +96,7 @@ export default class ResourceCreate extends ChangeCommand {
         monitorEvery: flags['monitor-interval'],
         monitorTimeout: flags['monitor-timeout'],
         restarts: flags.restarts,
+        health: flags.health,
       },
       { ...changeOptions(flags), check },
     );

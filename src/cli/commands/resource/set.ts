@@ -15,6 +15,7 @@ export default class ResourceSet extends ResourceCommand {
   static override examples: string[] = [
     'resource set web with.configfile=/etc/nginx/new.conf --wait',
     'resource set db restarts=5 start.timeout=2min monitor.every=5s',
+    'resource set web health=/healthz health.timeout=2s',
     'resource set proxy max=2',
     'resource set web restarts=',
   ];
@@ -30,6 +31,9 @@ export default class ResourceSet extends ResourceCommand {
     }
     await checkKeys(settings);
     const { placeOf } = await import('../../../model/config-file/edit-config.ts');
+    const { warningOfHealth } = await import('../../health-warnings.ts');
+    const isHealth = settings.some(({ path }) => path[0] === 'health');
+    const check = warningOfHealth(this.client, (lines) => this.doubt(lines));
     const result = await setSettings(
       this.client,
       `resource set ${resource}`,
@@ -39,7 +43,7 @@ export default class ResourceSet extends ResourceCommand {
         checkChangeable(config, resource);
         return { text, place: placeOf(text, resource) };
       },
-      changeOptions(flags),
+      { ...changeOptions(flags), ...(isHealth && { check }) },
     );
     return this.report(result, `${resource}: ${settingsText(settings)}`);
   }

@@ -138,6 +138,7 @@ export function plannedCommand(
     case 'agents':
     case 'agent':
     case 'check-agent':
+    case 'check-health':
     case 'debug':
     case 'status':
     case 'config':
