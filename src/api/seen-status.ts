@@ -1,17 +1,16 @@
 /**
- * The facts of a status are those of the log, and nothing is written there without a quorum. Screens must not repeat
- * them as if they were the present: they show what the asked node knows of itself, and "unknown" for nodes of which it
- * has no news.
+ * The facts of a status are those of the log, and nothing is written there without a quorum. So screens show the asked node by
+ * its own table, and each other node as far as that has stated that the log is complete (docs/dev/adr/0107).
  */
 
 import { beyondLease } from '../model/beyond-lease.ts';
-import { mayHaveMadeWay } from '../model/fencing.ts';
-import { hearsHalf } from '../model/half-of-voters.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
+import { AGE_LIMIT_MS } from '../model/progress.ts';
 import { settingsOf } from '../model/resource-settings.ts';
 import { primitiveById } from '../model/resources.ts';
 import { type InstanceStatus, type MemberStatus, type Order, openStarts } from '../model/status.ts';
 import { mayOverlap, mayStillRun } from '../model/takeover-needs.ts';
+import { isCurrent } from './progress-report.ts';
 import { quorumState } from './quorum.ts';
 import { presentNodes } from './redundancy.ts';
 import type { PeerReport, StatusReport } from './requests.ts';
@@ -21,11 +20,6 @@ export interface OwnReport {
   readonly instances: readonly InstanceStatus[];
   readonly orders: readonly Order[];
 }
-
-/** A node that is silent for this long is normally lost; the voters wait longer after their start or late heartbeats. */
-export const SILENT_MS = 2000;
-/** Even slow heartbeats name a new incarnation within this time. */
-export const JOIN_HEARD_MS = 4000;
 
 /** The status with the asked node's own knowledge in place of what the log says about that node. */
 export function seenStatus(status: StatusReport): StatusReport {
@@ -66,28 +60,33 @@ export function isOutdated(status: StatusReport): boolean {
 export type Sight = 'known' | 'unknown' | 'gone';
 
 export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
-  const isOld = isOutdated(status) || isBlind(status);
-  const unheard = new Set([
-    ...silentForAll(status),
-    ...withoutMajority(status),
-    ...cutFromLeader(status),
-    ...backWithoutNews(status),
-    ...status.peers.filter((peer) => peer.reportsLate || peer.hasRejoined).map(({ node }) => node),
-  ]);
-  const outside = new Map(
-    status.peers.filter(({ isOutside }) => isOutside).map((peer) => [peer.node, peer]),
-  );
-  const returning = status.peers.find(({ isReturning }) => isReturning)?.node;
-  const sightOf = ({ node, presence, incarnation, sinceMs }: MemberStatus): Sight => {
+  const stated = new Map(status.progress?.map((report) => [report.node, report]));
+  const peers = new Map(status.peers.map((peer) => [peer.node, peer]));
+  const isOld = isOutdated(status);
+  const sightOf = ({ node, presence }: MemberStatus): Sight => {
     if (node === status.self && (status.own !== undefined || presence === 'joined')) return 'known';
-    if (presence === 'lost') return 'unknown';
-    if (presence !== 'joined') return 'gone';
-    const fencing = status.fencing?.status;
-    if (fencing !== undefined && mayHaveMadeWay(fencing, node, incarnation)) return 'unknown';
-    if (hasRestarted(outside.get(node), status.wallMs - sinceMs)) return 'unknown';
-    return isOld || unheard.has(node) || node === returning ? 'unknown' : 'known';
+    if (presence !== 'joined') return presence === 'lost' ? 'unknown' : 'gone';
+    const report = stated.get(node);
+    if (report !== undefined) return isCurrent(report) ? 'known' : 'unknown';
+    return isOld || lacksNews(peers.get(node)) ? 'unknown' : 'known';
   };
   return new Map(status.facts.members.map((member) => [member.node, sightOf(member)]));
+}
+
+/** For a peer that states no age: it is of an older version, or its first heartbeat has not come. */
+function lacksNews(peer: PeerReport | undefined): boolean {
+  return (
+    peer !== undefined && (!peer.heard || peer.hears.length === 0 || peer.reportsLate === true)
+  );
+}
+
+/** For each other node that has stated it: the facts have all that happened there until this long ago, in ms. */
+export function agesOf({ progress = [], self }: StatusReport): ReadonlyMap<NodeId, number> {
+  return new Map(
+    progress.flatMap(({ node, ageMs }) =>
+      node === self || ageMs === undefined ? [] : [[node, ageMs]],
+    ),
+  );
 }
 
 /**
@@ -126,119 +125,31 @@ export function unseenPlaces(status: StatusReport, id: ResourceId): readonly Nod
 
 /** A node that has booted alone stops its resources only when it has found a leader. */
 function mayStillBeAlone({ heard, forMs, isOutside, reportsLate }: PeerReport): boolean {
-  return !heard || reportsLate === true || (isOutside === true && forMs < SILENT_MS);
-}
-
-/** Whether a member has restarted, and the log does not know that yet. */
-export function isJoinAwaited(
-  { peers, wallMs }: StatusReport,
-  { node, sinceMs }: MemberStatus,
-): boolean {
-  const peer = peers.find((item) => item.node === node && item.isOutside);
-  return hasRestarted(peer, wallMs - sinceMs);
+  return !heard || reportsLate === true || (isOutside === true && forMs < AGE_LIMIT_MS);
 }
 
 /** Whether a member is heard without the incarnation that the log still has, and not because that is new. */
-function hasRestarted(peer: PeerReport | undefined, joinedForMs: number): boolean {
-  return peer !== undefined && joinedForMs > Math.min(peer.forMs, JOIN_HEARD_MS) + SILENT_MS;
+export function isJoinAwaited(
+  { peers, progress, wallMs }: StatusReport,
+  { node, sinceMs }: MemberStatus,
+): boolean {
+  const { ageLimitMs = AGE_LIMIT_MS } = progress?.find((item) => item.node === node) ?? {};
+  return (
+    wallMs - sinceMs > ageLimitMs && peers.some((peer) => peer.node === node && peer.isOutside)
+  );
 }
 
 /** Members that take part now, without those that the log lists only because it cannot record their loss. */
 export function nodesInReach(status: StatusReport): readonly MemberStatus[] {
   const sights = sightsOf(status);
-  const heard = new Set(
-    status.peers.filter((peer) => !isSilent(status, peer)).map(({ node }) => node),
-  );
+  const heard = new Map(status.peers.map((peer) => [peer.node, !isSilent(status, peer)]));
   return presentNodes(status).filter(
-    ({ node }) => sights.get(node) === 'known' || node === status.self || heard.has(node),
+    ({ node }) => sights.get(node) === 'known' || node === status.self || heard.get(node),
   );
 }
 
-/** Peers whose lease ends seconds before the voters can declare them lost. */
-function withoutMajority({
-  peers,
-  facts,
-  self,
-  raft: { voters },
-}: StatusReport): readonly NodeId[] {
-  if (facts.members.length <= 2 || voters.length % 2 === 1) return [];
-  const others = peers.filter(({ node, heard }) => heard && voters.includes(node));
-  return peers
-    .filter(({ heard, forMs }) => heard || forMs >= SILENT_MS)
-    .filter(({ node, hears, heard }) => {
-      const deaf = others.filter((voter) => !voter.hears.includes(node)).map((voter) => voter.node);
-      if (!heard) deaf.push(self);
-      return hearsHalf({ node, hears: hears.filter((voter) => !deaf.includes(voter)) }, voters);
-    })
-    .map(({ node }) => node);
-}
-
-/** The heart of the asked node stalls, and no other node leads whose log would show a loss. */
-function isBlind(status: StatusReport): boolean {
-  // The next report was due one second after the last one.
-  const isStalled = (status.peersLateMs ?? 0) >= SILENT_MS / 2;
-  return isStalled && (isOutdated(status) || status.raft.leader === status.self);
-}
-
-/** Whether a peer is not heard. The leader notices that long before a node that gets only slow heartbeats of it. */
-export function isSilent(status: StatusReport, { node, heard, hearsForMs }: PeerReport): boolean {
-  if (isBlind(status)) return true;
-  if (!heard || hearsForMs !== undefined) return !heard;
-  const ofLeader = status.peers.find((peer) => peer.node === status.raft.leader);
-  return ofLeader?.node !== node && misses(status, ofLeader, node);
-}
-
-/** A peer has waited for some time itself before it says that it does not hear a node. */
-function misses({ options }: StatusReport, peer: PeerReport | undefined, other: NodeId): boolean {
-  if (peer?.heard !== true || peer.hearsForMs === undefined) return false;
-  return peer.hearsForMs + options.detectMinMs >= SILENT_MS && !peer.hears.includes(other);
-}
-
-/** Peers whose reports do not reach the log. They may have a lease by the other voters. */
-function cutFromLeader(status: StatusReport): readonly NodeId[] {
-  const { peers, self } = status;
-  const { leader } = status.raft;
-  if (leader === undefined) return [];
-  const ofLeader = peers.find(({ node }) => node === leader);
-  const isMissed = ({ node, heard, forMs }: PeerReport): boolean =>
-    leader === self ? !heard && forMs >= SILENT_MS : misses(status, ofLeader, node);
-  return peers
-    .filter((peer) => peer !== ofLeader && (misses(status, peer, leader) || isMissed(peer)))
-    .map(({ node }) => node);
-}
-
-/** Peers that are heard after a silence, but whose first heartbeat has not come yet: they may have booted. */
-function backWithoutNews({ peers }: StatusReport): readonly NodeId[] {
-  const heard = peers.filter((peer) => peer.heard);
-  const longestMs = Math.max(...heard.map(({ forMs }) => forMs));
-  return heard
-    .filter(({ hears, hearsForMs }) => hears.length === 0 && hearsForMs === undefined)
-    .filter(({ forMs }) => longestMs - forMs >= SILENT_MS)
-    .map(({ node }) => node);
-}
-
-function silentForAll({ peers, peersLateMs = 0, options }: StatusReport): ReadonlySet<NodeId> {
-  // Without any heartbeat since the start of this node, the silence may be much older.
-  const silent = peers.filter(
-    ({ heard, forMs, hears }) => !heard && (forMs >= SILENT_MS || hears.length === 0),
-  );
-  if (silent.length === 0) return new Set();
-  // A stall begins each wait for a node again. A peer that was silent itself may have been stalled.
-  const waitMs = options.detectMaxMs;
-  const steady = peers.filter(({ heard, forMs }) => heard && forMs >= waitMs + SILENT_MS);
-  // So may a peer whose heartbeats were late, at any time of its first wait.
-  const punctual = steady.filter(({ grantMs }) => grantMs <= options.detectMinMs);
-  const heardBy = (some: readonly PeerReport[]): ReadonlySet<NodeId> =>
-    new Set(some.flatMap(({ hears }) => hears));
-  const [bySteady, byPunctual] = [heardBy(steady), heardBy(punctual)];
-  // Each of them waits longer for a node whose heartbeats were late.
-  const isHeard = ({ node, forMs }: PeerReport): boolean => {
-    // While the own heart stalls, the silence grows and what the others hear stays as it was.
-    const silentMs = forMs - peersLateMs;
-    return (
-      silentMs >= waitMs + SILENT_MS &&
-      (silentMs >= 2 * waitMs + SILENT_MS ? bySteady : byPunctual).has(node)
-    );
-  };
-  return new Set(silent.filter((peer) => !isHeard(peer)).map(({ node }) => node));
+/** Whether a peer is not heard. While its own heart stalls, the asked node hears none. */
+export function isSilent({ peersLateMs = 0 }: StatusReport, { heard }: PeerReport): boolean {
+  // The late report of the heart was due one second after the last one.
+  return !heard || peersLateMs >= AGE_LIMIT_MS / 2;
 }

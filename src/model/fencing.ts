@@ -305,16 +305,6 @@ export function isBeingFenced(status: FencingStatus, node: NodeId, incarnation: 
   );
 }
 
-/** Whether the node may have stopped its resources for a fencing. After a failed try it has to join again first. */
-export function mayHaveMadeWay(status: FencingStatus, node: NodeId, incarnation: number): boolean {
-  const isTried = (request: FenceRequest): boolean =>
-    request.node === node &&
-    request.incarnation === incarnation &&
-    request.phase === 'open' &&
-    request.tries.some(({ action }) => action === 'off');
-  return isBeingFenced(status, node, incarnation) || status.requests.some(isTried);
-}
-
 /** Whether it shows that nothing of the incarnation has power any more. */
 export function isProofOf(request: FenceRequest, node: NodeId, incarnation: number): boolean {
   const { phase } = request;

@@ -1,10 +1,12 @@
 import { abstainingNodes } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
-import { isSilent, type Sight, seenStatus, sightsOf } from '../api/seen-status.ts';
+import { agesOf, isSilent, type Sight, seenStatus, sightsOf } from '../api/seen-status.ts';
 import { isUnwatched } from '../api/unwatched-nodes.ts';
 import { sortedBy, sortedTexts } from '../base/order.ts';
+import { spanText } from '../model/duration.ts';
 import { primitiveOf } from '../model/ids.ts';
 import { loadIn, type NodeLoad } from '../model/load.ts';
+import { AGE_LIMIT_MS } from '../model/progress.ts';
 import { type InstanceStatus, isAlive, type MemberStatus } from '../model/status.ts';
 
 /** How a node is, in one word of the glossary. */
@@ -27,6 +29,8 @@ export interface NodeView {
   readonly runs: readonly string[];
   /** It may run more than `runs`: the asked node has no news of it, or its copies have not been probed since its join. */
   readonly runsUnknown?: true;
+  /** `runs` was complete this long ago, in ms. Undefined: this is the asked node, no member, or one that has not stated that. */
+  readonly ageMs?: number | undefined;
   /** When its state began; wall clock, ms since 1970. 0: unknown. */
   readonly sinceMs: number;
   /** Links to it that are up, of all; undefined for this node itself, and if the two exchange no heartbeats. */
@@ -41,6 +45,7 @@ export interface NodeView {
 export function nodeViews(report: StatusReport): readonly NodeView[] {
   const status = seenStatus(report);
   const sights = sightsOf(status);
+  const ages = agesOf(status);
   const links = Map.groupBy(status.links, ({ peer }) => peer);
   const started = Map.groupBy(status.facts.instances.filter(isAlive), ({ node }) => node);
   return sortedBy(status.facts.members, ({ node }) => node).map((member) =>
@@ -48,6 +53,7 @@ export function nodeViews(report: StatusReport): readonly NodeView[] {
       status,
       member,
       sights.get(member.node),
+      ages.get(member.node),
       links.get(member.node),
       started.get(member.node),
     ),
@@ -58,6 +64,7 @@ function nodeView(
   status: StatusReport,
   member: MemberStatus,
   sight: Sight | undefined,
+  ageMs: number | undefined,
   links: StatusReport['links'] = [],
   started: readonly InstanceStatus[] = [],
 ): NodeView {
@@ -71,6 +78,7 @@ function nodeView(
     vote: voteOf(status, member),
     runs: here ? sortedTexts(new Set(started.map(runningName))) : [],
     ...(sight === 'unknown' || status.unprobed?.includes(node) ? { runsUnknown: true } : {}),
+    ...(sight === 'gone' || ageMs === undefined ? {} : { ageMs }),
     sinceMs: state === 'silent' ? silentSinceMs(status, node) : member.sinceMs,
     links:
       node === status.self || isUnwatched(status, node)
@@ -82,7 +90,19 @@ function nodeView(
   };
 }
 
-/** Unknown if only other nodes miss its heartbeats. */
+/** The resources of a node as a screen shows them: with their age, unless they are as fresh as usual. */
+export function runsText(
+  { runs, runsUnknown, ageMs = 0, vote }: NodeView,
+  separator: string,
+  none: string,
+): string {
+  const age = ageMs > AGE_LIMIT_MS ? spanText(ageMs) : undefined;
+  if (runsUnknown) return age === undefined ? 'unknown' : `unknown for ${age}`;
+  const text = runs.join(separator) || none;
+  return age === undefined || vote === 'witness' ? text : `${text} (${age} ago)`;
+}
+
+/** Unknown if the own heart stalls. */
 function silentSinceMs({ peers, wallMs }: StatusReport, node: string): number {
   const peer = peers.find((item) => item.node === node);
   return peer === undefined || peer.heard ? 0 : wallMs - peer.forMs;

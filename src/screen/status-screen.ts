@@ -12,7 +12,7 @@ import { highestLoad, loadText } from '../model/load.ts';
 import { counted, listText } from '../model/reason-text.ts';
 import { briefOf } from './brief-tables.ts';
 import { copyLines } from './copy-lines.ts';
-import { type NodeState, type NodeView, nodeViews } from './node-view.ts';
+import { type NodeState, type NodeView, nodeViews, runsText } from './node-view.ts';
 import type { Mood, Paint } from './paint.ts';
 import {
   placesText,
@@ -261,7 +261,7 @@ export function nodeTable(
       node.vote,
       node.links === undefined ? '-' : `${node.links.up}/${node.links.all}`,
       node.sinceMs > 0 ? spanText(status.wallMs - node.sinceMs) : '-',
-      node.runsUnknown ? 'unknown' : node.runs.join(' ') || '-',
+      runsText(node, ' ', '-'),
       loadText(highestLoad(node.load)) || '-',
     ],
   );

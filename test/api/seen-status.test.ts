@@ -1,70 +1,47 @@
 import { describe, expect, it } from 'vitest';
-import { nodesInReach, type Sight, sightsOf } from '../../src/api/seen-status.ts';
-import { type NodeId, nodeId } from '../../src/model/ids.ts';
+import type { PeerReport, StatusReport } from '../../src/api/requests.ts';
+import { sightsOf } from '../../src/api/seen-status.ts';
+import { nodeId } from '../../src/model/ids.ts';
+import { nodeViews, runsText } from '../../src/screen/node-view.ts';
 import { calm, peer } from '../cli/support/status-fixture.ts';
 
-const { detectMinMs, detectMaxMs } = calm().options;
+const bravo = nodeId('bravo');
+const outdated = { ...calm().raft, outdated: true } as const;
 
-/** alpha has not heard bravo for that time, and charlie says that it does. */
-function sightOfBravo(silentMs: number, grantMs: number, forMs = 60_000): Sight | undefined {
-  const peers = [
-    peer('bravo', { heard: false, forMs: silentMs }),
-    peer('charlie', { grantMs, forMs, hears: [nodeId('alpha'), nodeId('bravo')] }),
-  ];
-  return sightsOf(calm({ peers })).get(nodeId('bravo'));
+function stated(ageMs: number | undefined, ageLimitMs = 2000): StatusReport {
+  return calm({ progress: [{ node: bravo, ageMs, ageLimitMs }] });
 }
 
-describe('a node that only another one hears', () => {
-  it('is unknown while that one may still wait for it, because its heartbeats were late', () => {
-    expect(sightOfBravo(detectMaxMs + 1999, detectMinMs)).toBe('unknown');
-    expect(sightOfBravo(detectMaxMs + 2000, detectMinMs)).toBe('known');
+describe('a member that states its progress', () => {
+  it.each([
+    [2000, 2000, 'haproxy ip web'],
+    [12_000, 2000, 'unknown for 12 s'],
+    [undefined, 2000, 'unknown'],
+    [5000, 7000, 'haproxy ip web (5 s ago)'],
+  ])('with an age of %s ms and a limit of %i ms runs "%s"', (ageMs, limitMs, text) => {
+    const view = nodeViews(stated(ageMs, limitMs)).find(({ node }) => node === bravo);
+    expect(view && runsText(view, ' ', '-')).toBe(text);
   });
 
-  it('is unknown while that one may still wait for it after a stall', () => {
-    expect(sightOfBravo(4000, detectMinMs + 1000)).toBe('unknown');
-    // The stall may have begun just before the end of its first wait.
-    expect(sightOfBravo(2 * detectMaxMs, detectMinMs + 1000)).toBe('unknown');
-    expect(sightOfBravo(2 * detectMaxMs + 2000, detectMinMs + 1000)).toBe('known');
-  });
-
-  it('is unknown until the longest wait has passed since that one was silent itself', () => {
-    expect(sightOfBravo(60_000, detectMinMs, detectMaxMs)).toBe('unknown');
-    expect(sightOfBravo(60_000, detectMinMs, detectMaxMs + 2000)).toBe('known');
-  });
-});
-
-describe('a node that no longer hears the leader', () => {
-  const sightAfter = (hearsForMs: number): Sight | undefined =>
-    sightsOf(calm({ peers: [peer('bravo'), peer('charlie', { hears: [], hearsForMs })] })).get(
-      nodeId('charlie'),
-    );
-
-  it('is unknown after two seconds, of which it has waited a part itself', () => {
-    expect(sightAfter(2000 - detectMinMs - 1)).toBe('known');
-    expect(sightAfter(2000 - detectMinMs)).toBe('unknown');
+  it('is judged by that age alone', () => {
+    const peers = [peer('bravo', { heard: false, forMs: 900 }), peer('charlie')];
+    expect(sightsOf({ ...stated(1500), peers, raft: outdated }).get(bravo)).toBe('known');
+    expect(sightsOf(stated(2001)).get(bravo)).toBe('unknown');
   });
 });
 
-describe('a node with slow heartbeats', () => {
-  const charlie = nodeId('charlie');
-  const { hearsForMs: _, ...slow } = peer('charlie');
-
-  it('is not counted once the leader has missed it, although it is not silent here yet', () => {
-    const isCounted = (hears: readonly NodeId[]): boolean =>
-      nodesInReach(calm({ peers: [peer('bravo', { hears, hearsForMs: 5000 }), slow] })).some(
-        ({ node }) => node === charlie,
-      );
-    expect(isCounted([nodeId('alpha'), charlie])).toBe(true);
-    expect(isCounted([nodeId('alpha')])).toBe(false);
+describe('a member of an older version', () => {
+  it.each<[string, Partial<PeerReport>, string]>([
+    ['is heard', {}, 'known'],
+    ['is silent', { heard: false }, 'unknown'],
+    ['has sent no heartbeat yet', { hears: [] }, 'unknown'],
+    ['says that its reports are late', { reportsLate: true }, 'unknown'],
+  ])('that %s', (_, report, sight) => {
+    const peers = [peer('bravo', report), peer('charlie')];
+    expect(sightsOf(calm({ peers })).get(bravo)).toBe(sight);
   });
 
-  it('is unknown after a silence until its first heartbeat, because it may have booted', () => {
-    const sightWith = (forMs: number): Sight | undefined =>
-      sightsOf(calm({ peers: [peer('bravo', { forMs }), { ...slow, hears: [], forMs: 60 }] })).get(
-        charlie,
-      );
-    // This node has just started itself.
-    expect(sightWith(100)).toBe('known');
-    expect(sightWith(3000)).toBe('unknown');
+  it('is unknown while the log is outdated', () => {
+    expect(sightsOf(calm({ raft: outdated })).get(bravo)).toBe('unknown');
   });
 });

@@ -1,10 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import type { StatusReport } from '../../src/api/requests.ts';
 import type { Prng } from '../../src/base/prng.ts';
 import { knownEvents } from '../../src/model/timeline.ts';
 import { floatingIp } from '../e2e/cluster.ts';
 import type { Host } from '../lab/host.ts';
 import { Reality } from '../sim/truth/reality.ts';
 import {
+  agesIn,
   type Statement,
   statusStatements,
   timelineStatements,
@@ -79,30 +81,33 @@ export class ScreenWatch {
   async #ask(host: Host, look: () => readonly Running[]): Promise<void> {
     const { name } = host;
     const atMs = monotonicMs();
-    const statements = await this.#statementsOf(host);
+    const status = await this.#chaos.cluster.status(host);
+    const statements = status && (await this.#statementsOf(host, status));
     // A host cannot know what has happened to its resources while its agent did not answer.
     if (statements === undefined) this.#mute.add(name);
     else this.#mute.delete(name);
-    if (statements === undefined) return;
+    if (status === undefined || statements === undefined) return;
     this.see(look());
     this.statements += statements.length;
-    const text = this.#reality.firstFalse(statements, { node: name, atMs, isQuiet: false });
+    const text = this.#reality.firstFalse(statements, {
+      node: name,
+      atMs,
+      isQuiet: false,
+      ages: agesIn(status),
+    });
     if (text === undefined) this.#suspects.delete(name);
     else if (this.#suspects.has(name)) this.found.push(text);
     else this.#suspects.add(name);
   }
 
-  /** Undefined: it does not answer. */
-  async #statementsOf(host: Host): Promise<readonly Statement[] | undefined> {
+  async #statementsOf(host: Host, status: StatusReport): Promise<readonly Statement[]> {
     const { cluster } = this.#chaos;
     const seen = ['ip', ...this.#programs.map(({ resource }) => resource)];
     const resource = this.#prng.pick(seen);
-    const [status, why, events] = await Promise.all([
-      cluster.status(host),
+    const [why, events] = await Promise.all([
       cluster.get(`/v1/resources/${resource}/why`, host),
       cluster.get('/v1/events?after=0&limit=10000', host),
     ]);
-    if (status === undefined) return undefined;
     const explanation = why?.kind === 'why' ? why.explanation : undefined;
     return [
       ...statusStatements(status),

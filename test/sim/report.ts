@@ -29,6 +29,9 @@ export function replayCommand(seed: number, options: readonly string[]): string 
 export interface Summary {
   readonly seeds: number;
   readonly failures: number;
+  /** Those of the failures that are only a wrong screen. */
+  readonly wrongScreens: number;
+  readonly knownCases: number;
   readonly virtualHours: number;
   readonly wallSeconds: number;
   /** Virtual time per wall time: cluster-hours in one hour. */
@@ -52,6 +55,8 @@ export function summarize(results: readonly RunResult[], wallSeconds: number): S
   return {
     seeds: results.length,
     failures: results.filter((result) => result.failure !== undefined).length,
+    wrongScreens: results.filter((result) => result.failure?.rule === 'truth').length,
+    knownCases: sum((result) => result.knownCases),
     virtualHours: virtualMs / 3_600_000,
     wallSeconds,
     speed: virtualMs / 1000 / wallSeconds,
@@ -74,6 +79,11 @@ export function summaryText(summary: Summary): string {
     `${summary.losses} losses, ${summary.takeovers} takeovers, ${summary.fencings} fencings, ${summary.commands} entries, ${summary.acknowledged} acknowledged writes`,
     `${summary.statements} statements of screens compared with what really ran`,
   ];
+  if (summary.wrongScreens + summary.knownCases > 0) {
+    lines.push(
+      `${summary.wrongScreens} of the failures are only a wrong screen; ${summary.knownCases} known cases (test/sim/known-cases.ts)`,
+    );
+  }
   if (summary.limits > 0) {
     lines.push(
       `${summary.limits} times a host or heart that was frozen ran something twice (stated limit)`,

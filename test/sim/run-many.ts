@@ -1,4 +1,5 @@
 import { inWorkers } from './in-workers.ts';
+import { knownCases } from './known-cases.ts';
 import type { SimOptions } from './options.ts';
 import { realMachines } from './real-machines.ts';
 import { type RunResult, runSeed } from './run-seed.ts';
@@ -31,7 +32,17 @@ export async function runMany(
   };
   const { nodes, profile, protection, witness, kinds, freeze, screensEveryMs, jobs } = options;
   const { sites } = options;
-  const wishes = { nodes, sites, profile, protection, witness, kinds, freeze, screensEveryMs };
+  const wishes = {
+    nodes,
+    sites,
+    profile,
+    protection,
+    witness,
+    kinds,
+    freeze,
+    screensEveryMs,
+    knownCases,
+  };
   if (jobs > 1 && trace === undefined) {
     await inWorkers(new URL('./worker.ts', import.meta.url), wishes, jobs, next, take);
   } else {

@@ -47,6 +47,7 @@ import { simulatedFeatures } from './simulated-feature.ts';
 import { type Protection, Simulation } from './simulation.ts';
 import { longestRoundTripMs, type Sites, withSites } from './sites.ts';
 import { ANSWER_AGE_MS } from './truth/reality.ts';
+import { type KnownCase, WrongScreens } from './truth/wrong-screens.ts';
 import { Workload } from './workload.ts';
 
 /** Time within which the whole cluster must run after its first start, in ms. */
@@ -95,6 +96,8 @@ export interface RunOptions extends PlanWishes {
   readonly warmStandby?: boolean | undefined;
   /** Mean time between two looks at the screens of all nodes, in ms. `usual`: as the profile has it. Undefined: never. */
   readonly screensEveryMs?: number | 'usual' | undefined;
+  /** With this list, also an empty one, the run continues after a wrong screen, and any other failure counts first. */
+  readonly knownCases?: readonly KnownCase[] | undefined;
 }
 
 export interface RunResult {
@@ -102,6 +105,8 @@ export interface RunResult {
   readonly nodes: number;
   readonly profile: Profile;
   readonly failure: Failure | undefined;
+  /** Number of known wrong screens that it has shown. */
+  readonly knownCases: number;
   readonly virtualMs: number;
   readonly hash: number;
   readonly events: number;
@@ -136,6 +141,7 @@ class Run {
   readonly #calm: CalmChecker;
   readonly #tasks: TaskChecker;
   readonly #truth: TruthChecker | undefined;
+  readonly #screens: WrongScreens;
   readonly #workload: Workload;
   readonly #sections: SectionLoad;
   /** Undefined: the configuration has no services. */
@@ -183,9 +189,16 @@ class Run {
       this.#takeover.onCommit(entry);
       this.#calm.onCommit(entry);
       this.#tasks.onCommit(entry);
-      this.#truth?.onCommit(entry);
     });
-    const parts = { seed, names, config: this.#config, simulation: () => this.#simulation };
+    const screens = new WrongScreens(seed, this.#plan.profile, options.knownCases);
+    this.#screens = screens;
+    const parts = {
+      seed,
+      names,
+      config: this.#config,
+      simulation: () => this.#simulation,
+      screens,
+    };
     this.#truth = options.screensEveryMs === undefined ? undefined : new TruthChecker(parts);
     this.#simulation = new Simulation({
       seed,
@@ -219,7 +232,8 @@ class Run {
       seed: this.#options.seed,
       nodes: simulation.hosts.length,
       profile: this.#plan.profile,
-      failure: simulation.failure,
+      failure: simulation.failure ?? this.#screens.failure,
+      knownCases: this.#screens.known,
       virtualMs: simulation.now,
       hash: simulation.queue.hash,
       events: simulation.queue.fired,

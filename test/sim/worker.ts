@@ -2,10 +2,12 @@ import { parentPort, workerData } from 'node:worker_threads';
 import type { PlanWishes } from './fault-plan.ts';
 import { realMachines } from './real-machines.ts';
 import { runSeed } from './run-seed.ts';
+import type { KnownCase } from './truth/wrong-screens.ts';
 
 /** What a worker needs to know of the command line. */
 export interface WorkerOptions extends PlanWishes {
   readonly nodes: number | undefined;
+  readonly knownCases: readonly KnownCase[];
   readonly freeze: boolean;
   readonly screensEveryMs: number | 'usual';
 }

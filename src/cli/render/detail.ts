@@ -7,7 +7,7 @@ import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import { loadText } from '../../model/load.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { shownFailure } from '../../model/stored-texts.ts';
-import { nodeViews } from '../../screen/node-view.ts';
+import { nodeViews, runsText } from '../../screen/node-view.ts';
 import { placesText, resourceViews, stateText } from '../../screen/resource-view.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';
@@ -37,7 +37,7 @@ export function nodeDetail(status: StatusReport, name: string, screen: Screen): 
         ['node', view.self ? `${view.node} (here)` : view.node],
         ['state', `${view.state} for ${since}`],
         ['vote', view.vote],
-        ['runs', view.runsUnknown ? 'unknown' : view.runs.join(', ') || 'nothing'],
+        ['runs', runsText(view, ', ', 'nothing')],
         ...(loadText(view.load) === '' ? [] : [['load', loadText(view.load)] as const]),
         ['addresses', view.addresses.join(', ')],
         ...(view.links === undefined

@@ -29,29 +29,6 @@ test('a node is outdated while its own disk keeps it from applying what is commi
   expect(isOutdated(2600, 14, 14, 14)).toBe(false);
 });
 
-test('a node stays outdated while the reports of a long wait enter the log', () => {
-  const isOutdated = follower();
-  expect(isOutdated(0, 5, 5, 5)).toBe(false);
-  expect(isOutdated(10, 5, 5, 6)).toBe(false);
-  expect(isOutdated(5000, 6, 6, 9)).toBe(true);
-  expect(isOutdated(5100, 9, 9, 9)).toBe(false);
-  expect(isOutdated(5200, 9, 9, 12)).toBe(true);
-  expect(isOutdated(5300, 9, 12, 12)).toBe(true);
-  expect(isOutdated(5400, 12, 12, 12)).toBe(false);
-  expect(isOutdated(7100, 12, 12, 13)).toBe(false);
-});
-
-test('a node stays outdated while a late stream delivers its log in small steps', () => {
-  const isOutdated = follower();
-  const atSecond = (second: number): boolean =>
-    isOutdated(1000 * second, second + 1, second + 1, second + 4);
-  expect(isOutdated(0, 5, 5, 5)).toBe(false);
-  expect(isOutdated(10, 5, 5, 6)).toBe(false);
-  expect([5, 6, 7, 8, 9, 10, 11, 12, 13, 14].filter((second) => !atSecond(second))).toEqual([]);
-  // A busy cluster may always have an entry that waits.
-  expect(atSecond(15)).toBe(false);
-});
-
 test('the wait for a commit and the wait for the own disk count together', () => {
   const isOutdated = follower();
   expect(isOutdated(0, 5, 5, 5)).toBe(false);

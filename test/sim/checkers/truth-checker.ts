@@ -1,8 +1,7 @@
 import type { StatusReport } from '../../../src/api/requests.ts';
 import type { Prng } from '../../../src/base/prng.ts';
 import type { HeartEffect } from '../../../src/core/membership/heart-machine.ts';
-import type { NodeEffect } from '../../../src/core/node/node-io.ts';
-import type { Entry } from '../../../src/core/raft/entry.ts';
+import type { NodeEffect, NodeInput } from '../../../src/core/node/node-io.ts';
 import type { TaskStatus } from '../../../src/features/tasks/model.ts';
 import { type ClusterConfig, defaultOptions } from '../../../src/model/config.ts';
 import type { ClusterEvent } from '../../../src/model/event.ts';
@@ -20,8 +19,9 @@ import { exponential, forkPrng } from '../random-streams.ts';
 import type { Simulation } from '../simulation.ts';
 import { farmStatements, serviceStatements, taskStatements } from '../truth/feature-statements.ts';
 import { type Membership, Past } from '../truth/past.ts';
-import { ANSWER_AGE_MS, Reality } from '../truth/reality.ts';
+import { ANSWER_AGE_MS, LATE_PACKET_MS, Reality } from '../truth/reality.ts';
 import {
+  agesIn,
   promoted,
   type Statement,
   statusStatements,
@@ -30,14 +30,13 @@ import {
 } from '../truth/statements.ts';
 import { Stints } from '../truth/stints.ts';
 import { UnsavedEvents } from '../truth/unsaved-events.ts';
+import type { WrongScreens } from '../truth/wrong-screens.ts';
 import type { Activation } from '../world.ts';
 import { exclusiveInstances } from './recovery-checker.ts';
 
 /** The interval and the timeout of a monitor in the sample cluster. */
 const MONITOR_MS = 8000;
 const MONITOR_EVERY_MS = 5000;
-/** The longest delay on a poor path. */
-const LATE_PACKET_MS = 1200;
 /** With a longer `detect.min`, slow or late heartbeats often delay a loss up to `detect.max`. */
 const WIDE_AREA_MS = 3500;
 /** A lease outlasts `detect.max` by less than this. */
@@ -50,13 +49,14 @@ export interface TruthParts {
   readonly names: readonly string[];
   readonly config: ClusterConfig;
   readonly simulation: () => Simulation;
+  readonly screens: WrongScreens;
 }
 
 /**
  * Asks every living node at random moments, and compares its screens with the world. Except for `task list` it takes no
  * step of a machine and no random number of another part, so a seed runs as it does without it.
  *
- * Three seconds count from the moment at which the host itself could know: a death without an event is found by the next
+ * An age counts from the moment at which the host itself could know: a death without an event is found by the next
  * monitor, and a host that is frozen, has no agent or has lying resource agents knows nothing.
  */
 export class TruthChecker extends Observer {
@@ -65,13 +65,13 @@ export class TruthChecker extends Observer {
   readonly #simulation: () => Simulation;
   readonly #config: ClusterConfig;
   readonly #reality: Reality;
+  readonly #screens: WrongScreens;
   readonly #prng: Prng;
   readonly #past = new Past();
   readonly #stints: Stints;
   readonly #members = new Map<number, Membership>();
   readonly #unsaved: readonly UnsavedEvents[];
   readonly #withoutLease = new Set<number>();
-  #term = 0;
   #disturbedUntilMs = 0;
   /** Grows with each change of the pace, so that the rounds of the former one end. */
   #pace = 0;
@@ -79,8 +79,9 @@ export class TruthChecker extends Observer {
   #compared = 0;
 
   /** The simulation is made later, because it needs its observers. */
-  constructor({ seed, names, config, simulation }: TruthParts) {
+  constructor({ seed, names, config, simulation, screens }: TruthParts) {
     super();
+    this.#screens = screens;
     this.#simulation = simulation;
     this.#config = config;
     const isWideArea = config.options.detectMinMs > defaultOptions.detectMinMs;
@@ -91,13 +92,12 @@ export class TruthChecker extends Observer {
   }
 
   watch(): void {
-    const { queue, network } = this.#simulation();
+    const { queue } = this.#simulation();
     const look = (): void => {
       this.#past.excuse(this.#lookAtHosts(), HOSTS_MS);
       queue.after(HOSTS_MS, look);
     };
     look();
-    network.onChange(() => this.#mayBeBack());
   }
 
   /** Whether nothing has happened for as long as an answer may be old: a fault may have effects after its end. */
@@ -107,11 +107,6 @@ export class TruthChecker extends Observer {
 
   #disturbed(untilMs: number): void {
     this.#disturbedUntilMs = Math.max(this.#disturbedUntilMs, untilMs);
-  }
-
-  onCommit({ term }: Entry): void {
-    if (term > this.#term) this.#mayBeBack();
-    this.#term = term;
   }
 
   /** A fault may begin and end between two regular looks. */
@@ -125,17 +120,13 @@ export class TruthChecker extends Observer {
       this.#withoutLease.add(host);
       if (effect.note.keeps !== true) this.#past.leaseEnded(this.#simulation().host(host).id);
     }
-    if (effect.note.kind === 'peer-heard') this.#mayBeBack();
-    if (effect.note.kind === 'lease-gained') {
-      this.#mayBeBack();
-      this.#withoutLease.delete(host);
-    }
+    if (effect.note.kind === 'lease-gained') this.#withoutLease.delete(host);
   }
 
-  /** A node that has lost its lease reports what it has stopped only when it reaches a leader again. */
-  #mayBeBack(): void {
-    const { now, names } = this.#simulation();
-    for (const host of this.#withoutLease) this.#reality.delay(names[host] ?? '', now);
+  /** A heart distrusts an agent for some time after many restarts. The cluster is not at rest until that is over. */
+  override onNodeInput(_host: number, input: NodeInput): void {
+    const view = input.kind === 'heart' && input.message.kind === 'view' && input.message.view;
+    if (view && view.progress?.behind === 'agent-restarts') this.#disturbed(this.#simulation().now);
   }
 
   /** From now on this is the mean time between two rounds of questions. */
@@ -219,7 +210,7 @@ export class TruthChecker extends Observer {
   }
 
   /**
-   * In the morning: the history of each node has all that has happened since the last call. Throws a `Violation` if not.
+   * In the morning: the history of each node has all that has happened since the last call.
    * `compared`: what is compared of downtimes as well. Their times need clocks that agree.
    */
   askAboutPast(compared: 'nothing' | 'lengths' | 'times'): void {
@@ -238,9 +229,7 @@ export class TruthChecker extends Observer {
         compared === 'times' ? this.#stints.inventedDowntime(events, wallMs - now) : undefined,
       ].filter((found) => found !== undefined);
       this.statements += 1 + instances.length + timed.length;
-      if (text === undefined) continue;
-      this.#traceEvents(host, events);
-      throw new Violation('safety', 'truth', `${host.id} says in ${text}`);
+      if (text !== undefined) this.#wrong(host, `${host.id} says in ${text}`);
     }
     const first = this.#simulation().host(0);
     this.#compared = Math.max(0, ...eventsOf(first).map(({ number }) => number));
@@ -248,7 +237,7 @@ export class TruthChecker extends Observer {
     this.#past.beginAgain(statusOf(first)?.wallMs ?? 0);
   }
 
-  /** Throws a `Violation` at the first false statement. `isQuiet`: the cluster has recovered from all faults. */
+  /** `isQuiet`: the cluster has recovered from all faults. */
   ask(isQuiet: boolean): void {
     const { hosts, names } = this.#simulation();
     this.#lookAtHosts();
@@ -260,7 +249,7 @@ export class TruthChecker extends Observer {
         ...serviceStatements(status, this.#config),
         ...farmStatements(status, names),
       ];
-      this.#compare(host, statements, isQuiet);
+      this.#compare(host, status, statements, isQuiet);
       // This read goes through the leader, so it changes the run: only nights have it.
       if (this.#config.farms !== undefined) this.#askAboutTasks(host);
     }
@@ -276,19 +265,31 @@ export class TruthChecker extends Observer {
       simulation.queue.after(0, () => {
         const status = statusOf(host);
         if (status === undefined) return;
-        this.#compare(host, taskStatements(status, this.#config, tasks), false);
+        this.#compare(host, status, taskStatements(status, this.#config, tasks), false);
       });
     });
   }
 
-  #compare(host: Host, statements: readonly Statement[], isQuiet: boolean): void {
+  #compare(
+    host: Host,
+    status: StatusReport,
+    statements: readonly Statement[],
+    isQuiet: boolean,
+  ): void {
     this.statements += statements.length;
-    const question = { node: host.id, atMs: this.#simulation().now, isQuiet };
+    const question = { node: host.id, atMs: this.#simulation().now, isQuiet, ages: agesIn(status) };
     const text = this.#reality.firstFalse(statements, question);
     if (text === undefined) return;
+    this.#wrong(host, text);
+  }
+
+  #wrong(host: Host, text: string): void {
+    const simulation = this.#simulation();
+    if (!this.#screens.note(text, simulation.now)) return;
     this.#traceEvents(host, eventsOf(host));
-    this.#simulation().trace(host.index, () => `status: ${JSON.stringify(statusOf(host))}`);
-    throw new Violation('safety', 'truth', text);
+    simulation.trace(host.index, () => `status: ${JSON.stringify(statusOf(host))}`);
+    simulation.trace(host.index, () => `wrong screen: ${text}`);
+    if (this.#screens.endsRun) throw new Violation('safety', 'truth', text);
   }
 
   /** Adds the history of a host to the trace, with times that are close to those of the trace. */
@@ -303,7 +304,7 @@ export class TruthChecker extends Observer {
 
   /** Returns the nodes that cannot notice or report the end of a resource at present. */
   #lookAtHosts(): readonly string[] {
-    const { now, hosts, network, devices } = this.#simulation();
+    const { now, hosts, network } = this.#simulation();
     const reality = this.#reality;
     const late: string[] = [];
     for (const { id, index, powered, frozen, agent, heart, quality } of hosts) {
@@ -311,8 +312,7 @@ export class TruthChecker extends Observer {
       const isBlind = agent === undefined || agent.stalled || heart?.stalled === true;
       if (isBlind) this.#disturbed(now);
       if (!powered) continue;
-      const isTakenForOff = devices.wasLiedAbout(index) && this.#withoutLease.has(index);
-      if (network.isPoor(index) || isTakenForOff) reality.delay(id, now);
+      if (network.isPoor(index)) reality.delay(id, now);
       if (isBlind) reality.hide(id, now);
       if (frozen) reality.frozen(id, now);
       if (isBlind || this.#withoutLease.has(index)) this.#stints.doubt(id, now);

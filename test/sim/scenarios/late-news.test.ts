@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
-import { nodesInReach, sightsOf } from '../../../src/api/seen-status.ts';
+import { agesOf, nodesInReach, sightsOf } from '../../../src/api/seen-status.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
@@ -104,7 +104,7 @@ describe('a node that has booted and joined again before the log of the asked no
     const hasJoined = (): boolean =>
       cluster.status(owner.index) !== undefined && incarnation() > former;
     expect(cluster.simulation.waitFor(2500, hasJoined, 5)).toBe(true);
-    cluster.run(200);
+    cluster.run(2000);
     expect(sightsOf(statusOf(cluster, asked)).get(owner.id)).toBe('unknown');
     cluster.run(8000);
     expect(sightsOn(cluster, owner)).toEqual(new Set(['known']));
@@ -136,7 +136,7 @@ describe('an agent that starts without a leader, and cannot apply the last order
 });
 
 describe('a node whose fencing has failed', () => {
-  it('has unknown resources until it has joined again, because it has stopped them', () => {
+  it('is shown as of a time before it has stopped its resources, until it has joined again', () => {
     const cluster = new Cluster({ nodes: 3, protection: 'lease' }).start();
     const { simulation } = cluster;
     const leader = cluster.leader();
@@ -146,9 +146,12 @@ describe('a node whose fencing has failed', () => {
     cluster.ask(leader.index, { kind: 'fence', node: owner.id, action: 'off', by: 'test' });
     const hasFailed = (): boolean =>
       statusOf(cluster, leader).fencing?.status.requests[0]?.tries[0]?.end !== undefined;
-    expect(simulation.waitFor(5000, hasFailed, 0.1)).toBe(true);
+    expect(simulation.waitFor(5000, () => cluster.ownersOf(db).length === 0, 1)).toBe(true);
+    const stoppedAtMs = simulation.now;
+    expect(simulation.waitFor(5000, hasFailed, 1)).toBe(true);
     expect(cluster.ownersOf(db)).toEqual([]);
-    expect(sightsOf(statusOf(cluster, leader)).get(owner.id)).toBe('unknown');
+    const ageMs = agesOf(statusOf(cluster, leader)).get(owner.id);
+    expect(ageMs).toBeGreaterThanOrEqual(simulation.now - stoppedAtMs);
     cluster.run(5000);
     expect(sightsOn(cluster, owner)).toEqual(new Set(['known']));
   });

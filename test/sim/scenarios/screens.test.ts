@@ -354,12 +354,15 @@ describe('the status', () => {
   });
 
   it('does not show the former resources of a node that has booted and not joined yet', () => {
-    const cluster = new Cluster({ nodes: 3, resources: [unit] }).start();
-    const host = cluster.otherThan(cluster.leader());
-    const status = statusOf(cluster, cluster.leader());
-    const peers = status.peers.map((peer) => ({ ...peer, isOutside: true as const, forMs: 50 }));
-    const row = nodeViews({ ...status, peers }).find(({ node }) => node === host.id);
-    expect(row?.runsUnknown).toBe(true);
+    const cluster = new Cluster({ nodes: 2, resources: [unit] }).start();
+    const voter = cluster.leader();
+    const host = cluster.otherThan(voter);
+    voter.disk.quality = { syncMinMs: 8000, syncMaxMs: 8000 };
+    host.powerOff();
+    host.powerOn();
+    cluster.run(2100);
+    const row = nodeViews(statusOf(cluster, voter)).find(({ node }) => node === host.id);
+    expect(row).toMatchObject({ state: 'online', runsUnknown: true });
   });
 
   it('shows no copy from before its boot on a node that was lost as soon as it had joined', () => {
@@ -442,24 +445,16 @@ describe('the status', () => {
     expect(state()).toBe('failed');
   });
 
-  it('does not trust the log about a node that is back and still runs something alone', () => {
-    const cluster = new Cluster({
-      nodes: 2,
-      resources: [frontGroup({ overlap: 'allowed' })],
-    }).start();
-    const voter = cluster.leader();
-    const host = cluster.otherThan(voter);
-    const status = statusOf(cluster, voter);
-    const peers = status.peers.map((peer) => ({ ...peer, isReturning: true as const }));
-    const row = nodeViews({ ...status, peers }).find(({ node }) => node === host.id);
-    expect(row?.runsUnknown).toBe(true);
-  });
-
   it('counts no other node before the first report of the heart', () => {
     const cluster = new Cluster({ nodes: 2, resources: [unit] }).start();
     const voter = cluster.leader();
     const status = statusOf(cluster, voter);
-    const early = { ...status, peers: [], raft: { ...status.raft, outdated: true as const } };
+    const early = {
+      ...status,
+      peers: [],
+      progress: [],
+      raft: { ...status.raft, outdated: true as const },
+    };
     expect(nodesInReach(early).map(({ node }) => node)).toEqual([voter.id]);
     expect(nodeViews(early).map(({ state }) => state)).toEqual(['online', 'silent']);
   });
@@ -528,23 +523,30 @@ describe('the status', () => {
 });
 
 describe('a node that keeps its lease while it is cut off from the leader', () => {
-  it.each(['to', 'from'])('has unknown resources if packets %s it are lost', (direction) => {
+  it.each([
+    ['to', ['known', 'known']],
+    ['from', ['unknown', 'known']],
+  ])('is known to the nodes that hear it, if packets %s it are lost', (direction, expected) => {
     const cluster = new Cluster({ nodes: 3, resources: [unit] }).start();
     const leader = cluster.leader();
     const host = cluster.otherThan(leader);
+    const move = { kind: 'move', resource: unit.id, to: host.id, by: 'test' } as const;
+    cluster.askAndWait(leader.index, move, 2000);
+    cluster.run(2000);
     const sights = (): readonly (string | undefined)[] =>
       [leader, cluster.otherThan(leader, host)].map((asked) =>
         sightsOf(statusOf(cluster, asked)).get(host.id),
       );
     const [from, to] = direction === 'to' ? [leader, host] : [host, leader];
     const heal = cluster.faults.cutOneWay(from.index, to.index);
-    cluster.run(1000);
-    expect(sights()).toEqual(['known', 'known']);
-    cluster.run(1900);
+    cluster.run(2900);
     expect(statusOf(cluster, host).lease.standing).toBe(true);
+    expect(sights()).toEqual(expected);
+    cluster.simulation.world.kill(host.index, instanceId('backup'), true);
+    cluster.run(2100);
     expect(sights()).toEqual(['unknown', 'unknown']);
     heal();
-    cluster.run(500);
+    cluster.run(3000);
     expect(sights()).toEqual(['known', 'known']);
   });
 });
@@ -574,22 +576,6 @@ describe('a node that was frozen', () => {
       const report = statusOf(cluster, host).peers.find(({ node }) => node === peer.id);
       expect([report?.heard, (report?.forMs ?? 0) >= 8000]).toEqual([false, true]);
     }
-  });
-
-  it('is not believed at first when it says that it hears a node', () => {
-    const cluster = new Cluster({ nodes: 3, resources: [unit] }).start();
-    const status = statusOf(cluster, cluster.host(0));
-    const sightOfCharlie = (forMs: number): string | undefined => {
-      const peers = status.peers.map((peer) =>
-        peer.node === 'bravo' ? { ...peer, forMs } : { ...peer, heard: false, forMs: 9000 },
-      );
-      return sightsOf({
-        ...status,
-        peers,
-        raft: { ...status.raft, leader: cluster.host(1).id },
-      }).get(cluster.host(2).id);
-    };
-    expect([200, 3000, 7000].map(sightOfCharlie)).toEqual(['unknown', 'unknown', 'known']);
   });
 
   it('hears a peer that works with its next heartbeat', () => {

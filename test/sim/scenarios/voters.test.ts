@@ -101,7 +101,7 @@ describe('voters', () => {
   it('a third node does not know what two voters run of which one does not hear the other', () => {
     const { cluster, leader, voter, third } = twoVoters();
     cluster.faults.cutOneWay(voter.index, leader.index);
-    cluster.run(600);
+    cluster.run(2600);
     const sights = sightsOf(statusOf(cluster, third));
     expect([sights.get(leader.id), sights.get(voter.id)]).toEqual(['unknown', 'unknown']);
   });
@@ -141,8 +141,9 @@ describe('voters', () => {
     const heal = cluster.faults.cutOneWay(leader.index, node.index);
     cluster.run(1000);
     expect(cluster.ownersOf('db')).not.toContain(node.index);
+    cluster.run(1600);
     expect(sightsOf(statusOf(cluster, leader)).get(node.id)).toBe('unknown');
-    cluster.untilActive(services, defaultOptions.detectMaxMs + 1000);
+    cluster.untilActive(services, defaultOptions.detectMaxMs - 600);
     heal();
     cluster.untilWhole(15_000);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Reality } from './reality.ts';
-import type { Claim } from './statements.ts';
+import type { Age, Claim } from './statements.ts';
 
 /** web has moved from alpha, which lost its power, to bravo. */
 function afterFailover(): Reality {
@@ -13,8 +13,14 @@ function afterFailover(): Reality {
   return reality;
 }
 
-function judge(reality: Reality, claim: Claim, atMs: number, isQuiet = false): string | undefined {
-  return reality.firstFalse([{ said: 'status', claim }], { node: 'bravo', atMs, isQuiet });
+function judge(
+  reality: Reality,
+  claim: Claim,
+  atMs: number,
+  isQuiet = false,
+  ages = new Map<string, Age>(),
+): string | undefined {
+  return reality.firstFalse([{ said: 'status', claim }], { node: 'bravo', atMs, isQuiet, ages });
 }
 
 describe('the comparison of a statement with reality', () => {
@@ -46,35 +52,26 @@ describe('the comparison of a statement with reality', () => {
         node: 'bravo',
         atMs,
         isQuiet: false,
+        ages: new Map(),
       });
-    expect(ofBalancer(16_500)).toBeUndefined();
-    expect(ofBalancer(16_501)).toContain('web runs on alpha');
-    expect(judge(reality, claim, 13_001)).toContain('web runs on alpha');
+    expect(ofBalancer(16_000)).toBeUndefined();
+    expect(ofBalancer(16_001)).toContain('web runs on alpha');
+    expect(judge(reality, claim, 10_001)).toContain('web runs on alpha');
   });
 
-  it.each(['delay', 'hide'] as const)(
-    'gives the time to notice a silence also for news that was late at a power-off (%s)',
-    (how) => {
-      const reality = new Reality(['alpha', 'bravo'], 3500);
-      reality.power('alpha', true, 0);
-      reality.resource('alpha', 'web', true, 0);
-      reality.resource('alpha', 'web', false, 1000);
-      reality[how]('alpha', 10_000);
-      reality.power('alpha', false, 10_000);
-      const claim = { kind: 'runs', resource: 'web', node: 'alpha' } as const;
-      expect(judge(reality, claim, 16_500)).toBeUndefined();
-      expect(judge(reality, claim, 16_501)).toBeDefined();
-    },
-  );
+  it.each([200, 6000])('allows the age that the screen gives, and a second (%i ms)', (factsMs) => {
+    const ages = new Map([['alpha', { factsMs, limitMs: 7000 }]]);
+    const claim = { kind: 'runs', resource: 'web', node: 'alpha' } as const;
+    expect(judge(afterFailover(), claim, 11_000 + factsMs, false, ages)).toBeUndefined();
+    expect(judge(afterFailover(), claim, 11_001 + factsMs, false, ages)).toBeDefined();
+  });
 
-  it('excuses a poor network for statements about other nodes only', () => {
+  it('excuses only the time in transit on a poor network, and only for other nodes', () => {
     const reality = afterFailover();
-    reality.delay('bravo', 20_000);
-    expect(
-      judge(reality, { kind: 'runs', resource: 'web', node: 'alpha' }, 20_000),
-    ).toBeUndefined();
-    expect(
-      judge(reality, { kind: 'absent', resource: 'web', node: 'bravo' }, 20_000),
-    ).toBeDefined();
+    reality.delay('bravo', 14_000);
+    const claim = { kind: 'runs', resource: 'web', node: 'alpha' } as const;
+    expect(judge(reality, claim, 14_200)).toBeUndefined();
+    expect(judge(reality, claim, 14_201)).toBeDefined();
+    expect(judge(reality, { ...claim, kind: 'absent', node: 'bravo' }, 14_000)).toBeDefined();
   });
 });

@@ -1,8 +1,12 @@
 import { unreachable } from '../../../src/base/assert.ts';
-import type { Claim, Statement } from './statements.ts';
+import type { Age, Claim, Statement } from './statements.ts';
 
-/** An answer may be this old. */
+/** An answer without an age may be this old. */
 export const ANSWER_AGE_MS = 3000;
+/** A node notices a change within this time: the rest of an operation, or the end of a process. */
+const NOTICE_MS = 1000;
+/** The longest delay on a poor path. An age counts from the arrival of its heartbeat. */
+export const LATE_PACKET_MS = 1200;
 
 interface Fact {
   readonly isSo: boolean;
@@ -16,6 +20,8 @@ export interface Question {
   readonly atMs: number;
   /** There has been no fault and no change for a while: the node must know everything. */
   readonly isQuiet: boolean;
+  /** What its screens give, by node. */
+  readonly ages: ReadonlyMap<string, Age>;
 }
 
 /** What really runs on each host, as seen from outside by the simulator or by a test on real hosts. */
@@ -24,7 +30,7 @@ export class Reality {
   readonly #detectMs: number;
   /** By node, and by node and resource. What is not listed has never been so. */
   readonly #facts = new Map<string, Fact>();
-  readonly #lateUntilMs = new Map<string, number>();
+  readonly #delayedAtMs = new Map<string, number>();
   readonly #hiddenUntilMs = new Map<string, number>();
   readonly #frozenAtMs = new Map<string, number>();
 
@@ -35,13 +41,7 @@ export class Reality {
   }
 
   power(node: string, isOn: boolean, atMs: number): void {
-    if (isOn === this.#was(node, true, Number.POSITIVE_INFINITY)) return;
     this.#set(node, isOn, atMs);
-    // News that is still late at a power-off never comes, so the others must first notice the silence.
-    const lateMs = this.#lateUntilMs.get(node) ?? Number.NEGATIVE_INFINITY;
-    const heldMs = Math.max(lateMs, Math.min(this.#hiddenUntilMs.get(node) ?? lateMs, atMs));
-    if (isOn) this.#lateUntilMs.set(node, Math.min(lateMs, atMs));
-    else if (heldMs >= atMs - ANSWER_AGE_MS) this.#lateUntilMs.set(node, heldMs + this.#detectMs);
   }
 
   resource(node: string, resource: string, isRunning: boolean, atMs: number): void {
@@ -59,12 +59,12 @@ export class Reality {
     this.#frozenAtMs.set(node, atMs);
   }
 
-  /** News between this host and the others may be late until that time. */
-  delay(node: string, untilMs: number): void {
-    this.#lateUntilMs.set(node, untilMs);
+  /** Packets between this host and the others are delayed at that time. */
+  delay(node: string, atMs: number): void {
+    this.#delayedAtMs.set(node, atMs);
   }
 
-  /** The first statement that was not true at any moment of the last three seconds, as a sentence. */
+  /** The first statement that was not true at any moment within its age, as a sentence. */
   firstFalse(statements: readonly Statement[], question: Question): string | undefined {
     for (const { said, claim, via } of statements) {
       const truth = this.#contradiction(claim, question, via);
@@ -75,27 +75,34 @@ export class Reality {
 
   #contradiction(
     claim: Claim,
-    { node: asked, atMs, isQuiet }: Question,
+    { node: asked, atMs, isQuiet, ages }: Question,
     via?: string,
   ): string | undefined {
-    const fromMs = isQuiet ? Number.POSITIVE_INFINITY : atMs - ANSWER_AGE_MS;
+    const since = (node: string, ageMs: number): number => {
+      if (isQuiet) return Number.POSITIVE_INFINITY;
+      if (node === asked) return atMs - ANSWER_AGE_MS;
+      const isDelayed = [node, asked].some((one) => lasts(this.#delayedAtMs, one, atMs - ageMs));
+      return atMs - ageMs - (isDelayed ? LATE_PACKET_MS : 0);
+    };
+    const heardMs = (node: string): number =>
+      since(
+        node,
+        Math.max(ANSWER_AGE_MS + this.#detectMs, (ages.get(node)?.limitMs ?? 0) + NOTICE_MS),
+      );
+    const statedMs = (node: string): number => {
+      const factsMs = ages.get(node)?.factsMs;
+      return factsMs === undefined ? heardMs(node) : since(node, factsMs + NOTICE_MS);
+    };
+    // The node that reports about another one needs time to notice a change there.
     const oldestMs = (node: string): number =>
-      node === asked && (via ?? asked) === asked ? fromMs : fromMs - this.#detectMs;
-    const lasts = (untilMs: number | undefined): boolean =>
-      untilMs !== undefined && untilMs >= fromMs;
-    const isLate = (node: string): boolean =>
-      node !== asked && (lasts(this.#lateUntilMs.get(node)) || lasts(this.#lateUntilMs.get(asked)));
-    const isUnreported =
-      via !== undefined &&
-      (lasts(this.#hiddenUntilMs.get(via)) || lasts(this.#lateUntilMs.get(via)) || isLate(via));
+      via === undefined ? statedMs(node) : statedMs(via) - ANSWER_AGE_MS;
     const may = (isSo: boolean, node: string, resource: string): boolean =>
       this.#was(`${node} ${resource}`, isSo, oldestMs(node)) ||
-      lasts(this.#hiddenUntilMs.get(node)) ||
-      lasts(this.#hiddenUntilMs.get(`${node} ${resource}`)) ||
-      isLate(node) ||
-      isUnreported;
+      [node, `${node} ${resource}`, via ?? node].some((key) =>
+        lasts(this.#hiddenUntilMs, key, oldestMs(node)),
+      );
     const didNotAnswer = (node: string): boolean =>
-      via !== undefined && (this.#frozenAtMs.get(node) ?? Number.NaN) >= oldestMs(node);
+      via !== undefined && lasts(this.#frozenAtMs, node, oldestMs(node));
     switch (claim.kind) {
       case 'runs':
         if (may(true, claim.node, claim.resource)) return undefined;
@@ -117,11 +124,11 @@ export class Reality {
       case 'away':
         return isQuiet ? 'all is quiet' : undefined;
       case 'up':
-        return this.#was(claim.node, true, oldestMs(claim.node))
+        return this.#was(claim.node, true, heardMs(claim.node))
           ? undefined
           : `${claim.node} is off`;
       case 'nodes-up': {
-        const up = this.#nodes.filter((node) => this.#was(node, true, oldestMs(node))).length;
+        const up = this.#nodes.filter((node) => this.#was(node, true, heardMs(node))).length;
         return claim.count > up || (isQuiet && claim.count < up) ? `${up} have power` : undefined;
       }
       default:
@@ -137,4 +144,8 @@ export class Reality {
   #set(key: string, isSo: boolean, sinceMs: number): void {
     if ((this.#facts.get(key)?.isSo ?? false) !== isSo) this.#facts.set(key, { isSo, sinceMs });
   }
+}
+
+function lasts(untilMs: ReadonlyMap<string, number>, key: string, fromMs: number): boolean {
+  return (untilMs.get(key) ?? Number.NEGATIVE_INFINITY) >= fromMs;
 }

@@ -15,6 +15,7 @@ import { works } from '../../../src/model/status.ts';
 import { timelineOf } from '../../../src/model/timeline.ts';
 import { warmGroupOf } from '../../../src/model/warm-standby.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
+import { nodeViews } from '../../../src/screen/node-view.ts';
 import { checkedCluster } from '../../../src/screen/plugin-result.ts';
 import { resourceViews } from '../../../src/screen/resource-view.ts';
 import { seenTimeline } from '../../../src/screen/seen-timeline.ts';
@@ -40,9 +41,27 @@ export interface Statement {
   readonly via?: string;
 }
 
+export interface Age {
+  /** Of the facts about its resources; undefined: they are not shown as known. */
+  readonly factsMs: number | undefined;
+  /** The greatest age of news from that node while all works. */
+  readonly limitMs: number;
+}
+
 /** The promoted role of a primitive counts as a resource of its own, with this name. */
 export function promoted(resource: string): string {
   return `promoted ${resource}`;
+}
+
+/** The ages that a status gives for the other nodes. */
+export function agesIn(status: StatusReport): ReadonlyMap<string, Age> {
+  const views = nodeViews(status);
+  return new Map(
+    status.progress?.map(({ node, ageLimitMs: limitMs }) => {
+      const view = views.find((item) => item.node === node);
+      return [node, { factsMs: view?.runsUnknown ? undefined : view?.ageMs, limitMs }];
+    }),
+  );
 }
 
 /** The statements of `status` (the status page has the same tables), `check` and `/metrics`. */
@@ -134,7 +153,7 @@ function nodeStatements(status: StatusReport, changing: ReadonlySet<string>): re
     const claims: Claim[] = isMember ? [{ kind: 'up', node }] : [];
     if (!isMember) claims.push({ kind: 'away', node });
     const listed = runs.split(' ');
-    const isComplete = node === status.self || (isMember && runs !== 'unknown');
+    const isComplete = node === status.self || (isMember && !runs.startsWith('unknown'));
     for (const resource of steady) {
       if (listed.includes(resource)) claims.push({ kind: 'runs', resource, node });
       else if (isComplete) claims.push({ kind: 'absent', resource, node });

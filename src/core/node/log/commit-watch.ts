@@ -1,10 +1,6 @@
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
+import { AGE_LIMIT_MS } from '../../../model/progress.ts';
 import type { Raft } from '../../raft/raft.ts';
-
-/** An election, or a write to a busy disk, takes less. */
-const OUTDATED_MS = 2000;
-/** A stream that loses packets delivers old entries in small steps. The limit is for a busy cluster, where some always wait. */
-const CATCH_UP_MS = 10_000;
 
 /**
  * Notices that nothing is committed although something waits for it: a majority of the voters may be reachable and
@@ -17,11 +13,6 @@ export class CommitWatch {
   #wasCurrent = false;
   /** A commit that this node knows of and has not applied, because its disk or its path is slow. `since`: when the wait for it began. */
   #behind: { readonly commit: number; readonly since: Instant } | undefined;
-
-  /** The end of the last long wait. What the nodes could not report during it follows. */
-  #resumedAt: Instant | undefined;
-  /** Since then something has waited at every moment. */
-  #isCatchingUp = false;
 
   /** The last message of another node that led. A node on slow paths waits long before it gives that leader up. */
   #ledAt: Instant | undefined;
@@ -37,7 +28,6 @@ export class CommitWatch {
   /** Call it after every step. */
   look(raft: Pick<Raft, 'role' | 'leader' | 'configurationStatus'>, now: Instant): void {
     const waitMs = this.#waitMs(now);
-    if (waitMs >= OUTDATED_MS) this.#resumedAt = now;
     this.#hasLeader = raft.leader !== undefined;
     if (raft.role === 'leader') {
       this.#ledAt = undefined;
@@ -52,18 +42,13 @@ export class CommitWatch {
     if (applied >= Math.min(this.#behind?.commit ?? 0, known)) {
       this.#behind = applied < known ? { commit: known, since: addMs(now, -waitMs) } : undefined;
     }
-    const isCurrent = !isWaiting && applied >= known;
-    this.#wasCurrent ||= isCurrent;
-    this.#isCatchingUp = !isCurrent && (this.#isCatchingUp || waitMs >= OUTDATED_MS);
+    this.#wasCurrent ||= !isWaiting && applied >= known;
   }
 
   /** Whether the applied state may lack what has happened some seconds ago. */
   isOutdated(now: Instant): boolean {
     const behindMs = msBetween(this.#behind?.since ?? now, now);
-    const recentMs = this.#isCatchingUp ? CATCH_UP_MS : OUTDATED_MS;
-    const isRecent = this.#resumedAt !== undefined && msBetween(this.#resumedAt, now) < recentMs;
-    if (isRecent && (this.#since !== undefined || this.#behind !== undefined)) return true;
-    return !this.#wasCurrent || Math.max(this.#waitMs(now), behindMs) >= OUTDATED_MS;
+    return !this.#wasCurrent || Math.max(this.#waitMs(now), behindMs) >= AGE_LIMIT_MS;
   }
 
   #waitMs(now: Instant): number {

@@ -6,13 +6,13 @@ import {
   type PeerReport,
   type StatusReport,
 } from '../../../api/requests.ts';
-import { JOIN_HEARD_MS, SILENT_MS } from '../../../api/seen-status.ts';
 import { type Instant, msBetween } from '../../../base/instant.ts';
 import { defaultOptions } from '../../../model/config.ts';
 import { isAloneBy } from '../../../model/event-order.ts';
 import { canFence, mayLookAt, noFencing } from '../../../model/fencing.ts';
 import { firstStarts } from '../../../model/first-start.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { AGE_LIMIT_MS } from '../../../model/progress.ts';
 import { certainEndMs } from '../../../model/watchdog.ts';
 import { heldByStorm } from '../../fencing/fence-step.ts';
 import type { PeerView } from '../../membership/heart-protocol.ts';
@@ -24,6 +24,9 @@ import { mayStop } from '../leader/leave-check.ts';
 import { planNow } from '../leader/planning.ts';
 import { lastVoters } from '../log/voters-reached.ts';
 import { isWitness } from '../witness-role.ts';
+
+/** Even slow heartbeats name a new incarnation within this time. */
+const JOIN_HEARD_MS = 4000;
 
 /** What a node knows beside its applied state. */
 export interface OwnKnowledge
@@ -195,7 +198,7 @@ function hearing(
   { heard, forMs, overdueMs = 0, lastAt }: PeerView,
   now: Instant,
 ): Pick<PeerReport, 'heard' | 'forMs'> {
-  if (heard && overdueMs < SILENT_MS) return { heard, forMs };
+  if (heard && overdueMs < AGE_LIMIT_MS) return { heard, forMs };
   const silentMs = lastAt === undefined ? 0 : msBetween(lastAt, now);
   return { heard: false, forMs: Math.max(heard ? overdueMs : forMs, silentMs) };
 }
