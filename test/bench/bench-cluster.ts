@@ -36,7 +36,11 @@ export async function pairCluster(profile: Profile, agent: WebAgent): Promise<Te
 }
 
 /** Hosts booted by systemd, each with its own installation of the package. */
-async function machineCluster(name: string, hosts: number, config: string): Promise<TestCluster> {
+export async function machineCluster(
+  name: string,
+  hosts: number,
+  config: string,
+): Promise<TestCluster> {
   packages ??= new TestPackages();
   made ??= packages.current();
   const { deb } = await made;

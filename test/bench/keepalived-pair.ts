@@ -13,10 +13,14 @@ const patienceMs = 30_000;
  * and `nopreempt` leaves the address where it is when the other host returns.
  * Only version 3 of VRRP has intervals below a second.
  */
-const configurationOf = (advertSeconds: string, priority: number): string => `global_defs {
+const configurationOf = (
+  advertSeconds: string,
+  priority: number,
+  script: string | undefined,
+): string => `global_defs {
     vrrp_version 3
 }
-vrrp_instance VI_1 {
+${script === undefined ? '' : scriptOf(script)}vrrp_instance VI_1 {
     state BACKUP
     nopreempt
     interface net0
@@ -26,6 +30,16 @@ vrrp_instance VI_1 {
     virtual_ipaddress {
         ${floatingIp}/24
     }
+    ${script === undefined ? '' : 'track_script {\n        check\n    }'}
+}
+`;
+
+const scriptOf = (script: string): string => `vrrp_script check {
+    script "${script}"
+    user root
+    interval 2
+    fall 2
+    rise 2
 }
 `;
 
@@ -38,24 +52,32 @@ const keepalived: Unit = {
 export class KeepalivedPair {
   readonly lab: Lab;
 
-  private constructor(lab: Lab) {
+  constructor(lab: Lab) {
     this.lab = lab;
   }
 
   static async up(name: string, advertSeconds: string): Promise<KeepalivedPair> {
     const pair = new KeepalivedPair(await Lab.up({ name, hosts: 2, owned: true }));
     try {
-      for (const [index, host] of pair.lab.hosts.entries()) {
+      for (const host of pair.lab.hosts) {
         const web = await installWeb(host);
-        await host.writeFile(configurationFile, configurationOf(advertSeconds, 254 - index));
         host.enableUnits([web, keepalived]);
         await host.startUnit(web);
-        await host.startUnit(keepalived);
       }
+      await pair.start(advertSeconds);
       return pair;
     } catch (error) {
       await pair.down();
       throw error;
+    }
+  }
+
+  /** @param script a command line; a host on which it fails gives the address up */
+  async start(advertSeconds: string, script?: string): Promise<void> {
+    for (const [index, host] of this.lab.hosts.entries()) {
+      await host.writeFile(configurationFile, configurationOf(advertSeconds, 254 - index, script));
+      if (this.lab.hasMachines) await host.execOrThrow(['systemctl', 'restart', keepalived.name]);
+      else await host.startUnit(keepalived);
     }
   }
 
@@ -68,7 +90,7 @@ export class KeepalivedPair {
     for (const host of this.lab.hosts) if (host.state === 'off') await host.powerOn();
     const endsAt = performance.now() + patienceMs;
     for (;;) {
-      const states = this.lab.hosts.map((host) => lastState(host));
+      const states = await Promise.all(this.lab.hosts.map((host) => lastState(this.lab, host)));
       const active = this.lab.hosts[states.indexOf('MASTER')];
       if (active !== undefined && states.includes('BACKUP')) return active;
       if (performance.now() > endsAt) throw new Error(`keepalived: ${states.join(', ')}`);
@@ -78,8 +100,10 @@ export class KeepalivedPair {
 }
 
 /** By its own log, since its last start. */
-function lastState(host: Host): string | undefined {
-  const log = host.unitLog(keepalived.name);
+async function lastState(lab: Lab, host: Host): Promise<string | undefined> {
+  const log = lab.hasMachines
+    ? await host.execOrThrow(['journalctl', `--unit=${keepalived.name}`, '--output=cat'])
+    : host.unitLog(keepalived.name);
   const ofThisStart = log.slice(log.lastIndexOf('Starting Keepalived'));
   return [...ofThisStart.matchAll(/Entering (MASTER|BACKUP|FAULT) STATE/g)].at(-1)?.[1];
 }
