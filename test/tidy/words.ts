@@ -80,6 +80,8 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   { file: /\/subject-names(?:\.test)?\.ts$/, text: /'DC'|DC: / },
   // nginx: the title of its first process.
   { file: /^test\/chaos\/process-watch\.ts$/, text: /nginx: master / },
+  // nginx: a directive.
+  { file: /^test\/runtime\/checks\/real-servers\.ts$/, text: /master_process/ },
   // What the first release offered.
   { file: /^test\/compatibility\/testdata\//, text: /"stonith / },
   // Load balancers, DNS (SRV) and Consul: the share of the clients that an instance gets.

@@ -75,8 +75,13 @@ export function readHealthForm(written: string): HealthForm | WrongForm {
   if (/^[-+:[\d][\d\s.,:[\]a-f+-]*$/i.test(text) || isIpv6(text)) {
     return wrong('is not one port', 'such as 80 or 192.0.2.10:80');
   }
-  if (/^[\w-]+(?:\.[\w-]+)+\/\S*$/.test(text))
-    return wrong('has no scheme', 'begin it with http:// or https://');
+  if (/^(?:localhost|[\w-]+(?:\.[\w-]+)+)(?:\/\S*)?$/.test(text))
+    return wrong(
+      'has no scheme',
+      'begin a URL with http:// or https://, and a program with its path',
+    );
+  // Such as a mistyped port, or typographic quotes.
+  if (/^\d\S*$|^[^ -~]/.test(text)) return wrong('is neither a port nor a URL', formsHint);
   if (splitWords(text) === undefined) return wrong('has a quote without end', 'close the quote');
   return { kind: 'command', line: text };
 }
