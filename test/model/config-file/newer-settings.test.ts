@@ -24,6 +24,8 @@ test.each([
   [web('notify: { timeout: 5s }'), 'resources.web.notify', 5],
   [web('fit: { disk-free: 10% }'), 'resources.web.fit', 8],
   [web('fit: { disk-free: 10%, demote: false }'), 'resources.web.fit.demote', 9],
+  [web('health: 80'), 'resources.web.health', 14],
+  [web('health: { check: http, every: 1s }'), 'resources.web.health', 14],
   ['defaults: { resources: [{ overlap: allowed }] }', 'defaults.resources.0.overlap', 5],
   [
     `${web('')}\nclones: { all: { of: web, max: 2, replace-after: 1h } }`,
