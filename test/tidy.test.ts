@@ -30,7 +30,6 @@ const texts = files.filter(
 /** Each says at its place why `runProgram` does not fit. */
 const startsProcesses: readonly string[] = [
   'src/features/coordination/cli/guarded-command.ts',
-  'src/features/farms/balancer/udp/nft-session.ts',
   'src/features/patch/cli/this-host.ts',
   'src/heart/agent-process.ts',
   'src/heart/host-reset.ts',
@@ -40,6 +39,7 @@ const startsProcesses: readonly string[] = [
   'src/provision/ssh/openssh-session.ts',
   'src/runtime/fence/disk-worker.ts',
   'src/runtime/gate/ip-batch.ts',
+  'src/runtime/nft-session.ts',
   'src/runtime/resources/holder-questions.ts',
   'src/runtime/resources/kernel-events.ts',
   'src/runtime/resources/reach-watch.ts',

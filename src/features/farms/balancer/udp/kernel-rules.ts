@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { endText } from '../../../../base/program-end.ts';
 import { isIpv4 } from '../../../../model/ip-address.ts';
+import { NftSession } from '../../../../runtime/nft-session.ts';
 import { runProgram } from '../../../../runtime/run-program.ts';
 import { readRefusals, refusalsCommand } from '../../core/nft-table.ts';
 import { serverAddress, type UdpPlan } from '../../core/udp-plan.ts';
 import { farmPlace } from '../../model.ts';
-import { NftSession } from './nft-session.ts';
 
 /** The rules of a farm in the kernel, and the clients that it remembers. Does one thing after the other. */
 export class KernelRules {

@@ -1,6 +1,6 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { programPath } from '../../../../runtime/run-program.ts';
+import { programPath } from './run-program.ts';
 
 /** nft prints nothing after most commands, so this one marks the end of an answer. */
 const END_COMMAND = 'describe ct direction';
@@ -40,5 +40,10 @@ export class NftSession {
     const timer = setTimeout(() => this.#fail('nft does not answer'), ANSWER_MS);
     this.#child.stdin.write(`${commands}; ${END_COMMAND}\n`);
     return await promise.finally(() => clearTimeout(timer));
+  }
+
+  /** Ends nft, and with it its tables. `fail` is called for that too. */
+  close(): void {
+    this.#child.kill('SIGKILL');
   }
 }
