@@ -183,6 +183,7 @@ export class Agent {
         state: () => this.#machine.state,
         voters: () => this.#voters(),
         feed: (answer) => this.#driver.feed(answer),
+        send: (to, message) => this.#peerGate.send(to, message),
         ask: (request) => this.#ask(request),
       },
       () => this.#machine.raft.condition !== 'whole',
@@ -391,6 +392,7 @@ export class Agent {
       onUp: (peer) => {
         this.#refusals.accepted(peer);
         this.#driver.feed({ kind: 'stream', peer, up: true });
+        this.#ports.connected(peer);
       },
       onDown: (peer) => {
         this.#peerRequests.disconnected(peer);
@@ -433,9 +435,10 @@ export class Agent {
       case 'operate': {
         const { operation } = effect;
         return this.#ports.prepare(operation, () =>
-          this.#resources.perform(operation, (result) =>
-            this.#driver.feed({ kind: 'operation-done', operation: operation.id, result }),
-          ),
+          this.#resources.perform(operation, (result) => {
+            this.#driver.feed({ kind: 'operation-done', operation: operation.id, result });
+            this.#ports.finished(operation, result);
+          }),
         );
       }
       case 'cancel':

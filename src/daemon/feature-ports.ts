@@ -2,10 +2,11 @@ import type { Topic } from '../api/declared/declaration.ts';
 import type { ApiResponse } from '../api/requests.ts';
 import { inRankOrder } from '../base/ranked.ts';
 import * as features from '../features/ports.ts';
-import type { Operation } from '../model/operation.ts';
+import type { NodeId } from '../model/ids.ts';
+import type { Operation, OperationResult } from '../model/operation.ts';
 import { type PortCall, performCall } from '../model/port-protocol.ts';
 import type { NodeQuestion } from './peer-questions.ts';
-import type { FeaturePort, Port, PortAround } from './port.ts';
+import type { FeaturePort, Port, PortAround, PortMessage } from './port.ts';
 
 /** The ports of all features as one. `Port` describes the methods. */
 export class FeaturePorts {
@@ -45,6 +46,18 @@ export class FeaturePorts {
     const waits = this.#ports.flatMap((port) => port.prepare?.(operation) ?? []);
     if (waits.length === 0) begin();
     else void Promise.all(waits).then(begin);
+  }
+
+  finished(operation: Operation, result: OperationResult): void {
+    for (const port of this.#ports) port.finished?.(operation, result);
+  }
+
+  receive(from: NodeId, message: PortMessage): void {
+    for (const port of this.#ports) port.receive?.(from, message);
+  }
+
+  connected(peer: NodeId): void {
+    for (const port of this.#ports) port.connected?.(peer);
   }
 
   answer(question: NodeQuestion): Promise<ApiResponse> | undefined {

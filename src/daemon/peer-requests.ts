@@ -33,6 +33,7 @@ import {
   PeerQuestions,
   type QuestionMessage,
 } from './peer-questions.ts';
+import type { PortMessage } from './port.ts';
 import { refusalWords } from './refusals.ts';
 
 /** Messages between agents, beside those of their state machines. */
@@ -42,6 +43,7 @@ export type AgentMessage =
   | LogKeyMessage
   | LogKeysMessage
   | PackageMessage
+  | PortMessage
   | QuestionMessage;
 
 export interface PeerRequestsOptions {
@@ -50,7 +52,7 @@ export interface PeerRequestsOptions {
   readonly directories: NodeDirectories;
   readonly resources: Resources;
   readonly gate: Gate;
-  readonly ports: Pick<FeaturePorts, 'answer'>;
+  readonly ports: Pick<FeaturePorts, 'answer' | 'receive'>;
   /** Where this node listens now. */
   readonly links: () => readonly MemberAddress[];
   readonly state: () => ClusterState;
@@ -203,6 +205,7 @@ export class PeerRequests {
     else if (LogKeys.isOne(message)) this.logKeys.receive(from, message);
     else if (PackageCarrier.isOne(message)) this.#packages.receive(from, message);
     else if (PeerQuestions.isOne(message)) this.#peers.receive(from, message);
+    else if (message.kind === 'port') this.#options.ports.receive(from, message);
     else return false;
     return true;
   }

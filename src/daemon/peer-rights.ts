@@ -40,6 +40,7 @@ const senders: Readonly<Record<IncomingMessage['kind'], readonly PeerKind[]>> = 
   response: nodes,
   question: nodes,
   'question-answered': members,
+  port: nodes,
   'package-offer': nodes,
   'package-version': nodes,
   'package-chunk': nodes,

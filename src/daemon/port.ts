@@ -4,7 +4,7 @@ import type { Ranked } from '../base/ranked.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
-import type { Operation } from '../model/operation.ts';
+import type { Operation, OperationResult } from '../model/operation.ts';
 import type { CalledPort, PortAnswer } from '../model/port-protocol.ts';
 import type { Gate } from '../runtime/gate/gate.ts';
 import type { Resources } from '../runtime/resources/resources.ts';
@@ -28,10 +28,22 @@ export interface Port<Call = unknown> extends Partial<CalledPort<Call>> {
   changed?(topic: Topic): void;
   /** An operation of a resource waits for this promise, which must not reject; undefined: it begins immediately. */
   prepare?(operation: Operation): Promise<void> | undefined;
+  /** An operation of a resource has ended, and the machine has its result. */
+  finished?(operation: Operation, result: OperationResult): void;
+  /** A message of the port of another node. Every port gets it, and ignores those of other features. */
+  receive?(from: NodeId, message: PortMessage): void;
+  /** The stream to a peer is new: earlier messages may be lost, and its agent may have restarted. */
+  connected?(peer: NodeId): void;
   /** Answers a question to this node alone; undefined: it is not about this feature. */
   answer?(question: NodeQuestion): Promise<ApiResponse> | undefined;
   /** The agent ends. Processes that the port has started keep running. */
   close?(): Promise<void> | void;
+}
+
+/** From a port to that of the same feature on another node. It may be lost, and never reaches a shared witness. */
+export interface PortMessage {
+  readonly kind: 'port';
+  readonly feature: string;
 }
 
 /** What the agent gives to a port. The functions work only after all ports are open. */
@@ -47,6 +59,8 @@ export interface PortAround {
   /** The voters of the cluster; none while they are being changed. */
   readonly voters: () => readonly NodeId[];
   readonly feed: (answer: PortAnswer) => void;
+  /** False without a stream to that node. Programs below feature level 14 ignore the message. */
+  readonly send: (to: NodeId, message: PortMessage) => boolean;
   /** Makes a request as a client of this node would. */
   readonly ask: (request: ApiRequest) => Promise<ApiResponse>;
 }

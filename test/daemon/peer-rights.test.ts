@@ -42,6 +42,7 @@ const allowed: Readonly<Record<IncomingMessage['kind'] | 'sealed-snapshot' | 'un
   response: 'voter learner',
   question: 'voter learner',
   'question-answered': 'voter learner witness',
+  port: 'voter learner',
   'package-offer': 'voter learner',
   'package-version': 'voter learner',
   'package-chunk': 'voter learner',
