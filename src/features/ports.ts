@@ -11,3 +11,4 @@ export { featurePort as secrets } from './secrets/port.ts';
 export { featurePort as services } from './services/port.ts';
 export { featurePort as sites } from './sites/port.ts';
 export { featurePort as tasks } from './tasks/port.ts';
+export { featurePort as wake } from './wake/port.ts';

@@ -27,6 +27,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   saturation: async () => (await import('./saturation.ts')).saturation,
   footprint: async () => (await import('./footprint.ts')).footprint,
   addresses: async () => (await import('./addresses.ts')).addresses,
+  wake: async () => (await import('./wake.ts')).wake,
   database: async () => (await import('./database.ts')).database,
   containers: async () => (await import('./containers.ts')).containers,
   commands: async () => (await import('./commands.ts')).commands,

@@ -83,6 +83,15 @@ export const clusterSettings = {
     means:
       'IP addresses that a node must reach, such as the gateway: `192.0.2.1` is pinged, `192.0.2.7:443` must accept TCP connections. If none of them answers a node, [floating addresses move](concepts.md#lost-connections) to one that reaches them',
   },
+  wakeClients: {
+    key: 'wake-clients',
+    type: 'flag',
+    default: true,
+    omitted: true,
+    since: 14,
+    means:
+      '`false`: after a takeover, [clients that wait](waiting-clients.md) on a connection to the former holder of a floating address are not woken',
+  },
   disks: {
     type: 'text',
     since: 8,

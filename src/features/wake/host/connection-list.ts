@@ -1,0 +1,69 @@
+import { readFile } from 'node:fs/promises';
+import { SocketAddress } from 'node:net';
+import { runProgram } from '../../../runtime/run-program.ts';
+import { CONNECTIONS_MAX, type Connection, type Connections, connectionOf } from '../model.ts';
+
+/** The states in which the other end may still wait for data. */
+const states = ['established', 'close-wait', 'fin-wait-1'].flatMap((state) => ['state', state]);
+/** The kernel compares each socket with each address of a filter, so more addresses are selected here. */
+const FILTERED_MAX = 16;
+
+/**
+ * The connections of these addresses; undefined: ss(8) does not work. It costs half as much as /proc/net/tcp and tcp6, and
+ * the kernel leaves out the sockets in TIME-WAIT.
+ * @param withForwarded also those that NAT forwards to a container, which have no socket on the host
+ */
+export async function listConnections(
+  addresses: readonly string[],
+  withForwarded: boolean,
+): Promise<Connections | undefined> {
+  const sources = addresses.map((address) => `src [${address}]`);
+  const filter = addresses.length > FILTERED_MAX ? [] : [`( ${sources.join(' or ')} )`];
+  const [sockets, tracked] = await Promise.all([
+    runProgram(['ss', '-Htn', ...states, ...filter]),
+    withForwarded ? trackedConnections() : '',
+  ]);
+  return sockets.exitCode === 0 ? readConnections(addresses, sockets.stdout, tracked) : undefined;
+}
+
+/** Ubuntu's kernels do not have the file. */
+function trackedConnections(): Promise<string> {
+  return readFile('/proc/net/nf_conntrack', 'latin1').catch(async () => {
+    const argv = ['conntrack', '-L', '-p', 'tcp', '--state', 'ESTABLISHED'];
+    return (await runProgram(argv)).stdout;
+  });
+}
+
+/** An IPv6 socket has IPv4 addresses as `::ffff:192.0.2.1`; a socket that is bound to a device has `%eth0`. */
+const socketLine =
+  /^\S+ +\d+ +\d+ +\[?(?:::ffff:(?=\d+\.))?([\da-f.:]+)\]?(?:%\S+)?:(\d+) +\[?(?:::ffff:(?=\d+\.))?([\da-f.:]+)\]?:(\d+)\s/gm;
+/** The direction of the client, and the source of the replies. */
+const trackedLine = / ESTABLISHED src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+) .*?src=(\S+) /g;
+
+/** Reads the outputs of ss(8) and of connection tracking. Connections of the host to itself end with it, and are left out. */
+export function readConnections(
+  addresses: readonly string[],
+  sockets: string,
+  tracked: string,
+): Connections {
+  const found = new Map(addresses.map((address) => [address, new Set<Connection>()]));
+  let count = 0;
+  const add = (address = '', port = '', peer = '', peerPort = ''): void => {
+    const connections = found.get(address);
+    if (connections === undefined || found.has(peer) || count >= CONNECTIONS_MAX) return;
+    connections.add(connectionOf(port, peer, peerPort));
+    count += 1;
+  };
+  for (const [, address, port, peer, peerPort] of sockets.matchAll(socketLine)) {
+    add(address, port, peer, peerPort);
+  }
+  for (const [, peer, address, peerPort, port, replier] of tracked.matchAll(trackedLine)) {
+    if (replier !== address) add(shortened(address), port, shortened(peer), peerPort);
+  }
+  return found;
+}
+
+/** /proc/net/nf_conntrack has all 32 digits of an IPv6 address. */
+function shortened(address = ''): string {
+  return address.includes(':') ? new SocketAddress({ address, family: 'ipv6' }).address : address;
+}

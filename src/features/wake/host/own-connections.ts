@@ -1,0 +1,70 @@
+import { forwardedPackets, tcpCounters } from '../../../runtime/tcp-counters.ts';
+import type { Connections } from '../model.ts';
+import { isListDue, type Signs } from './change-signs.ts';
+import { listConnections } from './connection-list.ts';
+
+export interface OwnConnectionsOptions {
+  readonly hasPublishedPorts: () => boolean;
+  readonly onListed: (connections: Connections) => void;
+}
+
+/** A connection is reported before it is a second old. */
+const LOOK_MS = 800;
+
+/** Follows the TCP connections of the floating addresses of this host. */
+export class OwnConnections {
+  readonly #options: OwnConnectionsOptions;
+  #addresses: readonly string[] = [];
+  #listed: (Signs & { readonly count: number; readonly atMs: number }) | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #running: Promise<void> | undefined;
+  #next: Promise<void> | undefined;
+
+  constructor(options: OwnConnectionsOptions) {
+    this.#options = options;
+  }
+
+  /** Settles when the connections of these addresses have been listed. */
+  follow(addresses: readonly string[]): Promise<void> {
+    this.#addresses = addresses;
+    if (addresses.length > 0) this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref();
+    else {
+      clearInterval(this.#timer);
+      this.#timer = undefined;
+    }
+    // Addresses that start together share one list.
+    this.#next ??= (this.#running ?? new Promise(setImmediate)).then(() => {
+      this.#next = undefined;
+      return this.#list(this.#signs());
+    });
+    return this.#next;
+  }
+
+  #look(): void {
+    if (this.#running !== undefined || this.#next !== undefined) return;
+    const signs = this.#signs();
+    const listed = this.#listed;
+    const ageMs = performance.now() - (listed?.atMs ?? 0);
+    if (listed === undefined || isListDue(signs, { ...listed, ageMs })) void this.#list(signs);
+  }
+
+  #signs(): Signs {
+    const forwarded = this.#options.hasPublishedPorts() ? forwardedPackets() : 0;
+    return { ...tcpCounters(), forwarded };
+  }
+
+  #list(signs: Signs): Promise<void> | undefined {
+    if (this.#addresses.length === 0) return undefined;
+    const { hasPublishedPorts, onListed } = this.#options;
+    const atMs = performance.now();
+    this.#running = listConnections(this.#addresses, hasPublishedPorts()).then((found) => {
+      this.#running = undefined;
+      this.#listed = undefined;
+      if (found === undefined) return;
+      const count = [...found.values()].reduce((sum, { size }) => sum + size, 0);
+      this.#listed = { ...signs, count, atMs };
+      onListed(found);
+    });
+    return this.#running;
+  }
+}

@@ -1,0 +1,110 @@
+import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
+import { fromAddresses, type PortRules, withPortRules } from '../../../runtime/port-rules.ts';
+import { runProgram } from '../../../runtime/run-program.ts';
+import { type Connection, type Connections, endsOf } from '../model.ts';
+import { sendSyn } from './send-syn.ts';
+
+export interface WakeOptions {
+  /** Settles when `isDead` knows the connections of this host. */
+  readonly ready: Promise<void>;
+  /** False for a connection that this host has, and for all of an address that it has lost again. */
+  readonly isDead: (address: string, connection: Connection) => boolean;
+}
+
+interface Client extends ReturnType<typeof endsOf> {
+  readonly address: string;
+  readonly connection: Connection;
+}
+
+/** The time for the first gratuitous ARP: a client that has not got it answers to the former holder. */
+const ANNOUNCED_MS = 40;
+/** Clients connect again immediately, so the service gets this long to listen first. */
+const LISTEN_MAX_MS = 150;
+const LISTEN_POLL_MS = 25;
+/** Before the second round. Linux answers one such segment in 500 ms, and the address is announced again after 1 s. */
+const REPEAT_MS = 1100;
+/** Segments that are sent without a return to the event loop: about 3 ms. */
+const SLICE = 100;
+/** Between the slices of all passes but the first, so that they leave the processor to the service. */
+const REST_MS = 5;
+/** Each port takes rules of its own. Further ones are single connections, such as those of FTP. */
+const PORTS_MAX = 64;
+
+/**
+ * Sequence and acknowledgement numbers. A stateful firewall or NAT on the way passes a segment only if neither is ahead of
+ * the connection, which holds for exactly one of these pairs.
+ */
+const numberPairs = [0x4000_0000, 0xc000_0000].flatMap((sequence, _, both) =>
+  both.map((acknowledged) => `tcp sequence set ${sequence} tcp ackseq set ${acknowledged}`),
+);
+
+/** Zeros end the options of TCP. Recent versions of Linux do not answer an ACK that has an old timestamp. */
+const noOptions = '@th,160,32 set 0';
+/** The byte of the flags. `tcp flags set` also writes the length of the header, and Linux 7.3 ends the rule there. */
+const onlyAck = '@th,104,8 set 0x10';
+
+/**
+ * Makes the clients of a former holder end their connections (docs/dev/adr/0111). Each gets an ACK outside its window and
+ * answers with its true numbers; the kernel of this host has no such socket, and resets it. A connection that lives has a
+ * socket here, so the same segment does nothing to it. Rejects if nft does not work.
+ */
+export async function wakeClients(connections: Connections, options: WakeOptions): Promise<void> {
+  const announced = pause(ANNOUNCED_MS);
+  await withPortRules('wake', async (rules) => {
+    const started = rules.set([]);
+    const ports = byPort(connections);
+    await Promise.all([started, announced, options.ready, untilListening(ports[0]?.[0])]);
+    for (const round of [0, 1]) {
+      if (round > 0) await pause(REPEAT_MS);
+      for (const [pass, numbers] of numberPairs.entries()) {
+        const rest = round + pass === 0 ? nextTurn : () => pause(REST_MS);
+        for (const [port, clients] of ports) {
+          await rules.set(rewrites(port, clients, numbers));
+          await sendTo(clients, rules, options, rest);
+        }
+      }
+    }
+  });
+}
+
+/** The port with the most clients comes first. */
+function byPort(connections: Connections): readonly (readonly [number, readonly Client[]])[] {
+  const clients = [...connections].flatMap(([address, some]) =>
+    [...some].map((connection) => ({ address, connection, ...endsOf(connection) })),
+  );
+  return [...Map.groupBy(clients, ({ port }) => port)]
+    .sort(([, a], [, b]) => b.length - a.length)
+    .slice(0, PORTS_MAX);
+}
+
+async function untilListening(port: number | undefined): Promise<void> {
+  const untilMs = performance.now() + LISTEN_MAX_MS;
+  while (performance.now() < untilMs) {
+    if ((await runProgram(['ss', '-Hltn', `sport = :${port}`])).stdout !== '') return;
+    await pause(LISTEN_POLL_MS);
+  }
+}
+
+/**
+ * Rules that turn a SYN into an ACK from the port of the service. Connection tracking would keep an entry that is in the way
+ * of the client's next connection.
+ */
+function rewrites(port: number, clients: readonly Client[], numbers: string): readonly string[] {
+  const addresses = new Set(clients.map(({ address }) => address));
+  const changes = `notrack tcp sport set ${port} ${numbers} ${noOptions} ${onlyAck}`;
+  return fromAddresses([...addresses]).map(
+    (source) => `${source} tcp flags & (syn | ack) == syn ${changes}`,
+  );
+}
+
+async function sendTo(
+  clients: readonly Client[],
+  rules: PortRules,
+  { isDead }: WakeOptions,
+  rest: () => Promise<unknown>,
+): Promise<void> {
+  for (const [at, { address, connection, peer, peerPort }] of clients.entries()) {
+    if (isDead(address, connection)) sendSyn(address, rules.port, peer, peerPort);
+    if (at % SLICE === SLICE - 1) await rest();
+  }
+}

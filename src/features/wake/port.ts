@@ -1,0 +1,153 @@
+import type { FeaturePort, Port, PortAround, PortMessage } from '../../daemon/port.ts';
+import { readAddressList } from '../../model/address-list.ts';
+import type { ClusterConfig } from '../../model/config.ts';
+import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
+import type { Operation, OperationResult } from '../../model/operation.ts';
+import { allPrimitives } from '../../model/resources.ts';
+import { journal } from '../../runtime/journal.ts';
+import { readAddress } from '../../runtime/resources/address-parameters.ts';
+import { ocf } from '../../runtime/resources/result.ts';
+import { OwnConnections } from './host/own-connections.ts';
+import { wakeClients } from './host/wake-clients.ts';
+import { type Connection, type Connections, wakesClients } from './model.ts';
+import { ConnectionShare, type WakeMessage } from './port/connection-share.ts';
+
+export const featurePort: FeaturePort = { open: (around) => new WakePort(around) };
+
+/** Number of nodes that keep the connections of a holder. In a larger cluster the next holder asks them. */
+const KEEPERS_MAX = 4;
+
+/**
+ * Wakes the clients of the former holder of each floating address that this node takes. It follows the operations and not
+ * the log, so it also works on the survivor of a pair, which has no quorum.
+ */
+class WakePort implements Port {
+  readonly #around: PortAround;
+  readonly #share: ConnectionShare;
+  readonly #own: OwnConnections;
+  readonly #held = new Map<InstanceId, readonly string[]>();
+  #config: ClusterConfig | undefined;
+  #hasPublishedPorts = false;
+  #listed: Promise<void> = Promise.resolve();
+  /** The addresses that start in one moment are woken together. */
+  #orphans: Map<string, ReadonlySet<Connection>> | undefined;
+
+  constructor(around: PortAround) {
+    this.#around = around;
+    this.#share = new ConnectionShare({
+      keepers: () => this.#keepers(),
+      send: around.send,
+      onOrphans: (connections) => this.#wakeSoon(connections),
+      nowMs: () => performance.now(),
+    });
+    this.#own = new OwnConnections({
+      hasPublishedPorts: () => this.#hasPublishedPorts,
+      onListed: (connections) => this.#share.listed(connections),
+    });
+  }
+
+  look(): void {
+    this.#followConfig();
+    this.#followAddresses();
+    this.#share.look();
+  }
+
+  finished(operation: Operation, { status, exitCode }: OperationResult): void {
+    const { instance, agent, action, parameters } = operation;
+    if (agent.kind !== 'address' || action === 'validate-all') return;
+    // The copies of a clone have the same address, each with connections that live.
+    if (String(primitiveOf(instance)) !== instance) return;
+    // The end of a lease removes addresses without a stop, so each start is a takeover.
+    if (action === 'start') this.#share.release(this.#held.get(instance) ?? []);
+    const isFine = exitCode === ocf.ok || exitCode === ocf.degraded;
+    const isHeld = action !== 'stop' && status === 'done' && isFine;
+    if (action === 'monitor' && isHeld === this.#held.has(instance)) return;
+    if (isHeld) this.#held.set(instance, addressesIn(parameters));
+    else this.#held.delete(instance);
+    // The next start of the takeover goes first.
+    setImmediate(() => this.look());
+  }
+
+  receive(from: NodeId, message: PortMessage): void {
+    if (message.feature === 'wake') this.#share.receive(from, message as WakeMessage);
+  }
+
+  connected(peer: NodeId): void {
+    this.#share.connected(peer);
+  }
+
+  close(): void {
+    this.#held.clear();
+    this.#followAddresses();
+  }
+
+  #followConfig(): void {
+    const { config, level } = this.#around.state();
+    if (config === this.#config || config === undefined) return;
+    this.#config = config;
+    const primitives = allPrimitives(config);
+    this.#hasPublishedPorts = primitives.some(
+      ({ agent, parameters }) => agent.kind === 'container' && parameters.ports !== undefined,
+    );
+    const floating = primitives.filter(({ agent }) => agent.kind === 'address');
+    const configured = new Set(floating.flatMap(({ parameters }) => addressesIn(parameters)));
+    this.#share.keepOnly((address) => wakesClients(config, level) && configured.has(address));
+  }
+
+  #followAddresses(): void {
+    const { config, level } = this.#around.state();
+    const held = new Set(wakesClients(config, level) ? [...this.#held.values()].flat() : []);
+    const known = new Set(this.#share.addresses);
+    const taken = [...held].filter((address) => !known.has(address));
+    const released = [...known].filter((address) => !held.has(address));
+    if (taken.length + released.length === 0) return;
+    this.#share.release(released);
+    this.#listed = this.#own.follow([...held]);
+    if (taken.length > 0) this.#share.take(taken);
+  }
+
+  /** Every node chooses in the same order, so the keepers of two holders overlap. */
+  #keepers(): readonly NodeId[] {
+    const { self } = this.#around;
+    const state = this.#around.state();
+    const keepers: NodeId[] = [];
+    for (const { node, presence, isSharedWitness } of state.members()) {
+      const isWitness = isSharedWitness === true || state.config?.nodes[node]?.role === 'witness';
+      if (node !== self && presence === 'joined' && !isWitness) keepers.push(node);
+      if (keepers.length === KEEPERS_MAX) break;
+    }
+    return keepers;
+  }
+
+  #wakeSoon(connections: Connections): void {
+    if (this.#orphans === undefined) setImmediate(() => this.#wake());
+    this.#orphans ??= new Map();
+    for (const [address, some] of connections) {
+      this.#orphans.set(address, new Set([...(this.#orphans.get(address) ?? []), ...some]));
+    }
+  }
+
+  #wake(): void {
+    const orphans: Connections = this.#orphans ?? new Map();
+    this.#orphans = undefined;
+    const count = [...orphans.values()].reduce((sum, { size }) => sum + size, 0);
+    const [first] = orphans.keys();
+    const where = orphans.size === 1 ? first : `${first} and ${orphans.size - 1} more`;
+    const what = `${count} ${count === 1 ? 'connection' : 'connections'} to the former holder of ${where}`;
+    journal('info', `agent: waking the clients of ${what}`);
+    wakeClients(orphans, {
+      ready: this.#listed,
+      isDead: (address, connection) => this.#share.isDead(address, connection),
+    }).catch(({ message }: Error) => {
+      const remedy = 'that needs the package nftables and Linux 5.12';
+      journal('warning', `agent: the clients of ${what} were not woken; ${remedy}: ${message}`);
+    });
+  }
+}
+
+/** As the kernel prints them. */
+function addressesIn(parameters: Operation['parameters']): readonly string[] {
+  const list = readAddressList(parameters.ip ?? '');
+  if (typeof list === 'string') return [];
+  return list.map(readAddress).flatMap((read) => (typeof read === 'string' ? [] : [read.address]));
+}

@@ -1,0 +1,164 @@
+/** Clients that wait on a connection to the former holder of a floating address. How fast they are woken is for the bench. */
+
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import type { Host } from '../lab/host.ts';
+import { floatingIp, TestCluster } from './cluster.ts';
+import { exampleConfig, exampleHosts } from './services/example.ts';
+import { installPodman } from './services/podman.ts';
+import {
+  dualConfig,
+  floatingIp6,
+  installPatientWeb,
+  listeningPsql,
+  startPostgres,
+  WaitingClients,
+} from './waiting-clients.ts';
+
+const patience = { timeout: 30_000, interval: 100 };
+const warm = ', warm-standby: true';
+let cluster: TestCluster;
+
+function useCluster(
+  hosts: number | readonly string[],
+  config: string,
+  prepare = installPatientWeb,
+): void {
+  beforeAll(async () => {
+    cluster = await TestCluster.up({
+      name: `wake-${process.pid % 100_000}`,
+      hosts,
+      config,
+      prepare,
+    });
+  });
+  afterAll(() => cluster?.down());
+}
+
+async function holder(): Promise<Host> {
+  for (const host of cluster.hosts) if (host.state === 'off') await host.powerOn();
+  await cluster.untilCalm();
+  return await cluster.activeHost('ip');
+}
+
+async function moveAway(from: Host, to = cluster.running.find((it) => it !== from)): Promise<Host> {
+  await cluster.post('/v1/resources/site/move', { to: to?.name });
+  const moved = (): Promise<void> => expect(holder()).resolves.toBe(to);
+  await vi.waitFor(moved, patience);
+  return await holder();
+}
+
+async function untilNoRules(host: Host): Promise<void> {
+  const tables = (): Promise<string> => host.execOrThrow(['nft', 'list', 'tables']);
+  await vi.waitFor(async () => expect(await tables()).not.toContain('holdfast'), patience);
+}
+
+/** Default deny, with connection tracking. */
+function firewall(opened: string): string {
+  return `table inet guard { chain input { type filter hook input priority 0; policy drop;
+    iif lo accept; ct state invalid drop; ct state established,related accept;
+    meta l4proto { icmp, ipv6-icmp } accept; ${opened}
+  }; }`;
+}
+
+describe('three nodes', () => {
+  useCluster(3, dualConfig());
+
+  it('resets the connections of IPv4 and IPv6 after a power-off, and leaves no rule', async () => {
+    const former = await holder();
+    const clients = await Promise.all(
+      [floatingIp, floatingIp6].map((address) => WaitingClients.open(cluster.lab, address, 300)),
+    );
+    await former.powerOff();
+    for (const each of clients) expect((await each.woken()).reset).toBe(300);
+    for (const host of cluster.running) await untilNoRules(host);
+  });
+
+  it('wakes them when the address leaves a warm standby that hangs, through firewalls on both sides', async () => {
+    await holder();
+    await cluster.configure(dualConfig(warm));
+    const former = await holder();
+    const input = firewall('th dport { 80, 7400 } accept;');
+    for (const host of cluster.hosts) await host.execOrThrow(['nft', '-f', '-'], { input });
+    const ofClient = await cluster.lab.execOutside(['nft', '-f', '-'], { input: firewall('') });
+    expect(ofClient.stderr).toBe('');
+    const clients = await Promise.all(
+      [floatingIp, floatingIp6].map((address) => WaitingClients.open(cluster.lab, address, 100)),
+    );
+    const signal = ['sh', '-c', 'kill -$0 $(cat /run/web.pid) $(pgrep -P $(cat /run/web.pid))'];
+    await former.execOrThrow([...signal, 'STOP']);
+    await moveAway(former);
+    for (const each of clients) expect((await each.woken()).reset).toBe(100);
+    await former.execOrThrow([...signal, 'CONT']);
+    await cluster.lab.execOutside(['nft', 'delete table inet guard']);
+  });
+
+  it('leaves a client alone that has connected again from the same port', async () => {
+    const former = await holder();
+    const first = await WaitingClients.open(cluster.lab, floatingIp, 1, { own: 20_000 });
+    const moved = moveAway(former);
+    await first.woken();
+    const second = await WaitingClients.open(cluster.lab, floatingIp, 1, { own: 20_000 });
+    await untilNoRules(await moved);
+    expect(second.hasEnded).toBe(false);
+    second.kill();
+  });
+
+  it('leaves the clients alone when the agent restarts, and when the address returns to their sockets', async () => {
+    const host = await holder();
+    const clients = await WaitingClients.open(cluster.lab, floatingIp, 1);
+    await host.execOrThrow(['sh', '-c', 'kill -KILL $(pgrep -f "[a]gent[.]js")']);
+    await cluster.untilCalm();
+    const since = await cluster.lastEvent();
+    await cluster.post('/v1/resources/ip/restart', {});
+    await cluster.untilEvent(
+      ({ what }) => what.kind === 'done' && what.action === 'start' && what.instance === 'ip',
+      since,
+    );
+    await untilNoRules(await holder());
+    expect(clients.hasEnded).toBe(false);
+    await moveAway(await holder());
+    expect((await clients.woken()).reset).toBe(1);
+  });
+
+  it('ends the wait of a psql that listens', async () => {
+    const former = await holder();
+    await startPostgres(former);
+    for (const host of cluster.hosts) await host.execOrThrow(['nft', 'flush ruleset']);
+    const psql = await listeningPsql(cluster.lab);
+    await former.powerOff();
+    await psql.untilLine(/connection to server was lost/);
+  });
+
+  it('does nothing with wake-clients: false', async () => {
+    await holder();
+    await cluster.configure(dualConfig(warm).replace('options: {', '$& wake-clients: false,'));
+    const former = await holder();
+    const clients = await WaitingClients.open(cluster.lab, floatingIp, 1);
+    await untilNoRules(await moveAway(former));
+    expect(clients.hasEnded).toBe(false);
+    clients.kill();
+  });
+});
+
+describe('a pair', () => {
+  useCluster(2, dualConfig(', overlap: allowed'));
+
+  it('wakes them from the survivor, which has no quorum', async () => {
+    const voter = await cluster.leader();
+    if ((await holder()) !== voter) await moveAway(await holder());
+    const clients = await WaitingClients.open(cluster.lab, floatingIp, 10);
+    await voter.powerOff();
+    expect((await clients.woken()).reset).toBe(10);
+  });
+});
+
+describe('a container', () => {
+  useCluster(exampleHosts, exampleConfig('container'), (host) => installPodman(host, true));
+
+  it('wakes the clients of a published port', async () => {
+    const former = await holder();
+    const clients = await WaitingClients.open(cluster.lab, floatingIp, 10);
+    await former.powerOff();
+    expect((await clients.woken()).reset).toBe(10);
+  });
+});
