@@ -25,6 +25,8 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   failover: async () => (await import('./failover.ts')).failover,
   phases: async () => (await import('./phases.ts')).phasesOfFailover,
   saturation: async () => (await import('./saturation.ts')).saturation,
+  'slow-disk': async () => (await import('./saturation.ts')).slowDisk,
+  gray: async () => (await import('./gray.ts')).gray,
   footprint: async () => (await import('./footprint.ts')).footprint,
   addresses: async () => (await import('./addresses.ts')).addresses,
   wake: async () => (await import('./wake.ts')).wake,

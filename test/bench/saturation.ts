@@ -1,5 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { floatingIp, type TestCluster } from '../e2e/cluster.ts';
+import { floatingIp, TestCluster, webConfig } from '../e2e/cluster.ts';
+import { faultyUnit } from '../e2e/faulty-unit.ts';
+import { switchOn } from '../e2e/gray/faults.ts';
 import { startBurners } from '../lab/burners.ts';
 import { benchCluster, conditions, untilSteady } from './bench-cluster.ts';
 import { measurement, type Target } from './measurement.ts';
@@ -22,10 +24,47 @@ export async function saturation(options: BenchOptions): Promise<void> {
   }
 }
 
+/** The same while each write to the log takes 2 s: on the node of the service, then on all nodes. */
+export async function slowDisk(options: BenchOptions): Promise<void> {
+  const cluster = await TestCluster.up({
+    name: `bench${process.pid % 1_000_000}`,
+    unit: faultyUnit,
+  });
+  const active = await cluster.activeHost();
+  const writeFor = async (ms: number): Promise<void> => {
+    for (const endsAt = performance.now() + ms; performance.now() < endsAt; await pause(5000)) {
+      const config = await cluster.get('/v1/config');
+      const text = `${webConfig('default')}# ${performance.now()}\n`;
+      if (config?.kind === 'config') await cluster.configureIf(text, config.version);
+    }
+  };
+  try {
+    await untilSteady(cluster);
+    await saturate(cluster, 'slow disks', options, async (ms) => {
+      const repairs = [await switchOn(active, 'slow-writes')];
+      await writeFor(ms / 2);
+      for (const host of cluster.hosts.filter((other) => other !== active)) {
+        repairs.push(await switchOn(host, 'slow-writes'));
+      }
+      await writeFor(ms / 2);
+      await Promise.all(repairs.map((repair) => repair()));
+    });
+  } finally {
+    await cluster.down();
+  }
+}
+
+async function burnProcessors(ms: number): Promise<void> {
+  const burners = startBurners({ seconds: ms / 1000 + 60 });
+  await pause(ms).finally(() => burners.stop());
+}
+
+/** `strain`: keeps the hosts under load for this time. */
 export async function saturate(
   cluster: TestCluster,
   where: string,
   options: BenchOptions,
+  strain: (ms: number) => Promise<void> = burnProcessors,
 ): Promise<void> {
   const lost = 'lost the lease';
   const alone = 'continuing alone';
@@ -36,13 +75,8 @@ export async function saturate(
   const since = await cluster.lastEvent();
   const observer = await cluster.lab.observe({ address: floatingIp });
   await observer.waitForAnswer();
-  const burners = startBurners({ seconds: options.minutes * 60 + 60 });
-  try {
-    options.progress(`${where} · all processors burn for ${options.minutes} min`);
-    await pause(options.minutes * 60_000);
-  } finally {
-    burners.stop();
-  }
+  options.progress(`${where} · under load for ${options.minutes} min`);
+  await strain(options.minutes * 60_000);
   const report = await observer.stop();
   await cluster.untilCalm(30_000);
   const events = (await cluster.events(undefined, since)).map(({ what }) => what);

@@ -1,30 +1,14 @@
-import { execFileSync } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { beforeAll, expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { Host } from '../lab/host.ts';
-import { projectRoot } from '../lab/project.ts';
-import type { Unit } from '../lab/unit.ts';
-import { agentUnit, holdfast, startAgent, TestCluster } from './cluster.ts';
+import { holdfast, startAgent, TestCluster } from './cluster.ts';
+import { faultyUnit } from './faulty-unit.ts';
 import { SiteGroup } from './site-group.ts';
 
-const library = join(projectRoot, '.cache', 'write-errors.so');
 const resources = `resources:
   shop: { agent: process, with: { command: sleep 778101 }, stop: { timeout: 5s } }
 `;
 const patience = { timeout: 90_000, interval: 200 };
 const SLOW_MS = 300_000;
-
-beforeAll(() => {
-  mkdirSync(join(projectRoot, '.cache'), { recursive: true });
-  const source = join(import.meta.dirname, 'write-errors.c');
-  execFileSync('gcc', ['-shared', '-fPIC', '-o', library, source, '-ldl']);
-});
-
-async function faultyUnit(): Promise<Unit> {
-  const unit = await agentUnit();
-  return { ...unit, env: { ...unit.env, LD_PRELOAD: library } };
-}
 
 /** The process of the resource by the name of its host, as the kernels have it. */
 async function processes(hosts: readonly Host[]): Promise<Record<string, string>> {

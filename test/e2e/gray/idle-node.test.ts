@@ -1,0 +1,15 @@
+import { afterAll, expect, it } from 'vitest';
+import { GrayDrills, RECOVERY_MAX_MS } from './drills.ts';
+import { grayFaults } from './faults.ts';
+
+const drills = new GrayDrills(`grayi-${process.pid % 100_000}`);
+afterAll(() => drills.down());
+
+it.each(grayFaults)('$name on an idle node does not keep a failover from ending', async (fault) => {
+  const { named, heir, downMs } = await drills.onIdleNode(fault);
+  expect(downMs).toBeLessThan(RECOVERY_MAX_MS);
+  if (fault.effect !== 'disables') return;
+  expect(heir).not.toBe('beta');
+  expect(named?.status).toMatch(/^(warning|critical): .*beta/im);
+  expect(named?.check).toMatch(/(WARNING|CRITICAL).*beta/);
+});
