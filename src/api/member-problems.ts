@@ -1,4 +1,5 @@
 import { spanText } from '../model/duration.ts';
+import { evictionText } from '../model/eviction.ts';
 import type { NodeId } from '../model/ids.ts';
 import { loadIn } from '../model/load.ts';
 import type { MemberStatus } from '../model/status.ts';
@@ -48,6 +49,16 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
     const text = `${node}, a witness, has been away for ${since}: nothing stops, but its vote is missing if a node fails`;
     return [problem('warning', 'node-lost', node, text, look)];
   }
+  const why = member.evicted === undefined ? '' : ` (${evictionText(member.evicted)})`;
+  if (
+    presence === 'down' &&
+    why !== '' &&
+    isRunning(status, node) &&
+    member.outlasting === undefined
+  ) {
+    const text = `${node} was lost ${since} ago${why}; it joins again by itself after the repair`;
+    return [problem('critical', 'node-lost', node, text, `on ${node}: journalctl -u holdfast -e`)];
+  }
   if (isAway && node === status.self && !status.lease.standing) {
     const text = `${node} was lost ${since} ago, and has not joined again yet`;
     return [problem('critical', 'node-lost', node, text, 'holdfast link status')];
@@ -57,7 +68,7 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
       status.options.takeover === 'fencing'
         ? 'its resources start elsewhere after a fence device or an operator has confirmed that it is off'
         : 'its resources start elsewhere as soon as its lease has ended';
-    const text = `${node} was lost ${since} ago: ${how}`;
+    const text = `${node} was lost ${since} ago${why}: ${how}`;
     // While it is being fenced, it is meant to be off.
     const look =
       status.options.takeover === 'fencing'
@@ -98,6 +109,10 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
   if (peer.agent) return [];
   const text = `the agent of ${node} does not answer; its resources keep running`;
   return [problem('warning', 'agent-down', node, text, `on ${node}: journalctl -u holdfast -e`)];
+}
+
+function isRunning({ self, peers }: StatusReport, node: NodeId): boolean {
+  return node === self || peers.some((peer) => peer.node === node && peer.heard);
 }
 
 /** Undefined unless other nodes hear this one and the asked node does not. */

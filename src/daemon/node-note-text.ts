@@ -30,7 +30,7 @@ export function nodeNoteText(note: NodeNote): Line | undefined {
         text: 'the whole cluster was stopped: waiting for "holdfast cluster start"',
       };
     case 'interim': {
-      const text = `no heartbeats from ${note.peer}, and no quorum: continuing alone with the resources that may overlap`;
+      const text = `${note.peer} is silent or cannot work, and there is no quorum: continuing alone with the resources that may overlap`;
       return { urgency: 'warning', text };
     }
     case 'better-place': {
@@ -50,6 +50,10 @@ export function nodeNoteText(note: NodeNote): Line | undefined {
         urgency: 'warning',
         text: `transferring leadership to ${note.to}: this node is behind`,
       };
+    case 'not-evicted': {
+      const text = `work waits for ${note.node}, which is behind. It keeps its lease, because no other node can take over ${note.resources.join(', ')}`;
+      return { urgency: 'error', text };
+    }
     case 'being-fenced':
       return {
         urgency: 'error',

@@ -61,6 +61,11 @@ export function heartNoteText(
         urgency: 'error',
         text: 'the agent has been down for too long: giving up the lease, so that resources start elsewhere',
       };
+    case 'makes-way':
+      return {
+        urgency: 'error',
+        text: 'this node has the only vote and cannot work: stopping its resources, so that the other node continues alone',
+      };
     case 'agent-loops':
       return {
         urgency: 'error',

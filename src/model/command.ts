@@ -1,6 +1,7 @@
 import type { ClusterConfig } from './config.ts';
 import type { DrbdChange } from './drbd.ts';
 import type { LocalHappening } from './event.ts';
+import type { Eviction } from './eviction.ts';
 import type { FenceAction, FenceCause, FenceTry } from './fencing.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
@@ -138,6 +139,13 @@ export type Command = (
    * another node leads. Since feature level 10 (`CLOCK_SET_LEVEL`).
    */
   | { readonly kind: 'clock-set'; readonly node: NodeId; readonly byMs: number }
+  /** R20: the voters refuse this incarnation from now on. Since feature level 14 (`EVICTION_LEVEL`). */
+  | {
+      readonly kind: 'evict';
+      readonly node: NodeId;
+      readonly incarnation: number;
+      readonly eviction: Eviction;
+    }
   /** R6: a majority of voters promised the incarnation away. */
   | {
       readonly kind: 'lost';

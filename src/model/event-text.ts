@@ -2,6 +2,7 @@ import { unreachable } from '../base/assert.ts';
 import { markText } from './behind.ts';
 import { clockDifferenceText, spanText } from './duration.ts';
 import type { ClusterEvent, Happening, LocalHappening } from './event.ts';
+import { evictionText } from './eviction.ts';
 import type { FenceCause } from './fencing.ts';
 import { listText, reasonText } from './reason-text.ts';
 import { shownFailure, shownText } from './stored-texts.ts';
@@ -54,6 +55,7 @@ export function happeningText(what: Happening): string {
     case 'node-caught-up':
       return `${what.node} has caught up: it gets resources again`;
     case 'node-lost':
+      if (what.evicted !== undefined) return `${what.node} is lost: ${evictionText(what.evicted)}`;
       return `${what.node} is lost: its heartbeats do not reach a majority of the voters${silenceText(what.silentMs)}`;
     case 'contact-lost':
     case 'lease-ended':

@@ -1,3 +1,4 @@
+import type { Eviction } from './eviction.ts';
 import type { FenceAction, FenceCause } from './fencing.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
@@ -113,6 +114,8 @@ export type Happening =
       readonly incarnation: number;
       /** The leader had last heard it this long before the event, in ms. `unknown`: not since its own start. */
       readonly silentMs?: number | 'unknown';
+      /** Its heartbeats arrived, but it could not work. */
+      readonly evicted?: Eviction | undefined;
     }
   | {
       readonly kind: 'node-down';

@@ -56,6 +56,11 @@ const causeTexts: Readonly<Record<BehindCause, string>> = {
   'agent-restarts': 'its agent is restarted again and again',
 };
 
+/** The other causes may also be the fault of the leader. */
+export function isOwnFault(cause: BehindCause | undefined): boolean {
+  return cause !== undefined && (cause.startsWith('disk-') || cause.startsWith('agent-'));
+}
+
 export function behindText(cause: BehindCause): string {
   return causeTexts[cause];
 }

@@ -1,5 +1,6 @@
 import type { Behind } from './behind.ts';
 import type { MonitorConfig } from './config.ts';
+import type { Eviction } from './eviction.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
 import type { Reason } from './reason.ts';
@@ -105,6 +106,8 @@ export interface MemberStatus {
   readonly diskTrouble?: string | undefined;
   /** It has heartbeats and does not follow the log. It outlasts a join, until the leader has seen the node work. Since feature level 14. */
   readonly behind?: Behind | undefined;
+  /** R20: the lease of this incarnation ends, or has ended, because the node cannot work. Since feature level 14. */
+  readonly evicted?: Eviction | undefined;
   /** The member's program only votes, also for other clusters, so its role is always `witness`. Since feature level 11. */
   readonly isSharedWitness?: true;
   /** Version of its program. */

@@ -49,6 +49,7 @@ export function shownCommand(command: Command, digest: Digest): Command | undefi
     case 'halt':
     case 'lead':
     case 'clock-set':
+    case 'evict':
     case 'lost':
     case 'down':
       return command;

@@ -6,6 +6,9 @@ import type { Simulation } from './simulation.ts';
 /** Leaves the heartbeats of a host alone and keeps its agent from working. Returns the repair. */
 export type GrayFault = (simulation: Simulation, host: Host) => Undo;
 
+/** A service that dies on a host with such a fault runs again within this time. */
+export const RECOVERY_MS = 10_000;
+
 /** The time between two kills in `agent restarts`. */
 const KILL_EVERY_MS = 1500;
 

@@ -168,6 +168,8 @@ export type HeartNote =
   | { readonly kind: 'deadline-passed'; readonly ticket: string }
   /** `isGivenUp`: other nodes can take over, so this one asks for no lease. */
   | { readonly kind: 'agent-loops'; readonly isGivenUp: boolean }
+  /** R21. */
+  | { readonly kind: 'makes-way' }
   | { readonly kind: 'stalled'; readonly forMs: number }
   | { readonly kind: 'agent-started' | 'agent-down' | 'agent-hung' | 'agent-given-up' };
 

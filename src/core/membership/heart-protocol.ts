@@ -49,6 +49,8 @@ export interface MemberFact {
   readonly incarnation: Incarnation;
   /** Whether that incarnation is lost (or has left). */
   readonly lost: boolean;
+  /** R20: the incarnation gets no grant any more. An older heart ignores this. */
+  readonly evicted?: true | undefined;
 }
 
 /** An address that the heart holds for an instance. It has a lifetime in the kernel, renewed while its gate is open. */
@@ -121,6 +123,8 @@ export type AgentToHeart =
       readonly takesTurns?: true;
       /** Nodes without a vote exchange heartbeats only with the voters (`model/cluster-size.ts`). */
       readonly isLarge?: true;
+      /** R21: this is the only voter of a pair, and the other node can run alone all that is exclusive here. */
+      readonly mayMakeWay?: true | undefined;
     }
   /** The newest voter set in this node's applied log (R14). */
   | {

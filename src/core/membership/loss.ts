@@ -48,6 +48,8 @@ export type LossInput =
 export interface LossMember {
   readonly node: NodeId;
   readonly incarnation: Incarnation;
+  /** R20: the voters grant it nothing, although they hear it. */
+  readonly isEvicted?: boolean | undefined;
 }
 
 export type LossEffect =
@@ -77,7 +79,7 @@ interface Round extends HeldPromise {
 }
 
 /**
- * The leader's rounds of promises. For each member that is not heard, it asks all voters, including its own heart, to
+ * The leader's rounds of promises. For each member that is not heard or is evicted, it asks all voters, including its own heart, to
  * ack that incarnation no longer. It asks as soon as a member falls silent, so that each voter answers at the moment
  * at which its silence is complete.
  *
@@ -91,6 +93,7 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
   #round = 0;
   #voters: readonly NodeId[] = [];
   #members: readonly LossMember[] = [];
+  #evicted: ReadonlySet<NodeId> = new Set();
   readonly #peers = new Map<NodeId, PeerView>();
   /** The nodes that each voter hears; made when needed, because the lists are long in a large cluster. */
   readonly #heardBy = new Map<NodeId, ReadonlySet<NodeId>>();
@@ -172,6 +175,9 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
       case 'members':
         this.#noteArrivals(input.members, now);
         this.#members = sortedBy(input.members, (member) => member.node);
+        this.#evicted = new Set(
+          input.members.filter(({ isEvicted }) => isEvicted).map(({ node }) => node),
+        );
         this.#forgetStale();
         this.#noteStrangers(now);
         break;
@@ -293,7 +299,8 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
     this.#arrivedAt.delete(member.node);
     this.#round += 1;
     const round: Round = {
-      ...member,
+      node: member.node,
+      incarnation: member.incarnation,
       term,
       round: this.#round,
       begunAt: now,
@@ -314,7 +321,8 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
       arrivedAt === undefined ? instant(0) : addMs(arrivedAt, this.#arrivalMs + this.#distanceMs);
     const givenUpAt = this.#givenUpAt.get(node);
     if (givenUpAt === undefined) return arrived;
-    const patience = this.#aliveByOthers(node) ? heardPatienceMs : patienceMs;
+    const patience =
+      this.#aliveByOthers(node) && !this.#evicted.has(node) ? heardPatienceMs : patienceMs;
     return latest(arrived, addMs(givenUpAt, patience + this.#distanceMs));
   }
 
@@ -326,6 +334,7 @@ export class LossRounds implements Machine<LossInput, LossEffect> {
   #suspect(member: LossMember, now: Instant, begunAt: Instant | undefined): boolean {
     const peer = this.#peers.get(member.node);
     if (peer === undefined) return false; // Not known to this heart yet.
+    if (this.#evicted.has(member.node)) return true;
     if (!peer.heard) return begunAt === undefined || !this.#heardSince(member.node, begunAt, now);
     if (peer.incarnation > member.incarnation) return false; // This log lags behind.
     if (peer.incarnation < member.incarnation) return this.#strange(peer, now);

@@ -4,6 +4,7 @@ import type { Departure } from './departure.ts';
 import type { Configure, HeartParts } from './heart-parts.ts';
 import type { HeartTiming } from './heart-protocol.ts';
 import { HeartbeatSender, type Round } from './heartbeat-sender.ts';
+import { mustMakeWay } from './making-way.ts';
 import { sooner } from './never.ts';
 import { newsOf } from './own-progress.ts';
 import type { StatedProgress } from './packet.ts';
@@ -54,6 +55,7 @@ export class OwnRounds {
     rounds.next(now, timing.intervalMs);
     this.#checkGrace(timing, now);
     this.#checkLoop(timing, now);
+    this.#checkWay(configure, now);
     this.#saveRuns();
     const isAnnounced = this.#departure.isAnnounced;
     // R17: without a whole log the node cannot end its retired incarnation by a join, so the others must declare it lost.
@@ -141,6 +143,14 @@ export class OwnRounds {
     else this.#loop = this.#othersCanTakeOver(now) ? 'gives-up' : 'keeps-lease';
     if (this.#loop === before || this.#loop === 'none') return;
     this.#parts.out.note({ kind: 'agent-loops', isGivenUp: this.#loop === 'gives-up' });
+  }
+
+  #checkWay(configure: Configure, now: Instant): void {
+    const { guard, views, out } = this.#parts;
+    if (!mustMakeWay(this.#parts, configure, this.#givenUp || this.#loop !== 'none', now)) return;
+    out.note({ kind: 'makes-way' });
+    guard.refused(guard.incarnation, now);
+    views.changed();
   }
 
   /** Other nodes with steady agents are a majority of the voters, and one of them runs resources. */

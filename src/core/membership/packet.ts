@@ -84,7 +84,7 @@ export type AckRefusal =
   | { readonly kind: 'not-voter' }
   /** The voter has promised not to ack it (R4): this counts only as a missing ack (R9). */
   | { readonly kind: 'promised' }
-  /** The applied log says that this incarnation is lost or has a successor. */
+  /** The applied log says that this incarnation is lost or evicted, or has a successor. */
   | { readonly kind: 'lost' }
   /** The heartbeat's set is older than the applied one; this is the newer set (R14). */
   | {

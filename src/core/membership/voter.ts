@@ -135,7 +135,8 @@ export class Voter {
     for (const fact of members) {
       const known = this.#facts.get(fact.node);
       if (known !== undefined && known.incarnation > fact.incarnation) continue;
-      if (known?.incarnation === fact.incarnation && known.lost) continue;
+      const isSame = known?.incarnation === fact.incarnation;
+      if (isSame && (known.lost || (known.evicted === true && !fact.lost))) continue;
       this.#facts.set(fact.node, fact);
       const held = this.#promises.get(fact.node);
       if (held !== undefined && this.#settled(fact.node, held.incarnation)) {
@@ -151,6 +152,8 @@ export class Voter {
     if (packet.configuration < this.#configuration) return this.#newer; // R14.
     if (!this.#isVoter) return notVoter;
     if (packet.incarnation === 0 || this.#settled(from, packet.incarnation)) return lost;
+    const fact = this.#facts.get(from);
+    if (fact?.evicted === true && fact.incarnation === packet.incarnation) return lost; // R20.
     const held = this.#promises.get(from);
     return held !== undefined && packet.incarnation <= held.incarnation ? promised : undefined; // R4.
   }

@@ -8,6 +8,7 @@ import { BehindLeader } from './leader/behind-leader.ts';
 import { BehindMarks } from './leader/behind-marks.ts';
 import { CutLeader } from './leader/cut-leader.ts';
 import { Distances } from './leader/distances.ts';
+import { Evictions } from './leader/evictions.ts';
 import { Leadership } from './leader/leadership.ts';
 import { SectionController } from './leader/section-controller.ts';
 import { Troubles } from './leader/troubles.ts';
@@ -218,7 +219,7 @@ export class NodeAssembly {
       troubles,
       new BehindLeader(troubles),
       // A shared witness may not write marks, and leads only until a node can.
-      ...(start.isSharedWitness ? [] : [new BehindMarks(troubles)]),
+      ...(start.isSharedWitness ? [] : [new BehindMarks(troubles), new Evictions(troubles)]),
       this.batch,
       this.relay,
       this.source,

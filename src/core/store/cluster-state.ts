@@ -38,6 +38,7 @@ import {
   alone,
   attribute,
   down,
+  evict,
   join,
   leave,
   leaving,
@@ -379,6 +380,8 @@ export class ClusterState {
         return raiseLevel(state, command);
       case 'halt':
         return halt(state, command);
+      case 'evict':
+        return evict(state, command);
       case 'lost':
         return lost(state, command);
       case 'down':

@@ -7,7 +7,7 @@ import type { MemberStatus } from '../../model/status.ts';
 export interface MemberMarks {
   /** How the nodes are reached and recognized. */
   readonly addresses: object;
-  /** Their incarnations and presences. */
+  /** Their incarnations, presences and evictions. */
   readonly presences: object;
 }
 
@@ -69,7 +69,9 @@ export class MemberTable extends Map<NodeId, MemberStatus> {
       before.fingerprint === member.fingerprint &&
       before.isSharedWitness === member.isSharedWitness;
     const isSamePresence =
-      before.incarnation === member.incarnation && before.presence === member.presence;
+      before.incarnation === member.incarnation &&
+      before.presence === member.presence &&
+      before.evicted === member.evicted;
     this.#marks = {
       addresses: isSamePlace ? this.#marks.addresses : {},
       presences: isSamePresence ? this.#marks.presences : {},

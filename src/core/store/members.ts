@@ -109,7 +109,7 @@ export function removeNode(state: State, command: Of<'remove-node'>): Outcome {
 export function join(state: State, command: Of<'join'>): Outcome {
   const known = state.members.get(command.node);
   if (known === undefined) return refused('not-found', `there is no node ${command.node}`);
-  const { outlasting: _, ...member } = known;
+  const { outlasting: _, evicted: __, ...member } = known;
   if (member.incarnation !== command.previous) {
     return refused('stale', `node ${command.node} asked to follow an older incarnation`);
   }
@@ -249,6 +249,17 @@ export function leave(state: State, command: Of<'leave'>): Outcome {
   return applied;
 }
 
+/** R20: the member keeps its resources until it is lost. It is marked too, so that it gets none right after its next join. */
+export function evict(state: State, command: Of<'evict'>): Outcome {
+  const member = current(state, command);
+  if (member?.presence !== 'joined') return refused('stale', `${command.node} is no member now`);
+  if (member.evicted !== undefined) return unchanged;
+  const { eviction: evicted, atMs } = command;
+  const { behind = { cause: evicted.cause, sinceMs: atMs } } = member;
+  state.members.set(member.node, { ...member, behind, evicted });
+  return applied;
+}
+
 /** R6: from here on the incarnation is no member. Its resources still belong to it until it is down. */
 export function lost(state: State, command: Of<'lost'>): Outcome {
   const member = current(state, command);
@@ -262,7 +273,7 @@ export function lost(state: State, command: Of<'lost'>): Outcome {
     kind: 'node-lost',
     node: command.node,
     incarnation: member.incarnation,
-    ...silenceOf(command),
+    ...(member.evicted === undefined ? silenceOf(command) : { evicted: member.evicted }),
   });
   fenceLost(state, command.node, member.incarnation, command.atMs);
   return applied;

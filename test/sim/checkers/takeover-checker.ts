@@ -1,3 +1,4 @@
+import { FIRST_OUTSIDE } from '../../../src/core/node/alone/interim-state.ts';
 import type { Entry } from '../../../src/core/raft/entry.ts';
 import type { Command } from '../../../src/model/command.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../../src/model/config.ts';
@@ -102,7 +103,9 @@ export class TakeoverChecker extends Observer {
     if (previous === 0) return;
     const kernel = world.kernel(names.indexOf(node));
     const gates = [false, true].map((keeps) => gateNumber(previous, keeps));
-    const left = gates.flatMap((gate) => kernel.left(gate, now));
+    // The commit shows late if the voter fails right after it. The node may continue alone by then, with addresses.
+    const isAlone = [...kernel.gates].some(([gate, isOpen]) => isOpen && -gate > FIRST_OUTSIDE);
+    const left = gates.flatMap((gate) => (isAlone && gate < 0 ? [] : kernel.left(gate, now)));
     if (left.length === 0 && !gates.some((gate) => kernel.gates.get(gate) === true)) return;
     throw new Violation(
       'safety',

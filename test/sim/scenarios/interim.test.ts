@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import { healthAnswer } from '../../../src/cli/exporter/exporter.ts';
+import { defaultOptions } from '../../../src/model/config.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
@@ -119,6 +120,9 @@ describe('one of two nodes without a witness', () => {
         cluster.run(cutMs);
         heal();
         cluster.run(HEALED_LIMIT_MS);
+        expect(cluster.ownersOf('vip')).toHaveLength(1);
+        // A server that ignores the signal is killed within the time to stop.
+        runServing(cluster, defaultOptions.selfStopMs);
         expect(cluster.ownersOf('web')).toHaveLength(1);
         runServing(cluster, 12_000);
         cluster.untilWhole(10_000);

@@ -29,6 +29,7 @@ import { Reports } from '../work/reports.ts';
 import { InterimEvents } from './interim-events.ts';
 import { InterimPlan } from './interim-plan.ts';
 import { assume, isLost, onlyVoterOf } from './interim-state.ts';
+import { VoterWay } from './voter-way.ts';
 
 /** How long a node that has booted listens for the other one, which may be booting as well. */
 const BOOT_MS = 3000;
@@ -60,7 +61,7 @@ export interface InterimHost {
 }
 
 /**
- * Of two nodes without a witness and without two-node mode, one votes. If that one is silent, the other one has no
+ * Of two nodes without a witness and without two-node mode, one votes. If that one is silent or has made way, the other one has no
  * quorum. It still runs the resources that may overlap (`overlap: allowed`), from the last state that it knows:
  *
  *   together --peer silent on all paths, connected--> alone --peer heard--> returning --decided--> together
@@ -82,12 +83,15 @@ export class InterimWork implements NodePart {
   readonly #reports = new Reports(this.#proposals);
   readonly #host: InterimHost;
   readonly #events: InterimEvents;
+  readonly #way = new VoterWay();
   #interim: InterimPlan | undefined;
   /** Made while the peer is late: a copy and a plan take longer than all else before the first start. */
   #expected: InterimPlan | undefined;
   /** The ordinary executor has given up the instances that this one takes over. */
   #hasAll = false;
   #silentSince: Instant | undefined;
+  /** R21: the peer is heard, and counts as silent. */
+  #hasWay = false;
   /** The peer was heard since this process started. */
   #wasHeard = false;
   /** The other node has answered recently enough: it cannot be off for long, however busy both are. */
@@ -149,11 +153,17 @@ export class InterimWork implements NodePart {
   deadline(context: NodeContext): Instant | undefined {
     const interim = this.#interim;
     const own = interim === undefined ? this.#beginAt(context) : interim.deadline(context);
-    return earliest(own, this.#executor.deadline());
+    return earliest(own, this.#executor.deadline(), this.#way.lookAt);
   }
 
   wake(context: NodeContext): void {
     this.take({ kind: 'wake' }, context);
+    if (this.#way.lookAt !== undefined) context.changed();
+  }
+
+  /** R21, for the heart of the voter. */
+  mayMakeWay(context: NodeContext): boolean {
+    return this.#hasWork(context) && this.#way.isOffered(context);
   }
 
   take(input: ExecutorInput, context: NodeContext): void {
@@ -190,7 +200,8 @@ export class InterimWork implements NodePart {
   #viewChanged(context: NodeContext): void {
     const peer = onlyVoterOf(context);
     const seen = context.view?.peers.find(({ node }) => node === peer);
-    const isSilent = seen !== undefined && !seen.heard;
+    this.#hasWay = peer !== undefined && this.#hasWork(context) && this.#way.isMade(peer, context);
+    const isSilent = seen !== undefined && (!seen.heard || this.#hasWay);
     this.#silentSince = isSilent ? addMs(context.now, -seen.forMs) : undefined;
     if (!isSilent) this.#lookAt = undefined;
     if (seen?.heard) this.#wasHeard = true;
@@ -211,7 +222,7 @@ export class InterimWork implements NodePart {
     }
     if (this.#isOver(interim, context)) return this.#end(context, true);
     const peer = onlyVoterOf(context);
-    const isHere = peer === undefined || isHeard(context, peer);
+    const isHere = peer === undefined || (isHeard(context, peer) && !this.#hasWay);
     // A node that has to join waits until there is a leader that can admit it.
     const isBack = isHere && !(interim.isOutside && context.raft.leader === undefined);
     if (interim.isOutside && isBack) return this.#makeWay(context);
@@ -270,7 +281,7 @@ export class InterimWork implements NodePart {
     const since = context.incarnation === 0 ? this.#outsideSince(context) : this.#silentSince;
     if (since === undefined || this.#lookAt !== undefined) return since && this.#lookAt;
     if (context.incarnation === 0 && !this.#wasHeard) return addMs(this.#silentSince, BOOT_MS);
-    return this.#hasLease ? undefined : latest(since, this.#silentSince);
+    return this.#hasLease && !this.#hasWay ? undefined : latest(since, this.#silentSince);
   }
 
   /** Since when a node that is no member could begin; undefined: it never was one, or the whole cluster was stopped. */

@@ -2,11 +2,12 @@ import { Basis } from '../../../base/basis.ts';
 import { type Instant, msBetween } from '../../../base/instant.ts';
 import { BEHIND_LEVEL } from '../../../model/behind.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { isOwnFault } from '../../../model/progress.ts';
 import { later, type NodeContext } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';
 import { isAble, isCalm, isWell } from './leader-place.ts';
-import { isOwnFault, type Troubles } from './troubles.ts';
+import type { Troubles } from './troubles.ts';
 
 /** Time between two looks while something is wrong. */
 const LOOK_MS = 250;

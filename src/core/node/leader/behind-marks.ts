@@ -3,13 +3,13 @@ import { addMs, earliest, type Instant, latest } from '../../../base/instant.ts'
 import { BEHIND_LEVEL } from '../../../model/behind.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { Plan } from '../../../model/plan.ts';
-import type { BehindCause } from '../../../model/progress.ts';
+import { type BehindCause, isOwnFault } from '../../../model/progress.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import { later, type NodeContext } from '../context.ts';
 import type { Applied, NodePart } from '../node-part.ts';
 import { snapshotNow } from './planning.ts';
-import { isOwnFault, STEADY_MS, type Trouble, type Troubles, unheardAt } from './troubles.ts';
+import { STEADY_MS, type Trouble, type Troubles, unheardAt } from './troubles.ts';
 
 /** A statement must last this long: other nodes may follow with the same fault, or leadership may move first. */
 export const MARK_AFTER_MS = 1000;

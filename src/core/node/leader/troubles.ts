@@ -1,7 +1,7 @@
 import { Basis } from '../../../base/basis.ts';
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import type { BehindCause } from '../../../model/progress.ts';
+import { type BehindCause, isOwnFault } from '../../../model/progress.ts';
 import { isHeard, later, type NodeContext, progressOf } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 
@@ -91,11 +91,6 @@ export class Troubles implements NodePart {
     const joined = state.members().filter(({ presence }) => presence === 'joined');
     return joined.filter(({ node }) => !this.isSteady(node, now)).length * 2 > joined.length;
   }
-}
-
-/** The other causes may also be the fault of the leader. */
-export function isOwnFault(cause: BehindCause | undefined): boolean {
-  return cause !== undefined && (cause.startsWith('disk-') || cause.startsWith('agent-'));
 }
 
 /** When a member that the leader does not hear must be one that keeps its lease by other voters. */

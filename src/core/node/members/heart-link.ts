@@ -37,6 +37,7 @@ export class HeartLink implements NodePart {
   readonly #guards = new GuardPlan();
   #guardVersion = 0;
   #guarded = 0;
+  #mayMakeWay = false;
   /** S of the newest `configure`, and of the newest one before the last `guard`. */
   #selfStopMs: number | undefined;
   #guardedSelfStopMs: number | undefined;
@@ -100,6 +101,7 @@ export class HeartLink implements NodePart {
     interim: InterimWork,
     context: NodeContext,
   ): void {
+    this.#mayMakeWay = interim.mayMakeWay(context);
     this.#reportDetection(peers, context);
     if (membership === undefined) return;
     // A worker's heart knows no other member: it must get them before it learns that it votes.
@@ -171,6 +173,7 @@ export class HeartLink implements NodePart {
       ...(dependsOnOldVoter(context) ? { wantsLongLease: true as const } : {}),
       ...(level >= TURNS_LEVEL ? { takesTurns: true as const } : {}),
       ...(isLargeCluster(level, nodes) ? { isLarge: true as const } : {}),
+      ...(this.#mayMakeWay ? { mayMakeWay: true as const } : {}),
     };
     this.#sayOnce('configure', { others, timing, onLeaseLost, ...role }, () =>
       context.toHeart({ kind: 'configure', peers: others, timing, onLeaseLost, ...role }),

@@ -3,7 +3,9 @@ import { Basis } from '../../../base/basis.ts';
 import { earliest, type Instant } from '../../../base/instant.ts';
 import type { Command } from '../../../model/command.ts';
 import { type ClusterConfig, defaultOptions } from '../../../model/config.ts';
+import { EVICTION_LEVEL } from '../../../model/eviction.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { isOwnFault } from '../../../model/progress.ts';
 import { someNeedNoProof } from '../../../model/takeover-needs.ts';
 import { certainEndMs } from '../../../model/watchdog.ts';
 import { type DrainEffect, DrainReport } from '../../membership/drain-report.ts';
@@ -19,7 +21,7 @@ import {
 import { Takeover, type TakeoverInput } from '../../membership/takeover.ts';
 import { VoterChange, type VoterChangeInput } from '../../membership/voter-change.ts';
 import type { RaftConfiguration } from '../../raft/entry.ts';
-import { isWorker, type NodeContext, type Unstamped } from '../context.ts';
+import { isWorker, type NodeContext, peerView, type Unstamped } from '../context.ts';
 import type { DiskState } from '../node-io.ts';
 import type { Applied, NodePart, Role } from '../node-part.ts';
 
@@ -220,7 +222,11 @@ export class LossController implements NodePart {
     const members = context.state
       .members()
       .filter((member) => member.presence === 'joined')
-      .map(({ node, incarnation }) => ({ node, incarnation }));
+      .map(({ node, incarnation, evicted }) => ({
+        node,
+        incarnation,
+        isEvicted: evicted !== undefined,
+      }));
     this.#roundsStep({ kind: 'members', members }, context);
   }
 
@@ -291,6 +297,7 @@ export class LossController implements NodePart {
       case 'append-lost': {
         const { node, incarnation } = effect;
         this.#takeoverStep({ kind: 'gathered', node, incarnation }, context);
+        noteWithdrawal(node, incarnation, context);
         return this.#appendOrDefer({ kind: 'lost', node, incarnation }, context);
       }
       case 'note':
@@ -357,6 +364,16 @@ export class LossController implements NodePart {
     if (to === context.self) this.receive(to, message, context);
     else context.send(to, { kind: 'loss', message });
   }
+}
+
+/** Records why a node that is heard has given up its lease (docs/dev/adr/0099). */
+function noteWithdrawal(node: NodeId, incarnation: number, context: NodeContext): void {
+  const { state } = context;
+  const seen = peerView(context, node);
+  const cause = seen?.heard === true && !seen.agent ? seen.progress?.behind : undefined;
+  if (cause === undefined || !isOwnFault(cause) || state.level < EVICTION_LEVEL) return;
+  if (state.member(node)?.evicted !== undefined) return;
+  context.append({ kind: 'evict', node, incarnation, eviction: { cause, waited: 'agent' } });
 }
 
 function endedBy(

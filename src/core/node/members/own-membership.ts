@@ -7,6 +7,7 @@ import { isBeingFenced } from '../../../model/fencing.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import type { HeartToAgent, MemberFact } from '../../membership/heart-protocol.ts';
+import { isLost } from '../alone/interim-state.ts';
 import { abstains, isWorker, type NodeContext } from '../context.ts';
 import { featureNodes } from '../feature-node.ts';
 import { mayStop } from '../leader/leave-check.ts';
@@ -238,6 +239,7 @@ export class OwnMembership {
         node: member.node,
         incarnation: member.incarnation,
         lost: member.presence !== 'joined',
+        ...(member.evicted === undefined ? {} : { evicted: true }),
       }));
     return this.#facts;
   }
@@ -281,7 +283,7 @@ export class OwnMembership {
   #stay(member: MemberStatus, context: NodeContext): void {
     this.#reportProgram(member, context);
     const { kind } = this.#phase;
-    if (member.incarnation !== this.incarnation || member.presence !== 'joined') {
+    if (member.incarnation !== this.incarnation || isOver(member, context)) {
       this.#backOff(context.now);
       this.#putDown('join', this.incarnation, context);
     } else if (isBeingFenced(context.state.fencing, member.node, member.incarnation)) {
@@ -308,11 +310,12 @@ export class OwnMembership {
 
   /**
    * Whether a join would last: a majority of the voters and this node hear each other, as a
-   * lease requires. Checked again with every report of the heart. A node with new addresses
+   * lease requires, and the fault for which it was evicted is over. Checked again with every report of the heart. A node with new addresses
    * hears the others only after the join that announces them.
    */
   #wouldStay(member: MemberStatus, { raft, self, view, now }: NodeContext): boolean {
     if (this.#joinFrom !== undefined && now < this.#joinFrom) return false;
+    if (member.evicted !== undefined && view?.progress?.behind !== undefined) return false;
     if (canonicalJson(member.addresses) !== canonicalJson(this.#links.addresses)) return true;
     const { voters } = raft.configurationStatus().configuration;
     const isMutual = (voter: NodeId): boolean =>
@@ -428,6 +431,16 @@ export class OwnMembership {
       context.now,
     );
   }
+}
+
+/**
+ * Whether this node has to join again. After an eviction it does not wait for its loss, which needs a majority without it. The
+ * only voter is never declared lost (R21).
+ */
+function isOver(member: MemberStatus, context: NodeContext): boolean {
+  if (member.presence !== 'joined' || member.evicted !== undefined) return true;
+  const { voters } = context.raft.configurationStatus().configuration;
+  return isLost(context) && voters.length === 1 && voters[0] === context.self;
 }
 
 /** What this node reports to the cluster about its disk. */

@@ -3,6 +3,7 @@ import type { TwoNodeReport, TwoNodeWhy } from '../../../api/two-node-report.ts'
 import { addMs, earliest, type Instant } from '../../../base/instant.ts';
 import type { Prng } from '../../../base/prng.ts';
 import { defaultOptions } from '../../../model/config.ts';
+import type { Eviction } from '../../../model/eviction.ts';
 import { type FenceRequest, type FenceTry, noFencing } from '../../../model/fencing.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
@@ -13,6 +14,7 @@ import { Pair, type PairEffect, type PairFacts, type PairMessage } from '../../m
 import { abstains, isHeard, type NodeContext } from '../context.ts';
 import { errorResponse } from '../next-command.ts';
 import type { NodePart } from '../node-part.ts';
+import { type Stuck, StuckPeer } from './stuck-peer.ts';
 
 /** Time between two questions whether the other node has continued alone. */
 const ASK_MS = 500;
@@ -36,10 +38,15 @@ interface Claim {
 export class PairController implements NodePart {
   readonly #pair: Pair;
   readonly #race = new PairRace();
+  readonly #stuckPeer = new StuckPeer();
+  /** R20: the peer is heard, and is fenced because it cannot work. */
+  #stuck: Stuck | undefined;
   #silentSince: Instant | undefined;
   #agentGoneSince: Instant | undefined;
   #lookAt: Instant | undefined;
   #claim: Claim | undefined;
+  /** Why the present fencing has begun, if the peer was heard then. */
+  #eviction: Eviction | undefined;
   /** T6: `unknown` until the heart has reported whether this is the first agent since the boot. */
   #held: 'unknown' | 'waits' | 'other-history' | 'no' = 'unknown';
   #aloneAsk: number;
@@ -56,7 +63,7 @@ export class PairController implements NodePart {
   }
 
   deadline(): Instant | undefined {
-    const own = earliest(this.#lookAt, this.#aloneAskAt);
+    const own = earliest(this.#lookAt, this.#aloneAskAt, this.#stuckPeer.lookAt);
     return earliest(own, earliest(this.#pair.deadline(), this.#race.deadline()));
   }
 
@@ -118,6 +125,8 @@ export class PairController implements NodePart {
         context.changed();
         return;
       default:
+        // T3: each of its short-lived agents would void the fencing.
+        if (message.kind === 'pledge-request' && this.#stuck !== undefined) return;
         this.#perform(this.#pair.receive(from, message, factsOf(context), context.now), context);
         context.changed();
     }
@@ -136,6 +145,7 @@ export class PairController implements NodePart {
     this.#perform(this.#pair.look(facts, context.now), context);
     this.#reportClaim(context);
     this.#askAlone(context);
+    this.#stuck = this.#stuckPeer.look(facts.peer, context);
     if (facts.peer === undefined) return;
     this.#runRace(facts.peer, facts, context.incarnation, context);
   }
@@ -203,20 +213,23 @@ export class PairController implements NodePart {
 
   #runRace(peer: NodeId, facts: PairFacts, incarnation: number, context: NodeContext): void {
     const { state, self, now, wallMs } = context;
+    // The peer falls silent when the device has switched it off.
+    if (isHeard(context, peer)) this.#eviction = this.#stuck?.eviction;
     const mayFence =
       facts.isWanted &&
       incarnation > 0 &&
       !facts.isClaiming &&
       this.#pair.state(now) === 'held' &&
-      this.#isSilent(peer, context);
+      (this.#eviction !== undefined || this.#isSilent(peer, context));
     if (this.#silentSince !== undefined || this.#agentGoneSince !== undefined) {
       this.#lookAt = addMs(now, LOOK_MS);
     }
     const fencing = state.config?.fencing ?? noFencing;
     const peerIncarnation = state.member(peer)?.incarnation ?? 0;
-    const delayMs = fencesFirst(peer, context)
-      ? 0
-      : (state.config?.options.twoNodeDelayMs ?? defaultOptions.twoNodeDelayMs);
+    const delayMs =
+      this.#stuck?.isMutual === false || fencesFirst(peer, context)
+        ? 0
+        : (state.config?.options.twoNodeDelayMs ?? defaultOptions.twoNodeDelayMs);
     const race = { fencing, self, incarnation, peer, peerIncarnation, mayFence, delayMs, wallMs };
     this.#raced(this.#race.step({ kind: 'look', facts: race }, now), context);
   }
@@ -232,6 +245,7 @@ export class PairController implements NodePart {
     const grantMs = view?.peers.find(({ node }) => node === peer)?.grantMs ?? 0;
     const quietMs = Math.max(options.detectMinMs, grantMs);
     if (this.#silentSince !== undefined && now >= addMs(this.#silentSince, quietMs)) return true;
+    if (this.#stuckPeer.isUnsteady(now)) return false;
     const goneMs = options.agentGraceMs + options.detectMaxMs;
     return this.#agentGoneSince !== undefined && now >= addMs(this.#agentGoneSince, goneMs);
   }
@@ -252,9 +266,14 @@ export class PairController implements NodePart {
     const { voters } = raft.configurationStatus().configuration;
     const isAlone = voters.length === 1 && voters[0] === self;
     if (isAlone && raft.role === 'leader') {
-      const silence = context.silenceOf(this.#claim.peer, this.#claim.incarnation);
-      if (context.append({ kind: 'alone', node: self, ...this.#claim, ...silence }) !== undefined) {
+      const { peer: node, incarnation } = this.#claim;
+      const eviction = this.#eviction;
+      const cause = eviction && ({ kind: 'evict', node, incarnation, eviction } as const);
+      const silence = context.silenceOf(node, incarnation);
+      const alone = { kind: 'alone', node: self, ...this.#claim, ...silence } as const;
+      if (context.append(...(cause === undefined ? [alone] : [cause, alone])) !== undefined) {
         this.#claim = undefined;
+        this.#eviction = undefined;
       }
     } else if (!isAlone && !raft.isClaiming) {
       this.#claim = undefined; // The other node was heard before the claim could be carried out.

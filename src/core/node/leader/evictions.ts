@@ -1,0 +1,125 @@
+import { addMs, earliest, type Instant, latest } from '../../../base/instant.ts';
+import { holdsUp } from '../../../model/behind.ts';
+import { EVICTION_LEVEL, type Eviction } from '../../../model/eviction.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import type { Progress } from '../../../model/progress.ts';
+import type { MemberStatus, Order } from '../../../model/status.ts';
+import { isHeard, isWorker, type NodeContext, progressOf } from '../context.ts';
+import type { Applied, NodePart } from '../node-part.ts';
+import { Heirs } from './heirs.ts';
+import type { Troubles } from './troubles.ts';
+
+/**
+ * A leader must see a member stuck for this long, as the last part of the limit. After a fault of the whole cluster, reports have
+ * waited for long, and are about to arrive.
+ */
+export const CONFIRM_MS = 1000;
+
+/** When this node applied the orders of a decision, and their index in the log. */
+interface Ordered {
+  readonly index: number;
+  readonly at: Instant;
+}
+
+/**
+ * R20: the leader ends the lease of a member that is behind, once an order or a failure has waited for it for `agent-grace`
+ * (docs/dev/adr/0106). It does not if most nodes are behind, or if a resource of the member could run nowhere else.
+ */
+export class Evictions implements NodePart {
+  readonly #troubles: Pick<Troubles, 'areMostBehind'>;
+  readonly #heirs = new Heirs();
+  /** By the number of the decision. Followers keep this too, because they may be the next leader. */
+  readonly #ordered = new Map<number, Ordered>();
+  #stuckSince: ReadonlyMap<NodeId, Instant> = new Map();
+  /** The incarnations that were reported as spared. */
+  readonly #spared = new Map<NodeId, number>();
+  #lookAt: Instant | undefined;
+
+  constructor(troubles: Pick<Troubles, 'areMostBehind'>) {
+    this.#troubles = troubles;
+  }
+
+  deadline(): Instant | undefined {
+    return this.#lookAt;
+  }
+
+  applied({ entry, done }: Applied, context: NodeContext): void {
+    if (context.state.orderCount === 0) this.#ordered.clear();
+    if (done?.command.kind !== 'order' || isWorker(context)) return;
+    if (this.#ordered.size > context.state.orderCount) this.#forgetAnswered(context);
+    this.#ordered.set(done.command.decision, { index: entry.index, at: context.now });
+  }
+
+  advance(context: NodeContext): void {
+    const { state, self, now, isLeading } = context;
+    this.#lookAt = undefined;
+    const members = isLeading && state.level >= EVICTION_LEVEL ? state.members() : [];
+    const marked = members.filter(
+      ({ node, presence, behind, evicted }) =>
+        behind !== undefined && presence === 'joined' && evicted === undefined && node !== self,
+    );
+    if (marked.length === 0 && this.#stuckSince.size === 0) return;
+    const stuckSince = new Map<NodeId, Instant>();
+    for (const member of marked) {
+      const eviction = this.#reason(member, context);
+      if (eviction === undefined || this.#troubles.areMostBehind(context)) continue;
+      const since = this.#stuckSince.get(member.node) ?? now;
+      const isDue = this.#hasCome(addMs(since, CONFIRM_MS), context);
+      if (isDue && this.#evict(member, eviction, context)) continue;
+      stuckSince.set(member.node, since);
+    }
+    this.#stuckSince = stuckSince;
+  }
+
+  /** Undefined: the member works at present, or nothing has waited long enough. */
+  #reason(member: MemberStatus, context: NodeContext): Eviction | undefined {
+    const progress = isHeard(context, member.node) ? progressOf(context, member.node) : undefined;
+    const { config, level } = context.state;
+    if (progress?.behind === undefined || config === undefined) return undefined;
+    const isLong = (since: Instant | undefined): boolean =>
+      since !== undefined &&
+      this.#hasCome(addMs(since, config.options.agentGraceMs - CONFIRM_MS), context);
+    if (isLong(progress.waitingSince)) return { cause: progress.behind, waited: 'report' };
+    const waits = (order: Order): boolean =>
+      holdsUp(member, order, config, level) && isLong(this.#waitsSince(order, progress, context));
+    return [...context.state.orders()].some(waits)
+      ? { cause: progress.behind, waited: 'order' }
+      : undefined;
+  }
+
+  /** Undefined: the member has the order, and may be carrying it out. Its result would wait as a report. */
+  #waitsSince(order: Order, progress: Progress, { state, now }: NodeContext): Instant | undefined {
+    // The order may have come with a snapshot.
+    const ordered = this.#ordered.get(order.decision) ?? { index: state.index, at: now };
+    this.#ordered.set(order.decision, ordered);
+    if (progress.applied < ordered.index) return ordered.at;
+    // An order with notifications continues by later entries of the log.
+    return order.untold === undefined ? undefined : latest(ordered.at, progress.ableAt);
+  }
+
+  /** Returns whether it has appended the entry. */
+  #evict({ node, incarnation }: MemberStatus, eviction: Eviction, context: NodeContext): boolean {
+    const resources = this.#heirs.lackingFor(node, context);
+    if (resources.length === 0) {
+      return context.append({ kind: 'evict', node, incarnation, eviction }) !== undefined;
+    }
+    if (this.#spared.get(node) !== incarnation) {
+      context.emit({ kind: 'note', note: { kind: 'not-evicted', node, resources } });
+    }
+    this.#spared.set(node, incarnation);
+    return false;
+  }
+
+  #forgetAnswered({ state }: NodeContext): void {
+    const open = new Set([...state.orders()].map(({ decision }) => decision));
+    for (const decision of this.#ordered.keys()) {
+      if (!open.has(decision)) this.#ordered.delete(decision);
+    }
+  }
+
+  /** Otherwise this part looks again at that time. */
+  #hasCome(at: Instant, { now }: NodeContext): boolean {
+    if (at > now) this.#lookAt = earliest(this.#lookAt, at);
+    return at <= now;
+  }
+}
