@@ -1,50 +1,50 @@
 import type { StatusReport } from '../api/requests.ts';
 import { isOutdated, seenStatus, sightsOf, unseenPlaces } from '../api/seen-status.ts';
-import { isExclusive, type NodeId, primitiveOf } from '../model/ids.ts';
-import { isAlive, works } from '../model/status.ts';
+import { isExclusive, primitiveOf } from '../model/ids.ts';
+import { primitiveById } from '../model/resources.ts';
+import { works } from '../model/status.ts';
 import type { TimelineSpan } from '../model/timeline.ts';
 
 /**
- * A timeline whose last lines agree with the status. Events say where an instance was last, and not whether it is still
- * there: if the asked node knows better, or has no news, a line for the present follows.
+ * A timeline whose present is that of the status. Events may be missing, or out of order by the clocks of two leaders: if they
+ * end otherwise, a line for the present follows.
  */
 export function seenTimeline(
   status: StatusReport,
   spans: readonly TimelineSpan[],
 ): readonly TimelineSpan[] {
-  const { self, wallMs } = status;
-  const { instances } = seenStatus(status).facts;
+  const { wallMs } = status;
+  const { instances, orders } = seenStatus(status).facts;
   const sights = sightsOf(status);
   const isOld = isOutdated(status) && sights.size > 1;
   return spans.flatMap((span): readonly TimelineSpan[] => {
-    const { instance, node, also = [], untilMs, isUnknown } = span;
-    if (untilMs !== undefined) return [span];
-    const own = instances.find((item) => item.instance === instance && item.node === self);
-    const isThere = (place: NodeId): boolean =>
-      place === self && status.own !== undefined
-        ? own !== undefined && isAlive(own)
-        : sights.get(place) !== 'unknown';
-    const places = node === undefined ? [] : [node, ...also];
-    const isHere = own !== undefined && works(own) && (status.own !== undefined || isOld);
-    const [first, ...others] = new Set([...places.filter(isThere), ...(isHere ? [self] : [])]);
-    const isDoubted =
-      places.length > 0
-        ? !places.every(isThere)
-        : isUnknown !== true &&
-          (isOld ||
-            (isExclusive(instance) && unseenPlaces(status, primitiveOf(instance)).length > 0));
-    if (!isDoubted && (!isHere || places.includes(self))) return [span];
-    const present = { instance, fromMs: wallMs, untilMs: undefined, node: first };
-    const where =
-      first === undefined
-        ? { isUnknown: true as const }
-        : others.length > 0
-          ? { also: others }
-          : {};
-    const why = 'the events since then have not reached the log';
+    const { instance, node, also = [], untilMs } = span;
+    const id = primitiveOf(instance);
+    if (untilMs !== undefined || primitiveById(status, id) === undefined) return [span];
+    const last = node === undefined ? [] : [node, ...also];
+    // During an operation the events say more than the status: a stay ends with the order to stop it.
+    const busy = orders.filter((order) => order.instance === instance).map((order) => order.node);
+    const running = instances.filter((item) => item.instance === instance && works(item));
+    const places = [
+      ...last.filter((place) => busy.includes(place)),
+      ...running.map((item) => item.node).filter((place) => !busy.includes(place)),
+    ].filter((place) => sights.get(place) === 'known');
+    const [first, ...others] = places;
+    const isUnknown =
+      first === undefined &&
+      (isOld ||
+        last.some((place) => sights.get(place) === 'unknown') ||
+        (isExclusive(instance) && unseenPlaces(status, id).length > 0));
+    const isSame = places.length === last.length && places.every((place) => last.includes(place));
+    if (isSame && (!isUnknown || span.isUnknown)) return [span];
+    const why =
+      isUnknown || status.own !== undefined
+        ? 'the events since then have not reached the log'
+        : 'the status shows this, and the events do not';
+    const where = isUnknown ? { isUnknown } : others.length > 0 ? { also: others } : {};
     return [
       { ...span, untilMs: Math.max(span.fromMs, wallMs) },
-      { ...present, ...where, why },
+      { instance, fromMs: wallMs, untilMs: undefined, node: first, ...where, why },
     ];
   });
 }

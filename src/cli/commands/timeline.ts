@@ -30,8 +30,9 @@ export default class Timeline extends ClusterCommand {
     readonly downtimes: readonly Downtime[];
   }> {
     const { args } = await this.parse(Timeline);
-    const status = await this.client.status();
     const events = knownEvents(await this.client.events(0, 10_000, 0));
+    // The status has the last word about the present, so it must not be the older answer.
+    const status = await this.client.status();
     // A deleted resource has a past, too.
     const past = new Set<string>(
       events.flatMap(({ what }) => ('instance' in what ? [primitiveOf(what.instance)] : [])),
