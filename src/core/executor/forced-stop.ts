@@ -12,7 +12,7 @@ export type AfterStop =
  * Whether the instance no longer runs after a stop: it succeeded, the instance did not run before, or its program does
  * not exist.
  */
-function isStopped({ status, exitCode }: OperationResult): boolean {
+export function isStopped({ status, exitCode }: OperationResult): boolean {
   if (status === 'not-installed') return true;
   return status === 'done' && (exitCode === 0 || exitCode === 7);
 }

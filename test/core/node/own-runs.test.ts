@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { OwnRuns } from '../../../src/core/node/work/own-runs.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
+import type { Order } from '../../../src/model/status.ts';
 import { FakeContext } from './fake-context.ts';
 
 test('a monitor that fails does not show that a stopped instance runs', () => {
@@ -17,4 +18,19 @@ test('a monitor that fails does not show that a stopped instance runs', () => {
   expect(isStoppedAfter('stop', 0)).toBe(true);
   expect(isStoppedAfter('monitor', 1)).toBe(true);
   expect(isStoppedAfter('monitor', 0)).toBe(false);
+});
+
+test('a stop that had to be forced leaves no failure, and one that fails for good does', () => {
+  const runs = new OwnRuns();
+  const { context } = new FakeContext();
+  const instance = instanceId('web');
+  const result = { status: 'done', reason: '', stdout: '', stderr: '', durationMs: 1 } as const;
+  const order = { instance, action: 'stop' } as Order;
+  runs.operationBegan({ id: 1, instance, action: 'stop' } as Operation, context);
+  runs.operationEnded(1, { ...result, exitCode: 1 }, context);
+  expect(runs.all.get(instance)?.failure).toBeUndefined();
+  runs.carriedOut(order, { ...result, exitCode: 1 }, context);
+  expect(runs.all.get(instance)).toMatchObject({ role: 'started', failure: { action: 'stop' } });
+  runs.carriedOut(order, { ...result, exitCode: 7 }, context);
+  expect(runs.all.get(instance)).toEqual({ role: 'stopped', since: context.now });
 });

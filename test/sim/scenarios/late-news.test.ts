@@ -168,6 +168,16 @@ describe('a node whose heart stalls', () => {
     expect(sightsOf(statusOf(cluster, asked)).get(owner.id)).toBe('unknown');
   });
 
+  it('does not take the heartbeats that have waited for it as new', () => {
+    const { cluster, leader, owner } = withFollower(3);
+    const asked = cluster.otherThan(leader, owner);
+    asked.stallHeart(8000);
+    cluster.run(300);
+    for (const host of [leader, owner]) host.powerOff();
+    cluster.run(7750);
+    expect(agesOf(statusOf(cluster, asked)).get(owner.id)).toBeGreaterThan(7750);
+  });
+
   it.each(['auto', 'witness'] as const)('counts no nodes by its last report (role: %s)', (role) => {
     const { cluster, leader, owner } = withFollower(3);
     const asked = cluster.otherThan(leader, owner);

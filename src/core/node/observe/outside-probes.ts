@@ -2,6 +2,7 @@ import type { Instant } from '../../../base/instant.ts';
 import { isBound } from '../../../model/clone-shape.ts';
 import type { Command } from '../../../model/command.ts';
 import { type InstanceId, isExclusive } from '../../../model/ids.ts';
+import { AGE_LIMIT_MS } from '../../../model/progress.ts';
 import { probeOperation } from '../../executor/operations.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import { later, type NodeContext } from '../context.ts';
@@ -12,7 +13,6 @@ import type { OwnRuns } from '../work/own-runs.ts';
 
 /** Most nodes have joined again by then, and the cluster has ordered its own probes. */
 const FIRST_MS = 500;
-const PAUSE_MS = 2000;
 /** Ids of operations differ from those of both executors. */
 const FIRST_ID = 2 ** 41;
 
@@ -86,7 +86,7 @@ export class OutsideProbes implements NodePart {
     const instance = this.#left.pop();
     const work = instance && workOf(state, instance, self);
     if (instance === undefined || work === undefined) {
-      this.#roundAt = later(context, PAUSE_MS);
+      this.#roundAt = later(context, AGE_LIMIT_MS);
       return;
     }
     this.#running = this.#nextId++;

@@ -1,7 +1,9 @@
 import type { OwnReport } from '../../../api/seen-status.ts';
 import { type Instant, msBetween } from '../../../base/instant.ts';
+import type { Command } from '../../../model/command.ts';
 import type { InstanceId } from '../../../model/ids.ts';
-import { type InstanceStatus, works } from '../../../model/status.ts';
+import { type InstanceStatus, type Order, works } from '../../../model/status.ts';
+import type { ClusterState } from '../../store/cluster-state.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import type { NodeContext } from '../context.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';
@@ -11,9 +13,10 @@ import type { Requests } from '../requests/requests.ts';
 import { roleAfter, workOf } from '../work/duties.ts';
 import type { OwnRun, OwnRuns } from '../work/own-runs.ts';
 import type { OwnWork } from '../work/own-work.ts';
+import { LATE_MS } from './waiting-starts.ts';
 
-/** The log normally shows a report within milliseconds. */
-const LATE_MS = 1000;
+/** The commands that say what runs on this node. */
+const newsKinds: readonly Command['kind'][] = ['result', 'failure', 'section'];
 
 /** The parts of a node that know more about its resources than the log. */
 export interface OwnSources {
@@ -30,44 +33,45 @@ export interface OwnSources {
 export function ownReport(sources: OwnSources, context: NodeContext): OwnReport | undefined {
   const { runs, gates, interim, membership, proposals, requests, work } = sources;
   const { state, self, incarnation, view, now } = context;
-  const stateOf = (id: InstanceId) => (interim.takes(id, context) && interim.state) || state;
+  const stateOf = (id: InstanceId): ClusterState =>
+    (interim.takes(id, context) && interim.state) || state;
   const stopped = gates.stopped(membership);
-  const unlisted =
-    stopped === 'nothing' || runs.unlisted === 'everything' ? runs.unlisted : stopped;
-  // A copy outlives a membership, and the log forgets it until its next probe.
-  const unprobed = (gates.isFirstOfBoot ? [] : state.unprobedCopies())
-    .filter(({ node }) => node === self)
-    .map(({ instance }) => instance);
-  const logged = state.instancesOn(self).map(({ instance }) => instance);
   const waiting = proposals.waiting(now);
   const answered = waiting.flatMap(({ command }) =>
     command.kind === 'result' ? command.order : [],
   );
-  const isEnded = (id: InstanceId): boolean =>
-    roleAfter(stopped, id, 'promoted', context) !== 'promoted';
-  const orders = [state, ...(interim.state === undefined ? [] : [interim.state])].flatMap((known) =>
-    [...known.orders()].filter(
-      ({ id, node, instance }) =>
-        node === self &&
-        stateOf(instance) === known &&
-        (known !== state || !(answered.includes(id) || isEnded(instance))),
-    ),
-  );
-  const isStarting = (id: InstanceId): boolean =>
-    orders.some(({ instance, action }) => instance === id && action === 'start');
+  const isOver = ({ id, instance }: Order): boolean =>
+    answered.includes(id) || roleAfter(stopped, instance, 'promoted', context) !== 'promoted';
+  const ordersIn = (known: ClusterState | undefined): readonly Order[] =>
+    [...(known?.orders() ?? [])].filter(
+      ({ node, instance }) => node === self && stateOf(instance) === known,
+    );
+  const orders = [...ordersIn(state).filter((order) => !isOver(order)), ...ordersIn(interim.state)];
+
+  const unlisted =
+    stopped === 'nothing' || runs.unlisted === 'everything' ? runs.unlisted : stopped;
+  const logged = state.instancesOn(self).map(({ instance }) => instance);
+  // A copy outlives a membership, and the log forgets it until its next probe.
+  const unprobed = (gates.isFirstOfBoot ? [] : state.unprobedCopies())
+    .filter(({ node }) => node === self)
+    .map(({ instance }) => instance);
   const instances = [...new Set([...logged, ...unprobed, ...runs.all.keys()])].flatMap((id) => {
     const item = stateOf(id).instance(id, self);
-    if (isStarting(id) || (item ?? workOf(state, id, self)) === undefined) return item ?? [];
+    const isStarting = orders.some(({ instance, action }) => instance === id && action === 'start');
+    if (isStarting || (item ?? workOf(state, id, self)) === undefined) return item ?? [];
     const former = item?.role ?? 'started';
     const role = roleAfter(unlisted, id, former, context);
     const run = runs.all.get(id) ?? { role, isSwept: role !== former || undefined };
     return item === undefined && run.role === 'stopped' ? [] : seen(id, item, run, context);
   });
+
   const hasLease = incarnation !== 0 && view?.leaseMs !== undefined && !gates.isClosing;
+  const isUsual = hasLease && stopped === 'nothing' && interim.state === undefined;
   const isLate =
     requests.reports.waitMs(now) >= LATE_MS ||
     waiting.some(({ command, forMs }) => forMs >= LATE_MS && newsKinds.includes(command.kind));
-  const differs = (item: InstanceStatus): boolean => {
+  // No report is on its way for what the heart has ended, or for what runs without an order.
+  const isUnreported = (item: InstanceStatus): boolean => {
     const known = state.instance(item.instance, self);
     if (known === undefined || known.role === 'stopped')
       return works(item) && answered.length === 0;
@@ -75,15 +79,11 @@ export function ownReport(sources: OwnSources, context: NodeContext): OwnReport 
       works(known) && item.role !== known.role && (runs.all.get(item.instance)?.isSwept ?? true)
     );
   };
-  const isUsual = hasLease && stopped === 'nothing' && interim.state === undefined;
-  if (isUsual && !isLate && !instances.some(differs)) return undefined;
+  if (isUsual && !isLate && !instances.some(isUnreported)) return undefined;
   // The log forgets the orders of a former incarnation.
   const stops = work.stops.filter(({ instance }) => !logged.includes(instance));
   return { instances, orders: [...orders, ...stops] };
 }
-
-/** The commands that say what runs on this node. */
-const newsKinds: readonly string[] = ['result', 'failure', 'section'];
 
 /** The entry of the log, corrected by the table. */
 function seen(

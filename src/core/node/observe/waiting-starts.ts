@@ -8,8 +8,8 @@ import type { PendingProposals } from '../log/pending-proposals.ts';
 import { needsLease } from '../work/duties.ts';
 import type { Kept, Waiting } from './waiting-failures.ts';
 
-/** Shorter stays are not worth a write to the disk. */
-const WAIT_MS = 1000;
+/** The log normally shows a result within milliseconds. After this time the node shows and keeps it by itself. */
+export const LATE_MS = 1000;
 
 interface Start {
   readonly command: Command;
@@ -38,7 +38,7 @@ export class WaitingStarts {
   }
 
   deadline(isCutOff: boolean, context: NodeContext): Instant | undefined {
-    return earliest(...this.#withoutCopy(isCutOff, context).map(({ at }) => addMs(at, WAIT_MS)));
+    return earliest(...this.#withoutCopy(isCutOff, context).map(({ at }) => addMs(at, LATE_MS)));
   }
 
   /** Whether the original of a local event may still reach the log. */
@@ -49,7 +49,7 @@ export class WaitingStarts {
   /** The local events that are still to be made. */
   newCopies(isCutOff: boolean, context: NodeContext): readonly Waiting<LocalHappening>[] {
     const due = this.#withoutCopy(isCutOff, context).filter(
-      ({ at }) => context.now >= addMs(at, WAIT_MS - 1),
+      ({ at }) => context.now >= addMs(at, LATE_MS - 1),
     );
     return due.map(({ command, order: { node, instance, reason, id }, at }) => {
       const what = { kind: 'alone-started', node, instance, reason } as const;

@@ -1,7 +1,8 @@
 import type { Instant } from '../../../base/instant.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import type { AgentAction, Operation, OperationResult } from '../../../model/operation.ts';
-import { type Failure, type InstanceRole, NOT_RUNNING } from '../../../model/status.ts';
+import { type Failure, type InstanceRole, NOT_RUNNING, type Order } from '../../../model/status.ts';
+import { isStopped } from '../../executor/forced-stop.ts';
 import { isActive, isHealthy } from '../../executor/role-check.ts';
 import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import { FIRST_OUTSIDE } from '../alone/interim-state.ts';
@@ -83,13 +84,21 @@ export class OwnRuns implements NodePart {
     if (!(action in rolesAfter)) return;
     const change = action as keyof typeof rolesAfter;
     const role = rolesAfter[change];
-    if (status === 'done' && exitCode === 0) {
+    if (action === 'stop' ? isStopped(result) : status === 'done' && exitCode === 0) {
       this.#runs.set(instance, { role, since: now, confirmedAt: now });
     } else if (status === 'refused' || status === 'not-installed') {
       if (action === 'start') this.ended(instance);
-    } else {
+    } else if (action !== 'stop') {
       this.failed({ instance, action: change, exitCode, reason }, context);
     }
+  }
+
+  /** A stop that fails is repeated by force, so only the answer to its order says how it has ended. */
+  carriedOut({ instance, action }: Order, result: OperationResult, context: NodeContext): void {
+    if (action !== 'stop' || result.status === 'cancelled') return;
+    const { exitCode, reason } = result;
+    if (isStopped(result)) this.#runs.set(instance, { role: 'stopped', since: context.now });
+    else this.failed({ instance, action, exitCode, reason }, context);
   }
 
   /** Its process has ended, or a monitor has not found it. */
