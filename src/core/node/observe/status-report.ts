@@ -90,7 +90,7 @@ export function statusReport(
     actions: planned?.plan.actions ?? [],
     bans: planned?.plan.bans ?? [],
     ...firstStartReport(context),
-    ...(planned?.settled === false ? unprobedReport(context) : {}),
+    ...unprobedReport(context, planned?.settled === false),
     fencing: fencingReport(context),
     ...featureReports(context),
     ...(metrics.length === 0 ? {} : { metrics }),
@@ -110,10 +110,15 @@ function firstStartReport({ state, wallMs }: NodeContext): Pick<StatusReport, 'f
   return clones.length === 0 ? {} : { firstStarts: clones };
 }
 
-function unprobedReport({ state, self }: NodeContext): Pick<StatusReport, 'unprobed'> {
-  const unprobed = [...new Set(state.unprobedCopies().map(({ node }) => node))].filter(
-    (node) => node !== self && state.member(node)?.presence === 'joined',
-  );
+/** The probes on a member that is behind are in no plan until it has caught up. */
+function unprobedReport(
+  { state, self }: NodeContext,
+  isPlanned: boolean,
+): Pick<StatusReport, 'unprobed'> {
+  const unprobed = [...new Set(state.unprobedCopies().map(({ node }) => node))].filter((node) => {
+    const { presence, behind } = state.member(node) ?? {};
+    return node !== self && presence === 'joined' && (isPlanned || behind !== undefined);
+  });
   return unprobed.length === 0 ? {} : { unprobed };
 }
 
