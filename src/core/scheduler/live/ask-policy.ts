@@ -14,7 +14,7 @@ import type { BanInput, ConstraintInput, PolicyInput, ResourceInput } from '../p
 import { nodeAt, partOf, readSituation, type Situation } from '../situation.ts';
 import { type Ties, tiedUnits } from '../ties.ts';
 import type { Instance, Unit } from '../units.ts';
-import { behindBans, behindCopies, isProbeDeferred } from './behind-nodes.ts';
+import { behindBans, behindCopies, isProbeDeferred, staysWishes } from './behind-nodes.ts';
 import { Names } from './names.ts';
 import { outdatedCopies } from './outdated-copies.ts';
 import { readinessWishes } from './readiness-wishes.ts';
@@ -44,7 +44,8 @@ const CONNECTED_SCORE = 100_000;
 
 /**
  * Asks the policy. A healthy resource moves to a better node only when it, and all that is colocated with it, has been
- * probed everywhere. If the answer would move others, the policy is asked again with those held in place.
+ * probed everywhere. If the answer would move others, the policy is asked again with those held in place. The same
+ * goes for resources on a node that is behind.
  */
 export function askPolicy(
   snapshot: Snapshot,
@@ -68,10 +69,16 @@ export function askPolicy(
     return askOnce(other, seen, { moves: granted, held: new Set(), unpromotable }).decision;
   });
   const waiting = new Map<number, readonly NodeId[]>();
+  const stays = new Map<string, BanInput>();
   for (;;) {
     const held = new Set(waiting.keys());
-    const { names, decision } = askOnce(snapshot, situation, { moves, held, unpromotable });
+    const wanted = { moves, held, unpromotable, stays: [...stays.values()] };
+    const { names, decision } = askOnce(snapshot, situation, wanted);
     const placements = placementsByInstance(situation, decision, names);
+    for (const wish of staysWishes(situation, placements)) {
+      stays.set(`${wish.resource} ${wish.node}`, wish);
+    }
+    if (stays.size > wanted.stays.length) continue;
     const early = movesTooEarly(situation, ties, placements, held);
     if (early.size === 0) {
       const times = [config.recheckAtMs, warmWishes(situation).recheckAtMs].flatMap(
@@ -94,6 +101,8 @@ interface Wanted {
   /** Units that must not move now. */
   readonly held: ReadonlySet<number>;
   readonly unpromotable: NonNullable<PolicyInput['unpromotable']>;
+  /** Preferences that keep resources on nodes that are behind. */
+  readonly stays?: readonly BanInput[] | undefined;
 }
 
 function inputFor(
@@ -128,6 +137,7 @@ function inputFor(
       ...copyBans(situation),
       ...unfencingBans(situation),
       ...behindBans(situation),
+      ...(wanted.stays ?? []),
       ...connectionWishes(situation),
       ...readinessWishes(situation),
       ...warmWishes(situation).bans,

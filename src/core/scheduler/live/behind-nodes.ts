@@ -4,11 +4,13 @@
  */
 
 import { needsProbeOn } from '../../../model/behind.ts';
-import { INFINITY_SCORE } from '../../../model/config.ts';
-import type { Reason } from '../../../model/reason.ts';
+import { type ColocationRule, INFINITY_SCORE, type Rule } from '../../../model/config.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import type { Reason, ReasonOf } from '../../../model/reason.ts';
 import { isActive, localAt } from '../facts.ts';
 import type { NodeView } from '../nodes.ts';
 import { allPlaces } from '../places.ts';
+import type { PolicyPlacement } from '../policy/decision.ts';
 import type { BanInput, PolicyInput } from '../policy/input.ts';
 import { partOf, type Situation } from '../situation.ts';
 import type { Instance, Unit } from '../units.ts';
@@ -16,20 +18,42 @@ import type { Instance, Unit } from '../units.ts';
 /** Stronger than usual preferences and readiness, and weaker than working servers and connections. */
 const STAYS_SCORE = 20_000;
 
+interface BehindNode {
+  readonly node: NodeId;
+  readonly index: number;
+  readonly reason: ReasonOf<'node-behind'>;
+}
+
 export function behindBans(situation: Situation): readonly BanInput[] {
-  return situation.nodes.flatMap(({ id: node, index, behind, refusal }) => {
-    if (behind === undefined || refusal !== undefined) return [];
+  return behindNodes(situation).flatMap(({ node, index, reason }) => {
     const there = new Set(situation.units.filter((unit) => isAt(unit, index)));
     const bound = withCompanions(situation, there, index);
-    return situation.units.flatMap((unit): readonly BanInput[] => {
-      const ids = unit.parts.map(({ primitive }) => primitive.id);
-      if (!bound.has(unit)) return ids.map((resource) => ({ resource, node, reason: behind }));
-      const [resource] = ids;
-      if (!there.has(unit) || resource === undefined) return [];
-      const score = STAYS_SCORE;
-      return [{ resource, node, score, reason: { ...behind, score }, isHabit: true }];
-    });
+    return situation.units
+      .filter((unit) => !bound.has(unit))
+      .flatMap(({ parts }) => parts)
+      .map(({ primitive }) => ({ resource: primitive.id, node, reason }));
   });
+}
+
+/**
+ * Preferences for the units that these placements would take from such a member. Others get none, because a score also
+ * moves colocated resources, and attracts further copies of a clone that may have several on a node.
+ */
+export function staysWishes(
+  situation: Situation,
+  placements: readonly (PolicyPlacement | undefined)[],
+): readonly BanInput[] {
+  return behindNodes(situation).flatMap(({ node, index, reason }) =>
+    situation.units.flatMap(({ clone, parts }): readonly BanInput[] => {
+      const leaves = (instance: Instance): boolean =>
+        allPlaces(instance).includes(index) && placements[instance.index]?.node !== node;
+      const resource = parts[0]?.primitive.id;
+      if (resource === undefined || (clone?.maxPerNode ?? 1) > 1) return [];
+      if (!parts.some(({ instances }) => instances.some(leaves))) return [];
+      const score = STAYS_SCORE;
+      return [{ resource, node, score, reason: { ...reason, score }, isHabit: true }];
+    }),
+  );
 }
 
 /** Why a resource stays on its node, if that is behind. */
@@ -65,6 +89,13 @@ export function isProbeDeferred(situation: Situation, instance: Instance, node: 
   return !needsProbeOn(member, partOf(situation, instance).primitive.id, config, facts.level);
 }
 
+/** Without those that are emptied anyway. */
+function behindNodes({ nodes }: Situation): readonly BehindNode[] {
+  return nodes.flatMap(({ id: node, index, behind: reason, refusal }) =>
+    reason === undefined || refusal !== undefined ? [] : [{ node, index, reason }],
+  );
+}
+
 function isAt({ parts }: Unit, node: number): boolean {
   return parts.some(({ instances }) => instances.some((item) => allPlaces(item).includes(node)));
 }
@@ -84,9 +115,7 @@ function withCompanions(
   there: ReadonlySet<Unit>,
   node: number,
 ): ReadonlySet<Unit> {
-  const pairs = rules.flatMap((rule) => {
-    if (rule.kind !== 'colocation' || rule.score < INFINITY_SCORE || rule.by !== undefined)
-      return [];
+  const pairs = rules.flatMap(colocatedIn).flatMap((rule) => {
     const dependent = spans.get(rule.dependent)?.unit;
     const primary = spans.get(rule.primary)?.unit;
     if (dependent === undefined || primary === undefined) return [];
@@ -100,4 +129,15 @@ function withCompanions(
     for (const { dependent, primary } of pairs) if (primary === unit) bound.add(dependent);
   }
   return bound;
+}
+
+type Colocated = Pick<ColocationRule, 'dependent' | 'primary' | 'primaryRole'>;
+
+/** The resources that a rule puts on one node. All members of sets count as companions of each other. */
+function colocatedIn(rule: Rule): readonly Colocated[] {
+  if (rule.kind !== 'colocation' && rule.kind !== 'colocation-sets') return [];
+  if (rule.score < INFINITY_SCORE || rule.by !== undefined) return [];
+  if (rule.kind === 'colocation') return [rule];
+  const all = rule.sets.flatMap(({ resources }) => resources);
+  return all.flatMap((dependent) => all.map((primary) => ({ dependent, primary })));
 }
