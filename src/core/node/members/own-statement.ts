@@ -20,6 +20,8 @@ import type { WaitingReports } from './waiting-reports.ts';
 const GRID_MS = 500;
 /** A witness repeats a question that has no answer after this time. */
 const RETRY_MS = 1000;
+/** A result usually reaches the log within this time. */
+const RESULT_MS = 500;
 
 export interface StatementSources {
   readonly waiting: WaitingReports;
@@ -36,6 +38,8 @@ export interface StatementSources {
  * something changes. The pings also start the checks, so an idle agent needs no timer for them.
  */
 export class OwnStatement implements NodePart {
+  /** Results go to the leader. While one waits for long, a worker checks that stream instead of the one to its source. */
+  #needsLeader = false;
   readonly disk: DiskCheck = new DiskCheck();
   readonly feed: FeedCheck;
   readonly heartbeats: HeartbeatEchoes = new HeartbeatEchoes();
@@ -51,7 +55,7 @@ export class OwnStatement implements NodePart {
 
   constructor(sources: StatementSources, now: Instant) {
     this.#sources = sources;
-    this.feed = new FeedCheck(sources.source);
+    this.feed = new FeedCheck(() => (this.#needsLeader ? undefined : sources.source()));
     this.#tickAt = sources.isHeartEmbedded ? now : undefined;
   }
 
@@ -112,6 +116,7 @@ export class OwnStatement implements NodePart {
     const { now } = context;
     this.feed.advance(context);
     const { since, resultsSince } = this.#sources.waiting.look(context);
+    this.#needsLeader = resultsSince !== undefined && addMs(resultsSince, RESULT_MS) <= now;
     const lateAt = since === undefined ? undefined : addMs(since, AGE_LIMIT_MS);
     // Less one millisecond, because the deadline is rounded.
     const isLate = lateAt !== undefined && now > addMs(lateAt, -1);
