@@ -97,6 +97,13 @@ test('a node on its way out is leaving, counts as missing, and its vote as lost'
   expect(codesOf(status)).toEqual(['quorum-at-risk']);
 });
 
+test('the vote of a node that is behind counts as lost', () => {
+  const status = clusterOf(three, {});
+  const behind = { cause: 'stream', sinceMs: wallMs } as const;
+  const members = status.facts.members.map((it) => (it.node === 'bravo' ? { ...it, behind } : it));
+  expect(redundancyOf({ ...status, facts: { ...status.facts, members } }).survives).toBe(0);
+});
+
 test('lost nodes cost redundancy as well, and without a quorum nothing survives anything', () => {
   expect(codesOf(clusterOf(three, { bravo: 'down' }))).toEqual(['node-lost']);
   expect(problemsOf(clusterOf(three, { bravo: 'down' }))).toContainEqual(

@@ -66,6 +66,16 @@ describe('a forecast', () => {
     expect(lines).toMatch(/\n {2}1 {2}start /);
   });
 
+  test('counts neither on the room nor on the vote of a node that is behind', () => {
+    const state = runningState(siteText, [...names, 'delta', 'echo']);
+    const incarnation = state.member(bravo)?.incarnation ?? 0;
+    new DryRun(state, wallMs).apply({ kind: 'behind', node: bravo, incarnation, cause: 'stream' });
+    const starts = stepsOf(ask({ fail: [alpha] }, savedFrom(state)));
+    expect(starts.filter((step) => step.startsWith('start web'))).toHaveLength(1);
+    expect(starts.filter((step) => step.endsWith('bravo'))).toEqual([]);
+    expect(ask({ fail: [alpha] }, savedFrom(state, names)).end.kind).toBe('no-quorum');
+  });
+
   test('of a lost node starts nothing elsewhere before the node is proven down', () => {
     const found = ask({ fail: [alpha] });
     expect(changesOf(found)).toEqual([

@@ -95,6 +95,17 @@ describe('FenceLeader', () => {
     expect(world.said[3]).toBe('given up: no answer in time');
   });
 
+  it.each([
+    [['gamma', 'delta'], 'gamma'],
+    [['delta'], 'delta'],
+  ])('of the runners %j takes one that is behind only if it must', (runners, chosen) => {
+    const world = new FenceWorld({ devices: [{ ...device('ipmi', beta), runners }] });
+    const incarnation = world.store.incarnation(delta);
+    world.store.apply({ kind: 'behind', node: delta, incarnation, cause: 'stream' });
+    world.lose(beta);
+    expect(world.said).toEqual([`off by ipmi on ${chosen}`]);
+  });
+
   it('prefers runners to whom the device answered last time, and never takes the target', () => {
     const world = new FenceWorld({ devices: [device('pdu', alpha, beta, gamma)] });
     const report = {

@@ -28,3 +28,14 @@ test('a task that is placed with a clone runs with a copy that is in use', () =>
     script.run(`fit ${copy} ${unfit}`);
   }
 });
+
+test('a task does not go to a node that is behind, not even to be with a resource', () => {
+  const script = new Script();
+  script.run('nodes alpha bravo\nprimitive caches\nsettle\nbehind alpha');
+  const input = script.world.snapshot();
+  const task = [asResource({ id: dump })];
+  expect(placeBeside(input, task, [])).toMatchObject([{ node: 'bravo' }]);
+  expect(placeBeside(input, task, [together])).toMatchObject([
+    { node: undefined, reason: { rule: 'node-behind', node: 'alpha' } },
+  ]);
+});

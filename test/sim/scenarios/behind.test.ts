@@ -3,11 +3,12 @@ import { STEADY_MS } from '../../../src/core/node/leader/troubles.ts';
 import { AWAY_MS } from '../../../src/core/node/leader/voter-choice.ts';
 import { BEHIND_LEVEL } from '../../../src/model/behind.ts';
 import type { Rule } from '../../../src/model/config.ts';
-import { type NodeId, resourceId } from '../../../src/model/ids.ts';
+import { instanceId, type NodeId, resourceId } from '../../../src/model/ids.ts';
 import { blockPortBetween, grayFaults, mildFaults, onAll } from '../gray-faults.ts';
 import type { Host } from '../host.ts';
-import { hostNames, primitive } from '../sample-cluster.ts';
+import { frontGroup, hostNames, primitive } from '../sample-cluster.ts';
 import { Cluster, type ClusterShape, statusOf } from '../support/cluster.ts';
+import { LargeCluster } from '../support/large-cluster.ts';
 
 /** From a fault until the log has the mark. */
 const MARK_MS = 6000;
@@ -77,6 +78,17 @@ describe('an idle node that is behind', () => {
     expect(statusOf(cluster, leader).raft.voters).toHaveLength(5);
   });
 
+  it.each(faults)('does not delay the election when the leader fails: %s', (_name, fault) => {
+    const cluster = start({ seed: 541 });
+    const [leader, gray] = [cluster.host(0), cluster.host(1)];
+    lead(cluster, leader);
+    fault(cluster.simulation, gray);
+    cluster.run(MARK_MS);
+    leader.powerOff();
+    expect(cluster.untilActive(['db'], 5000)).toBeLessThan(1500);
+    expect(cluster.ownerOf('db')).toBe(cluster.host(2));
+  });
+
   it('gives its vote to a learner, so that the cluster still survives a failure', () => {
     const cluster = start({ seed: 532, nodes: 4 });
     const [owner, gray, leader] = [cluster.host(0), cluster.host(1), cluster.host(2)];
@@ -102,6 +114,35 @@ describe('an idle node that is behind', () => {
     expect(cluster.untilActive(['db'], STEADY_MS)).toBeLessThan(3000);
   });
 
+  it('continues alone in a pair although it has the mark', () => {
+    const resources = [frontGroup({ overlap: 'allowed' })];
+    const cluster = new Cluster({ seed: 542, nodes: 2, resources }).start();
+    const [voter, learner] = [cluster.host(0), cluster.host(1)];
+    const repair = grayFaults['port blocked'](cluster.simulation, learner);
+    cluster.run(MARK_MS);
+    // The learner has its own mark only if it has got the log since.
+    repair();
+    cluster.run(3000);
+    expect(markedOf(cluster, learner)).toEqual([learner.id]);
+    voter.powerOff();
+    expect(cluster.untilActive(['web'], 5000)).toBeLessThan(1000);
+  });
+
+  it('loses the mark with a cleanup, but only when it works', () => {
+    const cluster = start({ seed: 543, nodes: 3 });
+    const [leader, gray] = [cluster.host(0), cluster.host(1)];
+    lead(cluster, leader);
+    const repair = grayFaults['disk hangs'](cluster.simulation, gray);
+    cluster.run(MARK_MS);
+    const cleanup = { kind: 'cleanup', resource: undefined, node: gray.id, by: 'test' } as const;
+    cluster.askAndWait(leader.index, cleanup, 1000);
+    cluster.run(1000);
+    expect(countOf(cluster, 'node-caught-up')).toBe(0);
+    repair();
+    cluster.run(2000);
+    expect(markedOf(cluster, leader)).toEqual([]);
+  });
+
   it('with a disk that stalls again and again is not marked again and again', () => {
     const cluster = start({ seed: 534, nodes: 3 });
     lead(cluster, cluster.host(0));
@@ -122,6 +163,37 @@ describe('an idle node that is behind', () => {
     grayFaults['disk hangs'](cluster.simulation, cluster.host(1));
     cluster.run(2 * MARK_MS);
     expect(markedOf(cluster, cluster.host(0))).toEqual([]);
+  });
+});
+
+describe('a node that is behind and runs a service', () => {
+  it.each(['disk hangs', 'port blocked'] as const)('keeps it while the votes move: %s', (name) => {
+    const cluster = start({ seed: 544 });
+    const [gray, leader] = [cluster.host(0), cluster.host(1)];
+    lead(cluster, leader);
+    cluster.calmly(() => {
+      const repair = grayFaults[name](cluster.simulation, gray);
+      cluster.run(MARK_MS + AWAY_MS + 5000);
+      expect(statusOf(cluster, leader).raft.voters).toHaveLength(3);
+      repair();
+      cluster.run(STEADY_MS + 10_000);
+    });
+    expect(statusOf(cluster, leader).raft.voters).toHaveLength(5);
+  });
+});
+
+describe('in a large cluster', () => {
+  it('a worker that only the leader cannot reach gets its service restarted', () => {
+    const cluster = new LargeCluster({ nodes: 18, standby: 7 });
+    cluster.start();
+    cluster.run(6000);
+    const [index = -1] = cluster.simulation.world.activeOn(instanceId('db0'));
+    const worker = cluster.simulation.host(index);
+    blockPortBetween(cluster.simulation, worker, cluster.leader());
+    cluster.run(1000);
+    cluster.simulation.world.kill(index, instanceId('db0'), true);
+    cluster.untilActive(6000);
+    expect(cluster.simulation.world.activeOn(instanceId('db0'))).toEqual([index]);
   });
 });
 

@@ -55,11 +55,15 @@ export class BehindMarks implements NodePart {
 
   applied({ entry, done }: Applied): void {
     if (entry.index >= (this.#underWay ?? 0)) this.#underWay = undefined;
+    if (done?.command.kind === 'cleanup' && done.command.resource === undefined) {
+      this.#forgive(done.command.node);
+    }
     if (done?.command.kind !== 'behind' || done.outcome.kind !== 'applied') return;
     const { node, cause, atMs } = done.command;
     if (cause === undefined) return;
     const last = this.#holds.get(node);
-    const isRelapse = last !== undefined && Math.abs(atMs - last.markedMs) < RELAPSE_MS;
+    const isRelapse =
+      last !== undefined && last.ms > 0 && Math.abs(atMs - last.markedMs) < RELAPSE_MS;
     const ms = isRelapse ? Math.min(2 * last.ms, HOLD_MAX_MS) : STEADY_MS;
     this.#holds.set(node, { ms, markedMs: atMs });
   }
@@ -76,6 +80,13 @@ export class BehindMarks implements NodePart {
       const lasts = trouble !== undefined && trouble.endedAt === undefined;
       if (lasts && member.behind === undefined) this.#mark(member, trouble, context);
       if (!lasts && member.behind !== undefined) this.#clear(member, trouble, context);
+    }
+  }
+
+  /** The operator who cleans a node up has repaired it: its mark ends as soon as it works. Undefined: all nodes. */
+  #forgive(asked: NodeId | undefined): void {
+    for (const [node, hold] of this.#holds) {
+      if (asked === undefined || asked === node) this.#holds.set(node, { ...hold, ms: 0 });
     }
   }
 

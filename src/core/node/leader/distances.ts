@@ -87,7 +87,8 @@ export class Distances implements NodePart {
     const longestMs = this.#longestMs(voters, context);
     const rivals = voters.filter((voter) => {
       const peer = peerView(context, voter);
-      return voter !== raft.leader && peer?.heard && peer.agent && !isWitness(context, voter);
+      const isAble = peer?.heard && peer.agent && !context.state.member(voter)?.behind;
+      return voter !== raft.leader && isAble && !isWitness(context, voter);
     });
     const order = [...this.#succession, ...voters.toSorted()];
     const isBefore = (voter: NodeId): boolean =>
