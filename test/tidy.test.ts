@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { storedTexts } from '../src/model/stored-texts.ts';
 import { VERSION } from '../src/model/version.ts';
+import { fileCalls, ownFileCalls } from './tidy/file-calls.ts';
 import { bannedNames, type Floor, floors, layerPath, pureImports } from './tidy/floors.ts';
 import { bannedIdentifiers, bannedLines, proseOf } from './tidy/plain-words.ts';
 import { fileSizes, functionSizes } from './tidy/sizes.ts';
@@ -45,6 +46,7 @@ const startsProcesses: readonly string[] = [
   'src/runtime/resources/reach-watch.ts',
   'src/runtime/resources/start-command.ts',
   'src/runtime/run-program.ts',
+  'src/runtime/user-paths/path-command.ts',
 ];
 
 /** `file:line: text` of each line of these files that a check complains about. */
@@ -129,6 +131,16 @@ describe('floors', () => {
       imports.some(({ target, isType }) => target === 'node:child_process' && !isType),
     );
     expect(found.map(({ path }) => path).toSorted()).toEqual(startsProcesses);
+  });
+
+  test('heart and agent touch the paths of users only through UserPaths', () => {
+    const added = Object.entries(fileCalls(product)).filter(
+      ([path, count]) => count > (ownFileCalls[path] ?? 0),
+    );
+    expect(added, 'see test/tidy/file-calls.ts').toEqual([]);
+    const inDirectory = (line: string): string | undefined =>
+      /\bcwd\b(?!: '\/'|\()/.test(line) ? 'use inDirectory' : undefined;
+    expect(complaints(startsProcesses, inDirectory)).toEqual([]);
   });
 
   test('the product imports nothing of its tests', () => {

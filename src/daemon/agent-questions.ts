@@ -55,7 +55,7 @@ export class AgentQuestions {
   async answer(request: Question): Promise<ApiResponse> {
     switch (request.kind) {
       case 'agents':
-        return { kind: 'agents', agents: findAgents() };
+        return { kind: 'agents', agents: await findAgents() };
       case 'agent':
         return await this.#describe(request.agent);
       case 'check-agent':

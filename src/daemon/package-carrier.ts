@@ -6,6 +6,7 @@ import type { ApiRequest, ApiResponse, PackageTransfer } from '../api/requests.t
 import type { NodeId } from '../model/ids.ts';
 import { isPackageVersion } from '../model/package-manager/package-manager.ts';
 import { journal } from '../runtime/journal.ts';
+import { foreignMount } from '../runtime/user-paths/mounts.ts';
 import type { PackageOffer, PackageStore } from './package-store.ts';
 
 type Request = Extract<ApiRequest, { kind: 'upgrade-node' | 'upgrades' }>;
@@ -73,6 +74,23 @@ export class PackageCarrier {
 
   static isOne(message: { readonly kind: string }): message is PackageMessage {
     return message.kind.startsWith('package-');
+  }
+
+  /** As `answer`, but a package on a mount that may hang is copied first. */
+  async answerLater(request: Request): Promise<ApiResponse> {
+    if (request.kind !== 'upgrade-node' || request.file === undefined) return this.answer(request);
+    const { file } = request;
+    if (!isPackagePath(file) || foreignMount(file) === undefined) return this.answer(request);
+    let copy: string;
+    try {
+      copy = await this.#options.store.copyOf(file);
+    } catch (error) {
+      return apiError('bad-request', `${file} cannot be read: ${(error as Error).message}`);
+    }
+    const answer = this.answer({ ...request, file: copy });
+    return answer.kind === 'error'
+      ? { ...answer, message: answer.message.replace(copy, file) }
+      : answer;
   }
 
   answer(request: Request): ApiResponse {
@@ -203,6 +221,10 @@ export class PackageCarrier {
   }
 }
 
+function isPackagePath(file: string): boolean {
+  return isAbsolute(file) && /\.(deb|rpm|tar\.gz)$/.test(file);
+}
+
 function readChunk(file: string, at: number): Buffer {
   const descriptor = openSync(file, constants.O_RDONLY | constants.O_NOFOLLOW);
   try {
@@ -215,7 +237,7 @@ function readChunk(file: string, at: number): Buffer {
 
 /** The file to be offered, or why it is refused: a user who could change it could run anything as root everywhere. */
 function readOffer(file: string): PackageOffer | string {
-  if (!isAbsolute(file) || !/\.(deb|rpm|tar\.gz)$/.test(file)) {
+  if (!isPackagePath(file)) {
     return `'${file}' is not the absolute path of a .deb, .rpm or .tar.gz`;
   }
   try {

@@ -1,17 +1,19 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import {
   appendFileSync,
   copyFileSync,
   existsSync,
   mkdirSync,
+  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { LastInstall } from '../api/requests.ts';
 import { isPackageVersion, type WantedBuild } from '../model/package-manager/package-manager.ts';
+import { UserPaths } from '../runtime/user-paths/user-paths.ts';
 
 export const installLog = 'install.log';
 export const installCode = 'install.code';
@@ -31,6 +33,7 @@ export interface TakenState {
 
 /** The part of the installation log that is shown. */
 const LOG_BYTES = 2000;
+const COPY_MS = 20_000;
 
 export interface PackageStoreOptions {
   /** A directory of this node alone, on a disk. */
@@ -104,6 +107,27 @@ export class PackageStore {
     const trouble = this.#options.install({ version }, this.#directory);
     if (trouble !== undefined) return this.#failed(trouble);
     return { received: 0, state: 'installing', reason: '' };
+  }
+
+  /** Copies a file with its owner and mode to this node's disk, in place of earlier copies. Returns the new path. */
+  async copyOf(file: string): Promise<string> {
+    const directory = `${this.#directory}.outgoing`;
+    const copy = join(directory, basename(file));
+    const fresh = `${copy}.${randomUUID()}`;
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    await new UserPaths(COPY_MS).run(file, [
+      'cp',
+      '-P',
+      '--preserve=mode,ownership',
+      '--',
+      file,
+      fresh,
+    ]);
+    renameSync(fresh, copy);
+    for (const name of readdirSync(directory)) {
+      if (!name.startsWith(basename(file))) rmSync(join(directory, name), { force: true });
+    }
+    return copy;
   }
 
   /** Installs a file of this node. Returns what is wrong, if anything. */

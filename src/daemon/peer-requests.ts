@@ -217,7 +217,7 @@ export class PeerRequests {
         respond(apiError('internal', `${request.kind} failed: ${error}`));
       });
     } else if (PackageCarrier.isRequest(request)) {
-      respond(this.#packages.answer(request));
+      void this.#packages.answerLater(request).then(respond);
     } else if (request.kind === 'run-command') {
       void this.#commands.begin(request).then(respond);
     } else if (

@@ -39,7 +39,6 @@ export class ReadinessWatch {
   #changedAtMs = 0;
   #lacks: readonly Lack[] = [];
   #last = { atMs: Number.NEGATIVE_INFINITY, index: 0, configVersion: 0, scale: 1 };
-  /** A file system that does not answer (NFS) holds up one thread, not one more with each look. */
   #isLooking = false;
 
   constructor(options: ReadinessWatchOptions) {

@@ -60,9 +60,9 @@ export class ServiceFile {
 
   /**
    * Call it every second with the text that the file should have; undefined: it should not exist. `prepare` runs before a
-   * new text is there, and may throw. Returns whether the file was changed.
+   * new text is there, and may throw, or return false if it needs more time. Returns whether the file was changed.
    */
-  follow(text: string | undefined, prepare: (owner?: Owner) => void = () => {}): boolean {
+  follow(text: string | undefined, prepare: (owner?: Owner) => boolean = () => true): boolean {
     this.#looks += 1;
     if (text === this.#written || (this.#isInherited && this.#looks <= FIRST_LOOKS)) return false;
     const { path, service, user } = this.#options;
@@ -70,7 +70,7 @@ export class ServiceFile {
       if (text === undefined) rmSync(path, { force: true });
       else {
         const owner = serviceUser(user);
-        prepare(owner);
+        if (!prepare(owner)) return false;
         this.#replace(text, owner);
       }
       this.#written = text;

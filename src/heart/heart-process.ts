@@ -126,7 +126,7 @@ export class HeartProcess {
     });
     this.#agent = new AgentProcess(
       agentCommand,
-      // The log needs a thread also while lookups of names take half of them, and dead file servers some more.
+      // The log needs a thread also while lookups of names take half of them.
       { UV_THREADPOOL_SIZE: '24' },
       {
         onStart: (pid) =>

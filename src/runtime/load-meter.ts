@@ -1,5 +1,6 @@
-import { readFile, statfs } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import type { NodeLoad } from '../model/load.ts';
+import { UserPaths } from './user-paths/user-paths.ts';
 
 /** The averages of the kernel are made for this time as well (`avg60`). */
 const INTERVAL_MS = 60_000;
@@ -27,7 +28,6 @@ export class LoadMeter {
   #disks = '';
   /** Zero at first, so the first measurement is the average since the boot. */
   #ticks: Ticks = { all: 0, idle: 0, waiting: 0 };
-  /** A file system that does not answer (NFS) holds up one thread, not one more each minute. */
   #isMeasuring = false;
 
   constructor(options: LoadMeterOptions) {
@@ -91,7 +91,7 @@ function stalledShare(text: string): number | undefined {
 async function fullestDisk(directories: readonly string[]): Promise<number> {
   let fullest = 0;
   for (const directory of new Set(directories)) {
-    const found = await statfs(directory).catch(() => undefined);
+    const found = await new UserPaths().space(directory).catch(() => undefined);
     if (found === undefined) continue;
     const used = found.blocks - found.bfree;
     fullest = Math.max(fullest, percent(used, used + found.bavail));

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { type ProcessFacts, type ProgramEnd, programEnd } from '../base/program-end.ts';
+import { foreignMount } from './user-paths/mounts.ts';
 
 export interface ProgramOptions {
   /** Written to the standard input: names, values and secrets are in no process list. */
@@ -92,7 +93,13 @@ export function runProgramSync(
 
 function started(argv: readonly string[], options: ProgramOptions): ChildProcess {
   const { input = '', env, endsWithParent = false, descriptor } = options;
-  const [file = '', ...args] = endsWithParent ? ['setpriv', '--pdeathsig', 'KILL', ...argv] : argv;
+  const words = endsWithParent ? ['setpriv', '--pdeathsig', 'KILL', ...argv] : argv;
+  const [program = ''] = words;
+  // `spawn` returns only when it has found the program, which may be on a mount that hangs.
+  const mayHang = program.includes('/')
+    ? foreignMount(program) !== undefined
+    : env?.PATH !== undefined;
+  const [file = '', ...args] = mayHang ? ['/usr/bin/env', '--', ...words] : words;
   const child = spawn(file, args, {
     cwd: '/',
     detached: true,

@@ -45,7 +45,7 @@ export class RealBalancer {
 
   /** Returns the reason if HAProxy does not accept the settings. */
   async want(farm: FarmConfig, servers: readonly FarmServer[]): Promise<string | undefined> {
-    const around = { cluster: 'demo', clusterId: '5c0f', filesDigest: filesDigest(farm) };
+    const around = { cluster: 'demo', clusterId: '5c0f', filesDigest: await filesDigest(farm) };
     const settings = this.#moved(settingsText(farm, around))
       .replaceAll(/^ {4}(?:user|group|chroot) .*\n/gm, '')
       .replaceAll(' transparent', '');

@@ -1,4 +1,3 @@
-import { rmSync } from 'node:fs';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { ServiceFile } from '../../daemon/service-file.ts';
@@ -8,6 +7,8 @@ import type { NodeDirectories } from '../../model/node-directories.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
 import { runProgram } from '../../runtime/run-program.ts';
 import { RecentUses } from '../../runtime/service/recent-uses.ts';
+import { UserFiles } from '../../runtime/user-paths/user-files.ts';
+import { UserPaths } from '../../runtime/user-paths/user-paths.ts';
 import { legacy, legacyHttpOf } from '../legacy/state.ts';
 import { readOnlyParts } from '../mirrors/model.ts';
 import {
@@ -25,7 +26,7 @@ import {
 } from './model.ts';
 import { type CoordinationPlan, changesList, coordinationPlan } from './node.ts';
 import { agentUserIn } from './port/agent-access.ts';
-import { prepareDirectory } from './port/coordination-directory.ts';
+import { DataDirectory } from './port/coordination-directory.ts';
 import { type CoordinationHealth, coordinationHealth } from './port/coordination-health.ts';
 import { type CoordinationSecrets, readCoordinationSecrets } from './port/coordination-secrets.ts';
 import { isRestartTurn } from './port/restart-turn.ts';
@@ -86,6 +87,8 @@ export class CoordinationKeeper implements Port {
   readonly #file: ServiceFile;
   readonly #credentials: ServerCredentials;
   readonly #reportedUses = new RecentUses();
+  readonly #userFiles = new UserFiles();
+  readonly #directory = new DataDirectory();
   #secrets: CoordinationSecrets | undefined;
   #looks = 0;
   /** This agent has written the file, and has not restarted the process since. */
@@ -129,7 +132,8 @@ export class CoordinationKeeper implements Port {
     const plan = coordinationPlan(this.#options.state(), voters);
     const wanted = plan && this.#wantedFile(plan);
     const credentials = wanted && this.#credentials.at(this.#options.state().level);
-    if (credentials !== 'awaited') this.#write(wanted && { ...wanted, credentials });
+    const isWaiting = wanted !== undefined && this.#userFiles.isWaiting;
+    if (credentials !== 'awaited' && !isWaiting) this.#write(wanted && { ...wanted, credentials });
     if (wanted !== undefined && !this.#isAsking) void this.#ask(wanted.group.id);
   }
 
@@ -138,8 +142,9 @@ export class CoordinationKeeper implements Port {
     const { config, group, list, servers } = plan;
     const { directories, self, clusterId, state } = this.#options;
     if (group === undefined || !servers.some(({ node }) => node === self)) return undefined;
-    if (this.#secrets === undefined || this.#looks % SECRETS_EVERY === 0) {
-      this.#secrets = readCoordinationSecrets(config);
+    const isDue = this.#userFiles.takeNews() || this.#looks % SECRETS_EVERY === 0;
+    if (this.#secrets === undefined || isDue) {
+      this.#secrets = readCoordinationSecrets(config, this.#userFiles);
     }
     const dataDirectory = config.directory ?? this.#place.dataDirectory;
     const isFounder = group.founders.includes(self) && !group.begun.includes(self);
@@ -207,14 +212,16 @@ export class CoordinationKeeper implements Port {
 
   #write(wanted: Omit<CoordinationFile, 'format'> | undefined): void {
     const text = wanted && coordinationFileText(wanted);
-    const isWritten = this.#file.follow(text, (owner) => {
-      if (wanted !== undefined) prepareDirectory(wanted.dataDirectory, owner);
-    });
+    const isWritten = this.#file.follow(
+      text,
+      (owner) => wanted === undefined || this.#directory.prepare(wanted.dataDirectory, owner),
+    );
     if (!isWritten || wanted === undefined) return;
     this.#mayRestart = true;
     const { snapshot } = wanted.group;
     if (snapshot === undefined && this.#snapshot !== undefined) {
-      rmSync(this.#snapshot, { force: true });
+      const path = this.#snapshot;
+      void new UserPaths().run(path, ['rm', '-f', '--', path]).catch(() => {});
     }
     this.#snapshot = snapshot;
   }

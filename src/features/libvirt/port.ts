@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import { setTimeout as after } from 'node:timers/promises';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { hasDefinedMemory, memoryAttribute, memoryIn } from '../../model/defined-memory.ts';
@@ -6,6 +5,7 @@ import { primitiveOf, type ResourceId } from '../../model/ids.ts';
 import type { Operation } from '../../model/operation.ts';
 import { primitiveById } from '../../model/resources.ts';
 import { journal } from '../../runtime/journal.ts';
+import { UserPaths } from '../../runtime/user-paths/user-paths.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new DefinitionPort(around) };
 
@@ -36,7 +36,7 @@ class DefinitionPort implements Port {
   }
 
   async #report(resource: ResourceId, file: string): Promise<void> {
-    const memory = memoryIn(await readFile(file, 'utf8'));
+    const memory = memoryIn(String(await new UserPaths().read(file)));
     if (memory === undefined) {
       const remedy = 'add the element <memory>, or set `uses: { memory }`';
       journal('warning', `agent: ${resource}: ${file} names no amount of memory; ${remedy}`);

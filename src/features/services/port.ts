@@ -6,7 +6,7 @@ import type { ClusterConfig } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { LegacyKind } from '../../model/legacy-http.ts';
 import type { NodeDirectories } from '../../model/node-directories.ts';
-import { readSecurely } from '../../runtime/pki/secure-files.ts';
+import { UserFiles } from '../../runtime/user-paths/user-files.ts';
 import { legacy, legacyHttpOf } from '../legacy/state.ts';
 import { copiedKeysIn } from '../mirrors/model.ts';
 import {
@@ -51,6 +51,7 @@ export class DiscoveryKeeper implements Port {
   readonly #options: DiscoveryKeeperOptions;
   readonly #place: DiscoveryPlace;
   readonly #file: ServiceFile;
+  readonly #userFiles = new UserFiles();
   #tokens: readonly TokenRole[] = [];
   /** The file that was read, and why it cannot be used. */
   #tokensOf: string | undefined;
@@ -81,6 +82,7 @@ export class DiscoveryKeeper implements Port {
   look(): void {
     const wanted = this.#wantedFile();
     if (wanted === undefined && !this.#file.exists) return;
+    if (wanted !== undefined && this.#userFiles.isWaiting) return;
     this.#file.follow(wanted && discoveryFileText(wanted));
   }
 
@@ -90,10 +92,11 @@ export class DiscoveryKeeper implements Port {
     const settings = config()?.discovery;
     if (settings === undefined) return undefined;
     const { tokens, etcd, ...others } = settings;
-    if (tokens !== this.#tokensOf || this.#looks % TOKENS_EVERY === 0) this.#readTokens(tokens);
-    if (etcd !== this.#etcdOf || this.#looks % TOKENS_EVERY === 0) {
+    const isDue = this.#userFiles.takeNews() || this.#looks % TOKENS_EVERY === 0;
+    if (tokens !== this.#tokensOf || isDue) this.#readTokens(tokens);
+    if (etcd !== this.#etcdOf || isDue) {
       this.#etcdOf = etcd;
-      this.#etcd = etcd && readEtcdFile(etcd, clusterId);
+      this.#etcd = etcd && readEtcdFile(etcd, clusterId, this.#userFiles);
     }
     this.#looks += 1;
     return {
@@ -119,7 +122,7 @@ export class DiscoveryKeeper implements Port {
     this.#tokenTrouble = undefined;
     if (path === undefined) return;
     try {
-      this.#tokens = tokensIn(path);
+      this.#tokens = tokensIn(path, this.#userFiles);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       this.#tokenTrouble = `discovery service without tokens on this node: ${reason}`;
@@ -127,9 +130,9 @@ export class DiscoveryKeeper implements Port {
   }
 }
 
-function tokensIn(path: string): readonly TokenRole[] {
+function tokensIn(path: string, files: UserFiles): readonly TokenRole[] {
   const found = new Map<string, TokenRole>();
-  for (const [at, line] of readSecurely(path, 'secret').split(/\r?\n/).entries()) {
+  for (const [at, line] of files.secret(path).split(/\r?\n/).entries()) {
     if (line.trim() === '' || line.startsWith('#')) continue;
     const place = `line ${at + 1} of ${path}`;
     const [, token = '', word] = /^([!-~]+)[ \t]+(\w+)[ \t]*$/.exec(line) ?? [];

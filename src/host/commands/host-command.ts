@@ -109,7 +109,7 @@ export class HostCommand {
     path: string,
   ): Promise<void> {
     if (code === null || !notExecutedCodes.includes(code)) return;
-    const trouble = await programTrouble(program, { path });
+    const trouble = await programTrouble(program, { path }).catch(() => undefined);
     if (trouble === undefined) return;
     this.#output = new BoundedOutput(HEAD_MAX, TAIL_MAX);
     this.#output.add(`${trouble}\n`, true);

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { agentName } from '../../model/agent-spec.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import { type FeatureSecrets, featureModels } from '../../model/feature-model.ts';
@@ -7,6 +6,7 @@ import { isSecretName } from '../../model/mask-secrets.ts';
 import { allPrimitives } from '../../model/resources.ts';
 import { FenceAgents } from '../../runtime/fence/fence-agents.ts';
 import { secretFile, storedSecrets } from '../../runtime/stored-secrets.ts';
+import { UserPaths, unlessHanging } from '../../runtime/user-paths/user-paths.ts';
 import type { HostView } from '../host-view.ts';
 
 /** Words in the descriptions of secret parameters. */
@@ -31,7 +31,8 @@ export async function findSecrets(
   const devices = config.fencing?.devices ?? [];
   const ofDevices = await Promise.all(devices.map(secretsOfDevice));
   const ofFeatures = featureModels.flatMap((feature) => feature.secrets?.(config) ?? []);
-  const all = [...ofResources, ...ofDevices, ...ofFeatures.map(secretsOfFeature), storedSecrets()];
+  const ofFiles = await Promise.all(ofFeatures.map(secretsOfFeature));
+  const all = [...ofResources, ...ofDevices, ...ofFiles, storedSecrets()];
   return [...new Set(all.flat())];
 }
 
@@ -52,20 +53,26 @@ async function secretsOf(
 async function secretsOfDevice(device: FenceDevice): Promise<readonly string[]> {
   const { agent, parameters, secrets } = device;
   const metadata = await new FenceAgents().metadata(agent).catch(() => undefined);
-  const files = Object.values(secrets).flatMap(textOf);
+  const files = await textsOf(Object.values(secrets));
   return [...secretValues(parameters, metadata?.parameters ?? []), ...files];
 }
 
-function secretsOfFeature({ texts, files, parameters }: FeatureSecrets): readonly string[] {
-  return [...texts, ...files.flatMap(textOf), ...secretValues(parameters, [])];
+async function secretsOfFeature({
+  texts,
+  files,
+  parameters,
+}: FeatureSecrets): Promise<readonly string[]> {
+  return [...texts, ...(await textsOf(files)), ...secretValues(parameters, [])];
 }
 
-function textOf(path: string): readonly string[] {
-  try {
-    return [readFileSync(secretFile(path), 'utf8').trim()];
-  } catch {
-    return []; // Not on this node: then nothing here has said it.
-  }
+/**
+ * A file that is not on this node is left out: nothing here has said its secret. One that hangs may have been read earlier,
+ * so its error ends the report.
+ */
+async function textsOf(files: readonly string[]): Promise<readonly string[]> {
+  const paths = new UserPaths();
+  const read = files.map((file) => paths.read(secretFile(file)).catch(unlessHanging));
+  return (await Promise.all(read)).flatMap((bytes) => bytes?.toString().trim() ?? []);
 }
 
 export function secretValues(

@@ -1,26 +1,50 @@
 import { howEnded } from '../../base/program-end.ts';
-import type { CommandQuestion, Finding, Question } from '../../model/health/question.ts';
+import type {
+  CommandQuestion,
+  Finding,
+  HttpQuestion,
+  Question,
+} from '../../model/health/question.ts';
 import { runProgram } from '../run-program.ts';
+import { UserPaths } from '../user-paths/user-paths.ts';
 import { askDns } from './ask-dns.ts';
 import { askHttp } from './ask-http.ts';
 import { askPort } from './ask-port.ts';
-import { attempt, cancelled, noAnswer } from './attempt.ts';
+import { attempt, cancelled, failed, noAnswer } from './attempt.ts';
 
 const LINE_MAX = 200;
+/** A mount that works must not be blamed because the question had little time. */
+const REACH_MIN_MS = 500;
 
-/** Asks a service once. Never rejects, and never blocks this process; only a command starts another one. */
+/** Asks a service once. Never rejects, and never blocks this process. */
 export function ask(question: Question, signal?: AbortSignal): Promise<Finding> {
   const { timeoutMs } = question;
   switch (question.kind) {
     case 'port':
       return attempt(timeoutMs, signal, (run) => askPort(question, run));
     case 'http':
-      return attempt(timeoutMs, signal, (run) => askHttp(question, run));
+      return 'socket' in question.to
+        ? askAtSocket(question, question.to.socket, signal)
+        : attempt(timeoutMs, signal, (run) => askHttp(question, run));
     case 'dns':
       return attempt(timeoutMs, signal, (run) => askDns(question, run));
     case 'command':
       return askCommand(question, signal);
   }
+}
+
+/** connect(2) looks the path up, and blocks this process meanwhile. */
+async function askAtSocket(
+  question: HttpQuestion,
+  socket: string,
+  signal: AbortSignal | undefined,
+): Promise<Finding> {
+  try {
+    await new UserPaths(Math.max(question.timeoutMs, REACH_MIN_MS), signal).reach(socket);
+  } catch (error) {
+    return signal?.aborted ? cancelled : failed('no-connection', (error as Error).message);
+  }
+  return await attempt(question.timeoutMs, signal, (run) => askHttp(question, run));
 }
 
 async function askCommand(

@@ -50,7 +50,7 @@ export async function instanceProblem(
   tidyOutput(outputDirectory, cell, true);
   if (end.kind === 'not-run') return end.error;
   if (end.kind === 'gate-shut') return leaseEnded;
-  if (end.kind === 'timed-out') return `no answer within ${Math.round(timeoutMs)} ms`;
+  if (end.kind === 'timed-out') return end.cause ?? `no answer within ${Math.round(timeoutMs)} ms`;
   if (end.kind !== 'exited') return end.kind;
   if (end.code === 0) return undefined;
   return reasonIn(stderr) ?? reasonLine(stdout) ?? `exit code ${end.code}`;

@@ -1,8 +1,8 @@
-import { readFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import type { SecureContext, TLSSocket } from 'node:tls';
 import type { TlsDemands } from '../../model/health/question.ts';
 import { utcText } from '../../model/utc-time.ts';
+import { UserPaths } from '../user-paths/user-paths.ts';
 import { type Attempt, failed, findingOf } from './attempt.ts';
 
 type Trust = TlsDemands['trusts'];
@@ -25,7 +25,7 @@ interface Known {
 }
 
 const contexts = new Map<string, Known>();
-/** A dead file server may never answer, and each read occupies a thread. */
+/** A dead file server may never answer: checks share one read. */
 const reads = new Map<string, Promise<SecureContext>>();
 
 /** Begins TLS on a connection, and continues if the certificate is as demanded. No session is resumed: that would hide it. */
@@ -106,11 +106,12 @@ async function readContext(key: string, trusts: Trust): Promise<SecureContext> {
 /** Undefined: those of Node.js. */
 async function authoritiesOf(trusts: Trust): Promise<Buffer | undefined> {
   if (trusts === 'built-in') return undefined;
+  const paths = new UserPaths();
   if (trusts === 'system')
-    return await Promise.any(systemFiles.map((file) => readFile(file))).catch(() => undefined);
+    return await Promise.any(systemFiles.map((file) => paths.read(file))).catch(() => undefined);
   if (typeof trusts === 'string') return Buffer.alloc(0);
-  const text = await readFile(trusts.file).catch(({ code }: NodeJS.ErrnoException) => {
-    throw new Error(`the CA file ${trusts.file} cannot be read (${code})`);
+  const text = await paths.read(trusts.file).catch(({ code, message }: NodeJS.ErrnoException) => {
+    throw new Error(`the CA file ${trusts.file} cannot be read (${code ?? message})`);
   });
   if (!text.includes('CERTIFICATE-----'))
     throw new Error(`the CA file ${trusts.file} has no certificate in PEM format`);

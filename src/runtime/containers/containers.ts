@@ -16,6 +16,7 @@ import { programTrouble } from '../resources/program-trouble.ts';
 import { commandResult, gateShut, ocf, result } from '../resources/result.ts';
 import { servicePath } from '../resources/service-command.ts';
 import { missingSecretText, storedBytes, storedSecret, storedSecrets } from '../stored-secrets.ts';
+import { UserPaths } from '../user-paths/user-paths.ts';
 import { ContainerFiles, type ContainerRecord } from './container-files.ts';
 import { causeInOutput, type ExitPlace, exitCodeOf, exitText, KILLED_CODE } from './end-cause.ts';
 import { isRunning, watchEnd } from './end-watch.ts';
@@ -125,6 +126,11 @@ export class Containers {
     if (record === undefined || !isRunning(record)) {
       const spec = (await this.#hostTrouble()) ?? withSecrets(written);
       if (typeof spec === 'string') return result('not-installed', ocf.notInstalled, spec);
+      // podman would wait for a mount that hangs, and not name it.
+      const paths = new UserPaths(operation.timeoutMs, signal);
+      for (const [source = ''] of spec.volumes.map((volume) => volume.split(':'))) {
+        if (source.startsWith('/')) await paths.reach(source);
+      }
       const run = await this.#run(operation, spec, until, signal);
       if ('status' in run) {
         this.#networks.forget(spec.network ?? '');

@@ -1,4 +1,3 @@
-import { readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { nearestWord } from '../../base/nearest-word.ts';
 import { endText, type ProgramEnd } from '../../base/program-end.ts';
@@ -11,13 +10,16 @@ import {
 import type { NodeId } from '../../model/ids.ts';
 import { passwordOf } from '../../model/password-of.ts';
 import { Redactor } from '../../model/redactor.ts';
-import { isProgram, writableByOthers } from '../resources/find-agents.ts';
+import { firstProgram, writableByOthers } from '../resources/find-agents.ts';
 import { runProgram } from '../run-program.ts';
 import { secretFile } from '../stored-secrets.ts';
+import { HangingPathError, UserPaths } from '../user-paths/user-paths.ts';
 import type { FenceMetadata } from './fence-metadata.ts';
 
 /** Where Debian's fence-agents are. */
 const agentDirectories: readonly string[] = ['/usr/sbin', '/usr/local/sbin'];
+/** The next device is tried sooner if the files of this one are on a mount that hangs. */
+const pathsMs = 5000;
 const metadataTimeoutMs = 10_000;
 /** An administrator waits for this while writing a configuration. */
 const listTimeoutMs = 15_000;
@@ -118,8 +120,9 @@ export class FenceAgents {
 
   /** The plugs that a device can switch. Throws a readable error if the device does not list them. */
   async list({ agent, parameters, secrets, timeoutMs }: FenceDevice): Promise<ListedPlug[]> {
-    const path = this.#find(agent);
-    const read = readSecrets(secrets);
+    const paths = new UserPaths();
+    const path = await this.#find(agent, paths);
+    const read = await readSecrets(secrets, paths);
     const input = inputOf([...Object.entries(parameters), ...read, ['action', 'list']]);
     const end = await runProgram([path], {
       input,
@@ -134,8 +137,9 @@ export class FenceAgents {
 
   /** Throws where there is no such agent, or it does not describe itself. */
   async metadata(agent: string): Promise<FenceMetadata> {
-    const path = this.#find(agent);
-    const { mtimeMs } = statSync(path);
+    const paths = new UserPaths();
+    const path = await this.#find(agent, paths);
+    const { mtimeMs = 0 } = (await paths.stat(path)) ?? {};
     const kept = this.#metadata.get(path);
     if (kept?.mtimeMs === mtimeMs) return kept.value;
     // Loaded only where a device is configured: most nodes never read XML.
@@ -150,8 +154,9 @@ export class FenceAgents {
   }
 
   async #perform(run: FenceRun, signal: AbortSignal): Promise<FenceRunResult> {
-    const path = this.#find(run.agent);
-    const secrets = readSecrets(run.secrets);
+    const paths = new UserPaths(Math.min(run.timeoutMs, pathsMs), signal);
+    const path = await this.#find(run.agent, paths);
+    const secrets = await readSecrets(run.secrets, paths);
     const written = [...Object.entries(run.parameters), ...secrets];
     const { target, plug } = run;
     const named =
@@ -188,17 +193,17 @@ export class FenceAgents {
     return actions.includes('off') && !actions.includes('status') ? actions : undefined;
   }
 
-  #find(agent: string): string {
+  async #find(agent: string, paths: UserPaths): Promise<string> {
     const places = agent.startsWith('/')
       ? [agent]
       : this.#directories.map((directory) => join(directory, agent));
-    const path = places.find(isProgram);
+    const path = await firstProgram(places, paths);
     if (path === undefined) {
       throw new CannotRun(
         `there is no fence agent ${agent} on this node (package fence-agents, or ${agent}'s own)`,
       );
     }
-    const others = writableByOthers(path);
+    const others = await writableByOthers(path, paths);
     if (others !== undefined) throw new CannotRun(`${agent} was not run: ${others}`);
     return path;
   }
@@ -268,19 +273,23 @@ function inputOf(pairs: readonly Pair[]): string {
   return pairs.map(([name, value]) => `${name}=${value}\n`).join('');
 }
 
-function readSecrets(secrets: FenceDevice['secrets']): readonly Pair[] {
-  return Object.entries(secrets).map(([name, file]) => [name, readSecret(secretFile(file))]);
+function readSecrets(secrets: FenceDevice['secrets'], paths: UserPaths): Promise<readonly Pair[]> {
+  return Promise.all(
+    Object.entries(secrets).map(
+      async ([name, file]): Promise<Pair> => [name, await readSecret(secretFile(file), paths)],
+    ),
+  );
 }
 
-function readSecret(file: string): string {
+async function readSecret(file: string, paths: UserPaths): Promise<string> {
   let value: string;
   try {
-    const { mode } = statSync(file);
+    const { mode = 0 } = (await paths.stat(file)) ?? {};
     if ((mode & 0o077) !== 0) throw new CannotRun(`${file} can be read by others: chmod 600 it`);
-    const bytes = readFileSync(file);
+    const bytes = await paths.read(file);
     value = passwordOf(bytes) ?? bytes.toString().replace(/\r?\n$/, '');
   } catch (error) {
-    if (error instanceof CannotRun) throw error;
+    if (error instanceof CannotRun || error instanceof HangingPathError) throw error;
     const code = error instanceof Error && 'code' in error ? String(error.code) : 'unreadable';
     throw new CannotRun(`the secret in ${file} cannot be read (${code})`);
   }

@@ -73,24 +73,40 @@ export function readBytesSecurely(path: string, secrecy: 'secret' | 'public'): B
   checkDirectory(dirname(path));
   const file = openFile(path);
   try {
-    const { mode, uid } = fstatSync(file);
-    const forbidden = secrecy === 'secret' ? 0o077 : 0o022;
-    if ((mode & 0o170000) !== 0o100000)
-      throw new CredentialError('malformed', `${path} is not a file`);
-    if ((mode & forbidden) !== 0) {
-      const wanted = secrecy === 'secret' ? '0600' : '0644';
-      const found = (mode & 0o777).toString(8).padStart(4, '0');
-      const advice = `others can ${secrecy === 'secret' ? 'read' : 'write'} it (mode ${found})`;
-      throw new CredentialError(
-        'exposed',
-        `${path}: ${advice}; set mode ${wanted}, and replace it`,
-      );
-    }
-    checkOwner(path, uid);
+    checkFileFacts(path, fstatSync(file), secrecy);
     return readFileSync(file);
   } finally {
     closeSync(file);
   }
+}
+
+interface Ownership {
+  readonly mode: number;
+  readonly uid: number;
+}
+
+/** Throws unless this is a regular file that only its owner may read (`secret`) or write (`public`). */
+export function checkFileFacts(
+  path: string,
+  facts: Ownership | undefined,
+  secrecy: 'secret' | 'public',
+): void {
+  if (facts === undefined) throw new CredentialError('missing', `${path} is missing`);
+  const { mode, uid } = facts;
+  const type = mode & constants.S_IFMT;
+  if (type === constants.S_IFLNK) throw linkError(path);
+  if (type !== constants.S_IFREG) throw new CredentialError('malformed', `${path} is not a file`);
+  if ((mode & (secrecy === 'secret' ? 0o077 : 0o022)) !== 0) {
+    const wanted = secrecy === 'secret' ? '0600' : '0644';
+    const found = (mode & 0o777).toString(8).padStart(4, '0');
+    const advice = `others can ${secrecy === 'secret' ? 'read' : 'write'} it (mode ${found})`;
+    throw new CredentialError('exposed', `${path}: ${advice}; set mode ${wanted}, and replace it`);
+  }
+  checkOwner(path, uid);
+}
+
+function linkError(path: string): CredentialError {
+  return new CredentialError('exposed', `${path} is a symbolic link; put the file itself there`);
 }
 
 function openFile(path: string): number {
@@ -100,17 +116,19 @@ function openFile(path: string): number {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT') throw new CredentialError('missing', `${path} is missing`);
-    if (code === 'ELOOP') {
-      throw new CredentialError('exposed', `${path} is a symbolic link; put the file itself there`);
-    }
+    if (code === 'ELOOP') throw linkError(path);
     throw new CredentialError('unreadable', `${path} cannot be read: ${code}`);
   }
 }
 
 function checkDirectory(directory: string): void {
-  const status = lstatSync(directory, { throwIfNoEntry: false });
+  checkDirectoryFacts(directory, lstatSync(directory, { throwIfNoEntry: false }));
+}
+
+/** Throws unless this is a directory that only its owner can write. */
+export function checkDirectoryFacts(directory: string, status: Ownership | undefined): void {
   if (status === undefined) throw new CredentialError('missing', `${directory} is missing`);
-  if (!status.isDirectory()) {
+  if ((status.mode & constants.S_IFMT) !== constants.S_IFDIR) {
     throw new CredentialError('malformed', `${directory} is not a directory`);
   }
   if ((status.mode & 0o022) !== 0) {

@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { unreachable } from '../../base/assert.ts';
 import { parseAgent } from '../../model/agent-spec.ts';
@@ -14,6 +13,7 @@ import { readAddressParameters } from '../resources/address-parameters.ts';
 import { type AgentPlaces, agentPlaces } from '../resources/find-agents.ts';
 import { programTrouble } from '../resources/program-trouble.ts';
 import { servicePath } from '../resources/service-command.ts';
+import { UserPaths } from '../user-paths/user-paths.ts';
 import { isConflict, type Listener, portOf } from './listeners.ts';
 import { unitPath, unitTrouble } from './unit-trouble.ts';
 
@@ -23,6 +23,9 @@ export interface HostFacts {
   readonly listeners: readonly Listener[] | undefined;
   readonly places?: AgentPlaces;
 }
+
+/** The other needs wait this long for a mount that hangs. */
+const PATH_MS = 1000;
 
 type Trouble = Omit<Lack, 'resources'>;
 
@@ -68,7 +71,9 @@ async function troubleOf(
       );
     }
     case 'program': {
-      const text = await programTrouble(what, { path: servicePath });
+      const text = await programTrouble(what, { path: servicePath }, new UserPaths(PATH_MS)).catch(
+        () => undefined,
+      );
       return text === undefined ? undefined : { text, fix: programFix(what, text) };
     }
     case 'directory':
@@ -157,11 +162,8 @@ function portTrouble(
 
 /** Only a clear answer counts: a file server that is away says nothing about the file. */
 async function missing(path: string, text: string, fix: string): Promise<Trouble | undefined> {
-  const code = await stat(path).then(
-    () => undefined,
-    (error: NodeJS.ErrnoException) => error.code,
-  );
-  return code === 'ENOENT' || code === 'ENOTDIR' ? { text, fix } : undefined;
+  const facts = await new UserPaths(PATH_MS).stat(path).catch(() => 'unknown');
+  return facts === undefined ? { text, fix } : undefined;
 }
 
 /** An address with a device and a prefix brings a network of its own, in which others may lie. */

@@ -1,6 +1,7 @@
-import { lstat, readdir, readFile, readlink } from 'node:fs/promises';
+import { lstat, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { programTrouble } from '../resources/program-trouble.ts';
+import { UserPaths } from '../user-paths/user-paths.ts';
 
 /** The search path of systemd, the strongest first (systemd.unit(5)). */
 export const unitPath: readonly string[] = [
@@ -50,16 +51,17 @@ async function startTrouble(path: string, paths: readonly string[]): Promise<str
   const program = /^ExecStart=((?:\/usr)?\/s?bin\/[\w.+-]+)(?:\s|$)/m.exec(text)?.[1];
   if (program === undefined || /^(?:Root(?:Directory|Image)|Bind\w*Paths)=/m.test(text))
     return undefined;
-  const trouble = await programTrouble(program, { path: undefined });
+  const trouble = await programTrouble(program, { path: undefined }).catch(() => undefined);
   if (trouble === undefined) return undefined;
   for (const directory of paths.map((each) => `${each}.d`)) {
-    for (const name of await readdir(directory).catch(() => [])) {
+    for (const name of await new UserPaths().list(directory).catch(() => [])) {
       if (/^(?:ExecStart|Root\w+)=/m.test(await textOf(join(directory, name)))) return undefined;
     }
   }
   return trouble;
 }
 
+/** `systemctl link` lets the file of a unit lie on any mount. */
 function textOf(path: string): Promise<string> {
-  return readFile(path, 'utf8').catch(() => '');
+  return new UserPaths().read(path).then(String, () => '');
 }

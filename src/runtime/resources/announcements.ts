@@ -140,7 +140,6 @@ export class Announcements {
     void this.#options.launcher
       .launch({
         argv: [file, ...others],
-        directory: '/',
         environment: { PATH: process.env.PATH ?? '' },
         stdout: this.#nowhere,
         stderr: this.#nowhere,

@@ -6,8 +6,9 @@ import type { Operation, OperationResult } from '../../model/operation.ts';
 import { splitWords } from '../../model/words.ts';
 import type { Cell, Gate } from '../gate/gate.ts';
 import { readText } from '../gate/proc.ts';
+import { UserPaths } from '../user-paths/user-paths.ts';
 import { type CommandOutcome, pause, runCommand } from './command.ts';
-import { type AgentPlaces, agentPlaces, isProgram, writableByOthers } from './find-agents.ts';
+import { type AgentPlaces, agentPlaces, firstProgram, writableByOthers } from './find-agents.ts';
 import type { Launcher } from './launcher.ts';
 import { commandResult, gateShut, ocf, result } from './result.ts';
 import { lookUpUser, servicePath, userVariables } from './service-command.ts';
@@ -84,7 +85,13 @@ export class Checks {
       this.#streaks.delete(instance);
       return result('done', ocf.ok, 'no longer checked');
     }
-    const check = readCheckParameters(program, operation.parameters, this.#options.places);
+    const paths = new UserPaths(operation.timeoutMs, signal);
+    const check = await readCheckParameters(
+      program,
+      operation.parameters,
+      paths,
+      this.#options.places,
+    );
     if ('reason' in check) return result(check.status, check.exitCode, check.reason);
     const exitCodes = program === '' ? commandExitCode : pluginExitCode;
     const run = (): Promise<OperationResult> => this.#run(operation, check, exitCodes, signal);
@@ -222,13 +229,16 @@ function said({ end, stdout }: CommandOutcome): string | undefined {
 }
 
 /** @param program the monitoring plugin; empty: the parameter `command` has the whole command line */
-function readCheckParameters(
+async function readCheckParameters(
   program: string,
   parameters: Readonly<Record<string, string>>,
+  paths: UserPaths,
   places: AgentPlaces = agentPlaces,
-): CheckParameters | CheckTrouble {
+): Promise<CheckParameters | CheckTrouble> {
   const argv =
-    program === '' ? readCommand(parameters) : pluginCommand(program, parameters, places);
+    program === ''
+      ? readCommand(parameters)
+      : await pluginCommand(program, parameters, paths, places);
   if ('reason' in argv) return argv;
   const fall = readCount(parameters.fall, fallDefault);
   const rise = readCount(parameters.rise, riseDefault);
@@ -251,17 +261,21 @@ function readCommand({
   return splitWords(command) ?? wrong(`command has a quote without end: ${command}`);
 }
 
-function pluginCommand(
+async function pluginCommand(
   program: string,
   parameters: Readonly<Record<string, string>>,
+  paths: UserPaths,
   { pluginDirectories }: AgentPlaces,
-): readonly string[] | CheckTrouble {
-  const path = pluginDirectories.map((directory) => join(directory, program)).find(isProgram);
+): Promise<readonly string[] | CheckTrouble> {
+  const path = await firstProgram(
+    pluginDirectories.map((directory) => join(directory, program)),
+    paths,
+  );
   if (path === undefined) {
     const reason = `there is no monitoring plugin ${program}`;
     return { reason, status: 'not-installed', exitCode: ocf.notInstalled };
   }
-  const problem = writableByOthers(path);
+  const problem = await writableByOthers(path, paths);
   if (problem !== undefined) {
     return { reason: `not run: ${problem}`, status: 'refused', exitCode: ocf.noPermission };
   }

@@ -2,6 +2,7 @@ import { closeSync, fstatSync, openSync, readSync, rmSync, statSync, truncateSyn
 import { join } from 'node:path';
 import { type Cell, gateShutCode, gateShutText } from '../gate/gate.ts';
 import { processStat, signalProcess } from '../gate/proc.ts';
+import { UserPaths } from '../user-paths/user-paths.ts';
 import type { Launched, Launcher } from './launcher.ts';
 import { notExecutedCodes, programTrouble } from './program-trouble.ts';
 import { asUser, type RunAs } from './service-command.ts';
@@ -17,7 +18,6 @@ export interface Command {
   /** False: what it starts must not inherit a login id. */
   readonly isMarked?: boolean;
   readonly environment: Readonly<Record<string, string>>;
-  readonly directory?: string;
   readonly timeoutMs: number;
   /** Between SIGTERM and SIGKILL after the timeout. */
   readonly graceMs?: number;
@@ -29,7 +29,8 @@ export interface Command {
 
 export type CommandEnd =
   | LaunchEnd
-  | { readonly kind: 'timed-out' }
+  /** `cause`: its program is on a mount that hangs. */
+  | { readonly kind: 'timed-out'; readonly cause?: string | undefined }
   | { readonly kind: 'cancelled' }
   | { readonly kind: 'gate-shut' };
 
@@ -41,6 +42,8 @@ export interface CommandOutcome {
 }
 
 const outputBytesMax = 16 * 1024;
+/** Time for the question why a command has not run. */
+const explainMs = 500;
 const graceMsDefault = 500;
 /** Interval for checks of killed processes. */
 const killPollMs = 20;
@@ -57,7 +60,6 @@ export async function runCommand(command: Command): Promise<CommandOutcome> {
   try {
     const launched = await command.launcher.launch({
       argv: command.cell.enter(asUser(command.runAs, command.argv), command.isMarked),
-      directory: command.directory ?? '/',
       environment: command.environment,
       stdout: output.stdout,
       stderr: output.stderr,
@@ -78,14 +80,19 @@ export async function runCommand(command: Command): Promise<CommandOutcome> {
 
 /** The end of a command whose program could not be executed says why. */
 async function explained(end: CommandEnd, command: Command): Promise<CommandEnd> {
-  if (end.kind !== 'exited' || !notExecutedCodes.includes(end.code)) return end;
-  const {
-    argv: [program = ''],
-    environment,
-    directory,
-  } = command;
-  const error = await programTrouble(program, { path: environment.PATH, directory });
-  return error === undefined ? end : { kind: 'not-run', error };
+  const isUnexecuted = end.kind === 'exited' && notExecutedCodes.includes(end.code);
+  if (!isUnexecuted && end.kind !== 'timed-out') return end;
+  const [program = ''] = command.argv;
+  try {
+    const error = await programTrouble(
+      program,
+      { path: command.environment.PATH },
+      new UserPaths(explainMs),
+    );
+    return error === undefined || !isUnexecuted ? end : { kind: 'not-run', error };
+  } catch (error) {
+    return isUnexecuted ? end : { kind: 'timed-out', cause: (error as Error).message };
+  }
 }
 
 async function waitForEnd({ pid, ended }: Launched, command: Command): Promise<CommandEnd> {

@@ -1,6 +1,7 @@
-import { type Dirent, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { sortedTexts } from '../../base/order.ts';
+import { isProgram, UserPaths } from '../user-paths/user-paths.ts';
 
 /** Where agents of each class are on this host. */
 export interface AgentPlaces {
@@ -9,6 +10,9 @@ export interface AgentPlaces {
   readonly unitDirectories: readonly string[];
   readonly pluginDirectories: readonly string[];
 }
+
+/** An administrator waits for a list of agents. */
+const LIST_MS = 2000;
 
 export const agentPlaces: AgentPlaces = {
   ocfRoot: '/usr/lib/ocf',
@@ -22,53 +26,50 @@ export const agentPlaces: AgentPlaces = {
   pluginDirectories: ['/usr/local/lib/nagios/plugins', '/usr/lib/nagios/plugins'],
 };
 
-/** All agents of this host as people write them (`ocf:heartbeat:nginx`), in order. */
-export function findAgents(places: AgentPlaces = agentPlaces): readonly string[] {
+/** All agents of this host as people write them (`ocf:heartbeat:nginx`), in order. Those on a mount that hangs are left out. */
+export async function findAgents(places: AgentPlaces = agentPlaces): Promise<readonly string[]> {
+  const [ofOcf, ofLsb, ...plugins] = await Promise.all([
+    findOcfAgents(places),
+    agentsIn(places.lsbDirectory),
+    ...places.pluginDirectories.map(agentsIn),
+  ]);
   return [
     'address',
     'check',
     'container',
     'process',
-    ...findOcfAgents(places),
-    ...findLsb(places),
-    ...findPlugins(places),
+    ...ofOcf,
+    ...sortedTexts(ofLsb.map((name) => `lsb:${name}`)),
+    ...sortedTexts(new Set(plugins.flat().map((name) => `check:${name}`))),
     ...findUnits(places).map((unit) => `systemd:${unit}`),
   ];
 }
 
-export function findOcfAgents(places: AgentPlaces = agentPlaces): readonly string[] {
+export async function findOcfAgents(places: AgentPlaces = agentPlaces): Promise<readonly string[]> {
   const base = join(places.ocfRoot, 'resource.d');
-  return list(base)
-    .filter((entry) => !entry.name.startsWith('.') && isDirectory(join(base, entry.name)))
-    .flatMap(({ name: provider }) =>
-      list(join(base, provider))
-        .filter(({ name }) => isAgentName(name) && isProgram(join(base, provider, name)))
-        .map(({ name }) => `ocf:${provider}:${name}`),
-    )
-    .toSorted();
+  const providers = await new UserPaths(LIST_MS).list(base).catch(() => []);
+  const found = providers
+    .filter((provider) => !provider.startsWith('.'))
+    .map(async (provider) =>
+      (await agentsIn(join(base, provider))).map((name) => `ocf:${provider}:${name}`),
+    );
+  return (await Promise.all(found)).flat().toSorted();
 }
 
-function findLsb({ lsbDirectory }: AgentPlaces): readonly string[] {
-  const names = list(lsbDirectory)
-    .map(({ name }) => name)
-    .filter((name) => isAgentName(name) && isProgram(join(lsbDirectory, name)));
-  return sortedTexts(names.map((name) => `lsb:${name}`));
-}
-
-function findPlugins({ pluginDirectories }: AgentPlaces): readonly string[] {
-  const names = pluginDirectories.flatMap((directory) =>
-    list(directory)
-      .map(({ name }) => name)
-      .filter((name) => isAgentName(name) && isProgram(join(directory, name))),
-  );
-  return sortedTexts(new Set(names.map((name) => `check:${name}`)));
+async function agentsIn(directory: string): Promise<readonly string[]> {
+  const paths = new UserPaths(LIST_MS);
+  const found: string[] = [];
+  for (const name of (await paths.list(directory).catch(() => [])).filter(isAgentName)) {
+    if (isProgram(await paths.stat(join(directory, name)).catch(() => undefined))) found.push(name);
+  }
+  return found;
 }
 
 /** Names of the services that systemd has files for, without `.service`. */
 export function findUnits({ unitDirectories }: AgentPlaces): readonly string[] {
   const units = unitDirectories
     .flatMap(list)
-    .map(({ name }) => /^(.+)\.service$/.exec(name)?.[1])
+    .map((name) => /^(.+)\.service$/.exec(name)?.[1])
     .filter((name) => name !== undefined)
     .filter((name) => !name.endsWith('@'));
   return sortedTexts(new Set(units));
@@ -82,21 +83,21 @@ function isAgentName(name: string): boolean {
   );
 }
 
-function list(directory: string): Dirent[] {
+function list(directory: string): string[] {
   try {
-    return readdirSync(directory, { withFileTypes: true });
+    return readdirSync(directory);
   } catch {
     return [];
   }
 }
 
-function isDirectory(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
-}
-
-export function isProgram(path: string): boolean {
-  const stat = statSync(path, { throwIfNoEntry: false });
-  return stat?.isFile() === true && (stat.mode & 0o111) !== 0;
+/** The first of these paths that is a program. */
+export async function firstProgram(
+  places: readonly string[],
+  paths: UserPaths,
+): Promise<string | undefined> {
+  for (const place of places) if (isProgram(await paths.stat(place))) return place;
+  return undefined;
 }
 
 /**
@@ -104,10 +105,15 @@ export function isProgram(path: string): boolean {
  * that this process runs as) may write to it and to every directory above it. So nothing can change between the look
  * and the run.
  */
-export function writableByOthers(path: string): string | undefined {
-  const real = realpathSync(path);
+export async function writableByOthers(
+  path: string,
+  paths: UserPaths,
+): Promise<string | undefined> {
+  const real = await paths.realPath(path);
   for (let at = real; ; at = dirname(at)) {
-    const { uid, mode } = lstatSync(at);
+    const facts = await paths.lstat(at);
+    if (facts === undefined) return `${at} was removed`;
+    const { uid, mode } = facts;
     const owned = uid === 0 || uid === process.geteuid?.();
     const open = (mode & 0o022) !== 0 && !(at !== real && (mode & 0o1000) !== 0);
     if (!owned) return `${at} belongs to user ${uid}, not to root`;

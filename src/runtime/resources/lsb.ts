@@ -2,8 +2,9 @@ import { resolve } from 'node:path';
 import { gateOf } from '../../model/gate-number.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { Gate } from '../gate/gate.ts';
+import { isProgram, UserPaths } from '../user-paths/user-paths.ts';
 import { runCommand } from './command.ts';
-import { type AgentPlaces, agentPlaces, isProgram, writableByOthers } from './find-agents.ts';
+import { type AgentPlaces, agentPlaces, writableByOthers } from './find-agents.ts';
 import type { Launcher } from './launcher.ts';
 import { commandResult, gateShut, ocf, result } from './result.ts';
 import { servicePath } from './service-command.ts';
@@ -34,10 +35,11 @@ export class LsbAgents {
       return result('done', ocf.unimplemented, `class lsb has no operation ${operation.action}`);
     }
     const path = resolve(places.lsbDirectory, script);
-    if (!isProgram(path)) {
+    const paths = new UserPaths(operation.timeoutMs, signal);
+    if (!isProgram(await paths.stat(path))) {
       return result('not-installed', ocf.notInstalled, `there is no init script ${path}`);
     }
-    const problem = writableByOthers(path);
+    const problem = await writableByOthers(path, paths);
     if (problem !== undefined) return result('refused', ocf.noPermission, `not run: ${problem}`);
     const cell = gate.makeCell(
       gateOf(operation),

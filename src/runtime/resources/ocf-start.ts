@@ -1,7 +1,7 @@
-import { existsSync, rmSync } from 'node:fs';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { awaitsPrimaryText, needsReinitText, pgsqlCopy } from '../../model/pgsql-agent.ts';
 import { journal } from '../journal.ts';
+import { UserPaths, unlessHanging } from '../user-paths/user-paths.ts';
 import { ocf, result } from './result.ts';
 
 /** What a start needs of the node. */
@@ -59,11 +59,14 @@ async function isRefusedInAdvance(
  * @returns whether there was a lock, or the result of a start that must not begin
  */
 async function unlockFormerPrimary(
-  { instance, agent, parameters }: Operation,
+  { instance, agent, parameters, timeoutMs }: Operation,
   signal: AbortSignal,
 ): Promise<boolean | OperationResult> {
   const copy = pgsqlCopy(agent, parameters);
-  if (copy === undefined || !existsSync(copy.lockFile)) return false;
+  if (copy === undefined) return false;
+  const { lockFile } = copy;
+  const paths = new UserPaths(timeoutMs, signal);
+  if ((await paths.stat(lockFile).catch(unlessHanging)) === undefined) return false;
   const begun = performance.now();
   const { compareWithPrimary } = await import('./former-primary.ts');
   const found = await compareWithPrimary(copy, signal);
@@ -71,7 +74,7 @@ async function unlockFormerPrimary(
     const text = (found.kind === 'differs' ? needsReinitText : awaitsPrimaryText)(found.why);
     return result('not-installed', ocf.error, text, performance.now() - begun);
   }
-  rmSync(copy.lockFile, { force: true });
+  await paths.run(lockFile, ['rm', '-f', '--', lockFile]);
   const proof = `the primary at ${copy.primaryHost} has all its WAL, up to the shutdown at ${found.position}`;
   journal('notice', `${instance}: removed PGSQL.lock, because ${proof}`);
   return true;

@@ -1,4 +1,4 @@
-import { mkdirSync, statSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { nearestWord } from '../../base/nearest-word.ts';
 import {
@@ -25,14 +25,14 @@ import {
 } from '../agent-xml.ts';
 import type { Gate } from '../gate/gate.ts';
 import { missingSecretText, storedSecret } from '../stored-secrets.ts';
-import { runCommand } from './command.ts';
 import {
-  type AgentPlaces,
-  agentPlaces,
-  findOcfAgents,
+  HangingPathError,
   isProgram,
-  writableByOthers,
-} from './find-agents.ts';
+  type PathFacts,
+  UserPaths,
+} from '../user-paths/user-paths.ts';
+import { runCommand } from './command.ts';
+import { type AgentPlaces, agentPlaces, findOcfAgents, writableByOthers } from './find-agents.ts';
 import type { Launcher } from './launcher.ts';
 import { commandResult, gateShut, ocf, result } from './result.ts';
 import { servicePath } from './service-command.ts';
@@ -83,8 +83,8 @@ export class OcfAgents {
     agent: OcfSpec,
     signal?: AbortSignal,
   ): Promise<OperationResult> {
-    const problem = this.#check(agent);
-    if (problem !== undefined) return problem;
+    const checked = await this.#check(agent, new UserPaths(operation.timeoutMs, signal));
+    if ('status' in checked) return checked;
     const secrets = secretsOf(operation);
     if ('status' in secrets) return secrets;
     const { gate, outputDirectory } = this.#options;
@@ -128,9 +128,12 @@ export class OcfAgents {
 
   /** The metadata of an agent, or the reason why there is none. Read once for each version of the file. */
   async metadata(agent: OcfSpec): Promise<AgentMetadata | OperationResult> {
-    const problem = this.#check(agent);
-    if (problem !== undefined) return problem;
-    const key = `${this.#path(agent)} ${statSync(this.#path(agent)).mtimeMs}`;
+    const checked = await this.#check(agent, new UserPaths()).catch((error: unknown) => {
+      if (error instanceof HangingPathError) return result('timed-out', ocf.error, error.message);
+      throw error;
+    });
+    if ('status' in checked) return checked;
+    const key = `${this.#path(agent)} ${checked.mtimeMs}`;
     const known = this.#known.get(key) ?? this.#askMetadata(agent);
     this.#known.set(key, known);
     const metadata = await known;
@@ -216,15 +219,17 @@ export class OcfAgents {
     return join(this.#places.ocfRoot, 'resource.d', provider, type);
   }
 
-  #check(agent: OcfSpec): OperationResult | undefined {
+  /** The file of an agent, or why it must not be run. */
+  async #check(agent: OcfSpec, paths: UserPaths): Promise<PathFacts | OperationResult> {
     const path = this.#path(agent);
     const name = `ocf:${agent.provider}:${agent.type}`;
-    if (!isProgram(path)) {
-      const near = nearestWord(name, findOcfAgents(this.#places));
+    const facts = await paths.stat(path);
+    if (facts === undefined || !isProgram(facts)) {
+      const near = nearestWord(name, await findOcfAgents(this.#places));
       return result('not-installed', ocf.notInstalled, missingAgentText('agent', name, near));
     }
-    const problem = writableByOthers(path);
-    if (problem === undefined) return undefined;
+    const problem = await writableByOthers(path, paths);
+    if (problem === undefined) return facts;
     return result('refused', ocf.noPermission, `${name} was not run: ${problem}`);
   }
 }

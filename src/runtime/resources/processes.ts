@@ -22,6 +22,7 @@ import {
   readText,
   signalProcess,
 } from '../gate/proc.ts';
+import { isDirectory, UserPaths } from '../user-paths/user-paths.ts';
 import { pause, reasonLine } from './command.ts';
 import {
   causeInJournal,
@@ -40,6 +41,7 @@ import {
 import { programTrouble } from './program-trouble.ts';
 import { leaseEnded, ocf, result } from './result.ts';
 import {
+  inDirectory,
   isPreparing,
   journalName,
   lookUpUser,
@@ -151,11 +153,12 @@ export class Processes {
     if (running !== undefined) return [ocf.ok, `${describeProcess(running)} runs already`];
     const runAs = parameters.user === undefined ? undefined : await lookUpUser(parameters.user);
     if (typeof runAs === 'string') return [ocf.notConfigured, runAs];
-    if (!isDirectory(parameters.directory)) {
+    const paths = new UserPaths(operation.timeoutMs, signal);
+    if (!isDirectory(await paths.stat(parameters.directory))) {
       return [ocf.notConfigured, `there is no directory ${parameters.directory}`];
     }
     // On a busy host the launcher may find that out only after the start has counted as done.
-    const trouble = await troubleOf(parameters);
+    const trouble = await troubleOf(parameters, paths);
     if (trouble !== undefined) return [ocf.error, trouble];
     await this.#endLeftovers(instance);
     const { gate } = this.#options;
@@ -196,7 +199,7 @@ export class Processes {
     if (how === `exit code ${gateShutCode}`) return [ocf.error, leaseEnded, 'refused'];
     if (how === 'exit code 0')
       return [ocf.error, 'ended immediately: the command must stay in the foreground'];
-    const trouble = await troubleOf(parameters);
+    const trouble = await troubleOf(parameters, new UserPaths());
     if (trouble !== undefined) return [ocf.error, trouble];
     const words = await this.#lastWords(instance, sinceMs);
     return [ocf.error, `ended immediately, ${how}${words === undefined ? '' : `: ${words}`}`];
@@ -225,11 +228,11 @@ export class Processes {
   ): Promise<Launched> {
     const path = this.#logPath(instance);
     rmSync(path, { force: true });
+    const command = serviceCommand(instance, parameters.argv, runAs, parameters.limits);
     const log = openSync(path, 'ax', 0o600);
     try {
       return await this.#options.launcher.launch({
-        argv: cell.enter(serviceCommand(instance, parameters.argv, runAs, parameters.limits)),
-        directory: parameters.directory,
+        argv: cell.enter(inDirectory(parameters.directory, command)),
         environment: { PATH: servicePath, ...userVariables(runAs), ...parameters.environment },
         stdout: log,
         stderr: log,
@@ -258,7 +261,11 @@ export class Processes {
       end.abort();
     });
     const over = signal === undefined ? end.signal : AbortSignal.any([signal, end.signal]);
-    for (let last = 'not asked yet'; ; await Promise.race([ended, pause(readyPollMs)])) {
+    for (
+      let last = `${parameters.argv[0]} has not begun in ${parameters.directory}`;
+      ;
+      await Promise.race([ended, pause(readyPollMs)])
+    ) {
       if (!isLaunching(child.pid, parameters.argv)) {
         if (ready === undefined) await Promise.race([ended, pause(settleMs)]);
         const now = performance.now();
@@ -374,12 +381,11 @@ export class Processes {
   }
 }
 
-function troubleOf({
-  argv: [program = ''],
-  environment,
-  directory,
-}: ProcessParameters): Promise<string | undefined> {
-  return programTrouble(program, { path: environment.PATH ?? servicePath, directory });
+function troubleOf(
+  { argv: [program = ''], environment, directory }: ProcessParameters,
+  paths: UserPaths,
+): Promise<string | undefined> {
+  return programTrouble(program, { path: environment.PATH ?? servicePath, directory }, paths);
 }
 
 /** Whether the process is still one of the commands that enter the cell and prepare the program. */
@@ -401,10 +407,6 @@ function recordOf(pid: number): ProcessRecord | undefined {
 function endWords(end: LaunchEnd): string {
   if (end.kind === 'not-run') return end.error;
   return end.kind === 'exited' ? `exit code ${end.code}` : `killed by ${end.signal}`;
-}
-
-function isDirectory(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
 }
 
 type Answer = readonly [exitCode: number, reason: string, status?: OperationResult['status']];

@@ -1,5 +1,5 @@
-import { open, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { isProgram, UserPaths, unlessHanging } from '../user-paths/user-paths.ts';
 
 /** Exit codes of a shell, and of setpriv(1) and prlimit(1), for a program that could not be executed. */
 export const notExecutedCodes: readonly number[] = [126, 127];
@@ -17,38 +17,33 @@ export interface ProgramSearch {
 
 /**
  * Why a program cannot be executed; undefined: no reason is known. The messages of the shell name the script that enters
- * the control group, and say "not found" of a script whose interpreter is missing.
+ * the control group, and say "not found" of a script whose interpreter is missing. Throws `HangingPathError`.
  */
 export async function programTrouble(
   program: string,
   { path = '', directory = '/' }: ProgramSearch,
+  paths: UserPaths = new UserPaths(),
 ): Promise<string | undefined> {
   const places = program.includes('/') ? [''] : path.split(':');
   let trouble = `the program ${program} does not exist`;
   for (const place of places) {
     const file = resolve(directory, place, program);
-    const found = await stat(file).catch(() => undefined);
+    const found = await paths.stat(file).catch(unlessHanging);
     if (found === undefined) continue;
-    if (found.isFile() && (found.mode & 0o111) !== 0) return await interpreterTrouble(file);
+    if (isProgram(found)) return await interpreterTrouble(file, paths);
     trouble = `the program ${file} is not executable`;
   }
   return trouble;
 }
 
-async function interpreterTrouble(file: string): Promise<string | undefined> {
-  const interpreter = /^#![ \t]*([^ \t\n]+)/.exec(await beginningOf(file))?.[1];
+async function interpreterTrouble(file: string, paths: UserPaths): Promise<string | undefined> {
+  // A program need not be readable.
+  const beginning = await paths.beginning(file, firstLineBytes).catch(unlessHanging);
+  const interpreter = /^#![ \t]*([^ \t\n]+)/.exec(beginning?.toString('latin1') ?? '')?.[1];
   if (interpreter === undefined) return undefined;
   if (interpreter.endsWith('\r')) return `the program ${file} has the line ends of Windows`;
-  const found = await stat(interpreter).catch(() => undefined);
+  const found = await paths.stat(interpreter).catch(unlessHanging);
   return found === undefined
     ? `the interpreter ${interpreter} of ${file} does not exist`
     : undefined;
-}
-
-async function beginningOf(file: string): Promise<string> {
-  // A program need not be readable.
-  const handle = await open(file).catch(() => undefined);
-  const read = await handle?.read(Buffer.alloc(firstLineBytes)).catch(() => undefined);
-  await handle?.close();
-  return read?.buffer.toString('latin1', 0, read.bytesRead) ?? '';
 }

@@ -9,8 +9,8 @@ import type { Operation, OperationResult } from '../../model/operation.ts';
 import { LazyContainers } from '../containers/lazy-containers.ts';
 import type { Device } from '../gate/devices.ts';
 import type { Cell, Gate } from '../gate/gate.ts';
-import { readText } from '../gate/proc.ts';
 import { journal } from '../journal.ts';
+import { HangingPathError, UserPaths } from '../user-paths/user-paths.ts';
 import { AddressAgent, type HeartAddresses } from './address-agent.ts';
 import { AgentLog, withProgramError } from './agent-log.ts';
 import { builtInMetadata } from './built-in-metadata.ts';
@@ -157,7 +157,7 @@ export class Resources {
 
   #begin(operation: Operation, signal: AbortSignal, done: (result: OperationResult) => void): void {
     this.#perform(operation, signal)
-      .catch((error: unknown) => result('done', ocf.error, `cannot be run: ${words(error)}`))
+      .catch((error: unknown) => resultOfError(error, signal))
       .then((answer) => {
         this.#underWay.delete(operation.id);
         this.#remember(operation, answer);
@@ -199,15 +199,15 @@ export class Resources {
    * Begins to report the end of the processes of an instance. Happens automatically after a successful start or
    * monitor.
    */
-  watch(operation: Operation): void {
+  async #watch(operation: Operation): Promise<void> {
     const { instance, agent } = operation;
     // These report the end of their instances by themselves.
     if (agent.kind === 'address' || agent.kind === 'systemd' || agent.kind === 'container') return;
+    const main = await this.#mainProcess(operation);
     const cells = this.#gate.cellsOf(instance).filter((cell) => cell.name.startsWith('start-'));
     const isInside = cells.some((cell) => cell.processes().length > 0);
     const escaped = isInside ? undefined : this.#gate.escaped(instance);
     this.#services.watched(operation, escaped !== undefined && this.#gate.hasUnits(instance));
-    const main = this.#mainProcess(operation);
     if (main === undefined) this.#unnamed.add(instance);
     else this.#unnamed.delete(instance);
     const ended = main === undefined ? undefined : this.#processes.endOf(instance);
@@ -301,7 +301,7 @@ export class Resources {
       return await this.#endLeftovers(operation, answer);
     }
     const watches = action === 'start' || (action === 'monitor' && !this.#life.isWatched(instance));
-    if (works && watches) this.watch(operation);
+    if (works && watches) await this.#watch(operation);
     if (works && action === 'reload') this.#services.reloaded(operation);
     if (action === 'monitor') this.#tidy(instance);
     return works && this.#isOutOfReach(operation)
@@ -394,11 +394,12 @@ export class Resources {
     }
   }
 
-  #mainProcess({ instance, agent, parameters }: Operation): number | undefined {
+  async #mainProcess({ instance, agent, parameters }: Operation): Promise<number | undefined> {
     if (agent.kind === 'process') return this.#processes.mainProcess(instance);
     const file = parameters.pidfile ?? parameters.pid_file ?? parameters.pid;
-    const text = file?.startsWith('/') ? readText(file)?.trim() : undefined;
-    return text !== undefined && /^\d+$/.test(text) ? Number(text) : undefined;
+    if (!file?.startsWith('/')) return undefined;
+    const text = (await new UserPaths(pidFileMs).read(file).then(String, () => '')).trim();
+    return /^\d+$/.test(text) ? Number(text) : undefined;
   }
 }
 
@@ -408,6 +409,8 @@ const working: readonly number[] = [ocf.ok, ocf.promoted, ocf.degraded, ocf.degr
 const outOfReach =
   'it was started outside the cluster, where the end of the lease cannot stop it, so the cluster must start it again';
 
+/** The result of an operation waits this long for a PID file. Without it the service is watched as a whole. */
+const pidFileMs = 500;
 const leftoverMs = 1_000;
 const leftoverPollMs = 10;
 
@@ -424,8 +427,11 @@ function removeStaleOutput(outputDirectory: string, gate: Gate): void {
   }
 }
 
-function words(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+function resultOfError(error: unknown, signal: AbortSignal): OperationResult {
+  const words = error instanceof Error ? error.message : String(error);
+  if (!(error instanceof HangingPathError))
+    return result('done', ocf.error, `cannot be run: ${words}`);
+  return result(signal.aborted ? 'cancelled' : 'timed-out', ocf.error, words);
 }
 
 /**

@@ -70,7 +70,7 @@ export function commandResult(
       return { status: 'done', exitCode: 1, reason: `killed by ${end.signal}`, ...base };
     case 'timed-out': {
       const last = said === undefined ? '' : `; its last line: ${said}`;
-      const reason = `no answer within ${timeoutMs / 1000} s${last}`;
+      const reason = end.cause ?? `no answer within ${timeoutMs / 1000} s${last}`;
       return { status: 'timed-out', exitCode: 1, reason, ...base };
     }
     case 'cancelled':

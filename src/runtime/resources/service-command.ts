@@ -59,8 +59,16 @@ export function serviceCommand(
   return [...journal, ...limited, ...asUser(runAs, argv)];
 }
 
-/** Whether a command line is one of those that `serviceCommand` puts before the program `argv`. */
+const changeDirectory = 'cd -P -- "$0" && unset OLDPWD && exec "$@"';
+
+/** The command in a working directory. The new process changes to it itself, because it may be on a mount that hangs. */
+export function inDirectory(directory: string, argv: readonly string[]): readonly string[] {
+  return directory === '/' ? argv : ['/bin/sh', '-c', changeDirectory, directory, ...argv];
+}
+
+/** Whether a command line is one of those that `inDirectory` and `serviceCommand` put before the program `argv`. */
 export function isPreparing(line: readonly string[], argv: readonly string[]): boolean {
+  if (line[2] === changeDirectory) return true;
   const isWrapper = [journalProgram, 'prlimit', 'setpriv'].includes(line[0] ?? '');
   return isWrapper && line.at(-argv.length - 1) === '--' && line.at(-argv.length) === argv[0];
 }

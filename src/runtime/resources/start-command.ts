@@ -1,10 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { getPriority, setPriority } from 'node:os';
 
-/** A command to be started in a session of its own. */
+/**
+ * A command to be started in a session of its own. `spawn` waits until it has its directory and its program, so neither may be
+ * one that a user has named: see `Cell.enter` and `inDirectory`.
+ */
 export interface Launch {
   readonly argv: readonly [string, ...string[]];
-  readonly directory: string;
   readonly environment: Readonly<Record<string, string>>;
   /** Open files of this process; to be closed once it has started. */
   readonly stdout: number;
@@ -53,10 +55,10 @@ export function startCommand(
   return child;
 }
 
-function spawned({ argv, directory, environment, stdout, stderr }: Launch): ChildProcess {
+function spawned({ argv, environment, stdout, stderr }: Launch): ChildProcess {
   const [file, ...others] = argv;
   return spawn(file, others, {
-    cwd: directory,
+    cwd: '/',
     detached: true,
     env: environment,
     stdio: ['ignore', stdout, stderr],

@@ -7,6 +7,7 @@ import { readEtcdFile } from '../../../src/features/services/port/etcd-file.ts';
 import { checkWrite, logIn } from '../../../src/features/services/process/etcd/access.ts';
 import { membersOf } from '../../../src/features/services/process/etcd/members.ts';
 import { nodeId } from '../../../src/model/ids.ts';
+import { UserFiles } from '../../../src/runtime/user-paths/user-files.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 
 const usual = { port: 2379, listen: [], advertise: [], remoteWrites: false };
@@ -46,7 +47,7 @@ test('a file that cannot be used closes the port instead of opening it to everyo
   const users = join(directory, 'users');
   const read = (text: string, more: object = {}): EtcdFile | string => {
     writeFileSync(users, text, { mode: 0o600 });
-    return readEtcdFile({ ...usual, users, ...more }, 'test');
+    return readEtcdFile({ ...usual, users, ...more }, 'test', new UserFiles());
   };
   const file = read('\uFEFF# shop\r\n\r\npatroni:a:b é \r\n') as EtcdFile;
   expect(JSON.stringify(file)).not.toContain(logIn(file, 'test', 'patroni', 'a:b é'));

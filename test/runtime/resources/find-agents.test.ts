@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { unitName } from '../../../src/model/unit-name.ts';
 import { findAgents, writableByOthers } from '../../../src/runtime/resources/find-agents.ts';
 import { slicePath } from '../../../src/runtime/resources/unit-groups.ts';
+import { UserPaths } from '../../../src/runtime/user-paths/user-paths.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 
 describe('agents of this host', () => {
@@ -22,7 +23,7 @@ describe('agents of this host', () => {
     return full;
   }
 
-  test('programs are listed by class and name, and what lies beside them is not', () => {
+  test('programs are listed by class and name, and what lies beside them is not', async () => {
     write('ocf/resource.d/heartbeat/nginx', 0o755);
     write('ocf/resource.d/heartbeat/IPaddr2', 0o755);
     write('ocf/resource.d/heartbeat/notes.txt', 0o644);
@@ -40,27 +41,29 @@ describe('agents of this host', () => {
       unitDirectories: [join(directory, 'units'), join(directory, 'none')],
       pluginDirectories: [join(directory, 'plugins')],
     };
-    expect(findAgents(places)).toEqual([
+    expect(await findAgents(places)).toEqual([
       ...['address', 'check', 'container', 'process'],
       ...['ocf:heartbeat:IPaddr2', 'ocf:heartbeat:nginx'],
       ...['lsb:old', 'check:check_http', 'systemd:web'],
     ]);
   });
 
-  test('a program that others can change, itself or through a directory or link, is told', () => {
+  test('a program that others can change, itself or through a directory or link, is told', async () => {
     const path = write('a/b/agent', 0o755);
-    expect(writableByOthers(path)).toBeUndefined();
+    expect(await writableByOthers(path, new UserPaths())).toBeUndefined();
     const link = join(directory, 'link');
     symlinkSync(path, link);
-    expect(writableByOthers(link)).toBeUndefined();
+    expect(await writableByOthers(link, new UserPaths())).toBeUndefined();
     chmodSync(join(directory, 'a'), 0o770);
-    expect(writableByOthers(link)).toMatch(/\/a can be written by others \(mode 770\)/);
+    expect(await writableByOthers(link, new UserPaths())).toMatch(
+      /\/a can be written by others \(mode 770\)/,
+    );
     chmodSync(join(directory, 'a'), 0o755);
     chmodSync(path, 0o757);
-    expect(writableByOthers(path)).toMatch(/agent can be written by others/);
+    expect(await writableByOthers(path, new UserPaths())).toMatch(/agent can be written by others/);
   });
 
-  test('units and slices have the names that systemd gives them', () => {
+  test('units and slices have the names that systemd gives them', async () => {
     expect(['web', 'web.service', 'data.mount', 'a.b'].map(unitName)).toEqual([
       ...['web.service', 'web.service', 'data.mount', 'a.b.service'],
     ]);

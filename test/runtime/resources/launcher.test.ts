@@ -28,7 +28,6 @@ afterEach(() => {
 function launch(...argv: readonly [string, ...string[]]): Promise<Launched> {
   return launcher.launch({
     argv,
-    directory: '/',
     environment: {},
     stdout: nowhere,
     stderr: nowhere,

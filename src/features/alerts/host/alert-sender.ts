@@ -1,12 +1,12 @@
-import { existsSync, lstatSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { endText } from '../../../base/program-end.ts';
 import type { ClusterEvent, Happening } from '../../../model/event.ts';
 import { happeningText } from '../../../model/event-text.ts';
 import { utcText } from '../../../model/utc-time.ts';
-import { readSecurely } from '../../../runtime/pki/secure-files.ts';
 import { type ProgramOptions, programPath, runProgram } from '../../../runtime/run-program.ts';
 import { secretFile } from '../../../runtime/stored-secrets.ts';
+import { isProgram, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import {
   type AlertChannel,
   type AlertNotification,
@@ -75,7 +75,8 @@ export async function sendAlert(
 ): Promise<AlertResult> {
   try {
     const { channel, parameters, secrets } = notification.alert;
-    const settings = { ...parameters, ...readSecrets(secrets) };
+    const paths = new UserPaths(notification.alert.timeoutMs);
+    const settings = { ...parameters, ...(await readSecrets(secrets, paths)) };
     let undelivered: Undelivered = none;
     switch (channel.kind) {
       case 'script':
@@ -88,7 +89,7 @@ export async function sendAlert(
         await sendMail(notification as Of<'mail'>, sendmail);
         break;
       case 'webhook':
-        await postEvent(notification, addressOf(channel.webhook), settings);
+        await postEvent(notification, await addressOf(channel.webhook, paths), settings);
         break;
       case 'syslog':
         undelivered = await writeSyslog(notification as Of<'syslog'>);
@@ -137,18 +138,24 @@ async function notifyEach(
   return { left: failures.map(({ recipient }) => recipient), why };
 }
 
-function readSecrets(secrets: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-  const read = Object.entries(secrets).map(([name, file]) => [name, secretIn(secretFile(file))]);
-  return Object.fromEntries(read);
+async function readSecrets(
+  secrets: Readonly<Record<string, string>>,
+  paths: UserPaths,
+): Promise<Readonly<Record<string, string>>> {
+  const read = Object.entries(secrets).map(async ([name, file]) => [
+    name,
+    await secretIn(secretFile(file), paths),
+  ]);
+  return Object.fromEntries(await Promise.all(read));
 }
 
-const secretIn = (file: string): string =>
-  readSecurely(file, 'secret')
+const secretIn = async (file: string, paths: UserPaths): Promise<string> =>
+  String(await paths.readSecret(file))
     .replace(/^\ufeff/, '')
     .trimEnd();
 
-function addressOf(webhook: string): string {
-  return webhook.startsWith('/') ? secretIn(webhook) : webhook;
+async function addressOf(webhook: string, paths: UserPaths): Promise<string> {
+  return webhook.startsWith('/') ? await secretIn(webhook, paths) : webhook;
 }
 
 async function runScript(
@@ -156,7 +163,7 @@ async function runScript(
   settings: Readonly<Record<string, string>>,
 ): Promise<Undelivered> {
   const { file, to, timeFormat } = alert.channel;
-  checkScript(file);
+  await checkScript(file, new UserPaths(alert.timeoutMs));
   return await notifyEach(to, only, async (recipient) => {
     for (const event of events) {
       const all = { ...settings, ...pacemakerVariables(event, recipient, timeFormat) };
@@ -174,14 +181,14 @@ function bounded(text: string): string {
 }
 
 /** Root runs it, so none else may be able to change it. */
-function checkScript(file: string): void {
-  const found = statSync(file, { throwIfNoEntry: false });
+async function checkScript(file: string, paths: UserPaths): Promise<void> {
+  const found = await paths.stat(file);
   if (found === undefined) throw new AlertError(`${file} is missing on this node`);
-  if (!found.isFile() || (found.mode & 0o111) === 0) {
+  if (!isProgram(found)) {
     throw new AlertError(`${file} is not executable: chmod +x ${file}`);
   }
   for (const path of [file, dirname(file)]) {
-    const { mode, uid } = path === file ? found : lstatSync(path);
+    const { mode = 0, uid } = (path === file ? found : await paths.lstat(path)) ?? {};
     const isOthers = uid !== 0 && uid !== process.geteuid?.();
     if (isOthers || (mode & 0o022) !== 0) {
       throw new AlertError(`${path} can be changed by users other than root, so it is not run`);

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { readSecurely } from '../../../runtime/pki/secure-files.ts';
+import type { UserFiles } from '../../../runtime/user-paths/user-files.ts';
 import { type CoordinationConfig, type CoordinationFile, SASL_REALM } from '../model.ts';
 
 /** What files on this node add to the settings of the coordination service. */
@@ -11,11 +10,14 @@ export interface CoordinationSecrets extends Pick<CoordinationFile, 'superDigest
 }
 
 /** Reads the passwords of the super user and of the users of SASL, and the certificates for clients. The process has no access to these files. */
-export function readCoordinationSecrets({
-  superUser,
-  saslUsers: saslFile,
-  tls,
-}: Pick<CoordinationConfig, 'superUser' | 'saslUsers' | 'tls'>): CoordinationSecrets {
+export function readCoordinationSecrets(
+  {
+    superUser,
+    saslUsers: saslFile,
+    tls,
+  }: Pick<CoordinationConfig, 'superUser' | 'saslUsers' | 'tls'>,
+  files: UserFiles,
+): CoordinationSecrets {
   const trouble: string[] = [];
   const tried: Tried = (read, effect) => {
     try {
@@ -27,12 +29,12 @@ export function readCoordinationSecrets({
     }
   };
   const superDigest =
-    superUser && tried(() => digestIn(superUser), 'without its super user on this node');
+    superUser && tried(() => digestIn(superUser, files), 'without its super user on this node');
   const saslUsers =
     saslFile === undefined
       ? undefined
-      : tried(() => saslUsersIn(saslFile), 'without SASL on this node');
-  return { superDigest, saslUsers, tls: tls && tlsOf(tls, tried), trouble };
+      : tried(() => saslUsersIn(saslFile, files), 'without SASL on this node');
+  return { superDigest, saslUsers, tls: tls && tlsOf(tls, files, tried), trouble };
 }
 
 type Tried = <T>(read: () => T, effect: string) => T | undefined;
@@ -40,13 +42,14 @@ type Tried = <T>(read: () => T, effect: string) => T | undefined;
 /** Without one of its files there is no TLS port: a certificate that clients do not expect would only confuse them. */
 function tlsOf(
   tls: NonNullable<CoordinationConfig['tls']>,
+  files: UserFiles,
   tried: Tried,
 ): CoordinationSecrets['tls'] {
   const texts: Record<string, string> = {};
   for (const part of ['certificate', 'key', 'authority'] as const) {
     const file = tls[part];
     if (file === undefined) continue;
-    const text = tried(() => readFileSync(file, 'utf8'), 'without TLS for clients on this node');
+    const text = tried(() => files.text(file), 'without TLS for clients on this node');
     if (text === undefined) return undefined;
     texts[part] = text;
   }
@@ -54,8 +57,8 @@ function tlsOf(
 }
 
 /** The identity that clients prove by the scheme `digest`: `NAME:BASE64`. */
-function digestIn(file: string): string {
-  const text = readSecurely(file, 'secret').trimEnd();
+function digestIn(file: string, files: UserFiles): string {
+  const text = files.secret(file).trimEnd();
   const [name = ''] = text.split(':', 1);
   if (name === '' || name === text || /\s/.test(text)) {
     throw new Error(`${file} must contain one line NAME:PASSWORD`);
@@ -67,9 +70,9 @@ function digestIn(file: string): string {
  * Users by their names, with the hashes that DIGEST-MD5 needs. Only ASCII: clients do not agree on how other characters are
  * hashed.
  */
-function saslUsersIn(file: string): Readonly<Record<string, string>> {
+function saslUsersIn(file: string, files: UserFiles): Readonly<Record<string, string>> {
   const users = new Map<string, string>();
-  for (const [at, line] of readSecurely(file, 'secret').split(/\r?\n/).entries()) {
+  for (const [at, line] of files.secret(file).split(/\r?\n/).entries()) {
     if (line === '' || line.startsWith('#')) continue;
     const place = `line ${at + 1} of ${file}`;
     const [, name, password] = /^([!-9;-~]+):([!-~]+)$/.exec(line) ?? [];

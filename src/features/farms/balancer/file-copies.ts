@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { copyFile, mkdir, rename, rm, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { isDirectory, isFile, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import { copyPath } from '../core/haproxy-file.ts';
 import type { FarmConfig } from '../model.ts';
 
@@ -11,8 +12,9 @@ type Named = Pick<FarmConfig, 'tls' | 'page'>;
 const companions: readonly string[] = ['', '.rsa', '.dsa', '.ecdsa'].flatMap((type) =>
   ['', '.key', '.issuer', '.ocsp', '.sctl'].map((ending) => `${type}${ending}`),
 );
-/** No certificate or page is that large. */
-const FILE_MAX_BYTES = 16 << 20;
+/** New back ends of the farm wait this long for a mount that hangs. */
+const DIGEST_MS = 2000;
+const COPY_MS = 5000;
 
 /** A file that HAProxy reads together with its own. Its copy is at the path for `of`, followed by `rest`. */
 interface Original {
@@ -22,12 +24,13 @@ interface Original {
 }
 
 /** Changes whenever the certificates or the page change. Empty: the farm has neither. */
-export function filesDigest(farm: Named): string {
+export async function filesDigest(farm: Named): Promise<string> {
   if (farm.tls === undefined && farm.page === undefined) return '';
   const hash = createHash('sha256');
   try {
-    for (const { path, of } of originals(farm)) {
-      const found = statSync(path, { throwIfNoEntry: false });
+    const paths = new UserPaths(DIGEST_MS);
+    for (const { path, of } of await originals(farm, paths)) {
+      const found = await paths.stat(path);
       hash.update(`${of} ${path} ${found?.ino}:${found?.size}:${found?.mtimeMs}\n`);
     }
   } catch (error) {
@@ -43,13 +46,13 @@ export async function copyFiles(copies: string, digest: string, farm: Named): Pr
   const fresh = `${digest}.new`;
   await rm(join(copies, fresh), { recursive: true, force: true });
   await mkdir(join(copies, fresh), { recursive: true, mode: 0o700 });
-  for (const { path, of, rest } of originals(farm)) {
-    const found = await stat(path);
-    if (!found.isFile()) continue;
-    if (found.size > FILE_MAX_BYTES) throw new Error(`${path} is larger than 16 MiB`);
+  const paths = new UserPaths(COPY_MS);
+  for (const { path, of, rest } of await originals(farm, paths)) {
+    const found = await paths.stat(path);
+    if (found !== undefined && !isFile(found)) continue;
     const target = `${copyPath(copies, fresh, of)}${rest}`;
     await mkdir(dirname(target), { recursive: true, mode: 0o700 });
-    await copyFile(path, target);
+    await writeFile(target, await paths.read(path), { mode: 0o600 });
   }
   await rename(join(copies, fresh), join(copies, digest));
 }
@@ -69,17 +72,21 @@ export function withOriginals(text: string, copies: string, digest: string, farm
     .replaceAll(copyPath(copies, digest, 'page'), farm.page ?? '');
 }
 
-function originals({ tls, page }: Named): readonly Original[] {
-  const pages: readonly Original[] =
-    page !== undefined && existsSync(page) ? [{ path: page, of: 'page', rest: '' }] : [];
+async function originals({ tls, page }: Named, paths: UserPaths): Promise<readonly Original[]> {
+  const hasPage = page !== undefined && (await paths.stat(page)) !== undefined;
+  const pages: readonly Original[] = hasPage ? [{ path: page, of: 'page', rest: '' }] : [];
   if (tls === undefined) return pages;
   const { certificate } = tls;
-  const rests = statSync(certificate, { throwIfNoEntry: false })?.isDirectory()
-    ? readdirSync(certificate)
-        .filter((name) => !name.startsWith('.'))
-        .toSorted()
-        .map((name) => `/${name}`)
-    : companions.filter((rest) => existsSync(`${certificate}${rest}`));
+  const namesIn = async (directory: string): Promise<readonly string[]> =>
+    (await paths.stat(directory)) === undefined ? [] : await paths.list(directory);
+  let rests: readonly string[];
+  if (isDirectory(await paths.stat(certificate))) {
+    const names = (await namesIn(certificate)).filter((name) => !name.startsWith('.'));
+    rests = names.toSorted().map((name) => `/${name}`);
+  } else {
+    const names = await namesIn(dirname(certificate));
+    rests = companions.filter((rest) => names.includes(`${basename(certificate)}${rest}`));
+  }
   const of = 'certificate';
   return [
     ...rests.map((rest): Original => ({ path: `${certificate}${rest}`, of, rest })),

@@ -119,17 +119,17 @@ export class HaproxyRunner implements Runner {
       farm,
       servers.filter(({ name }) => names.has(name)),
     );
-    await this.#write(this.#freshSettings(needs), servers, farm);
+    await this.#write(await this.#freshSettings(needs), servers, farm);
     this.#feed(farm, this.#servers);
   }
 
-  #freshSettings(needs: FarmNeeds): string {
+  async #freshSettings(needs: FarmNeeds): Promise<string> {
     const now = performance.now();
     const files = `${needs.farm.tls?.certificate} ${needs.farm.page}`;
     if (files !== this.#files || now - this.#filesAt >= FILES_EVERY_MS) {
       this.#files = files;
       this.#filesAt = now;
-      this.#digest = filesDigest(needs.farm);
+      this.#digest = await filesDigest(needs.farm);
     }
     return settingsText(needs.farm, { ...needs, filesDigest: this.#digest });
   }

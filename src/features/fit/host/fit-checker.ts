@@ -1,12 +1,11 @@
-import { statfs } from 'node:fs/promises';
 import { freemem, totalmem } from 'node:os';
 import { howEnded } from '../../../base/program-end.ts';
 import { dataDirectory } from '../../../model/data-directory.ts';
 import type { InstanceId, NodeId } from '../../../model/ids.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
+import { HangingPathError, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import type { CheckEnd, FitSample, Space } from '../model/fit-finding.ts';
 import type { FitCheck } from '../model/protocol.ts';
-import { limitedFileCall } from './file-calls.ts';
 import { PostgresqlLag } from './postgresql-lag.ts';
 
 /** A longer check counts as a bad one. */
@@ -17,8 +16,6 @@ const LINE_MAX = 300;
 export class FitChecker {
   readonly #node: NodeId;
   readonly #lags = new Map<InstanceId, PostgresqlLag>();
-  /** Questions about file systems: a dead file server may never answer, and each one occupies a thread. */
-  readonly #asked = new Map<string, Promise<Space | string>>();
 
   constructor(node: NodeId) {
     this.#node = node;
@@ -29,7 +26,7 @@ export class FitChecker {
     const directory = path ?? dataDirectory(copy);
     const [lagFound, disk, end] = await Promise.all([
       lag === undefined ? undefined : this.#lagOf(copy, directory),
-      diskFree === undefined ? undefined : this.#diskOf(directory ?? '/'),
+      diskFree === undefined ? undefined : spaceAt(directory ?? '/'),
       check === undefined ? undefined : this.#run(check, copy),
     ]);
     return {
@@ -53,21 +50,6 @@ export class FitChecker {
     return await known.measure(directory, hasPrimary, isPrimaryElsewhere);
   }
 
-  async #diskOf(path: string): Promise<Space | string> {
-    const asked = this.#asked.get(path) ?? this.#ask(path);
-    const { promise: late, resolve } = Promise.withResolvers<string>();
-    const timer = setTimeout(() => resolve(`${path} does not answer`), CHECK_MS);
-    const answer = await Promise.race([asked, late]);
-    clearTimeout(timer);
-    return answer;
-  }
-
-  #ask(path: string): Promise<Space | string> {
-    const asked = spaceAt(path).finally(() => this.#asked.delete(path));
-    this.#asked.set(path, asked);
-    return asked;
-  }
-
   async #run(line: string, { instance }: FitCheck): Promise<CheckEnd | string> {
     const end = await runProgram(['/bin/sh', '-c', line], {
       env: { HOLDFAST_INSTANCE: instance, HOLDFAST_NODE: this.#node },
@@ -83,9 +65,10 @@ export class FitChecker {
 /** The space as df(1) counts: without what only root may use. */
 async function spaceAt(path: string): Promise<Space | string> {
   try {
-    const { blocks, bfree, bavail, bsize } = await limitedFileCall(() => statfs(path));
+    const { blocks, bfree, bavail, bsize } = await new UserPaths(CHECK_MS).space(path);
     return { freeBytes: bavail * bsize, totalBytes: (blocks - bfree + bavail) * bsize };
   } catch (error) {
+    if (error instanceof HangingPathError) return error.message;
     return `${path} cannot be read (${(error as NodeJS.ErrnoException).code})`;
   }
 }

@@ -1,10 +1,10 @@
-import { readFile, readlink, stat } from 'node:fs/promises';
+import { readlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { endText } from '../../../base/program-end.ts';
 import { asUser } from '../../../runtime/resources/service-command.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
+import { HangingPathError, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import type { ReplicaLag } from '../model/fit-finding.ts';
-import { limitedFileCall } from './file-calls.ts';
 import { MissedPrimary } from './missed-primary.ts';
 
 const TIMEOUT_MS = 5000;
@@ -74,14 +74,17 @@ export class PostgresqlLag {
 /** The server, from `postmaster.pid`: process, directory, start time, port and directory of the socket, one in each line. */
 async function findServer(directory: string): Promise<Server | string> {
   const path = join(directory, 'postmaster.pid');
+  const none = `no PostgreSQL server runs in ${directory}`;
   try {
-    const text = await limitedFileCall(() => readFile(path, 'utf8'));
-    const { uid, gid } = await limitedFileCall(() => stat(path));
+    const paths = new UserPaths(TIMEOUT_MS);
+    const text = String(await paths.read(path));
+    const facts = await paths.stat(path);
+    if (facts === undefined) return none;
     const [pid = '', , , port = '', socketDirectory = ''] = text.split('\n');
     const program = await readlink(`/proc/${pid}/exe`);
     const psql = join(dirname(program), 'psql');
-    return { psql, user: String(uid), group: String(gid), port, socketDirectory };
-  } catch {
-    return `no PostgreSQL server runs in ${directory}`;
+    return { psql, user: String(facts.uid), group: String(facts.gid), port, socketDirectory };
+  } catch (error) {
+    return error instanceof HangingPathError ? error.message : none;
   }
 }

@@ -1,20 +1,23 @@
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
-import { readSecurely } from '../../../runtime/pki/secure-files.ts';
+import type { UserFiles } from '../../../runtime/user-paths/user-files.ts';
 import type { DiscoveryConfig } from '../model/discovery.ts';
 import { type EtcdFile, type EtcdTls, tokenHash, userToken } from '../model/etcd.ts';
 
 type EtcdConfig = NonNullable<DiscoveryConfig['etcd']>;
 
 /** Reads the passwords and certificates. A text says why they cannot be used: the port must stay closed then. */
-export function readEtcdFile(config: EtcdConfig, clusterId: string): EtcdFile | string {
+export function readEtcdFile(
+  config: EtcdConfig,
+  clusterId: string,
+  files: UserFiles,
+): EtcdFile | string {
   const { users, tls, ...others } = config;
   try {
     return {
       ...others,
-      users: users === undefined ? undefined : usersIn(users, clusterId),
-      tls: tls && tlsOf(tls),
+      users: users === undefined ? undefined : usersIn(users, clusterId, files),
+      tls: tls && tlsOf(tls, files),
     };
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
@@ -22,8 +25,9 @@ export function readEtcdFile(config: EtcdConfig, clusterId: string): EtcdFile | 
   }
 }
 
-function usersIn(path: string, clusterId: string): readonly string[] {
-  const lines = readSecurely(path, 'secret')
+function usersIn(path: string, clusterId: string, files: UserFiles): readonly string[] {
+  const lines = files
+    .secret(path)
     .split(/\r\n?|\n/)
     .map((line) => line.trim());
   const users = lines.flatMap((line, at) => {
@@ -38,8 +42,8 @@ function usersIn(path: string, clusterId: string): readonly string[] {
   return users;
 }
 
-function tlsOf(paths: NonNullable<EtcdConfig['tls']>): EtcdTls {
-  const read = (path = ''): string => readFileSync(path, 'utf8');
+function tlsOf(paths: NonNullable<EtcdConfig['tls']>, files: UserFiles): EtcdTls {
+  const read = (path = ''): string => files.text(path);
   const [certificate, key] = [read(paths.certificate), read(paths.key)];
   const authority = paths.authority === undefined ? undefined : read(paths.authority);
   try {
@@ -47,8 +51,8 @@ function tlsOf(paths: NonNullable<EtcdConfig['tls']>): EtcdTls {
     for (const text of [certificate, authority ?? certificate]) new X509Certificate(text);
     if (key === '') throw new Error('the key is empty');
   } catch (error) {
-    const files = Object.values(paths).join(', ');
-    throw new Error(`${files} must be PEM files, and the key that of the certificate (${error})`);
+    const names = Object.values(paths).join(', ');
+    throw new Error(`${names} must be PEM files, and the key that of the certificate (${error})`);
   }
   return { certificate, key, authority };
 }

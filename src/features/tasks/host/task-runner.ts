@@ -230,7 +230,6 @@ export class TaskRunner {
     try {
       launched = await launcher.launch({
         argv: cell.enter(['/bin/sh', '-c', waitForCommand, 'sh', files.endPath, ...command.argv]),
-        directory: command.directory,
         environment: {
           ...this.#variables(followed),
           ...(unit === undefined ? {} : { PATH: this.#unitPath }),
