@@ -1,6 +1,7 @@
 import { inRankOrder, type Ranked } from '../base/ranked.ts';
 import * as registry from '../features/problems.ts';
 import type { ClusterConfig } from '../model/config.ts';
+import type { SectionMetric } from '../model/section-metric.ts';
 import type { StatusReport } from './requests.ts';
 import type { ProblemCode, StatusProblem } from './status-problem.ts';
 
@@ -16,6 +17,8 @@ export interface FeatureStatus<Code extends ProblemCode = never> extends Ranked 
   readonly meanings: Readonly<Record<Code, string>>;
   /** The codes of problems that usually end once the resources run; they are listed after their causes. */
   readonly consequences?: readonly ProblemCode[];
+  /** Its gauges in `holdfast metrics`, beside those of its section. */
+  metrics?(status: StatusReport): readonly SectionMetric[];
   /** The feature's line at the end of the status screen; undefined: it has none. */
   line?(status: StatusReport): string | undefined;
   /** The names that shells complete for an argument of commands. */

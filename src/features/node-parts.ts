@@ -4,6 +4,7 @@ export { featureNode as alerts } from './alerts/node.ts';
 export { featureNode as coordination } from './coordination/node.ts';
 export { featureNode as farms } from './farms/node.ts';
 export { featureNode as fit } from './fit/node.ts';
+export { featureNode as health } from './health/node.ts';
 export { featureNode as legacy } from './legacy/node.ts';
 export { featureNode as mirrors } from './mirrors/node.ts';
 export { featureNode as patch } from './patch/node.ts';

@@ -4,6 +4,7 @@ export { featurePort as alerts } from './alerts/port.ts';
 export { featurePort as coordination } from './coordination/port.ts';
 export { featurePort as farms } from './farms/port.ts';
 export { featurePort as fit } from './fit/port.ts';
+export { featurePort as health } from './health/port.ts';
 export { featurePort as libvirt } from './libvirt/port.ts';
 export { featurePort as mirrors } from './mirrors/port.ts';
 export { featurePort as patch } from './patch/port.ts';

@@ -60,6 +60,7 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
   'promoted-limit': 'ban',
 
   failed: 'failure',
+  unanswered: 'failure',
   'too-many-failures': 'failure',
   'backs-off': 'failure',
   blocked: 'failure',

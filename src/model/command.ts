@@ -3,6 +3,7 @@ import type { DrbdChange } from './drbd.ts';
 import type { LocalHappening } from './event.ts';
 import type { Eviction } from './eviction.ts';
 import type { FenceAction, FenceCause, FenceTry } from './fencing.ts';
+import type { HealthCommand } from './health/health-status.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
 import type { BehindCause } from './progress.ts';
@@ -309,6 +310,8 @@ export type Command = (
       readonly assignment: number;
       readonly unfit: Pick<Unfit, 'reason' | 'isBehind'> | undefined;
     }
+  /** What a node has found or decided about a check of `health:`. Since feature level 14. */
+  | HealthCommand
   /** A node has repaired a resource without a restart, such as an address that was deleted. For the history only. */
   | {
       readonly kind: 'mended';

@@ -4,6 +4,7 @@ import { clockDifferenceText, spanText } from './duration.ts';
 import type { ClusterEvent, Happening, LocalHappening } from './event.ts';
 import { evictionText } from './eviction.ts';
 import type { FenceCause } from './fencing.ts';
+import { healthEventText } from './health/health-text.ts';
 import { listText, reasonText } from './reason-text.ts';
 import { shownFailure, shownText } from './stored-texts.ts';
 
@@ -109,6 +110,10 @@ export function happeningText(what: Happening): string {
       return what.text === undefined
         ? `${what.instance} on ${what.node} is fit again`
         : `${what.instance} on ${what.node} is not fit: ${what.text}`;
+    case 'unanswered':
+    case 'answered':
+    case 'brake-released':
+      return healthEventText(what);
     case 'mended':
       return `${what.instance} was repaired on ${what.node}: ${what.text}`;
     case 'asked':

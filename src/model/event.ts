@@ -1,5 +1,6 @@
 import type { Eviction } from './eviction.ts';
 import type { FenceAction, FenceCause } from './fencing.ts';
+import type { HealthHappening } from './health/health-status.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
 import type { BehindCause } from './progress.ts';
@@ -235,6 +236,7 @@ export type Happening =
       readonly node: NodeId;
       readonly text: string | undefined;
     }
+  | HealthHappening
   /** A running resource was repaired without a restart. */
   | {
       readonly kind: 'mended';

@@ -58,6 +58,7 @@ const steps: Steps = {
   'node-lost': nodeStatus,
   'node-health': nodeStatus,
   'not-connected': nodeStatus,
+  unanswered: ({ resource }) => look(`logs --resource=${resource}`),
   'not-ready': nodeStatus,
   'not-joined': nodeStatus,
   'remote-offline': ({ connection }) => look(`why ${connection}`),

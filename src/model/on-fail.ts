@@ -16,7 +16,8 @@ export function onFailOf(
   { instance, action, check }: Pick<Failure, 'instance' | 'action' | 'check'>,
 ): OnFail | undefined {
   const primitive = primitiveById(config, primitiveOf(instance));
-  if (primitive === undefined) return undefined;
+  // The node that has judged an unanswered check has respected `on-fail` already.
+  if (primitive === undefined || check === 'health') return undefined;
   const word = check === 'probe' ? check : words[action];
   if (word !== undefined) return onFailOfOperation(config, primitive, word);
   const monitor = failedMonitor(primitive, check);

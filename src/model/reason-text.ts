@@ -58,6 +58,7 @@ const texts: Texts = {
     device === undefined
       ? `${node} does not reach the addresses in reach`
       : `no carrier on ${device} of ${node}`,
+  unanswered: ({ resource, node, text }) => `${resource} did not answer on ${node} (${text})`,
   'not-ready': ({ node, resource, text }) => `${node} is not ready for ${resource} (${text})`,
   'not-joined': ({ node }) => `${node} is not online`,
   'remote-offline': ({ node, connection }) =>

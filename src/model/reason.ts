@@ -234,6 +234,14 @@ export type Reason =
       readonly device: string | undefined;
       readonly score: number;
     }
+  /** The service, or its copy, did not answer its check on the node. The other nodes have the score. */
+  | {
+      readonly rule: 'unanswered';
+      readonly resource: ResourceId;
+      readonly node: NodeId;
+      readonly text: string;
+      readonly score: number;
+    }
   /** The node reports that it lacks something that the resource needs, and others do not. */
   | {
       readonly rule: 'not-ready';

@@ -1,6 +1,7 @@
 import type { Behind } from './behind.ts';
 import type { MonitorConfig } from './config.ts';
 import type { Eviction } from './eviction.ts';
+import type { HealthStatus } from './health/health-status.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
 import type { Reason } from './reason.ts';
@@ -25,6 +26,8 @@ export interface ClusterStatus {
    * this order.
    */
   readonly interrupted?: readonly Interrupted[];
+  /** What the checks of `health:` have found. Since feature level 14. */
+  readonly health?: readonly HealthStatus[] | undefined;
   /** The cluster's feature level: a program that knows less cannot take part. Undefined: 1. */
   readonly level?: number;
   /** Set from `cluster stop` until the cluster starts again. */
@@ -210,7 +213,9 @@ export interface Failure {
   /** It has led to the fencing of its node (`on-fail: fence`). Since feature level 12. */
   readonly fences?: true;
   /** The check whose `on-fail` applies; absent: the first monitor. Since feature level 12. */
-  readonly check?: FailedMonitor | 'probe';
+  readonly check?: FailedMonitor | 'probe' | 'health';
+  /** It hangs: its processes are killed if its stop takes longer than this. Since feature level 14, like `health`. */
+  readonly stopWithinMs?: number | undefined;
 }
 
 /** What distinguishes the monitors of a resource. */

@@ -1,3 +1,4 @@
+import { featureStatuses } from '../api/feature-status.ts';
 import { problemsOf } from '../api/problems.ts';
 import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
@@ -32,7 +33,8 @@ export function metricsText(status: StatusReport | undefined): string {
 }
 
 function metricsOf(status: StatusReport): readonly Metric[] {
-  const byName = Map.groupBy(status.metrics ?? [], ({ name }) => name);
+  const ofFeatures = featureStatuses.flatMap((feature) => feature.metrics?.(status) ?? []);
+  const byName = Map.groupBy([...(status.metrics ?? []), ...ofFeatures], ({ name }) => name);
   const ofSections = [...byName].map(([name, samples]) =>
     many(name, samples[0]?.help ?? '', samples),
   );

@@ -196,6 +196,35 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
     { kind: 'degraded', instance: web, node: alpha, text: 'load is high' },
     'web is degraded on alpha: load is high',
   ],
+  unanswered: [
+    {
+      kind: 'unanswered',
+      resource: resourceId('site'),
+      node: alpha,
+      isCopy: false,
+      forMs: 1000,
+      step: 'move',
+      text: 'connection refused',
+      askedBy: [bravo],
+      isOutside: true,
+    },
+    'site on alpha does not answer other nodes (bravo): connection refused. It moves',
+  ],
+  answered: [
+    {
+      kind: 'answered',
+      resource: resourceId('site'),
+      node: alpha,
+      isCopy: false,
+      downMs: 1240,
+      agoMs: 0,
+    },
+    'site answers on alpha, after 1.2 s without answers',
+  ],
+  'brake-released': [
+    { kind: 'brake-released', resource: resourceId('site'), node: alpha },
+    'site on alpha is restarted or moved again if it stops answering',
+  ],
   fitness: [
     { kind: 'fitness', instance: web, node: alpha, text: 'it is 24 MB behind its primary' },
     'web on alpha is not fit: it is 24 MB behind its primary',

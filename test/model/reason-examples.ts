@@ -35,6 +35,10 @@ export const reasonExamples: { readonly [R in Reason['rule']]: readonly [Reason,
     { rule: 'node-unsteady', node: alpha, losses: 3, untilMs: 0 },
     'alpha was lost 3 times within an hour, too often to get resources now',
   ],
+  unanswered: [
+    { rule: 'unanswered', resource: web, node: alpha, text: 'status 500', score: 40_000 },
+    'web did not answer on alpha (status 500)',
+  ],
   'not-connected': [
     { rule: 'not-connected', node: alpha, device: 'eth1', score: 100_000 },
     'no carrier on eth1 of alpha',

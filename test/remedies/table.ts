@@ -4,13 +4,19 @@
  * A new one gets a case in `of-status.ts` or `of-why.ts`, which takes about four lines, or in `on-hosts.ts`. If its problem
  * needs more, a test in `test/e2e` or `test/machines` calls `follow`.
  */
+import { ofHealth } from './of-health.ts';
 import { ofStatus } from './of-status.ts';
 import { ofDoctor, ofWhy } from './of-why.ts';
 import type { RemedyCase } from './scene.ts';
 
 export { looks, onHosts, recovery } from './on-hosts.ts';
 
-export const inSimulation: readonly RemedyCase[] = [...ofStatus, ...ofWhy, ...ofDoctor];
+export const inSimulation: readonly RemedyCase[] = [
+  ...ofStatus,
+  ...ofHealth,
+  ...ofWhy,
+  ...ofDoctor,
+];
 
 /** Tests that check more than `follow` does. Each file has that text, and executes it. */
 export const testedElsewhere: readonly {

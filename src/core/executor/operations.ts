@@ -24,7 +24,10 @@ export function orderedOperation(id: number, order: Order, work: Work): Operatio
       return operation(id, order, work, 'start', { timeoutMs: startTimeoutMs, meta });
     }
     case 'stop': {
-      const timeoutMs = operations.stopTimeoutMs;
+      const timeoutMs = Math.min(
+        operations.stopTimeoutMs,
+        work.stopWithinMs ?? Number.POSITIVE_INFINITY,
+      );
       return operation(id, order, work, 'stop', { timeoutMs, meta: {} });
     }
     case 'promote': {
@@ -93,7 +96,7 @@ export function stopStepOperation(id: number, order: Order, work: Work, step: St
       return probeOperation(id, order, work);
     case 'stop':
     case 'stop-again':
-      return orderedOperation(id, order, work);
+      return orderedOperation(id, order, { ...work, stopWithinMs: undefined });
   }
 }
 

@@ -17,8 +17,8 @@ import type { Reports } from './work/reports.ts';
 /** What a feature adds to the agent's machine. Only `part` has memory; the other methods read the applied state. */
 export interface FeatureNode extends Ranked {
   part?(around: PartAround): NodePart | readonly NodePart[];
-  /** Its fields of the status report; none if the cluster does not use the feature. */
-  report?(context: NodeContext): Partial<StatusReport>;
+  /** Its fields of the status report; none if the cluster does not use the feature. `assumed`: as in `PartAround`. */
+  report?(context: NodeContext, assumed: ClusterState | undefined): Partial<StatusReport>;
   /** Clients can wait for changes of this. */
   readonly watched?: Watched;
   /** Whether the log has given a node work of this feature. The node leaves the cluster only when that is over. */
@@ -44,6 +44,8 @@ export interface PartAround {
   readonly rejoin: (incarnation: number, context: NodeContext) => boolean;
   /** When the heart does that by itself. */
   readonly deadlines: Pick<HeartDeadlines, 'inherited' | 'set'>;
+  /** The state by which this node acts while it continues without a quorum. */
+  readonly assumed: () => ClusterState | undefined;
   /** Number of processors of this host. */
   readonly processors: number;
 }

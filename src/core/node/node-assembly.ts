@@ -170,6 +170,7 @@ export class NodeAssembly {
       mayStart: (incarnation) => this.gates.isOpen(incarnation) && this.heartLink.isGuarded,
       rejoin: (incarnation, context) => this.membership.rejoin(incarnation, context),
       deadlines: this.deadlines,
+      assumed: () => this.interim.state,
       processors: start.processors ?? 1,
     };
     this.loss = new LossController(

@@ -6,6 +6,7 @@ import { resourceContains } from '../../model/resources.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { record } from './event-log.ts';
 import { endStopFencing } from './fencing.ts';
+import { releaseBrakes } from './health.ts';
 import { UNFINISHED_MIGRATION_LEVEL } from './migrations.ts';
 import { endLocks } from './shutdown-locks.ts';
 import type { State } from './state.ts';
@@ -24,7 +25,8 @@ export function cleanup(state: State, command: Asked): Outcome {
     isMeant(state, command, instance, node),
   );
   const isTrusted = forgetLosses(state, command);
-  const isChanged = forgetFailures(state, command) || isUnlocked || isTrusted;
+  const isReleased = releaseBrakes(state, command);
+  const isChanged = forgetFailures(state, command) || isUnlocked || isTrusted || isReleased;
   return isChanged ? noted(state, command) : unchanged;
 }
 

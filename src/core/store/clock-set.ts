@@ -32,6 +32,7 @@ export function clockSet(
   moveValues(state.orders, move);
   state.failures = move(state.failures);
   state.locks = move(state.locks);
+  state.health &&= move(state.health);
   state.wishes = move(state.wishes);
   state.fencing = move(state.fencing);
   state.halt = move(state.halt);

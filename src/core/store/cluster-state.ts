@@ -30,6 +30,7 @@ import { localEvents, record } from './event-log.ts';
 import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } from './fencing.ts';
 import { fitness } from './fitness.ts';
 import { halt } from './halt.ts';
+import { health } from './health.ts';
 import { degraded, failure, found, order, restored, result, unprobedCopies } from './instances.ts';
 import { assertInvariants } from './invariants.ts';
 import type { MemberMarks } from './member-table.ts';
@@ -277,6 +278,7 @@ export class ClusterState {
       failures: state.failures,
       locks: state.locks,
       interrupted: state.interrupted,
+      ...(state.health && { health: state.health }),
       tickets: sortedEntries(state.sections.of(tickets)).map(([, status]) => status),
       kept: Object.fromEntries(sortedEntries(state.sections.of(kept))),
       level: state.level,
@@ -422,6 +424,8 @@ export class ClusterState {
         return degraded(state, command);
       case 'fitness':
         return fitness(state, command);
+      case 'health':
+        return health(state, command);
       case 'mended':
         return restored(state, command);
       case 'local-events':

@@ -10,6 +10,7 @@ import { resourceById } from '../../model/resources.ts';
 import { sharedWitnessesIn, withWitnessRole } from '../../model/shared-witness.ts';
 import { record } from './event-log.ts';
 import { forgetChecks, noteDisks } from './fencing.ts';
+import { forgetChangedChecks, trustNode } from './health.ts';
 import { forgetLeftovers, recallCopies } from './instances.ts';
 import { pruneInterrupted } from './interrupted.ts';
 import { noteKeepers } from './members.ts';
@@ -65,6 +66,7 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
   recallCopies(state, command.atMs);
   forgetLeftovers(state);
   forgetOutdatedFailures(state, before);
+  forgetChangedChecks(state, before);
   pruneInterrupted(state);
   forgetChecks(state, before);
   noteDisks(state, before);
@@ -89,6 +91,7 @@ export function wish(state: State, command: Of<'wish'>): Outcome {
   if (state.config === undefined || resourceById(state.config, asked.resource) === undefined) {
     return refused('not-found', `there is no resource ${asked.resource}`);
   }
+  if (asked.kind === 'move') trustNode(state, asked.resource, asked.to);
   const id = state.nextWish;
   state.nextWish += 1;
   const others = state.wishes.filter(

@@ -3,6 +3,7 @@ import type { Command } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { record } from './event-log.ts';
+import { forgetIncidents } from './health.ts';
 import type { State } from './state.ts';
 
 type HaltCommand = Extract<Command, { kind: 'halt' }>;
@@ -17,6 +18,7 @@ export function halt(state: State, command: HaltCommand): Outcome {
   }
   if (state.halt?.until === until) return unchanged;
   state.halt = { by, sinceMs: atMs, until };
+  forgetIncidents(state);
   record(state, atMs, { kind: 'cluster-stopping', by });
   // Sorted, so that every node records the same events, also one that was restored from a snapshot.
   for (const { node, presence } of sortedBy(state.members.values(), (member) => member.node)) {

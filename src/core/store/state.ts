@@ -2,6 +2,7 @@ import type { ClusterSecrets } from '../../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { type FencingStatus, noFencingStatus } from '../../model/fencing.ts';
+import type { HealthStatus } from '../../model/health/health-status.ts';
 import { type InstanceId, instanceId, type NodeId, nodeId } from '../../model/ids.ts';
 import type { Wish } from '../../model/plan.ts';
 import type { Failure, HaltStatus, Interrupted, Order, ShutdownLock } from '../../model/status.ts';
@@ -37,6 +38,8 @@ export interface State {
   failures: readonly Failure[];
   locks: readonly ShutdownLock[];
   interrupted: readonly Interrupted[];
+  /** Undefined before the first report about a check. */
+  health?: readonly HealthStatus[] | undefined;
   wishes: readonly Wish[];
   fencing: FencingStatus;
   halt: HaltStatus | undefined;

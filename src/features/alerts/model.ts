@@ -102,6 +102,9 @@ export function alertKindOf(what: Happening): AlertKind | undefined {
     case 'forced':
     case 'degraded':
     case 'fitness':
+    case 'unanswered':
+    case 'answered':
+    case 'brake-released':
     case 'mended':
     case 'service-address':
     case 'task-failed':

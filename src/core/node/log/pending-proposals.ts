@@ -106,6 +106,7 @@ export function aged(command: Command, waitedMs: number): Command {
   switch (command.kind) {
     case 'result':
     case 'failure':
+    case 'health':
       return { ...command, agoMs: (command.agoMs ?? 0) + waitedMs };
     case 'local-events': {
       const reports = command.reports.map((item) => ({ ...item, agoMs: item.agoMs + waitedMs }));

@@ -53,6 +53,7 @@ export function statusReport(
     logTroubles,
     peersLateMs,
     hearsForMs,
+    assumed,
   }: OwnKnowledge,
 ): StatusReport {
   const { state, view } = context;
@@ -92,7 +93,7 @@ export function statusReport(
     ...firstStartReport(context),
     ...unprobedReport(context, planned?.settled === false),
     fencing: fencingReport(context),
-    ...featureReports(context),
+    ...featureReports(context, assumed),
     ...(metrics.length === 0 ? {} : { metrics }),
     settled: planned?.settled ?? false,
     mayStop: mayStop(context),
@@ -122,8 +123,11 @@ function unprobedReport(
   return unprobed.length === 0 ? {} : { unprobed };
 }
 
-function featureReports(context: NodeContext): Partial<StatusReport> {
-  return Object.assign({}, ...featureNodes.map((feature) => feature.report?.(context)));
+function featureReports(
+  context: NodeContext,
+  assumed: ClusterState | undefined,
+): Partial<StatusReport> {
+  return Object.assign({}, ...featureNodes.map((feature) => feature.report?.(context, assumed)));
 }
 
 function raftReport(context: NodeContext): StatusReport['raft'] {

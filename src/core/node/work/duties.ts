@@ -109,6 +109,7 @@ export function workOf(state: ClusterState, instance: InstanceId, self: NodeId):
     ...{ primitive, shape },
     isOnlyDemoted: isOnlyDemoted(state.config, primitive, shape),
     isKept: mayContinue,
+    stopWithinMs: state.instance(instance, self)?.failed?.stopWithinMs,
     endsWithLease:
       isBound(instance, shape) && !mayContinue && endsWithLease(state.config, primitive),
     mayOverlap: mayOverlap(settingsOf(state.config, id), state.level),

@@ -15,6 +15,7 @@ import { nodeAt, partOf, readSituation, type Situation } from '../situation.ts';
 import { type Ties, tiedUnits } from '../ties.ts';
 import type { Instance, Unit } from '../units.ts';
 import { behindBans, behindCopies, isProbeDeferred, staysWishes } from './behind-nodes.ts';
+import { healthWishes } from './health-wishes.ts';
 import { Names } from './names.ts';
 import { outdatedCopies } from './outdated-copies.ts';
 import { readinessWishes } from './readiness-wishes.ts';
@@ -81,8 +82,8 @@ export function askPolicy(
     if (stays.size > wanted.stays.length) continue;
     const early = movesTooEarly(situation, ties, placements, held);
     if (early.size === 0) {
-      const times = [config.recheckAtMs, warmWishes(situation).recheckAtMs].flatMap(
-        (at) => at ?? [],
+      const times = [config, warmWishes(situation), healthWishes(situation)].flatMap(
+        ({ recheckAtMs }) => recheckAtMs ?? [],
       );
       const recheckAtMs = times.length === 0 ? undefined : Math.min(...times);
       return { decision, names, placements, moves, waiting, copies, recheckAtMs };
@@ -141,6 +142,7 @@ function inputFor(
       ...connectionWishes(situation),
       ...readinessWishes(situation),
       ...warmWishes(situation).bans,
+      ...healthWishes(situation).bans,
       ...wishes,
     ],
   };

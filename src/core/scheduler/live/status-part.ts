@@ -194,7 +194,8 @@ function failedInput(
   }
   // A copy that stays stopped is banned from its node instead: after a failure the policy would stop all copies.
   const isBanned = home !== undefined && lasting.stopped.has(primitive.id);
-  if (state !== 'failed' || isBanned || failure?.isCleared === true) return undefined;
+  const isPlainRestart = failure?.isCleared === true || failure?.check === 'health';
+  if (state !== 'failed' || isBanned || isPlainRestart) return undefined;
   const task = failure?.action;
   if (task === 'start') return { task, intervalMs: 0 };
   if (task === 'promote' || task === 'demote') {

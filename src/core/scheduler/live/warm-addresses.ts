@@ -7,6 +7,8 @@
  */
 
 import { copyKey, leftOutCopies } from '../../../model/fitness.ts';
+import { unansweringCopies } from '../../../model/health/health-status.ts';
+import { primitiveOf } from '../../../model/ids.ts';
 import type { Reason, ReasonOf } from '../../../model/reason.ts';
 import { isWarm } from '../../../model/warm-standby.ts';
 import { localAt } from '../facts.ts';
@@ -16,6 +18,7 @@ import type { BanInput } from '../policy/input.ts';
 import type { Situation } from '../situation.ts';
 import type { Instance, Part, Unit } from '../units.ts';
 import { copiesName } from '../warm-split.ts';
+import { isRestartedAfterMove, unansweredOn } from './health-wishes.ts';
 
 /** Time for the restart of a failed server: a move would not bring clients back sooner. */
 export const RESTART_GRACE_MS = 250;
@@ -89,7 +92,7 @@ function wishesOf(situation: Situation, units: WarmUnits): WarmWishes {
   const { parts } = units.addresses;
   const resource = parts[0]?.primitive.id ?? units.addresses.id;
   const holders = new Set(parts.flatMap(({ instances }) => instances.flatMap(placesOf)));
-  const standbys = standbysOf(situation, units).filter(
+  const standbys = standbysOf(situation, units, holders).filter(
     ({ node }) => node.behind === undefined || holders.has(node.index),
   );
   const working = standbys.filter(({ missing }) => missing === undefined);
@@ -117,14 +120,20 @@ function wishesOf(situation: Situation, units: WarmUnits): WarmWishes {
     const better = working.map(({ node: { id } }): BanInput => {
       return { resource, node: id, score, reason: { ...reason, score }, isHabit: true };
     });
-    bans.push(...(isHolder ? better : [{ resource, node: node.id, reason }]));
+    const cause = unansweredOn(situation, primitiveOf(missing.id), node.id) ?? reason;
+    bans.push(...(isHolder ? better : [{ resource, node: node.id, reason: cause }]));
   }
   return { bans, recheckAtMs: times.length === 0 ? undefined : Math.min(...times) };
 }
 
-function standbysOf(situation: Situation, units: WarmUnits): readonly Standby[] {
+function standbysOf(
+  situation: Situation,
+  units: WarmUnits,
+  holders: ReadonlySet<number>,
+): readonly Standby[] {
   const { facts, limits, nodes } = situation;
   const leftOut = leftOutCopies(facts);
+  const silent = new Set(unansweringCopies(facts).map(copyKey));
   const names = new Set(units.servers.parts.flatMap((it) => it.instances.map(({ id }) => id)));
   const statuses = facts.instances.filter(({ instance }) => names.has(instance));
   const failures = facts.failures.filter(({ instance }) => names.has(instance));
@@ -133,7 +142,11 @@ function standbysOf(situation: Situation, units: WarmUnits): readonly Standby[] 
     const isHere = (item: { readonly node: string }): boolean => item.node === node.id;
     const missing = serversOn(units, node.index).find(({ id, locals }) => {
       const { state, order } = localAt(locals, node.index);
-      const isUnfit = leftOut.has(copyKey({ instance: id, node: node.id }));
+      const key = copyKey({ instance: id, node: node.id });
+      const isHolder = holders.has(node.index);
+      if (isHolder && isRestartedAfterMove(situation, primitiveOf(id), node.id)) return false;
+      // Only a verdict takes the address from a server that does not answer.
+      const isUnfit = leftOut.has(key) || (silent.has(key) && !isHolder);
       return state !== 'started' || order?.action === 'stop' || isUnfit;
     });
     return {

@@ -50,6 +50,7 @@ export class WhyPlaced {
       'location',
       'colocation',
       'not-connected',
+      'unanswered',
       'not-ready',
       'warm-standby',
     ].includes(reason.rule);

@@ -35,6 +35,7 @@ const VARIABLE_MAX = 30_000;
 const urgent: readonly Happening['kind'][] = [
   'node-lost',
   'fence-failed',
+  'unanswered',
   'failed',
   'forced',
   'node-down',

@@ -27,7 +27,7 @@ import {
 export interface CatalogInput {
   readonly clusterId: string;
   readonly config: ClusterConfig;
-  readonly facts: Pick<ClusterStatus, 'members' | 'instances' | 'orders'>;
+  readonly facts: Pick<ClusterStatus, 'members' | 'instances' | 'orders' | 'health'>;
   readonly services: Pick<ServicesState, 'registrations' | 'maintenance' | 'addresses'>;
 }
 

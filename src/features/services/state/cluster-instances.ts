@@ -1,4 +1,5 @@
 import { copyKey, leftOutCopies, unfitText } from '../../../model/fitness.ts';
+import { unansweringCopies } from '../../../model/health/health-status.ts';
 import {
   type InstanceId,
   instanceId,
@@ -38,10 +39,13 @@ export class FactsByResource {
   readonly #orders = new Map<ResourceId, Order[]>();
   /** Copies that are not to be used, by `copyKey`. */
   readonly leftOut: ReadonlyMap<string, Unfit>;
+  /** What the check has found of copies that do not answer, by `copyKey`. */
+  readonly unanswering: ReadonlyMap<string, string>;
 
-  constructor(facts: Pick<ClusterStatus, 'instances' | 'orders' | 'members'>) {
+  constructor(facts: Pick<ClusterStatus, 'instances' | 'orders' | 'members' | 'health'>) {
     const { instances, orders } = facts;
     this.leftOut = leftOutCopies(facts);
+    this.unanswering = new Map(unansweringCopies(facts).map((copy) => [copyKey(copy), copy.text]));
     for (const status of instances) add(this.#statuses, status);
     for (const order of orders) if (order.action !== 'probe') add(this.#orders, order);
   }
@@ -108,7 +112,7 @@ export function clusterInstances(
     if (!isMeant(served, copy, isPromoted)) return [];
     const member = members.get(node);
     const isToBePromoted = served.role === 'promoted' && !isPromoted;
-    const { status, output } = findingOf(copy, member, isToBePromoted, facts.leftOut);
+    const { status, output } = findingOf(copy, member, isToBePromoted, facts);
     const role = isPromoted ? 'promoted' : 'unpromoted';
     const check = { id: 'holdfast', name: 'state in the cluster', status, output };
     return [
@@ -151,11 +155,11 @@ function findingOf(
   { node, parts }: ServedCopy,
   member: MemberStatus | undefined,
   isToBePromoted: boolean,
-  leftOut: FactsByResource['leftOut'],
+  facts: FactsByResource,
 ): Finding {
   if (member?.presence !== 'joined') return critical(absenceText(node, member));
   if (isToBePromoted) return critical('it is being promoted');
-  const found = parts.map((part) => partFinding(part, leftOut));
+  const found = parts.map((part) => partFinding(part, facts));
   const worst = worstOf(found.map(({ status }) => status));
   return found.find(({ status }) => status === worst) ?? { status: 'passing', output: '' };
 }
@@ -169,7 +173,7 @@ export function absenceText(node: NodeId, member: MemberStatus | undefined): str
 
 function partFinding(
   { instance, status, order }: CopyPart,
-  leftOut: FactsByResource['leftOut'],
+  { leftOut, unanswering }: FactsByResource,
 ): Finding {
   if (status?.blocked !== undefined) {
     return critical(`${instance} could not be stopped: ${status.blocked.reason}`);
@@ -181,6 +185,8 @@ function partFinding(
   }
   if (status === undefined) return critical(`${instance} does not run`);
   if (status.migratedTo !== undefined) return critical(`${instance} moved to ${status.migratedTo}`);
+  const silence = unanswering.get(copyKey(status));
+  if (silence !== undefined) return critical(`${instance} does not answer: ${silence}`);
   const { unfit } = status;
   const isLeftOut = leftOut.has(copyKey(status));
   if (unfit !== undefined && (isLeftOut || unfit.reason !== undefined)) {

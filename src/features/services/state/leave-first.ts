@@ -81,6 +81,7 @@ const failures: ReadonlySet<Reason['rule']> = new Set([
   'failure-stops',
   'failure-standby',
   'not-connected',
+  'unanswered',
   'warm-standby',
 ]);
 

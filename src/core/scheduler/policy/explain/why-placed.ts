@@ -143,6 +143,7 @@ function strengthOf(reason: Reason): number {
     case 'colocation':
     case 'promotion':
     case 'not-connected':
+    case 'unanswered':
     case 'not-ready':
       return reason.score;
     case 'warm-standby':

@@ -1,0 +1,224 @@
+import type { ClusterConfig } from '../../model/config.ts';
+import { type HealthCheck, healthChecks, questionKey } from '../../model/health/health-checks.ts';
+import {
+  type HealthCommand,
+  type HealthNews,
+  type HealthStatus,
+  healthOf,
+  type Incident,
+  type IncidentNews,
+  incidentOf,
+  ofMembers,
+} from '../../model/health/health-status.ts';
+import type { NodeId, ResourceId } from '../../model/ids.ts';
+import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
+import { settingsOf } from '../../model/resource-settings.ts';
+import { resourceContains } from '../../model/resources.ts';
+import { type Failure, works } from '../../model/status.ts';
+import { record } from './event-log.ts';
+import { instanceKey, type State } from './state.ts';
+
+type Report<News = HealthNews> = HealthCommand & { readonly news: News; readonly atMs: number };
+type Down = IncidentNews & { readonly kind: 'down' };
+
+/** A node reports on a check. The store only keeps the books; `features/health` decides. Late and repeated reports change nothing. */
+export function health(state: State, command: Report): Outcome {
+  const { node, incarnation, resource, configVersion } = command;
+  const member = state.members.get(node);
+  const isCurrent = member?.presence === 'joined' && member.incarnation === incarnation;
+  const check = checkIn(state.config, resource);
+  if (!isCurrent || check === undefined || configVersion !== state.configVersion) return unchanged;
+  const next = statusAfter(state, healthOf(state, resource) ?? firstStatus(check), command);
+  if (next === undefined) return unchanged;
+  const facts = { members: state.members.list };
+  const sightings = ofMembers(next.sightings, ({ by }) => by, facts);
+  const incidents = next.incidents.filter((it) => !it.isCopy || state.members.has(it.node));
+  const others = (state.health ?? []).filter((status) => status.resource !== resource);
+  state.health = [...others, { ...next, sightings, incidents }];
+  return applied;
+}
+
+function checkIn(config: ClusterConfig | undefined, resource: ResourceId): HealthCheck | undefined {
+  return config && healthChecks(config).find(({ subject }) => subject === resource);
+}
+
+function firstStatus({ subject: resource, server, floating }: HealthCheck): HealthStatus {
+  const lists = { passed: [], sightings: [], incidents: [], avoided: [] };
+  return { resource, server, address: floating?.resource, ...lists, outages: 0, downMs: 0 };
+}
+
+function statusAfter(
+  state: State,
+  status: HealthStatus,
+  command: Report,
+): HealthStatus | undefined {
+  const { node, incarnation, news } = command;
+  if (news.kind === 'passed') {
+    const { passed } = status;
+    return passed.includes(news.vantage)
+      ? undefined
+      : { ...status, passed: [...passed, news.vantage] };
+  }
+  if (news.kind === 'sighting') {
+    const others = status.sightings.filter(
+      (it) => it.by !== node || (it.node === node) !== news.isOwn,
+    );
+    const sinceMs = command.atMs - (command.agoMs ?? 0);
+    const own = news.sighting && {
+      ...news.sighting,
+      by: node,
+      incarnation,
+      sinceMs,
+      index: state.index,
+    };
+    return { ...status, sightings: own === undefined ? others : [...others, own] };
+  }
+  const before = incidentOf(status, news.isCopy ? node : undefined);
+  if ((before?.index ?? 0) !== news.follows) return undefined;
+  const rest = { ...status, incidents: status.incidents.filter((incident) => incident !== before) };
+  if (news.kind === 'down') return afterVerdict(state, rest, before, { ...command, news });
+  if (before === undefined) return undefined;
+  if (news.kind === 'up') return afterAnswer(state, rest, before, command);
+  if (before.isBraked && !before.isDown) {
+    record(state, command.atMs, { kind: 'brake-released', resource: status.resource, node });
+  }
+  return rest;
+}
+
+function afterVerdict(
+  state: State,
+  status: HealthStatus,
+  before: Incident | undefined,
+  { node, incarnation, news, atMs, agoMs = 0 }: Report<Down>,
+): HealthStatus | undefined {
+  const { instance, assignment, verdict, isCopy, stop } = news;
+  const server = state.instances.get(instanceKey(instance, node));
+  if (server?.assignment !== assignment || !works(server)) return undefined;
+  const { step, text } = verdict;
+  const sinceMs = before?.isDown ? before.sinceMs : atMs - agoMs;
+  const incident: Incident = {
+    ...verdict,
+    isCopy,
+    node,
+    firstNode: before?.firstNode ?? node,
+    isDown: true,
+    sinceMs,
+    restartedOn: [...(before?.restartedOn ?? []), ...(stop === undefined ? [] : [node])],
+    isMoveTried: before?.isMoveTried === true || step === 'move',
+    isBraked: before?.isBraked === true || step === 'brake',
+    index: state.index,
+  };
+  const { resource } = status;
+  record(state, atMs, {
+    kind: 'unanswered',
+    resource,
+    node,
+    isCopy,
+    forMs: atMs - sinceMs,
+    ...verdict,
+  });
+  if (stop !== undefined) {
+    const what = { instance, node, action: 'monitor', exitCode: 1 } as const;
+    const failed: Failure = {
+      ...what,
+      reason: text,
+      atMs,
+      check: 'health',
+      stopWithinMs: stop.withinMs,
+    };
+    // It is not among `failures`: their limits would move it again, and leave it stopped in the end.
+    state.instances.set(instanceKey(instance, node), { ...server, failed });
+    record(state, atMs, { kind: 'failed', ...what, text, uncheckedMs: agoMs });
+  }
+  const left = { node, incarnation, sinceMs: atMs, text };
+  const avoided = step === 'move' ? [...without(status, node), left] : status.avoided;
+  return { ...status, incidents: [...status.incidents, incident], avoided };
+}
+
+function afterAnswer(
+  state: State,
+  status: HealthStatus,
+  before: Incident,
+  { node, atMs, agoMs = 0 }: Report,
+): HealthStatus {
+  const { isCopy, firstNode } = before;
+  const sinceMs = Math.max(before.sinceMs, atMs - agoMs);
+  const downMs = sinceMs - before.sinceMs;
+  record(state, atMs, { kind: 'answered', resource: status.resource, node, isCopy, downMs, agoMs });
+  // A move that has found no node is not needed any more.
+  const isMoveTried = before.isMoveTried && node !== firstNode;
+  const incident = { ...before, node, isDown: false, sinceMs, isMoveTried, index: state.index };
+  const next = { ...status, incidents: [...status.incidents, incident] };
+  if (isCopy) return next;
+  const counted = {
+    outages: status.outages + 1,
+    downMs: status.downMs + downMs,
+    lastDownMs: downMs,
+  };
+  return { ...next, ...counted, avoided: without(status, node) };
+}
+
+function without({ avoided }: HealthStatus, node: NodeId): HealthStatus['avoided'] {
+  return avoided.filter((item) => item.node !== node);
+}
+
+/** After a change of the configuration: another question has never passed, and a service that is stopped has no outage. */
+export function forgetChangedChecks(state: State, before: ClusterConfig | undefined): void {
+  const { config } = state;
+  if (state.health === undefined || config === undefined) return;
+  const keyOf = (check: HealthCheck | undefined): string | undefined =>
+    check && `${check.server} ${check.floating?.resource} ${questionKey(check)}`;
+  state.health = state.health
+    .filter(({ resource }) => keyOf(checkIn(before, resource)) === keyOf(checkIn(config, resource)))
+    .map((status) => {
+      const parts = [status.server, status.address ?? status.server];
+      const isStopped = parts.some((id) => settingsOf(config, id).targetRole === 'stopped');
+      return isStopped ? { ...status, incidents: [] } : status;
+    });
+}
+
+/** The whole cluster stops, which is no outage. */
+export function forgetIncidents(state: State): void {
+  state.health &&= state.health.map((status) => ({ ...status, incidents: [] }));
+}
+
+interface Asked {
+  readonly resource: ResourceId | undefined;
+  readonly node: NodeId | undefined;
+}
+
+/** A cleanup: all repairs may be tried again. An outage keeps its beginning. Returns whether there was anything to clear. */
+export function releaseBrakes(state: State, asked: Asked): boolean {
+  const isHere = ({ node }: { readonly node: NodeId }): boolean => (asked.node ?? node) === node;
+  const isTouched = (status: HealthStatus): boolean =>
+    isMeant(state, status, asked) && [...status.incidents, ...status.avoided].some(isHere);
+  if (!state.health?.some(isTouched)) return false;
+  const released = (incident: Incident): readonly Incident[] => {
+    if (!isHere(incident)) return [incident];
+    const untried = { restartedOn: [], isMoveTried: false, isBraked: false };
+    return incident.isDown
+      ? [{ ...incident, ...untried, firstNode: incident.node, index: state.index }]
+      : [];
+  };
+  state.health = state.health.map((status) => {
+    if (!isTouched(status)) return status;
+    const avoided = status.avoided.filter((item) => !isHere(item));
+    return { ...status, incidents: status.incidents.flatMap(released), avoided };
+  });
+  return true;
+}
+
+/** A person moves a service to a node that it has left: it must not leave again for the old reason. */
+export function trustNode(state: State, resource: ResourceId, node: NodeId): void {
+  state.health &&= state.health.map((status) =>
+    isMeant(state, status, { resource, node })
+      ? { ...status, avoided: without(status, node) }
+      : status,
+  );
+}
+
+function isMeant({ config }: State, status: HealthStatus, { resource }: Asked): boolean {
+  if (resource === undefined || resource === status.resource) return true;
+  const parts = [status.server, status.address ?? status.server];
+  return config !== undefined && parts.some((id) => resourceContains(config, resource, id));
+}

@@ -1,0 +1,34 @@
+import type { Endpoint, Finding, Question } from '../../../model/health/question.ts';
+import { PortProtocol } from '../../../model/port-protocol.ts';
+
+export interface Asking {
+  readonly id: number;
+  readonly question: Question;
+  readonly delayMs: number;
+  /**
+   * The port repeats the question in silence, and reports only the first check that does not pass within `withinMs`. So a
+   * healthy service costs no step of the machine.
+   */
+  readonly repeat?: { readonly everyMs: number; readonly withinMs: number } | undefined;
+  /** For a server on another node: another port at the same address, which shows that the way to it works. */
+  readonly control?: Endpoint | undefined;
+}
+
+/** Replaces the asking with the same key; without one it ends it. */
+export interface HealthCall {
+  readonly key: string;
+  readonly asking: Asking | undefined;
+}
+
+export interface HealthAnswer {
+  readonly id: number;
+  readonly finding: Finding;
+  /** The question was asked this long ago. */
+  readonly agoMs: number;
+  /** The time ran out while the processors of this host were saturated. */
+  readonly isSaturated?: boolean | undefined;
+  /** The control port did not react either. */
+  readonly isVague?: boolean | undefined;
+}
+
+export const healthProtocol: PortProtocol<HealthCall, HealthAnswer> = new PortProtocol('health');

@@ -1,0 +1,115 @@
+import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
+import type { HealthCheck } from '../../../model/health/health-checks.ts';
+import type { FailureCause } from '../../../model/health/question.ts';
+import type { Asking, HealthAnswer } from '../model/protocol.ts';
+
+/** Under strain a check waits up to this many times its timeout. */
+const PATIENCE_MAX = 5;
+/** After a slow answer the next ones may take this many times as long. */
+const SLOW_FACTOR = 3;
+/** A slow answer, or a saturated host, is remembered for this time. */
+const STRAIN_MS = 15_000;
+/** A server that has just started or got its address is asked more often, so that its first answer is not missed. */
+const EAGER_EVERY_MS = 100;
+const EAGER_MS = 3000;
+
+type Timing = Pick<HealthCheck, 'everyMs' | 'timeoutMs' | 'fall'>;
+
+/** What a series of checks shows. `since` is the beginning of the first check with that result. */
+export type Seen = { readonly since: Instant; readonly text: string } & (
+  | { readonly kind: 'passing' | 'blind' }
+  | { readonly kind: 'failing'; readonly cause: FailureCause; readonly isVague: boolean }
+);
+
+/** The checks of one node against one run of a server: when the next one is due, and what they show. */
+export class CheckSeries {
+  readonly #begunAt: Instant;
+  /** The checks in a row that had the same result as the last one. */
+  #row: Seen | undefined;
+  #rowLength = 0;
+  #seen: Seen | undefined;
+  #hasPassed = false;
+  #lastAskedAt: Instant | undefined;
+  #strain: { readonly timeoutMs: number; readonly until: Instant } | undefined;
+
+  constructor(now: Instant) {
+    this.#begunAt = now;
+  }
+
+  /** One answer is enough for `passing`; the other results need `fall` checks in a row. Undefined: not known yet. */
+  get seen(): Seen | undefined {
+    return this.#seen;
+  }
+
+  /** The same, from the first check on. */
+  get last(): Seen | undefined {
+    return this.#row;
+  }
+
+  get hasPassed(): boolean {
+    return this.#hasPassed;
+  }
+
+  /** Whether the server was slow recently, or this host was saturated. */
+  isStrained(now: Instant): boolean {
+    return this.#strain !== undefined && now < this.#strain.until;
+  }
+
+  /** @param isUrgent another node's check fails, and this one is asked for its opinion */
+  next(
+    timing: Timing,
+    isUrgent: boolean,
+    now: Instant,
+  ): Pick<Asking, 'delayMs' | 'repeat'> & { readonly timeoutMs: number } {
+    const isStrained = this.isStrained(now);
+    const timeoutMs = Math.max(timing.timeoutMs, isStrained ? (this.#strain?.timeoutMs ?? 0) : 0);
+    const isPassing = this.#row?.kind === 'passing';
+    if (this.#lastAskedAt === undefined || (isUrgent && isPassing))
+      return { timeoutMs, delayMs: 0 };
+    const isEager = !this.#hasPassed && msBetween(this.#begunAt, now) < EAGER_MS;
+    const everyMs = isEager ? Math.max(EAGER_EVERY_MS, timing.everyMs / 5) : timing.everyMs;
+    const delayMs = Math.max(0, everyMs - msBetween(this.#lastAskedAt, now));
+    if (!isPassing || isStrained) return { timeoutMs, delayMs };
+    return { timeoutMs, delayMs, repeat: { everyMs, withinMs: timeoutMs / 2 } };
+  }
+
+  take(
+    { finding, agoMs, isSaturated, isVague = false }: HealthAnswer,
+    timing: Timing,
+    now: Instant,
+  ): void {
+    const since = addMs(now, -agoMs);
+    const { text } = finding;
+    const longestMs = PATIENCE_MAX * timing.timeoutMs;
+    this.#lastAskedAt = since;
+    if (finding.kind === 'passed') {
+      this.#hasPassed = true;
+      if (agoMs > timing.timeoutMs / 2)
+        this.#strained(Math.min(longestMs, SLOW_FACTOR * agoMs), now);
+      return this.#add({ kind: 'passing', since: now, text }, timing);
+    }
+    const isStalled = finding.kind === 'unasked' && finding.cause === 'stalled';
+    if (isStalled || isSaturated) {
+      const wasPatient = this.isStrained(now) && this.#strain?.timeoutMs === longestMs;
+      this.#strained(longestMs, now);
+      if (!wasPatient) return;
+    }
+    if (finding.kind === 'unasked') return this.#add({ kind: 'blind', since, text }, timing);
+    this.#add({ kind: 'failing', since, text, cause: finding.cause, isVague }, timing);
+  }
+
+  #strained(timeoutMs: number, now: Instant): void {
+    const before = this.isStrained(now) ? (this.#strain?.timeoutMs ?? 0) : 0;
+    this.#strain = { timeoutMs: Math.max(before, timeoutMs), until: addMs(now, STRAIN_MS) };
+  }
+
+  #add(result: Seen, { fall, everyMs }: Timing): void {
+    const row = this.#row?.kind === result.kind ? this.#row : undefined;
+    this.#row = { ...result, since: row?.since ?? result.since };
+    this.#rowLength = row === undefined ? 1 : this.#rowLength + 1;
+    // Eager checks must not reach `fall` sooner than the usual ones.
+    const lastsMs = msBetween(this.#row.since, result.since) + everyMs / 2;
+    const isLong = this.#rowLength >= fall && lastsMs >= (fall - 1) * everyMs;
+    if (result.kind === 'passing' || isLong) this.#seen = this.#row;
+  }
+}

@@ -1,0 +1,267 @@
+import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.ts';
+import { isBehind, isHeard, type NodeContext, peerView } from '../../../core/node/context.ts';
+import type { ClusterState } from '../../../core/store/cluster-state.ts';
+import { type HealthCheck, questionOf } from '../../../model/health/health-checks.ts';
+import {
+  currentSightings,
+  type HealthNews,
+  type HealthStatus,
+  healthOf,
+  incidentOf,
+  isFailing,
+  type Sighting,
+  type SightingNews,
+} from '../../../model/health/health-status.ts';
+import { type HealthAnswer, healthProtocol } from '../model/protocol.ts';
+import { CheckSeries, type Seen } from './check-series.ts';
+import { Judge, roundMs } from './judge.ts';
+import { type Placement, placementOf, type Target, workersOf } from './targets.ts';
+
+/** Something that belongs in the log; `agoMs` as in `HealthCommand`. */
+export interface Wanted {
+  readonly news: HealthNews;
+  readonly agoMs: number;
+}
+
+/** A node asks its own server, and that of the node with the address. */
+type Side = 'own' | 'other';
+const sides: readonly Side[] = ['own', 'other'];
+
+interface Watch {
+  readonly target: Target;
+  readonly series: CheckSeries;
+  /** The question that the port has; `doubt` is the one that was known when it was put. */
+  asking: { readonly id: number; readonly doubt: number; readonly isQuiet: boolean } | undefined;
+  /** The last doubt after which a check has passed. */
+  confirmed: number;
+}
+
+/** What this node does for one `health:`: it asks, reports what others need to know, and judges its own server. */
+export class CheckWork {
+  readonly #nextId: () => number;
+  readonly #judge = new Judge();
+  readonly #watches = new Map<Side, Watch>();
+  #check: HealthCheck;
+  #placement: Placement = { servers: [], holder: undefined, observers: [] };
+  #status: HealthStatus | undefined;
+  #sightings: readonly Sighting[] = [];
+  /** Index of the newest entry that says that the holder does not answer; 0: there is none. */
+  #doubt = 0;
+  #doubtedAt: Instant | undefined;
+  /** The assignment under which the own server has answered. */
+  #answeredUnder: number | undefined;
+  #deadline: Instant | undefined;
+
+  constructor(check: HealthCheck, nextId: () => number) {
+    this.#check = check;
+    this.#nextId = nextId;
+  }
+
+  deadline(): Instant | undefined {
+    return this.#deadline;
+  }
+
+  /** The state has changed. */
+  follow(check: HealthCheck, state: ClusterState, context: NodeContext): void {
+    const { self, now } = context;
+    const isRetimed =
+      check.everyMs !== this.#check.everyMs || check.timeoutMs !== this.#check.timeoutMs;
+    this.#check = check;
+    this.#placement = placementOf(check, state);
+    this.#status = healthOf(state.facts(), check.subject);
+    this.#sightings = currentSightings(this.#status, state.facts());
+    const { servers, holder, observers } = this.#placement;
+    const doubt = this.#presentDoubt();
+    const isMoved = this.#aim(
+      'own',
+      servers.find(({ server }) => server.node === self),
+      context,
+    );
+    const observed = holder && observers.includes(self) ? holder : undefined;
+    this.#aim('other', observed && { ...observed, vantage: 'others' }, context);
+    if (doubt === 0) this.#doubtedAt = undefined;
+    else if (this.#doubt === 0 || isMoved) this.#doubtedAt = now;
+    const isNews = doubt !== 0 && doubt !== this.#doubt;
+    this.#doubt = doubt;
+    for (const [side, watch] of this.#watches) {
+      const isInterrupted =
+        watch.asking?.isQuiet === true && (isRetimed || (isNews && this.#isAsked(side, context)));
+      if (watch.asking === undefined || isInterrupted) this.#ask(side, watch, state, context);
+    }
+  }
+
+  /** Ends all checks. */
+  close(context: NodeContext): void {
+    for (const side of sides) this.#aim(side, undefined, context);
+  }
+
+  /** Returns whether the answer was for this check. */
+  answered(answer: HealthAnswer, state: ClusterState, context: NodeContext): boolean {
+    for (const [side, watch] of this.#watches) {
+      if (watch.asking?.id !== answer.id) continue;
+      watch.series.take(answer, this.#check, context.now);
+      if (answer.finding.kind === 'passed') {
+        watch.confirmed = watch.asking.doubt;
+        if (side === 'own') this.#answeredUnder = watch.target.server.assignment;
+      }
+      this.#ask(side, watch, state, context);
+      return true;
+    }
+    return false;
+  }
+
+  /** What the log lacks, by keys that name the subject of each report. */
+  wanted(state: ClusterState, context: NodeContext): ReadonlyMap<string, Wanted> {
+    const wanted = new Map<string, Wanted>();
+    this.#deadline = undefined;
+    for (const side of sides) {
+      const watch = this.#watches.get(side);
+      const vantage = watch?.series.hasPassed ? watch.target.vantage : undefined;
+      if (vantage !== undefined && this.#status?.passed.includes(vantage) !== true) {
+        wanted.set(`passed ${side}`, { news: { kind: 'passed', vantage }, agoMs: 0 });
+      }
+      const sighting = this.#sightingNews(side, context);
+      if (sighting !== undefined) wanted.set(`sighting ${side}`, sighting);
+    }
+    const ruling = this.#rule(state, context);
+    return ruling === undefined ? wanted : wanted.set('incident', ruling);
+  }
+
+  #presentDoubt(): number {
+    const { holder } = this.#placement;
+    if (holder === undefined) return 0;
+    const failing = this.#sightings.filter(
+      (it) =>
+        it.node === holder.server.node &&
+        it.run === holder.run &&
+        it.result !== 'passed' &&
+        (isFailing(it) || it.by === it.node),
+    );
+    const incident = incidentOf(this.#status);
+    return Math.max(incident?.isDown ? incident.index : 0, ...failing.map(({ index }) => index));
+  }
+
+  /** Whether this node says so when its check passes, while there is a doubt. Of many standbys only a few do. */
+  #isAsked(side: Side, { self }: NodeContext): boolean {
+    const { servers, holder } = this.#placement;
+    if (side === 'other' || holder?.server.node === self) return true;
+    const standbys = servers.filter((target) => target !== holder).slice(0, 3);
+    return standbys.some(({ server }) => server.node === self);
+  }
+
+  /** Returns whether the target is another one. */
+  #aim(side: Side, target: Target | undefined, context: NodeContext): boolean {
+    const before = this.#watches.get(side)?.target;
+    const keyOf = (item: Target | undefined): string =>
+      `${item?.server.node} ${item?.run} ${item?.vantage}`;
+    const isSame = keyOf(before) === keyOf(target);
+    if (target === undefined) {
+      if (this.#watches.delete(side))
+        context.emit(healthProtocol.call({ key: this.#key(side), asking: undefined }));
+      return !isSame;
+    }
+    const kept = isSame ? this.#watches.get(side) : undefined;
+    const watch = kept ?? { series: new CheckSeries(context.now), asking: undefined, confirmed: 0 };
+    this.#watches.set(side, { ...watch, target });
+    return !isSame;
+  }
+
+  #key(side: Side): string {
+    return `${this.#check.subject} ${side}`;
+  }
+
+  #ask(side: Side, watch: Watch, state: ClusterState, context: NodeContext): void {
+    const { target, series } = watch;
+    const doubt = this.#doubt;
+    const isUrgent = doubt !== 0 && doubt !== watch.confirmed && this.#isAsked(side, context);
+    const { timeoutMs, ...timing } = series.next(this.#check, isUrgent, context.now);
+    const question = questionOf({ ...this.#check, timeoutMs }, target.address);
+    const port =
+      side === 'other' ? state.member(target.server.node)?.addresses[0]?.port : undefined;
+    const control = port === undefined ? undefined : { host: target.address, port };
+    const id = this.#nextId();
+    watch.asking = { id, doubt, isQuiet: timing.repeat !== undefined };
+    context.emit(
+      healthProtocol.call({ key: this.#key(side), asking: { id, question, ...timing, control } }),
+    );
+  }
+
+  /** Undefined: the log has what this node gets. */
+  #sightingNews(side: Side, context: NodeContext): Wanted | undefined {
+    const { self, now } = context;
+    const isOwn = side === 'own';
+    const logged = this.#sightings.find(({ by, node }) => by === self && (node === self) === isOwn);
+    const watch = this.#watches.get(side);
+    const isStarting = isOwn && this.#isStarting(context);
+    const seen = isStarting ? watch?.series.last : watch?.series.seen;
+    const withdrawal = logged && { news: { kind: 'sighting', isOwn } as const, agoMs: 0 };
+    if (watch === undefined || seen === undefined) {
+      // A server that did not answer counts as such until it does, also through a restart.
+      const isKept =
+        logged !== undefined && (isOwn ? isFailing(logged) : logged.run === watch?.target.run);
+      return isKept ? undefined : withdrawal;
+    }
+    const { server, vantage, run } = watch.target;
+    const result = resultOf(seen, isStarting);
+    const isLogged = logged?.result === result && logged.run === run && logged.vantage === vantage;
+    if (result === 'passed') {
+      const isWanted = this.#doubt !== 0 && vantage !== 'owner' && this.#isAsked(side, context);
+      const isCertain =
+        watch.series.last?.kind === 'passing' && (isLogged || watch.confirmed === this.#doubt);
+      if (!isWanted || !isCertain) return withdrawal;
+    }
+    if (isLogged) return undefined;
+    const cause = seen.kind === 'failing' ? seen.cause : undefined;
+    const sighting = { node: server.node, vantage, run, result, cause, text: seen.text };
+    return { news: { kind: 'sighting', isOwn, sighting }, agoMs: msBetween(seen.since, now) };
+  }
+
+  /** Whether the own server is within its `start-period`, and has not answered yet. */
+  #isStarting({ wallMs, now }: NodeContext): boolean {
+    const server = this.#watches.get('own')?.target.server;
+    if (server === undefined || this.#answeredUnder === server.assignment) return false;
+    // Only the checks after that time count for `fall`.
+    const { startPeriodMs, fall } = this.#check;
+    const leftMs = server.sinceMs + startPeriodMs + fall * roundMs(this.#check) - wallMs;
+    if (leftMs > 0) this.#deadline = earliest(this.#deadline, addMs(now, Math.ceil(leftMs)));
+    return leftMs > 0;
+  }
+
+  #rule(state: ClusterState, context: NodeContext): Wanted | undefined {
+    const { self, now, wallMs } = context;
+    const watch = this.#watches.get('own');
+    if (watch === undefined || state.config === undefined) return undefined;
+    const { target, series } = watch;
+    // The reports of a node that is behind may be old. A worker of a large cluster has no contact with other workers.
+    const isWorking = (node: typeof self): boolean =>
+      (isHeard(context, node) || peerView(context, node) === undefined) && !isBehind(context, node);
+    const ruling = this.#judge.rule({
+      self,
+      now,
+      wallMs,
+      config: state.config,
+      check: this.#check,
+      status: this.#status,
+      placement: this.#placement,
+      target,
+      series,
+      sightings: this.#sightings.filter(({ by }) => isWorking(by)),
+      observers: this.#placement.observers.filter(isWorking),
+      doubtedAt: this.#doubtedAt,
+      isConfirmed: watch.confirmed === this.#doubt,
+      hasAnswered: this.#answeredUnder === target.server.assignment,
+      isStarting: this.#isStarting(context),
+      hasOtherNode: workersOf(state).some(
+        (node) => node !== self && state.config?.nodes[node]?.standby !== true,
+      ),
+    });
+    this.#deadline = earliest(this.#deadline, this.#judge.deadline());
+    return ruling;
+  }
+}
+
+function resultOf(seen: Seen, isStarting: boolean): SightingNews['result'] {
+  if (seen.kind !== 'failing') return seen.kind === 'passing' ? 'passed' : 'blind';
+  if (isStarting) return 'starting';
+  return seen.isVague ? 'vague' : 'failed';
+}

@@ -1,0 +1,255 @@
+import { addMs, earliest, type Instant, latest, msBetween } from '../../../base/instant.ts';
+import type { ClusterConfig } from '../../../model/config.ts';
+import type { HealthCheck } from '../../../model/health/health-checks.ts';
+import {
+  type HealthHold,
+  type HealthStatus,
+  type Incident,
+  type IncidentNews,
+  incidentOf,
+  type Sighting,
+} from '../../../model/health/health-status.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import { onFailOf } from '../../../model/on-fail.ts';
+import { settingsOf } from '../../../model/resource-settings.ts';
+import type { CheckSeries } from './check-series.ts';
+import type { Placement, Target } from './targets.ts';
+import { diagnose, type Evidence, type Fault, type Means, remedy } from './verdict.ts';
+
+/** Time for a report to pass through the log. */
+const REPORT_MS = 300;
+/** A move that has not begun after this time has found no node. */
+const MOVE_MS = 2000;
+/** A server that the cluster cannot repair counts as answering only after this time, so that it does not fill the history. */
+const RISE_MS = 5000;
+/** An incident ends after answers for this time: the repair has helped. */
+export const HEALTHY_MS = 60_000;
+/** The same with the brake on, because an overload comes in waves. */
+export const BRAKED_MS = 300_000;
+
+/** All that the node of a server knows. */
+export interface Case {
+  readonly self: NodeId;
+  readonly now: Instant;
+  readonly wallMs: number;
+  readonly config: ClusterConfig;
+  readonly check: HealthCheck;
+  readonly status: HealthStatus | undefined;
+  readonly placement: Placement;
+  readonly target: Target;
+  readonly series: CheckSeries;
+  /** The reports of the nodes that work. */
+  readonly sightings: readonly Sighting[];
+  /** The observers that work. */
+  readonly observers: readonly NodeId[];
+  /** Since when the nodes are asked for their opinion; undefined: no check fails. */
+  readonly doubtedAt: Instant | undefined;
+  /** A check of this node has passed that began after the last report of a failure. */
+  readonly isConfirmed: boolean;
+  readonly hasAnswered: boolean;
+  readonly isStarting: boolean;
+  readonly hasOtherNode: boolean;
+}
+
+export interface Ruling {
+  readonly news: IncidentNews;
+  readonly agoMs: number;
+}
+
+/** Applies the rules of `verdict.ts` to the server on this node, and keeps the times that they need. */
+export class Judge {
+  #deadline: Instant | undefined;
+  #incident: { readonly index: number; readonly seenAt: Instant } | undefined;
+
+  /** When the ruling may change although nothing else does. */
+  deadline(): Instant | undefined {
+    return this.#deadline;
+  }
+
+  /** What belongs in the log now. */
+  rule(known: Case): Ruling | undefined {
+    const { self, now, check, status, target, series } = known;
+    this.#deadline = undefined;
+    const isCopy = check.runs !== 'once' && target.vantage === 'own';
+    // A copy that has got the address continues in the incident of the service.
+    const former = isCopy ? undefined : incidentOf(status, self);
+    if (former !== undefined)
+      return { news: { kind: 'over', isCopy: true, follows: former.index }, agoMs: 0 };
+    const incident = incidentOf(status, isCopy ? self : undefined);
+    const follows = incident?.index ?? 0;
+    if (this.#incident?.index !== follows) this.#incident = { index: follows, seenAt: now };
+    const { seenAt } = this.#incident;
+    const diagnosis = diagnose(this.#evidence(known, incident, seenAt));
+    if (diagnosis === 'open') return undefined;
+    if (diagnosis !== 'up') return this.#down(diagnosis, isCopy, incident, seenAt, known);
+    if (incident === undefined) return undefined;
+    const { last } = series;
+    // Other nodes get answers, although this one may not.
+    const since = last?.kind === 'passing' ? last.since : seenAt;
+    if (incident.isDown) {
+      const isRepaired = incident.step === 'restart' || incident.step === 'move';
+      if (!isRepaired && !this.#hasLasted(since, RISE_MS, now)) return undefined;
+      const isMeasured = last?.kind === 'passing' && !incident.isOutside;
+      return {
+        news: { kind: 'up', isCopy, follows },
+        agoMs: isMeasured ? msBetween(since, now) : 0,
+      };
+    }
+    const isOver = this.#hasLasted(
+      latest(since, seenAt),
+      incident.isBraked ? BRAKED_MS : HEALTHY_MS,
+      now,
+    );
+    return isOver ? { news: { kind: 'over', isCopy, follows }, agoMs: 0 } : undefined;
+  }
+
+  #evidence(known: Case, incident: Incident | undefined, seenAt: Instant): Evidence {
+    const { self, status, target, sightings, observers, series } = known;
+    const isHolder = target.vantage === 'owner';
+    const others = sightings.filter(
+      ({ by, node, run }) =>
+        isHolder && observers.includes(by) && node === self && run === target.run,
+    );
+    const own = this.#own(known);
+    // An answer on this node ends an outage, unless this node had answers during it.
+    const isAsking =
+      own.kind !== 'passing' ||
+      others.length > 0 ||
+      (incident?.isDown === true && incident.isOutside);
+    const isMissing = isHolder && isAsking && others.length < observers.length;
+    const askedAt =
+      series.seen?.kind === 'passing' && incident?.isDown
+        ? latest(seenAt, series.seen.since)
+        : seenAt;
+    return {
+      self,
+      own,
+      others,
+      isAwaited: isMissing && !this.#isWaitOver(known, askedAt),
+      wasReached: status?.passed.includes('others') === true,
+    };
+  }
+
+  #own({ series, check, now, isStarting, isConfirmed, doubtedAt }: Case): Evidence['own'] {
+    const { seen, last } = series;
+    if (seen === undefined || seen.kind !== last?.kind) return { kind: 'unsure' };
+    if (isStarting) return { kind: 'starting' };
+    if (seen.kind === 'failing') return seen;
+    if (seen.kind === 'blind') return { kind: 'blind' };
+    // The others need this long to find an outage that has ended, and to take their reports back.
+    const settleMs = (check.fall + 1) * roundMs(check) + REPORT_MS;
+    const isSteady =
+      doubtedAt !== undefined && isConfirmed && this.#hasLasted(seen.since, settleMs, now);
+    return { kind: 'passing', isSteady, isSlow: series.isStrained(now) };
+  }
+
+  /** Whether the other nodes have had the time for a whole series of checks. */
+  #isWaitOver({ check, doubtedAt, now }: Case, askedAt: Instant): boolean {
+    if (doubtedAt === undefined) return false;
+    return this.#hasLasted(
+      latest(doubtedAt, askedAt),
+      check.fall * roundMs(check) + REPORT_MS,
+      now,
+    );
+  }
+
+  #down(
+    fault: Fault,
+    isCopy: boolean,
+    incident: Incident | undefined,
+    seenAt: Instant,
+    known: Case,
+  ): Ruling | undefined {
+    const { self, now, check, target, series, config } = known;
+    const isSame = incident?.isDown === true && incident.node === self;
+    if (
+      isSame &&
+      incident.step === 'move' &&
+      incident.isMoveTried &&
+      !this.#hasLasted(seenAt, MOVE_MS, now)
+    )
+      return undefined;
+    const refuge = isCopy ? 'none' : this.#refuge(known, seenAt);
+    if (refuge === undefined) return undefined;
+    const { instance, assignment } = target.server;
+    const onFail = onFailOf(config, { instance, action: 'monitor' });
+    const isLeftAlone = onFail === 'ignore' || onFail === 'block' || onFail === 'stop';
+    const hold = holdOf(known, fault) ?? (isLeftAlone ? 'on-fail' : undefined);
+    const means = {
+      self,
+      hold,
+      refuge,
+      movesFirst: onFail === 'move',
+      hasAnswered: known.hasAnswered,
+    };
+    const next = remedy(fault, incident, means);
+    if (isSame && next.hold !== undefined && next.hold === incident.hold) return undefined;
+    const { cause, ...found } = fault;
+    const isSilent = !fault.isOutside && (cause === 'no-answer' || cause === 'no-connection');
+    const isStopped =
+      next.step === 'restart' || (next.step === 'move' && refuge === 'cold' && !fault.isOutside);
+    const stop = isStopped ? { withinMs: isSilent ? 2 * check.timeoutMs : undefined } : undefined;
+    const verdict = { ...found, ...next };
+    const news = {
+      kind: 'down',
+      isCopy,
+      follows: incident?.index ?? 0,
+      verdict,
+      instance,
+      assignment,
+      stop,
+    } as const;
+    const agoMs = fault.isOutside ? outsideMs(known) : msBetween(series.seen?.since ?? now, now);
+    return { news, agoMs };
+  }
+
+  /** Undefined: a standby still has time to report. */
+  #refuge(known: Case, seenAt: Instant): Means['refuge'] | undefined {
+    const { self, check, status, placement, sightings, target } = known;
+    if (check.runs === 'once') return known.hasOtherNode ? 'cold' : 'none';
+    const standbys = placement.servers
+      .map(({ server }) => server.node)
+      .filter((node) => node !== self);
+    if (standbys.length === 0) return 'none';
+    // The address follows the promoted copy, so a restart of that must come first.
+    const refuge = target.server.role === 'promoted' ? 'cold' : 'standby';
+    // A server that listens on the floating address alone cannot be checked as a standby.
+    if (status?.passed.includes('own') !== true) return refuge;
+    const results = standbys.map(
+      (node) => sightings.find((it) => it.by === node && it.node === node)?.result,
+    );
+    if (results.includes('passed')) return refuge;
+    if (!results.includes(undefined)) return 'silent-standbys';
+    // A standby that has not reported a failure by then answers, or is too busy to report.
+    return this.#isWaitOver(known, seenAt) ? refuge : undefined;
+  }
+
+  #hasLasted(since: Instant, ms: number, now: Instant): boolean {
+    const end = addMs(since, ms);
+    if (now < end) this.#deadline = earliest(this.#deadline, end);
+    return now >= end;
+  }
+}
+
+/** The time from the beginning of a failed check to that of the next. */
+export function roundMs({ everyMs, timeoutMs }: HealthCheck): number {
+  return Math.max(everyMs, timeoutMs);
+}
+
+/** For how long the checks of other nodes have failed. */
+function outsideMs({ sightings, self, wallMs }: Case): number {
+  const times = sightings.filter(
+    ({ by, node, result }) => by !== self && node === self && result !== 'blind',
+  );
+  return Math.max(0, ...times.map(({ sinceMs }) => wallMs - sinceMs));
+}
+
+function holdOf(
+  { self, config, check, status, target, wallMs }: Case,
+  fault: Fault,
+): HealthHold | undefined {
+  if (!fault.isOutside && status?.passed.includes(target.vantage) !== true) return 'never-passed';
+  const { managed, maintenance } = settingsOf(config, check.server, wallMs);
+  const isFrozen = config.options.maintenance || config.nodes[self]?.maintenance === true;
+  return isFrozen || maintenance || !managed ? 'unmanaged' : undefined;
+}

@@ -1,0 +1,77 @@
+import type { ClusterState } from '../../../core/store/cluster-state.ts';
+import type { HealthCheck } from '../../../model/health/health-checks.ts';
+import { type Vantage, workingCopies } from '../../../model/health/health-status.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import type { InstanceStatus } from '../../../model/status.ts';
+
+/** Number of other nodes that ask a service. */
+const OBSERVERS = 3;
+
+/** A server that a node asks. */
+export interface Target {
+  readonly server: InstanceStatus & { readonly assignment: number };
+  readonly vantage: Vantage;
+  readonly address: string;
+  /** As in `SightingNews`. */
+  readonly run: number;
+}
+
+/** The servers of a check that run, and that no order is changing. */
+export interface Placement {
+  /** Each as its own node asks it. */
+  readonly servers: readonly Target[];
+  /** The one that has the floating address. */
+  readonly holder: Target | undefined;
+  /** The other nodes that ask it. */
+  readonly observers: readonly NodeId[];
+}
+
+export function placementOf(check: HealthCheck, state: ClusterState): Placement {
+  const { floating, ownAddress } = check;
+  const facts = state.facts();
+  const changing = facts.orders.filter(
+    ({ instance, action }) =>
+      action !== 'probe' && [check.server, floating?.resource].includes(primitiveOf(instance)),
+  );
+  const running = (id: ResourceId): readonly Target['server'][] =>
+    workingCopies(id, facts).filter(
+      (status): status is Target['server'] =>
+        status.assignment !== undefined && !changing.some(({ node }) => node === status.node),
+    );
+  const [address] = floating === undefined ? [] : running(floating.resource);
+  // Several copies on one node share its ports, so one of them stands for all.
+  const byNode = new Map(running(check.server).map((server) => [server.node, server]));
+  const servers = [...byNode.values()].flatMap((server): readonly Target[] => {
+    if (floating !== undefined && address?.node === server.node) {
+      const run = Math.max(server.assignment, address.assignment);
+      return [{ server, vantage: 'owner', address: floating.address, run }];
+    }
+    if (floating !== undefined && check.runs === 'once') return [];
+    return [{ server, vantage: 'own', address: ownAddress, run: server.assignment }];
+  });
+  const holder = servers.find(({ vantage }) => vantage === 'owner');
+  const isObserved = holder !== undefined && check.isRemote;
+  return { servers, holder, observers: isObserved ? observersOf(state, holder.server.node) : [] };
+}
+
+/** The members that can run resources. A witness may be in another network, and may not know the configuration. */
+export function workersOf(state: ClusterState): readonly NodeId[] {
+  return state
+    .members()
+    .filter(
+      ({ node, presence }) =>
+        presence === 'joined' && state.config?.nodes[node]?.role !== 'witness',
+    )
+    .map(({ node }) => node);
+}
+
+/** The nodes that follow the holder by name, those of its site first. So the work is spread over a large cluster. */
+export function observersOf(state: ClusterState, holder: NodeId): readonly NodeId[] {
+  const workers = workersOf(state);
+  const at = workers.indexOf(holder);
+  const siteOf = (node: NodeId): string | undefined => state.config?.nodes[node]?.attributes.site;
+  const isFar = (node: NodeId): number => Number(siteOf(node) !== siteOf(holder));
+  return [...workers.slice(at + 1), ...workers.slice(0, Math.max(at, 0))]
+    .toSorted((a, b) => isFar(a) - isFar(b))
+    .slice(0, OBSERVERS);
+}

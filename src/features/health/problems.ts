@@ -1,0 +1,186 @@
+import type { FeatureStatus } from '../../api/feature-status.ts';
+import { isOutdated } from '../../api/seen-status.ts';
+import { problem, type StatusProblem } from '../../api/status-problem.ts';
+import {
+  type HealthStatus,
+  type Incident,
+  isFailing,
+  type Sighting,
+} from '../../model/health/health-status.ts';
+import { subjectText, verdictText } from '../../model/health/health-text.ts';
+import type { NodeId } from '../../model/ids.ts';
+import type { SectionMetric } from '../../model/section-metric.ts';
+
+export interface CheckReport
+  extends Pick<
+    HealthStatus,
+    | 'resource'
+    | 'server'
+    | 'passed'
+    | 'sightings'
+    | 'incidents'
+    | 'outages'
+    | 'downMs'
+    | 'lastDownMs'
+  > {
+  /** What is asked, for people. */
+  readonly target: string;
+  /** The node on which clients find the service; undefined: none at present, or any of `copies`. */
+  readonly node?: NodeId | undefined;
+  /** The nodes of a clone without a floating address. */
+  readonly copies?: readonly NodeId[] | undefined;
+}
+
+declare module '../../api/requests.ts' {
+  interface StatusReport {
+    readonly checks?: readonly CheckReport[] | undefined;
+  }
+}
+
+declare module '../../api/status-problem.ts' {
+  interface ProblemCodes {
+    readonly health: HealthProblemCode;
+  }
+}
+
+type HealthProblemCode =
+  | 'service-unanswered'
+  | 'service-braked'
+  | 'copy-unanswered'
+  | 'check-doubtful';
+
+export const featureStatus: FeatureStatus<HealthProblemCode> = {
+  problems(status) {
+    // Without a quorum the reports are old, unless this node continues alone.
+    if (isOutdated(status) && status.interim === undefined) return [];
+    return (status.checks ?? []).flatMap(problemsOf);
+  },
+  metrics: ({ checks = [], wallMs }) => checks.flatMap((check) => metricsOf(check, wallMs)),
+  meanings: {
+    'service-unanswered': 'a service runs, and does not answer its check (`health`).',
+    'service-braked':
+      'a service answers again, and the cluster does not repeat the repairs that did not help.',
+    'copy-unanswered': 'a warm standby or a copy of a clone does not answer its check.',
+    'check-doubtful': 'a node cannot check a service, or gets no answer while another node does.',
+  },
+};
+
+function problemsOf(check: CheckReport): readonly StatusProblem[] {
+  const { incidents, sightings, node: holder } = check;
+  const isJudged = ({ node }: Sighting): boolean =>
+    incidents.some((it) => it.isDown && (it.isCopy ? it.node === node : node === holder));
+  const open = sightings.filter((sighting) => sighting.result !== 'passed' && !isJudged(sighting));
+  return [
+    ...incidents.flatMap((incident) => incidentProblem(check, incident) ?? []),
+    ...[...Map.groupBy(open, ({ node }) => node)].flatMap(([node, list]) =>
+      sightingProblems(check, node, list),
+    ),
+  ];
+}
+
+function incidentProblem(check: CheckReport, incident: Incident): StatusProblem | undefined {
+  const { resource } = check;
+  const { node, isCopy, isDown, isBraked, hold } = incident;
+  const cleanup = `holdfast resource cleanup ${resource}`;
+  if (!isDown) {
+    const text = `${subjectText({ resource, isCopy })} answers again on ${node}. Repairs did not help, so they are not repeated until it has answered for 5 min`;
+    return isBraked ? problem('note', 'service-braked', resource, text, cleanup) : undefined;
+  }
+  const text = verdictText({ ...incident, resource });
+  const logs = `holdfast logs --resource=${check.server}`;
+  const next =
+    incident.step === 'brake'
+      ? `after a repair: ${cleanup}`
+      : hold === 'never-passed'
+        ? `if the check is wrong: holdfast resource set ${resource} health=CHECK`
+        : logs;
+  return isCopy && !isAllSilent(check)
+    ? problem('warning', 'copy-unanswered', resource, text, next)
+    : problem('critical', 'service-unanswered', resource, text, next);
+}
+
+/** Reports about one server on which its node has not decided, or has decided to do nothing. */
+function sightingProblems(
+  check: CheckReport,
+  node: NodeId,
+  list: readonly Sighting[],
+): readonly StatusProblem[] {
+  const { resource, target, passed } = check;
+  const blind = list
+    .filter(({ result }) => result === 'blind')
+    .map(({ by, text }) =>
+      problem(
+        'warning',
+        'check-doubtful',
+        resource,
+        `${by} cannot check ${resource} at ${target}: ${text}`,
+        networkOf(by),
+      ),
+    );
+  const failing = list.filter(isFailing);
+  const own = failing.find(({ by }) => by === node);
+  const first = own ?? failing[0];
+  if (first === undefined) return blind;
+  const askers = failing.map(({ by }) => by).join(', ');
+  const answered = check.sightings.find((it) => it.node === node && it.result === 'passed');
+  const logs = `holdfast logs --resource=${check.server}`;
+  if (own === undefined || answered !== undefined) {
+    const suspect = passed.includes('others') || answered !== undefined ? first.by : node;
+    const because =
+      answered !== undefined
+        ? `${answered.by} does, so look at the firewall and the routes of ${askers}`
+        : passed.includes('others')
+          ? `${node} itself does, so look at the firewalls and the routes of these nodes`
+          : `${node} itself does, and no other node ever did, so it does not move. Open the port in the firewall of ${node}`;
+    const text = `${askers} ${failing.length > 1 ? 'get' : 'gets'} no answer from ${resource} at ${target}: ${first.text}. ${because}`;
+    return [...blind, problem('warning', 'check-doubtful', resource, text, networkOf(suspect))];
+  }
+  const isCopy = node !== check.node;
+  const when =
+    own.result === 'starting' ? 'has started, and does not answer yet' : 'does not answer';
+  const text = `${subjectText({ resource, isCopy })} on ${node} ${when}: ${own.text}`;
+  return isCopy && !isAllSilent(check)
+    ? [...blind, problem('warning', 'copy-unanswered', resource, text, logs)]
+    : [...blind, problem('critical', 'service-unanswered', resource, text, logs)];
+}
+
+function networkOf(node: NodeId): string {
+  return `on ${node}: nft list ruleset && ip route`;
+}
+
+/** Whether no copy of a clone answers. */
+function isAllSilent({ copies = [], sightings }: CheckReport): boolean {
+  return (
+    copies.length > 0 &&
+    copies.every((node) => sightings.some((it) => it.by === node && isFailing(it)))
+  );
+}
+
+function metricsOf(check: CheckReport, wallMs: number): readonly SectionMetric[] {
+  const { resource, outages, lastDownMs = 0 } = check;
+  const incident = check.incidents.find(({ isCopy }) => !isCopy);
+  const runs = check.node !== undefined || (check.copies ?? []).length > 0;
+  const isUp = runs && !problemsOf(check).some(({ severity }) => severity === 'critical');
+  const downMs = check.downMs + (incident?.isDown ? Math.max(0, wallMs - incident.sinceMs) : 0);
+  const gauge = (name: string, help: string, value: number): SectionMetric => ({
+    name,
+    help,
+    labels: { resource },
+    value,
+  });
+  return [
+    gauge('health_up', 'Whether the service answers its check.', Number(isUp)),
+    gauge(
+      'health_braked',
+      'Whether repairs did not help, and are not repeated.',
+      Number(incident?.isBraked === true),
+    ),
+    gauge(
+      'health_outages',
+      'Number of outages that the check has measured.',
+      outages + Number(incident?.isDown === true),
+    ),
+    gauge('health_down_seconds', 'Sum of the times of these outages.', downMs / 1000),
+    gauge('health_last_down_seconds', 'Time of the last outage that has ended.', lastDownMs / 1000),
+  ];
+}

@@ -1,0 +1,237 @@
+/**
+ * What the log holds about the checks of `health:`. Nodes report what they get only when it changes, and the node that runs a
+ * server decides (docs/dev/adr/0110). So a healthy service has no entries but those of the first answers.
+ */
+
+import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
+import { type ClusterStatus, type InstanceStatus, works } from '../status.ts';
+import type { FailureCause } from './question.ts';
+
+/** The feature level from which on the log has the command `health`. */
+export const HEALTH_LEVEL = 14;
+
+/** `own`: a node asks its server without a floating address. `owner`, `others`: at the floating address. */
+export type Vantage = 'own' | 'owner' | 'others';
+
+/** The state of one check. It begins again when the question changes. */
+export interface HealthStatus {
+  /** The resource on which `health:` is written. */
+  readonly resource: ResourceId;
+  readonly server: ResourceId;
+  /** The floating address at which it is asked. */
+  readonly address?: ResourceId | undefined;
+  /** From where the check has ever passed. A failure from elsewhere may be a mistake in the check, and changes nothing. */
+  readonly passed: readonly Vantage[];
+  readonly sightings: readonly Sighting[];
+  readonly incidents: readonly Incident[];
+  /** Nodes that the service has left because it did not answer there, oldest first. */
+  readonly avoided: readonly AvoidedNode[];
+  /** Number of the outages of the service that have ended, the sum of their times, and the time of the last one. */
+  readonly outages: number;
+  readonly downMs: number;
+  readonly lastDownMs?: number | undefined;
+}
+
+/** What a node gets from a server. Passed checks are reported only while another node's check fails. */
+export interface SightingNews {
+  /** The node of the server. */
+  readonly node: NodeId;
+  readonly vantage: Vantage;
+  /** The newest order that has started the server or its address. */
+  readonly run: number;
+  /**
+   * `starting`: it fails within `start-period`. `vague`: it fails, and the way from the asking node to the address may be the
+   * cause. `blind`: the asking node has a fault of its own.
+   */
+  readonly result: 'passed' | 'failed' | 'starting' | 'vague' | 'blind';
+  readonly cause?: FailureCause | undefined;
+  readonly text: string;
+}
+
+export interface Sighting extends SightingNews {
+  readonly by: NodeId;
+  readonly incarnation: number;
+  /** The beginning of the first check with this result. */
+  readonly sinceMs: number;
+  /** Index of its log entry. */
+  readonly index: number;
+}
+
+/** `watch`: the cluster may not act. `brake`: it has done all that can help. */
+export type HealthStep = 'restart' | 'move' | 'watch' | 'brake';
+
+/** Why the cluster does not act. */
+export type HealthHold =
+  | 'never-passed'
+  | 'unmanaged'
+  | 'on-fail'
+  | 'move-did-not-help'
+  | 'restart-did-not-help'
+  | 'fails-everywhere'
+  | 'no-other-node';
+
+export interface HealthVerdict {
+  readonly step: HealthStep;
+  readonly hold?: HealthHold | undefined;
+  /** What the check has found. */
+  readonly text: string;
+  /** The nodes that got no answer. */
+  readonly askedBy: readonly NodeId[];
+  /** The node of the server still gets answers. */
+  readonly isOutside: boolean;
+}
+
+/**
+ * From the first outage until the server has answered for a while. It counts the repairs, so that each is tried once. A service has
+ * at most one, which follows it from node to node; each copy without the address has its own.
+ */
+export interface Incident extends HealthVerdict {
+  readonly isCopy: boolean;
+  /** The node that has reported last. */
+  readonly node: NodeId;
+  readonly firstNode: NodeId;
+  readonly isDown: boolean;
+  /** The beginning of the present outage, or of the answers. */
+  readonly sinceMs: number;
+  readonly restartedOn: readonly NodeId[];
+  readonly isMoveTried: boolean;
+  readonly isBraked: boolean;
+  /** Index of the last log entry that has changed it. */
+  readonly index: number;
+}
+
+export interface AvoidedNode {
+  readonly node: NodeId;
+  readonly incarnation: number;
+  readonly sinceMs: number;
+  readonly text: string;
+}
+
+/** `follows` is the index of the incident on which the node has decided; 0: there was none. */
+export type IncidentNews = { readonly isCopy: boolean; readonly follows: number } & (
+  | {
+      readonly kind: 'down';
+      readonly verdict: HealthVerdict;
+      readonly instance: InstanceId;
+      readonly assignment: number;
+      /** The server is stopped as a failed one. With a time: it hangs, and is killed after it. */
+      readonly stop?: { readonly withinMs?: number | undefined } | undefined;
+    }
+  | { readonly kind: 'up' | 'over' }
+);
+
+export type HealthNews =
+  | { readonly kind: 'passed'; readonly vantage: Vantage }
+  /** Replaces the node's sighting of its own server, or of another node's. */
+  | {
+      readonly kind: 'sighting';
+      readonly isOwn: boolean;
+      readonly sighting?: SightingNews | undefined;
+    }
+  | IncidentNews;
+
+export interface HealthCommand {
+  readonly kind: 'health';
+  readonly node: NodeId;
+  readonly incarnation: number;
+  /** The version of the configuration that has the check. */
+  readonly configVersion: number;
+  readonly resource: ResourceId;
+  readonly news: HealthNews;
+  /** How long ago the first check has failed, or passed again. */
+  readonly agoMs?: number | undefined;
+}
+
+/** `isCopy`: it concerns a standby or one of several copies, not the whole service. */
+export type HealthHappening = { readonly resource: ResourceId; readonly node: NodeId } & (
+  | ({
+      readonly kind: 'unanswered';
+      readonly isCopy: boolean;
+      readonly forMs: number;
+    } & HealthVerdict)
+  /** `downMs`: from the first failed check until the first answer, which was `agoMs` before the event. */
+  | {
+      readonly kind: 'answered';
+      readonly isCopy: boolean;
+      readonly downMs: number;
+      readonly agoMs: number;
+    }
+  | { readonly kind: 'brake-released' }
+);
+
+type Facts = Pick<ClusterStatus, 'instances' | 'members' | 'health'>;
+
+export function healthOf(
+  { health }: Pick<ClusterStatus, 'health'>,
+  resource: ResourceId,
+): HealthStatus | undefined {
+  return health?.find((status) => status.resource === resource);
+}
+
+/** The incident of the service, or that of the copy on a node. */
+export function incidentOf(
+  status: HealthStatus | undefined,
+  copyOn?: NodeId,
+): Incident | undefined {
+  return status?.incidents.find(({ isCopy, node }) => (isCopy ? node : undefined) === copyOn);
+}
+
+export function isFailing({ result }: SightingNews): boolean {
+  return result === 'failed' || result === 'starting' || result === 'vague';
+}
+
+/** The items whose node is still the same member. */
+export function ofMembers<T extends { readonly incarnation: number }>(
+  items: readonly T[],
+  nodeOf: (item: T) => NodeId,
+  { members }: Pick<ClusterStatus, 'members'>,
+): readonly T[] {
+  return items.filter((item) => {
+    const member = members.find(({ node }) => node === nodeOf(item));
+    return member?.presence === 'joined' && member.incarnation === item.incarnation;
+  });
+}
+
+export function currentSightings(
+  status: HealthStatus | undefined,
+  facts: Pick<ClusterStatus, 'members'>,
+): readonly Sighting[] {
+  return ofMembers(status?.sightings ?? [], ({ by }) => by, facts);
+}
+
+/** The instances of a primitive that work on members. */
+export function workingCopies(
+  id: ResourceId,
+  { instances, members }: Facts,
+): readonly InstanceStatus[] {
+  const joined = new Set(
+    members.flatMap(({ node, presence }) => (presence === 'joined' ? [node] : [])),
+  );
+  return instances.filter(
+    (it) => primitiveOf(it.instance) === id && works(it) && joined.has(it.node),
+  );
+}
+
+export interface UnansweringCopy extends Pick<InstanceStatus, 'instance' | 'node' | 'sinceMs'> {
+  readonly text: string;
+}
+
+/**
+ * The copies that get no clients and no address, because they do not answer and another copy does. If none answers, the cause is
+ * probably not in the copies, and all remain in use.
+ */
+export function unansweringCopies(facts: Facts): readonly UnansweringCopy[] {
+  return (facts.health ?? []).flatMap((status) => {
+    const sightings = currentSightings(status, facts);
+    if (!sightings.some(isFailing)) return [];
+    const copies = workingCopies(status.server, facts);
+    const silent = copies.flatMap(({ instance, node, sinceMs }): readonly UnansweringCopy[] => {
+      const here = sightings.filter((sighting) => sighting.node === node);
+      const own = here.find((sighting) => sighting.by === node && isFailing(sighting));
+      if (own === undefined || !status.passed.includes(own.vantage)) return [];
+      const isReached = own.vantage === 'owner' && here.some(({ result }) => result === 'passed');
+      return isReached ? [] : [{ instance, node, sinceMs, text: own.text }];
+    });
+    return silent.length === copies.length ? [] : silent;
+  });
+}

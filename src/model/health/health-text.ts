@@ -1,0 +1,52 @@
+import { spanText } from '../duration.ts';
+import type { NodeId } from '../ids.ts';
+import type { HealthHappening, HealthHold, HealthVerdict } from './health-status.ts';
+
+/** Each is a clause that follows "because". */
+const holdTexts: Readonly<Record<HealthHold, string>> = {
+  'never-passed': 'this check has never passed, so it may be wrong',
+  unmanaged: 'it is in maintenance or unmanaged',
+  'on-fail': 'its on-fail forbids a restart',
+  'move-did-not-help': 'a move did not help',
+  'restart-did-not-help': 'a restart did not help',
+  'fails-everywhere': 'a restart did not help, and no other node has a copy that answers',
+  'no-other-node': 'a restart did not help, and no other node can take it',
+};
+
+interface Place {
+  readonly resource: string;
+  readonly node: NodeId;
+  readonly isCopy: boolean;
+}
+
+export function subjectText({ resource, isCopy }: Omit<Place, 'node'>): string {
+  return isCopy ? `the copy of ${resource}` : resource;
+}
+
+/** What does not answer, and what the cluster does about it. */
+export function verdictText(what: Place & HealthVerdict): string {
+  const { node, text, askedBy, isOutside } = what;
+  const whom = isOutside ? ` other nodes (${askedBy.join(', ')})` : '';
+  return `${subjectText(what)} on ${node} does not answer${whom}: ${text}. ${stepText(what)}`;
+}
+
+function stepText({ step, hold }: HealthVerdict): string {
+  if (hold === undefined) return step === 'move' ? 'It moves' : 'It is restarted';
+  const more =
+    step === 'brake' ? '. Look for an overload, or a fault in something that it needs' : '';
+  return `It stays as it is, because ${holdTexts[hold]}${more}`;
+}
+
+export function healthEventText(what: HealthHappening): string {
+  switch (what.kind) {
+    case 'unanswered':
+      return verdictText(what);
+    case 'answered': {
+      const time =
+        what.downMs < 60_000 ? `${(what.downMs / 1000).toFixed(1)} s` : spanText(what.downMs);
+      return `${subjectText(what)} answers on ${what.node}, after ${time} without answers`;
+    }
+    case 'brake-released':
+      return `${what.resource} on ${what.node} is restarted or moved again if it stops answering`;
+  }
+}

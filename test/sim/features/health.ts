@@ -1,0 +1,279 @@
+import { problemsOf } from '../../../src/api/problems.ts';
+import type { StatusProblem } from '../../../src/api/status-problem.ts';
+import type { Prng } from '../../../src/base/prng.ts';
+import {
+  type Asking,
+  type HealthAnswer,
+  type HealthCall,
+  healthProtocol,
+} from '../../../src/features/health/model/protocol.ts';
+import type { ResourceConfig } from '../../../src/model/config.ts';
+import type { Happening } from '../../../src/model/event.ts';
+import { type HealthConfig, healthChecks } from '../../../src/model/health/health-checks.ts';
+import type { FailureCause } from '../../../src/model/health/question.ts';
+import { instanceId, primitiveOf } from '../../../src/model/ids.ts';
+import type { Surroundings } from '../host.ts';
+import { between, forkPrng } from '../random-streams.ts';
+import type { PortHost, SimulatedFeature, SimulatedPort } from '../simulated-feature.ts';
+import type { Simulation } from '../simulation.ts';
+import type { World } from '../world.ts';
+
+/** The group `front` has a check in one of this many seeds. */
+const SEEDS_APART = 8;
+
+export const sampleHealth: HealthConfig = { check: '/', fall: 2, startPeriodMs: 4000 };
+
+export const simulatedFeature: SimulatedFeature = {
+  port: (host, surroundings) => new HealthHost(host, surroundings),
+  configure: (config, seed) =>
+    seed % SEEDS_APART === SEEDS_APART - 1
+      ? {
+          ...config,
+          resources: config.resources.map((it) => (it.id === 'front' ? withHealth(it) : it)),
+        }
+      : config,
+  drill: (simulation, config) =>
+    healthChecks(config).length === 0 ? undefined : () => drill(simulation),
+};
+
+export function withHealth(
+  resource: ResourceConfig,
+  more: Partial<HealthConfig> = {},
+): ResourceConfig {
+  return { ...resource, meta: { ...resource.meta, health: { ...sampleHealth, ...more } } };
+}
+
+/** Faults of the server `web` on a host, or of the host as an observer. Only a hang ends with a restart. */
+export interface HealthFaults {
+  /** It answers with status 500. */
+  hasErrors?: boolean;
+  /** A firewall drops its port: for other hosts, or also for its own. */
+  drops?: 'others' | 'all';
+  /** The time of each answer; overload makes it vary. */
+  answerMs?: (prng: Prng) => number;
+  /** It refuses connections for this time after its start. */
+  startMs?: number;
+  isSaturated?: boolean;
+  /** Its own packets are dropped, which the controls find; or its route is wrong; or the controls find nothing. */
+  sight?: 'blind' | 'wrong-route' | 'deceived';
+}
+
+type Result = Omit<HealthAnswer, 'id'>;
+
+const hostsOf = new WeakMap<World, HealthHost[]>();
+const vip = instanceId('vip');
+
+/** Asks the server `web` of this host, or of the one with the address `vip`. */
+export class HealthHost implements SimulatedPort<HealthCall> {
+  readonly protocol: typeof healthProtocol = healthProtocol;
+  faults: HealthFaults = {};
+  readonly #host: PortHost;
+  readonly #around: Surroundings;
+  readonly #prng: Prng;
+  readonly #askings = new Map<string, Asking>();
+  #hanging: object | undefined;
+  /** When each run of the server was first asked. */
+  readonly #firstAskedMs = new WeakMap<object, number>();
+
+  constructor(host: PortHost, around: Surroundings) {
+    this.#host = host;
+    this.#around = around;
+    this.#prng = forkPrng(around.seed, `health ${host.index}`);
+    const hosts = hostsOf.get(around.world) ?? [];
+    hosts[host.index] = this;
+    hostsOf.set(around.world, hosts);
+  }
+
+  hang(): void {
+    this.#hanging = this.#server();
+  }
+
+  /** Whether a client outside gets a good answer from the server of this host. */
+  get serves(): boolean {
+    return this.#failure(true) === undefined;
+  }
+
+  perform({ key, asking }: HealthCall): void {
+    if (asking === undefined) return void this.#askings.delete(key);
+    this.#askings.set(key, asking);
+    const { agent, index } = this.#host;
+    const after = (ms: number, action: () => void): void =>
+      this.#around.world.onHost(index, ms, () => {
+        if (this.#askings.get(key) === asking && this.#host.agent === agent) action();
+      });
+    const ask = (): void => {
+      const result = this.#ask(asking);
+      const { repeat, id } = asking;
+      const isQuiet =
+        repeat !== undefined && result.finding.kind === 'passed' && result.agoMs <= repeat.withinMs;
+      if (isQuiet) after(repeat.everyMs, ask);
+      else after(result.agoMs, () => agent?.deliver(healthProtocol.answer({ id, ...result })));
+    };
+    after(asking.delayMs, ask);
+  }
+
+  #ask({ question: { timeoutMs }, control }: Asking): Result {
+    const { world, network } = this.#around;
+    const { index } = this.#host;
+    const { sight, isSaturated } = this.faults;
+    const failed = (cause: FailureCause): Result => ({
+      finding: { kind: 'failed', cause, text: cause },
+      agoMs: cause.startsWith('no-') ? timeoutMs : between(this.#prng, 1, 5),
+      isSaturated: isSaturated === true && cause.startsWith('no-'),
+    });
+    const at = control === undefined ? index : world.activeOn(vip).at(-1);
+    const target = hostsOf.get(world)?.[at ?? -1];
+    if (sight === 'blind')
+      return { finding: { kind: 'unasked', cause: 'no-route', text: 'blind' }, agoMs: timeoutMs };
+    if (sight === 'deceived') return failed('no-connection');
+    const isCut =
+      at === undefined ||
+      (at !== index && !(network.reaches(index, at) && network.reaches(at, index)));
+    if (target === undefined || isCut || (sight === 'wrong-route' && at !== index)) {
+      return { ...failed('no-connection'), isVague: true };
+    }
+    const cause = target.#failure(at !== index);
+    if (cause !== undefined) return failed(cause);
+    const agoMs = target.faults.answerMs?.(this.#prng) ?? between(this.#prng, 1, 5);
+    return agoMs > timeoutMs
+      ? failed('no-answer')
+      : { finding: { kind: 'passed', text: 'status 200' }, agoMs };
+  }
+
+  #failure(isOutside: boolean): FailureCause | undefined {
+    const { drops, hasErrors, startMs = 0 } = this.faults;
+    if (drops === 'all' || (drops === 'others' && isOutside)) return 'no-connection';
+    const server = this.#server();
+    if (server === undefined) return 'refused';
+    const { now } = this.#around.queue;
+    const firstMs = this.#firstAskedMs.get(server) ?? now;
+    this.#firstAskedMs.set(server, firstMs);
+    if (now < firstMs + startMs) return 'refused';
+    if (server === this.#hanging) return 'no-answer';
+    return hasErrors ? 'status' : undefined;
+  }
+
+  /** The same object until the server is restarted. */
+  #server(): object | undefined {
+    const { things } = this.#around.world.kernel(this.#host.index);
+    return [...things.values()].find(({ instance }) => primitiveOf(instance) === 'web');
+  }
+}
+
+/** What clients and people see of the group `front`, from now on. */
+export class FrontWatch {
+  readonly #simulation: Simulation;
+  readonly #after: number;
+
+  constructor(simulation: Simulation) {
+    this.#simulation = simulation;
+    this.#after = this.#state()?.lastEvent ?? 0;
+  }
+
+  get hosts(): readonly HealthHost[] {
+    return this.#simulation.hosts.map((host) => host.ports.of(HealthHost));
+  }
+
+  get holder(): HealthHost | undefined {
+    return this.hosts[this.#simulation.world.activeOn(vip)[0] ?? -1];
+  }
+
+  get events(): readonly Happening[] {
+    return (this.#state()?.eventsAfter(this.#after, Number.POSITIVE_INFINITY) ?? []).map(
+      ({ what }) => what,
+    );
+  }
+
+  /** The nodes on which a resource was started. */
+  starts(resource: string): readonly string[] {
+    return this.events.flatMap((what) =>
+      what.kind === 'done' && what.action === 'start' && primitiveOf(what.instance) === resource
+        ? [what.node]
+        : [],
+    );
+  }
+
+  /** The problems about the checks, as the first node that answers shows them. */
+  problems(): readonly StatusProblem[] {
+    let found: readonly StatusProblem[] | undefined;
+    for (const host of this.#simulation.hosts.keys()) {
+      this.#simulation.request(host, { kind: 'status' }, (answer) => {
+        if (answer.kind === 'status') found ??= problemsOf(answer.status);
+      });
+    }
+    return (found ?? []).filter(({ code }) =>
+      /-unanswered$|^service-braked$|^check-doubtful$/.test(code),
+    );
+  }
+
+  /** Returns whether clients get answers within the time. */
+  untilServed(withinMs: number): boolean {
+    return this.#simulation.waitFor(withinMs, () => this.holder?.serves === true, 5);
+  }
+
+  /** The newest state of a node. */
+  #state() {
+    const states = this.#simulation.hosts.flatMap((host) => host.agent?.state ?? []);
+    return states.toSorted((a, b) => b.index - a.index)[0];
+  }
+}
+
+/** Two checks, the log, and the slowest operations of simulated agents. */
+const REPAIR_MS = 5000;
+/** Long enough for several restarts and moves, each with its `start-period`. */
+const CONTROL_MS = 30_000;
+
+/** In a healthy cluster: a broken observer, a hang, and a fault behind all nodes. Returns whether everything was right. */
+function drill(simulation: Simulation): boolean {
+  const fail = (rule: string, text: string): boolean => {
+    if (simulation.failure === undefined) simulation.fail('liveness', rule, text);
+    return false;
+  };
+  const cleanUp = (): FrontWatch => {
+    const request = {
+      kind: 'cleanup',
+      resource: undefined,
+      node: undefined,
+      by: 'drill',
+      dryRun: false,
+    } as const;
+    simulation.request(0, request, () => {});
+    simulation.runFor(REPAIR_MS);
+    return new FrontWatch(simulation);
+  };
+  let front = cleanUp();
+  // The faults of the run may have left it stopped.
+  if (front.holder?.serves !== true) return true;
+  for (const host of front.hosts) host.faults = host === front.holder ? {} : { sight: 'blind' };
+  simulation.runFor(REPAIR_MS);
+  if (front.starts('web').length + front.starts('vip').length > 0) {
+    return fail('blind-observer-decides', 'front was restarted or moved although it answers');
+  }
+  for (const host of front.hosts) host.faults = {};
+  front.holder?.hang();
+  if (!front.untilServed(REPAIR_MS)) return fail('hang-unrepaired', 'front still hangs');
+  simulation.runFor(REPAIR_MS);
+  front = cleanUp();
+  for (const host of front.hosts) host.faults = { hasErrors: true };
+  simulation.runFor(CONTROL_MS);
+  const restarts = Math.max(
+    0,
+    ...Map.groupBy(front.starts('web'), (node) => node)
+      .values()
+      .map((list) => list.length),
+  );
+  if (front.starts('vip').length > 1 || restarts > 1) {
+    return fail(
+      'service-chased',
+      `moved to ${front.starts('vip')}, started on ${front.starts('web')}`,
+    );
+  }
+  if (!front.problems().some(({ severity }) => severity === 'critical')) {
+    return fail('silent-and-green', 'no critical problem while front does not answer');
+  }
+  for (const host of front.hosts) host.faults = {};
+  return (
+    front.untilServed(REPAIR_MS) ||
+    fail('left-stopped', 'front does not run after the repair of its database')
+  );
+}

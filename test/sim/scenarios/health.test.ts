@@ -1,0 +1,382 @@
+import { describe, expect, it } from 'vitest';
+import { BRAKED_MS, HEALTHY_MS } from '../../../src/features/health/node/judge.ts';
+import type { MetaConfig, OnFail, ResourceConfig } from '../../../src/model/config.ts';
+import { happeningText } from '../../../src/model/event-text.ts';
+import { unansweringCopies } from '../../../src/model/health/health-status.ts';
+import { nodeId, resourceId } from '../../../src/model/ids.ts';
+import { metricsText } from '../../../src/screen/metrics-text.ts';
+import { FrontWatch, type HealthFaults, HealthHost, withHealth } from '../features/health.ts';
+import type { Host } from '../host.ts';
+import { frontGroup, primitive } from '../sample-cluster.ts';
+import { Cluster, type ClusterShape, statusOf } from '../support/cluster.ts';
+
+/** From the fault until clients get answers. */
+const REPAIR_MS = 2000;
+const REPORT_MS = 3000;
+
+const warm = (meta: Partial<MetaConfig> = {}): ResourceConfig =>
+  withHealth(frontGroup({ overlap: 'allowed', ...meta }, true));
+const cold = (): ResourceConfig => withHealth(frontGroup());
+const port = (host: Host): HealthHost => host.ports.of(HealthHost);
+
+function start(nodes: number, resource: ResourceConfig, shape: ClusterShape = {}) {
+  const cluster = new Cluster({ nodes, resources: [resource], ...shape }).start();
+  const owner = cluster.host(cluster.ownersOf('vip')[0] ?? cluster.ownersOf('web')[0] ?? 0);
+  const front = new FrontWatch(cluster.simulation);
+  expect(front.problems()).toEqual([]);
+  const everywhere = (faults: HealthFaults): void => {
+    for (const host of front.hosts) host.faults = faults;
+  };
+  const codes = (): readonly string[] =>
+    front.problems().map(({ severity, code }) => `${severity} ${code}`);
+  const steps = (): readonly string[] =>
+    front.events.flatMap((what) =>
+      what.kind === 'unanswered' && !what.isCopy ? [what.hold ?? what.step] : [],
+    );
+  return { cluster, owner, other: cluster.otherThan(owner), front, everywhere, codes, steps };
+}
+
+function cleanUp(cluster: Cluster): void {
+  const request = {
+    kind: 'cleanup',
+    resource: resourceId('front'),
+    node: undefined,
+    by: 'test',
+    dryRun: false,
+  } as const;
+  expect(cluster.askAndWait(0, request, 1000)).toMatchObject({ kind: 'done', changed: true });
+}
+
+describe('a service that runs and does not answer', () => {
+  it('writes nothing to the log while it answers', () => {
+    const { cluster, owner } = start(3, warm());
+    const before = statusOf(cluster, owner).facts.index;
+    cluster.run(20_000);
+    expect(statusOf(cluster, owner).facts.index).toBe(before);
+  });
+
+  it.each([2, 3])(
+    'gives its address to the warm standby, and is then restarted (%i nodes)',
+    (nodes) => {
+      const { cluster, owner, front, codes } = start(nodes, warm());
+      port(owner).hang();
+      const began = cluster.simulation.now;
+      expect(front.untilServed(REPAIR_MS)).toBe(true);
+      const tookMs = cluster.simulation.now - began;
+      cluster.run(4000);
+      expect(front.starts('vip')).toHaveLength(1);
+      expect(front.starts('web')).toEqual([owner.id]);
+      expect(codes()).toEqual([]);
+      const [downMs = 0] = front.events.flatMap((it) =>
+        it.kind === 'answered' && !it.isCopy ? [it.downMs] : [],
+      );
+      expect(downMs).toBeGreaterThan(tookMs - 600);
+      expect(downMs).toBeLessThan(tookMs + 200);
+      expect(metricsText(statusOf(cluster, owner))).toContain(
+        `holdfast_health_down_seconds{resource="front"} ${downMs / 1000}`,
+      );
+    },
+  );
+
+  it('is restarted where it is, and killed if it ignores the stop', () => {
+    const { cluster, owner, front, steps } = start(3, cold());
+    const timeouts: number[] = [];
+    owner.quality = {
+      ...owner.quality,
+      broken: ({ action, timeoutMs }) => void (action === 'stop' && timeouts.push(timeoutMs)),
+    };
+    port(owner).hang();
+    expect(front.untilServed(REPAIR_MS)).toBe(true);
+    cluster.run(1000);
+    expect([steps(), front.starts('vip'), timeouts]).toEqual([['restart'], [], [1000]]);
+  });
+
+  it.each([
+    [2, 'others', true],
+    [2, 'all', true],
+    [5, 'others', false],
+    [3, 'all', false],
+  ] as const)(
+    'leaves a node that drops its port (%i nodes, for %s, warm: %s)',
+    (nodes, drops, isWarm) => {
+      const { cluster, owner, front, steps } = start(nodes, isWarm ? warm() : cold());
+      port(owner).faults = { drops };
+      expect(front.untilServed(isWarm ? REPAIR_MS : 2500)).toBe(true);
+      cluster.run(10_000);
+      expect([steps(), front.starts('vip').length]).toEqual([['move'], 1]);
+      expect(front.events.map(happeningText)).toContainEqual(
+        expect.stringMatching(/^start vip .* because .*front did not answer on/),
+      );
+    },
+  );
+
+  it('does not return to a preferred node that drops its port, until a person moves it', () => {
+    const rule = {
+      kind: 'location',
+      id: 'home',
+      resource: resourceId('front'),
+      node: nodeId('alpha'),
+      score: 500,
+    } as const;
+    const { cluster, owner, front } = start(2, warm(), { rules: [rule] });
+    port(owner).faults = { drops: 'others' };
+    cluster.run(2 * HEALTHY_MS);
+    expect(front.starts('vip')).toEqual(['bravo']);
+    port(owner).faults = {};
+    const move = {
+      kind: 'move',
+      resource: resourceId('front'),
+      to: owner.id,
+      by: 'test',
+      dryRun: false,
+    } as const;
+    cluster.askAndWait(0, move, 1000);
+    cluster.run(5000);
+    expect(front.starts('vip')).toEqual(['bravo', 'alpha']);
+  });
+
+  it('moves again after a move that has helped', () => {
+    const { cluster, front } = start(2, warm());
+    for (let round = 0; round < 2; round += 1) {
+      front.holder?.hang();
+      expect(front.untilServed(REPAIR_MS)).toBe(true);
+      cluster.run(HEALTHY_MS + 5000);
+    }
+    expect(front.starts('vip')).toHaveLength(2);
+  });
+
+  it('is restarted on a node that continues alone', () => {
+    const { cluster, owner, other, front } = start(2, warm());
+    owner.powerOff();
+    cluster.run(3000);
+    port(other).hang();
+    expect(front.untilServed(REPAIR_MS)).toBe(true);
+    port(other).faults = { hasErrors: true };
+    cluster.run(REPORT_MS);
+    expect(front.problems()).toMatchObject([{ severity: 'critical' }]);
+    port(other).faults = {};
+    owner.powerOn();
+    cluster.untilWhole(20_000);
+  });
+
+  it('is restarted without a floating address', () => {
+    const { cluster, owner, front } = start(3, withHealth(primitive('web', { kind: 'process' })));
+    port(owner).hang();
+    cluster.run(REPAIR_MS);
+    expect([front.starts('web'), port(owner).serves]).toEqual([[owner.id], true]);
+  });
+
+  it('is judged with a shared witness, which does not know it', () => {
+    const { owner, front } = start(3, warm(), { witness: true, sharedWitness: true });
+    port(owner).faults = { drops: 'others' };
+    expect(front.untilServed(REPAIR_MS)).toBe(true);
+  });
+});
+
+describe('a copy that does not answer', () => {
+  it('is not chosen when the node with the address fails', () => {
+    const { cluster, owner, front, codes } = start(5, warm());
+    const good = cluster.otherThan(...cluster.simulation.hosts.slice(0, 4));
+    for (const host of cluster.simulation.hosts)
+      if (host !== owner && host !== good) port(host).faults = { hasErrors: true };
+    cluster.run(10_000);
+    expect(new Set(codes())).toEqual(new Set(['warning copy-unanswered']));
+    owner.powerOff();
+    cluster.run(3000);
+    expect(front.starts('vip')).toEqual([good.id]);
+  });
+
+  it('is chosen if no other node is left', () => {
+    const { cluster, owner, other } = start(2, warm());
+    port(other).faults = { hasErrors: true };
+    cluster.run(10_000);
+    owner.powerOff();
+    cluster.run(3000);
+    expect(cluster.ownerOf('vip')).toBe(other);
+  });
+
+  it('gets no clients, unless all copies of its clone are as bad', () => {
+    const of = primitive('web', { kind: 'process' });
+    const clone = {
+      kind: 'clone',
+      id: resourceId('webs'),
+      of,
+      max: undefined,
+      maxPerNode: 1,
+      interleave: true,
+      meta: of.meta,
+    } as const;
+    const { cluster, other, front, everywhere, codes } = start(3, withHealth(clone));
+    const leftOut = () => unansweringCopies(statusOf(cluster, other).facts).map(({ node }) => node);
+    port(other).faults = { hasErrors: true };
+    cluster.run(10_000);
+    expect([leftOut(), front.starts('web'), codes()]).toEqual([
+      [other.id],
+      [other.id],
+      ['warning copy-unanswered'],
+    ]);
+    everywhere({ hasErrors: true });
+    cluster.run(10_000);
+    expect([leftOut(), new Set(codes())]).toEqual([[], new Set(['critical service-unanswered'])]);
+  });
+});
+
+describe('a broken observer', () => {
+  it.each([
+    [2, 'blind'],
+    [2, 'wrong-route'],
+    [3, 'deceived'],
+  ] as const)('decides nothing, and is named (%i nodes, %s)', (nodes, sight) => {
+    const { cluster, other, front } = start(nodes, cold());
+    port(other).faults = { sight };
+    cluster.calmly(() => cluster.run(20_000));
+    expect(front.problems()).toMatchObject([
+      { code: 'check-doubtful', text: expect.stringContaining(other.id) },
+    ]);
+  });
+
+  it('decides nothing if it runs the service', () => {
+    const { cluster, owner, codes } = start(2, cold());
+    port(owner).faults = { sight: 'deceived' };
+    cluster.calmly(() => cluster.run(20_000));
+    expect(codes()).toEqual(['warning check-doubtful']);
+  });
+
+  it('does not keep a hanging service from its restart', () => {
+    const { cluster, owner, other, front } = start(3, cold());
+    other.stallAgent(2400);
+    port(cluster.otherThan(owner, other)).faults = { sight: 'blind' };
+    port(owner).hang();
+    expect(front.untilServed(5000)).toBe(true);
+  });
+
+  it('does not move a service for a pause that has ended', () => {
+    const { cluster, owner, front } = start(2, warm());
+    for (let pauseMs = 300; pauseMs < 500; pauseMs += 37) {
+      port(owner).faults = { hasErrors: true };
+      cluster.run(pauseMs);
+      port(owner).faults = {};
+      cluster.run(3111);
+    }
+    expect(front.events).toEqual([]);
+  });
+});
+
+describe('the brake', () => {
+  it('ends the chase of a dead database, survives the leader, and ends by itself', () => {
+    const { cluster, front, everywhere, codes, steps } = start(3, cold());
+    everywhere({ hasErrors: true });
+    cluster.run(REPORT_MS);
+    expect(codes()).toEqual(['critical service-unanswered']);
+    cluster.run(20_000);
+    for (const host of cluster.simulation.hosts) {
+      host.killAgent();
+      cluster.run(10_000);
+    }
+    expect(steps()).toEqual(['restart', 'move', 'move-did-not-help']);
+    expect(front.starts('web')).toHaveLength(2);
+    expect(front.problems()[0]?.text).toContain('It stays as it is, because a move did not help');
+    everywhere({});
+    expect(front.untilServed(10)).toBe(true);
+    cluster.run(7000);
+    expect(codes()).toEqual(['note service-braked']);
+    cluster.run(BRAKED_MS);
+    expect([codes(), front.events.at(-1)?.kind]).toEqual([[], 'brake-released']);
+  });
+
+  it('does not move an address to a standby that is as bad, and ends with a cleanup', () => {
+    const { cluster, front, everywhere, steps } = start(2, warm());
+    everywhere({ hasErrors: true });
+    cluster.run(30_000);
+    expect([steps(), front.starts('vip'), front.starts('web').length]).toEqual([
+      ['restart', 'fails-everywhere'],
+      [],
+      2,
+    ]);
+    cleanUp(cluster);
+    cluster.run(2000);
+    expect(front.starts('web')).toHaveLength(4);
+  });
+
+  it.each([1, 2, 3])('lets an overload follow the address only once (seed %i)', (seed) => {
+    const { cluster, front } = start(seed === 1 ? 2 : 3, seed === 3 ? cold() : warm(), { seed });
+    const overloaded: HealthFaults = { answerMs: (prng) => (prng.chance(0.15) ? 20 : 9000) };
+    for (let ms = 0; ms < 120_000; ms += 50) {
+      for (const host of front.hosts) host.faults = host === front.holder ? overloaded : {};
+      cluster.run(50);
+    }
+    expect(front.starts('vip').length).toBeLessThanOrEqual(1);
+    expect(front.starts('web').length).toBeLessThanOrEqual(3);
+    expect(front.events.some((what) => what.kind === 'unanswered' && what.step === 'brake')).toBe(
+      true,
+    );
+  });
+
+  it('is not needed for saturated processors', () => {
+    const { cluster, everywhere } = start(2, warm());
+    everywhere({ isSaturated: true, answerMs: (prng) => prng.integer(5, 1500) });
+    cluster.calmly(() => cluster.run(120_000));
+  });
+
+  it('is not needed for a slow start, during which status is not green', () => {
+    const { cluster, front, everywhere, codes } = start(3, cold());
+    everywhere({ startMs: 3500 });
+    cluster.askAndWait(0, { kind: 'restart', resource: resourceId('front'), by: 'test' }, 1000);
+    cluster.run(2000);
+    expect(codes()).toEqual(['critical service-unanswered']);
+    cluster.run(8000);
+    expect([codes(), front.starts('web').length]).toEqual([[], 1]);
+  });
+});
+
+describe('the cluster only reports', () => {
+  it('about a check that has never passed', () => {
+    const { cluster, everywhere, steps, codes } = start(2, warm());
+    cluster.configure(() => ({ resources: [withHealth(warm(), { check: '/typo' })] }));
+    everywhere({ hasErrors: true });
+    // The first checks of the new question have passed meanwhile.
+    cluster.configure(() => ({ resources: [withHealth(warm(), { check: '/other-typo' })] }));
+    cluster.calmly(() => cluster.run(20_000));
+    expect(steps()).toEqual(['never-passed']);
+    expect(codes()).toContain('critical service-unanswered');
+  });
+
+  it('about a port that was always closed to other nodes', () => {
+    const { cluster, everywhere, front } = start(2, frontGroup({ overlap: 'allowed' }, true));
+    everywhere({ drops: 'others' });
+    cluster.configure(() => ({ resources: [warm()] }));
+    cluster.calmly(() => cluster.run(20_000));
+    expect(front.problems()).toMatchObject([
+      { text: expect.stringContaining('no other node ever did') },
+    ]);
+  });
+
+  it('in maintenance, and repairs after it', () => {
+    const { cluster, owner, front, steps } = start(2, warm());
+    cluster.configure(() => ({ resources: [warm({ maintenance: true })] }));
+    port(owner).hang();
+    cluster.calmly(() => cluster.run(10_000));
+    cluster.configure(() => ({ resources: [warm()] }));
+    expect(front.untilServed(REPAIR_MS)).toBe(true);
+    expect(steps()).toEqual(['unmanaged', 'move']);
+  });
+
+  it.each<[OnFail, string]>([
+    ['block', 'on-fail'],
+    ['move', 'move'],
+    ['standby', 'restart'],
+  ])('or acts as on-fail: %s says', (onFail, step) => {
+    const web = primitive('web', { kind: 'process' });
+    const monitors = web.operations.monitors.map((monitor) => ({ ...monitor, onFail }));
+    const { cluster, owner, steps, front } = start(
+      3,
+      withHealth({ ...web, operations: { ...web.operations, monitors } }),
+    );
+    port(owner).hang();
+    cluster.run(5000);
+    expect(steps()).toEqual([step]);
+    expect(front.starts('web').map((node) => node === owner.id)).toEqual(
+      { 'on-fail': [], move: [false], restart: [true] }[step],
+    );
+  });
+});
