@@ -1,7 +1,7 @@
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../src/api/requests.ts';
 import { type Instant, msBetween } from '../../../src/base/instant.ts';
-import { GateWatch, type Stopped } from '../../../src/core/node/members/gate-watch.ts';
 import { NodeMachine } from '../../../src/core/node/node-machine.ts';
+import { OwnRuns } from '../../../src/core/node/work/own-runs.ts';
 import type { ClusterEvent } from '../../../src/model/event.ts';
 import { type Bug, replaceMethod } from './bug.ts';
 
@@ -37,6 +37,18 @@ export const screenBugs: readonly Bug[] = [
       changeStatus((status) => ({
         ...status,
         peers: status.peers.map((peer) => ({ ...peer, heard: true })),
+      })),
+    ],
+  },
+  {
+    ...twoNodes,
+    name: 'old-facts-shown-as-new',
+    what: 'the facts about another node are shown without their age',
+    kinds: ['power-off'],
+    methods: () => [
+      changeStatus((status) => ({
+        ...status,
+        progress: (status.progress ?? []).map((item) => ({ ...item, ageMs: 0 })),
       })),
     ],
   },
@@ -79,8 +91,8 @@ export const screenBugs: readonly Bug[] = [
       return [
         changeStatus((status) => {
           if (status.interim !== undefined) doubted.add(status.self);
-          const raft = { ...status.raft, outdated: true } as const;
-          return doubted.has(status.self) ? { ...status, raft } : status;
+          const progress = (status.progress ?? []).map((item) => ({ ...item, ageMs: undefined }));
+          return doubted.has(status.self) ? { ...status, progress } : status;
         }),
       ];
     },
@@ -93,7 +105,14 @@ export const screenBugs: readonly Bug[] = [
     witness: false,
     protection: 'lease',
     kinds: ['isolated', 'bad devices'],
-    methods: () => [changeStopped('gate', 'incarnation')],
+    methods: () => [
+      replaceMethod(OwnRuns, 'fromHeart', (fromHeart, [message, context]) =>
+        fromHeart(
+          message.kind === 'all-down' ? { ...message, retired: message.incarnation } : message,
+          context,
+        ),
+      ),
+    ],
   },
   {
     ...twoNodes,
@@ -202,13 +221,6 @@ function changeStatus(change: (status: StatusReport) => StatusReport): () => voi
   return replaceMethod(NodeMachine, 'peek', (peek, [request, now]) => {
     const answer = peek(request, now);
     return answer?.kind === 'status' ? { ...answer, status: change(answer.status) } : answer;
-  });
-}
-
-function changeStopped(from: Stopped, to: Stopped): () => void {
-  return replaceMethod(GateWatch, 'stopped', (stopped, [membership]) => {
-    const found = stopped(membership);
-    return found === from ? to : found;
   });
 }
 
