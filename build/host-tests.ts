@@ -25,6 +25,7 @@ export const sapHanaTest = 'test/e2e/sap-hana/sap-hana.test.ts';
  * - what the simulator and the unit tests cover for each change, and other tests on hosts in part.
  */
 export const leftToSoak: readonly string[] = [
+  'test/e2e/behind.test.ts',
   'test/e2e/boot-loop.test.ts',
   'test/e2e/chaos-checks.test.ts',
   'test/e2e/clock-steps.test.ts',

@@ -3,6 +3,7 @@ import { evictionText } from '../model/eviction.ts';
 import type { NodeId } from '../model/ids.ts';
 import { loadIn } from '../model/load.ts';
 import type { MemberStatus } from '../model/status.ts';
+import { namedCause } from './behind-problems.ts';
 import { awayAdvice, downProblem, switchOn } from './down-problem.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
@@ -97,6 +98,7 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
       partialCutText(status, node) ?? `no heartbeats from ${node} for ${spanText(peer.forMs)}`;
     return [problem('warning', 'node-silent', node, text, 'holdfast link status')];
   }
+  if (namedCause(status, node) !== undefined && !isJoinAwaited(status, member)) return [];
   if (peer.agent && isJoinAwaited(status, member)) {
     const text = `${node} has restarted, and has not joined again yet: its resources may have stopped`;
     return [problem('warning', 'node-lost', node, text, `on ${node}: systemctl status holdfast`)];

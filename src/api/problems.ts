@@ -2,6 +2,7 @@ import { sortedTexts } from '../base/order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { missingConnections } from '../model/connections.ts';
 import { spanText } from '../model/duration.ts';
+import { behindText } from '../model/progress.ts';
 import type { Reason } from '../model/reason.ts';
 import { listText } from '../model/reason-text.ts';
 import { partsOf } from '../model/resource-settings.ts';
@@ -10,6 +11,7 @@ import { isStateless } from '../model/survival.ts';
 import { unsteadyNodes } from '../model/unsteady.ts';
 import { type Unstoppable, unstoppable } from '../model/unstoppable.ts';
 import { placedMembers } from '../model/warm-standby.ts';
+import { behindProblems, namedCause } from './behind-problems.ts';
 import { clockProblems } from './clock-problems.ts';
 import { featureStatuses } from './feature-status.ts';
 import { fencingProblems } from './fencing-problems.ts';
@@ -81,6 +83,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...ownProblems(status),
     ...survivalProblems(status),
     ...promotionProblems(status),
+    ...behindProblems(status),
     ...memberProblems(status),
     ...connectionProblems(status),
     ...missingNodeProblems(status),
@@ -117,8 +120,13 @@ function quorumProblems(status: StatusReport): readonly StatusProblem[] {
       const text = `no quorum: ${cut}, and ${stall}; nothing can be started or changed on ${self}`;
       return [problem('critical', 'no-quorum', undefined, text, 'holdfast link status')];
     }
+    const own = namedCause(status, self);
+    const question =
+      own === undefined
+        ? 'Is a disk full, or are packets of this node lost?'
+        : `${self} is behind: ${behindText(own)}`;
     const cause = isStalled(status)
-      ? `${stall}; nothing can be started or changed. Is a disk full, or are packets of this node lost?`
+      ? `${stall}; nothing can be started or changed. ${question}`
       : `${mute} cannot write; nothing can be started or changed`;
     const text = `no quorum: ${reached.length} of ${raft.voters.length} voters are reachable, but ${cause}`;
     return [problem('critical', 'no-quorum', undefined, text, 'holdfast doctor')];

@@ -1,5 +1,6 @@
 import type { NodeId } from '../model/ids.ts';
 import type { BehindCause } from '../model/progress.ts';
+import type { StatusReport } from './requests.ts';
 
 /** What a node has stated about itself, as the asked node knows it now. */
 export interface ProgressReport {
@@ -21,4 +22,25 @@ export interface ProgressReport {
 /** Whether the facts about the resources of that node may be shown as the present. */
 export function isCurrent({ ageMs, ageLimitMs }: ProgressReport): boolean {
   return ageMs !== undefined && ageMs <= ageLimitMs;
+}
+
+/** Why a node says that it cannot work. Undefined also for a silent one, because its last statement is old. */
+export function causeOf(
+  { progress = [], peers }: Pick<StatusReport, 'progress' | 'peers'>,
+  node: NodeId,
+): BehindCause | undefined {
+  const cause = behindIn(progress).get(node);
+  if (cause === undefined) return undefined;
+  return peers.some((peer) => peer.node === node && !peer.heard) ? undefined : cause;
+}
+
+const behindByNode = new WeakMap<object, ReadonlyMap<NodeId, BehindCause | undefined>>();
+
+function behindIn(
+  reports: readonly ProgressReport[],
+): ReadonlyMap<NodeId, BehindCause | undefined> {
+  const known =
+    behindByNode.get(reports) ?? new Map(reports.map(({ node, behind }) => [node, behind]));
+  behindByNode.set(reports, known);
+  return known;
 }

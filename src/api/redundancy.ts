@@ -2,6 +2,7 @@ import { spanText } from '../model/duration.ts';
 import { listText } from '../model/reason-text.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { VOTERS_MIN } from '../model/survival.ts';
+import { namedCause } from './behind-problems.ts';
 import { abstainingNodes, quorumState, votersInReach } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
@@ -88,7 +89,10 @@ export function missingNodeProblems(status: StatusReport): readonly StatusProble
   if (facts.halt !== undefined) return [];
   const gone = goneNodes(status);
   const leaving = gone.filter(({ presence }) => presence === 'joined');
-  const left = gone.filter(({ presence }) => presence === 'left');
+  // One that runs again and cannot join has its own problem.
+  const left = gone.filter(
+    ({ node, presence }) => presence === 'left' && namedCause(status, node) === undefined,
+  );
   const offText = ({ node, sinceMs }: MemberStatus): string =>
     `${node} was shut down ${spanText(wallMs - sinceMs)} ago`;
   const start = ({ node }: MemberStatus): string => `on ${node}: systemctl start holdfast`;

@@ -38,6 +38,7 @@ export type CoreProblemCode =
   | 'log-differs'
   | 'node-silent'
   | 'reports-late'
+  | 'node-behind'
   | 'resource-blocked'
   | 'resource-failed'
   | 'resource-started-outside'

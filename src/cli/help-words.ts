@@ -87,6 +87,7 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'log-differs': 'the log of a node has another history than that of other nodes.',
   'node-silent': 'this node receives no heartbeats from another one.',
   'reports-late': 'the reports of a node do not reach the log, so its resources are unknown.',
+  'node-behind': 'a node sends heartbeats, but cannot work: its disk or its TCP connection fails.',
   'resource-blocked': 'a resource could not be stopped and may still be running.',
   'resource-failed': 'a resource failed and is being recovered.',
   'resource-started-outside':
@@ -100,7 +101,7 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'not-promoted':
     'copies of a promotable clone run, and none is promoted: a database without a primary.',
   'copies-differ': 'a clone with data has more or fewer copies than it should have.',
-  'agent-down': 'the agent of a node does not answer; its resources keep running.',
+  'agent-down': 'the agent of a node does not answer, or restarts; its resources keep running.',
   'link-down': 'a network path to a node is down; other paths work.',
   'not-connected':
     'a node lacks a connection that floating addresses need; they run on other nodes if these have it.',

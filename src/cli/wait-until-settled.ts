@@ -135,7 +135,9 @@ export function ignorePassing(error: unknown): undefined {
 /** A timeout, with the actions that are pending. */
 export function pendingError(status: StatusReport | undefined, timeoutMs: number): UserError {
   const pending = status === undefined ? ['the agent does not answer'] : pendingTexts(status);
-  const message = [`not finished within ${timeoutMs / 1000} s; pending:`, ...pending].join('\n');
+  // The time may be the rest of a longer one.
+  const seconds = Math.round(timeoutMs / 100) / 10;
+  const message = [`not finished within ${seconds} s; pending:`, ...pending].join('\n');
   return new UserError('timeout', message, 'holdfast status');
 }
 

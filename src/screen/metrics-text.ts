@@ -1,5 +1,6 @@
 import { featureStatuses } from '../api/feature-status.ts';
 import { problemsOf } from '../api/problems.ts';
+import { causeOf, type ProgressReport } from '../api/progress-report.ts';
 import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { fitResources } from '../model/fitness.ts';
@@ -41,6 +42,7 @@ function metricsOf(status: StatusReport): readonly Metric[] {
   return [
     ...clusterMetrics(status),
     ...nodeMetrics(status),
+    ...progressMetrics(status),
     ...resourceMetrics(status),
     ...ofSections,
   ];
@@ -133,6 +135,32 @@ function nodeMetrics(status: StatusReport): readonly Metric[] {
       links.flatMap(({ labels, rttMs }) =>
         rttMs === undefined ? [] : [{ labels, value: rttMs / 1000 }],
       ),
+    ),
+  ];
+}
+
+function progressMetrics(status: StatusReport): readonly Metric[] {
+  const { progress = [] } = status;
+  const samples = (read: (report: ProgressReport) => number | undefined): readonly Sample[] =>
+    progress.flatMap((report) => {
+      const value = read(report);
+      return value === undefined ? [] : [{ labels: { node: report.node }, value }];
+    });
+  return [
+    many(
+      'node_behind',
+      'whether a node says in its heartbeats that it cannot work',
+      samples(({ node }) => flag(causeOf(status, node) !== undefined)),
+    ),
+    many(
+      'node_applied_index',
+      'last entry of the log that a node has applied',
+      samples(({ appliedIndex }) => appliedIndex),
+    ),
+    many(
+      'node_facts_age_seconds',
+      'age of what this node knows about the resources of a node',
+      samples(({ ageMs }) => (ageMs === undefined ? undefined : ageMs / 1000)),
     ),
   ];
 }

@@ -2,6 +2,7 @@ import { vi } from 'vitest';
 import { ControlClient } from '../../src/client/control-client.ts';
 import { instanceId } from '../../src/model/ids.ts';
 import { FitHost } from '../sim/features/fit.ts';
+import { grayFaults } from '../sim/gray-faults.ts';
 import { goodAgents } from '../sim/operation-script.ts';
 import { primitive } from '../sim/sample-cluster.ts';
 import type { RemedyCase, Scene } from './scene.ts';
@@ -217,6 +218,22 @@ export const ofStatus: readonly RemedyCase[] = [
     // That it finds a closed port needs hosts: `test/e2e/late-reports.test.ts`.
     shows: /do not reach the log/,
     repair: (scene) => scene.wait(6000),
+  },
+  {
+    status: 'node-behind',
+    cause: (scene) => scene.host('charlie').disk.hang(),
+    proposes: 'on charlie: journalctl --dmesg -e',
+  },
+  {
+    status: 'node-behind',
+    cause: (scene) => scene.host('charlie').disk.fail(),
+    proposes: 'on charlie: journalctl -u holdfast -e',
+  },
+  {
+    status: 'node-behind',
+    cause: ({ cluster }) => grayFaults['port blocked'](cluster.simulation, cluster.host(2)),
+    proposes: 'holdfast doctor',
+    shows: /charlie is behind/,
   },
   {
     status: 'link-down',

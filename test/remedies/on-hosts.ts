@@ -348,6 +348,7 @@ export const looks: readonly string[] = [
   'ps -eo rss,comm --sort -rss',
   'ps -eo wbytes,pid,comm --sort -wbytes | head',
   'journalctl --dmesg --grep clocksource',
+  'journalctl --dmesg -e',
   'ip route',
   'holdfast status',
   'holdfast status gamma',

@@ -50,21 +50,19 @@ export class OwnProgress {
     if (stated === undefined || trouble === undefined || endsAgents(stated.behind)) return stated;
     return { ...stated, behind: trouble };
   }
+}
 
-  /** The same for a heartbeat that is sent now. */
-  inAges(now: Instant): StatedProgress | undefined {
-    const present = this.present(now);
-    if (present === undefined) return undefined;
-    const { applied, testimony, ableAt, behind, waitingSince } = present;
-    const agoMs = (at: Instant): number => Math.max(0, Math.ceil(msBetween(at, now)));
-    return {
-      applied,
-      testimony: testimony && { index: testimony.index, agoMs: agoMs(testimony.until) },
-      ableAgoMs: agoMs(ableAt),
-      behind,
-      waitingMs: waitingSince === undefined ? undefined : agoMs(waitingSince),
-    };
-  }
+/** For a message that is sent now. */
+export function inAges(progress: Progress, now: Instant): StatedProgress {
+  const { applied, testimony, ableAt, behind, waitingSince } = progress;
+  const agoMs = (at: Instant): number => Math.max(0, Math.ceil(msBetween(at, now)));
+  return {
+    applied,
+    testimony: testimony && { index: testimony.index, agoMs: agoMs(testimony.until) },
+    ableAgoMs: agoMs(ableAt),
+    behind,
+    waitingMs: waitingSince === undefined ? undefined : agoMs(waitingSince),
+  };
 }
 
 /** Differs between two statements if the second one must not wait for a slow heartbeat, or for the next view. */

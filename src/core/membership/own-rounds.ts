@@ -6,7 +6,7 @@ import type { HeartTiming } from './heart-protocol.ts';
 import { HeartbeatSender, type Round } from './heartbeat-sender.ts';
 import { mustMakeWay } from './making-way.ts';
 import { sooner } from './never.ts';
-import { newsOf } from './own-progress.ts';
+import { inAges, newsOf } from './own-progress.ts';
 import type { StatedProgress } from './packet.ts';
 import type { PeerWatch } from './peer-watch.ts';
 import { Workers } from './workers.ts';
@@ -63,7 +63,8 @@ export class OwnRounds {
     const isOut = guard.lost || this.#givenUp || this.#loop === 'gives-up' || hasWithdrawn;
     const incarnation = isOut ? 0 : lease.incarnation;
     pace.choose(peers, lease, timing, isAnnounced || isOut, now);
-    const progress = this.#parts.progress.inAges(now);
+    const present = this.#parts.progress.present(now);
+    const progress = present && inAges(present, now);
     this.#followReports(progress);
     const isWorker = (peer: PeerWatch): boolean => pace.isWorker(peer, lease);
     const receivers = peers.list.filter((peer) => now >= peer.sendAt && !isWorker(peer));

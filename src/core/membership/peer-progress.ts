@@ -29,15 +29,7 @@ export class PeerProgress {
 
   /** Undefined: the peer is of an older version, or has not been heard. */
   get present(): Progress | undefined {
-    if (this.#stated === undefined) return undefined;
-    const { applied, testimony, ableAgoMs, behind, waitingMs } = this.#stated;
-    return {
-      applied,
-      testimony: testimony && { index: testimony.index, until: addMs(this.#at, -testimony.agoMs) },
-      ableAt: addMs(this.#at, -ableAgoMs),
-      behind,
-      waitingSince: waitingMs === undefined ? undefined : addMs(this.#at, -waitingMs),
-    };
+    return this.#stated && inInstants(this.#stated, this.#at);
   }
 
   /** Returns whether the agent has to learn of it immediately. */
@@ -63,6 +55,18 @@ export class PeerProgress {
     const gainMs = msBetween(this.#viewedUntil, this.#at) - agoMs;
     return gainMs >= GAIN_MS && msBetween(this.#viewedUntil, now) >= soonMs;
   }
+}
+
+/** A statement that has arrived at that moment. */
+export function inInstants(stated: StatedProgress, at: Instant): Progress {
+  const { applied, testimony, ableAgoMs, behind, waitingMs } = stated;
+  return {
+    applied,
+    testimony: testimony && { index: testimony.index, until: addMs(at, -testimony.agoMs) },
+    ableAt: addMs(at, -ableAgoMs),
+    behind,
+    waitingSince: waitingMs === undefined ? undefined : addMs(at, -waitingMs),
+  };
 }
 
 /** The greatest age that the testimony of a working peer has in the agent of this node. */

@@ -11,6 +11,7 @@ import type { PendingProposals } from './log/pending-proposals.ts';
 import type { GateWatch } from './members/gate-watch.ts';
 import type { HeardPeers } from './members/heard-peers.ts';
 import type { OwnMembership } from './members/own-membership.ts';
+import type { OwnStatement } from './members/own-statement.ts';
 import type { PairController } from './members/pair-controller.ts';
 import type { PeerStatements } from './members/peer-statements.ts';
 import type { NodePart } from './node-part.ts';
@@ -40,6 +41,7 @@ export interface AnsweringParts {
   readonly lookUps: LookUps;
   readonly membership: OwnMembership;
   readonly pair: PairController;
+  readonly progress: OwnStatement;
   readonly proposals: PendingProposals;
   readonly requests: Requests;
   readonly runs: OwnRuns;
@@ -84,7 +86,7 @@ export class ClientRequests {
       own: ownReport(this.#parts, context),
       isOutdated: commits.isOutdated(context.now),
       logTroubles: this.#parts.health.troubles(context),
-      progress: this.#parts.statements.reports(context),
+      progress: this.#parts.statements.reports(this.#parts.progress.testimony, context),
       assumed: interim.state,
       peersLateMs: heard.lateMs(context.now),
       hearsForMs: (node) => heard.hearsForMs(node, context.now),

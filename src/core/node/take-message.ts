@@ -49,7 +49,9 @@ export function takePeerMessage(
     case 'term-reply':
       return parts.currentReads.receive(from, message, context);
     case 'echo-request':
+      return parts.progress.receive(from, message, context);
     case 'echo':
+      parts.statements.passedOn(from, message.workers, context);
       return parts.progress.receive(from, message, context);
     case 'log-health':
       return parts.health.receive(from, message, context);

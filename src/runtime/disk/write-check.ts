@@ -10,13 +10,13 @@ const writeFile = promisify(write);
 
 /** On a memory card, only one check in this time writes. */
 const SPARING_MS = 300_000;
-/** The clusters of a shared witness have one disk. A result serves all that ask within this time. */
-const SHARED_MS = 900;
 const BYTE = Buffer.from('\n');
 
 export interface WriteCheckSettings {
   /** A file beside the log. It is created, and has one byte. */
   readonly path: string;
+  /** A result serves all that ask within this time: the clusters of a shared witness have one disk. */
+  readonly sharedMs?: number | undefined;
   /** Whether writes wear the device out. The default looks for an SD card or eMMC. */
   readonly wearsOut?: ((directory: string) => Promise<boolean>) | undefined;
 }
@@ -42,7 +42,8 @@ export class WriteCheck {
   /** Resolves with the error, or undefined. On a hanging disk it waits, and all calls share one thread. */
   run(): Promise<string | undefined> {
     const { result, endedAtMs = Number.POSITIVE_INFINITY } = this.#last ?? {};
-    if (result !== undefined && performance.now() - endedAtMs < SHARED_MS) return result;
+    const { sharedMs = 0 } = this.#settings;
+    if (result !== undefined && performance.now() - endedAtMs < sharedMs) return result;
     const next: { result: Promise<string | undefined>; endedAtMs?: number } = {
       result: this.#attempt().finally(() => {
         next.endedAtMs = performance.now();

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { AckRefusal, Packet } from '../../../src/core/membership/packet.ts';
+import type { AckRefusal, Packet, StatedProgress } from '../../../src/core/membership/packet.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';
+import { behindCauses } from '../../../src/model/progress.ts';
 import { datagramBytesMax, sealBytes } from '../../../src/runtime/net/datagram-seal.ts';
 import { NodeNumbers } from '../../../src/runtime/net/node-numbers.ts';
 import {
@@ -31,6 +32,14 @@ const heartbeats: fc.Arbitrary<Packet> = fc.record({
   calm: fc.boolean(),
 });
 
+const statements: fc.Arbitrary<StatedProgress> = fc.record({
+  applied: uint48,
+  testimony: fc.option(fc.record({ index: uint48, agoMs: uint32 }), { nil: undefined }),
+  ableAgoMs: uint32,
+  behind: fc.constantFrom(undefined, ...behindCauses),
+  waitingMs: fc.option(uint32, { nil: undefined }),
+});
+
 /** With the marks of a witness, of a node without a vote, of late reports and of a slow heartbeat, or without. */
 const markedHeartbeats: fc.Arbitrary<Packet> = fc
   .tuple(
@@ -40,9 +49,11 @@ const markedHeartbeats: fc.Arbitrary<Packet> = fc
     fc.integer({ min: 0, max: 254 }),
     fc.option(uint48),
     fc.boolean(),
+    fc.option(statements),
   )
-  .map(([packet, isWitness, isLearner, units, skipped, isLate]) => ({
+  .map(([packet, isWitness, isLearner, units, skipped, isLate, progress]) => ({
     ...packet,
+    ...(progress === null ? {} : { progress }),
     ...(skipped === null ? {} : { skipped }),
     ...(isWitness ? { witness: true } : {}),
     ...(isLate && !isWitness ? { reportsLate: true } : {}),
@@ -114,6 +125,40 @@ describe('packet codec', () => {
         expect(decodePacket(encoded(packet), numbers)).toEqual(packet);
       }),
     );
+  });
+
+  it('sends progress as numbers of unknown nodes, which older versions ignore', () => {
+    const testimony = { index: 90_000, agoMs: 800 };
+    const progress = {
+      applied: 90_000,
+      testimony,
+      ableAgoMs: 1900,
+      behind: undefined,
+      waitingMs: undefined,
+    };
+    const [plain, stated] = [encoded(heartbeat), encoded({ ...heartbeat, progress })];
+    expect(stated.subarray(0, 33)).toEqual(plain.subarray(0, 33));
+    expect(stated.length).toBe(plain.length + 14);
+    expect(stated.length).toBe(35 + 2 * stated.readUInt16BE(33));
+    for (let at = plain.length; at < stated.length; at += 2)
+      expect(stated[at] ?? 0).toBeLessThan(0xfe);
+  });
+
+  it('fits the longest progress into the longest heartbeat of 1000 nodes', () => {
+    const all = Array.from({ length: 1000 }, (_, at) => nodeId(`n${1000 + at}`));
+    const many = new NodeNumbers(all.map((node, at): [NodeId, number] => [node, at + 1]));
+    const [index, ms] = [2 ** 48 - 1, 2 ** 44 - 1];
+    const progress = {
+      applied: index,
+      testimony: { index, agoMs: ms },
+      ableAgoMs: ms,
+      behind: 'log',
+      waitingMs: ms,
+    } as const;
+    const marks = { reportsLate: true, learner: true, pauseMs: 8000, skipped: 3 } as const;
+    const packet = { ...heartbeat, ...marks, progress, hears: all.slice(0, 500) };
+    const out = Buffer.alloc(packetBytesMax(1000));
+    expect(decodePacket(out.subarray(0, encodePacket(packet, many, out, 0)), many)).toEqual(packet);
   });
 
   it.each([0, 7, 499, 500, 501, 700, 999])(

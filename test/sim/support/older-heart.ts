@@ -23,3 +23,26 @@ function withoutDeadlines(effect: HeartEffect): HeartEffect {
   const { deadlines: _, ...message } = effect.message;
   return { kind: 'agent', message };
 }
+
+/** A heart of feature level 13, which neither sends nor reads the progress of a node. */
+export const silentHeart: Machines['heart'] = (start) => {
+  const heart = realMachines.heart(start);
+  return {
+    deadline: () => heart.deadline(),
+    step: (input, now) => heart.step(input, now).map(withoutProgress),
+  };
+};
+
+function withoutProgress(effect: HeartEffect): HeartEffect {
+  if (effect.kind === 'send' && effect.packet.kind === 'heartbeat') {
+    const { progress: _, ...packet } = effect.packet;
+    return { ...effect, packet };
+  }
+  if (effect.kind !== 'agent' || effect.message.kind !== 'view') return effect;
+  const { view } = effect.message;
+  const peers = view.peers.map((peer) => ({ ...peer, progress: undefined, ageLimitMs: undefined }));
+  return {
+    kind: 'agent',
+    message: { kind: 'view', view: { ...view, peers, progress: undefined } },
+  };
+}

@@ -6,6 +6,7 @@ import { isOwnFault } from '../../../model/progress.ts';
 import { later, type NodeContext } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';
+import { MARK_AFTER_MS } from './behind-marks.ts';
 import { isAble, isCalm, isWell } from './leader-place.ts';
 import type { Troubles } from './troubles.ts';
 
@@ -61,6 +62,8 @@ export class BehindLeader implements NodePart {
     if (!isStuck && unfed === undefined && state.member(self)?.behind === undefined) return;
     this.#lookAt = later(context, LOOK_MS);
     if (!isStuck && (now < this.#troubles.knownAt || !isCalm(context))) return;
+    // If the successor has the same write errors and has not said so yet, its election would end its agent.
+    if (own?.cause === 'disk-fails' && isStuck && msBetween(own.since, now) < MARK_AFTER_MS) return;
     const to = this.#successor(isStuck ? isWell : isAble, context);
     if (to === undefined) return;
     this.#lookAt = later(context, TRANSFER_MS);

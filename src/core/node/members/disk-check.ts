@@ -4,7 +4,7 @@ import type { NodeContext } from '../context.ts';
 import { type Slowness, TimedCheck } from './timed-check.ts';
 
 /** A disk that stalls now and then, for example during each backup, is to be reported only the first time. */
-const slowness: Slowness = { maxMs: 5000, rememberedMs: 600_000 };
+const slowness: Slowness = { maxMs: 5000, rememberedMs: 600_000, leastCount: 1 };
 
 /** Whether the disk completes durable writes. Those of the log show that; without any, the node makes one of its own. */
 export class DiskCheck {
@@ -23,6 +23,10 @@ export class DiskCheck {
   /** `isLogWriting`: a write of the log is under way, and serves as the check. */
   tick(isLogWriting: boolean, context: NodeContext): void {
     if (!this.times.isDue(context.now) && this.cause === undefined) return;
+    this.check(isLogWriting, context);
+  }
+
+  check(isLogWriting: boolean, context: NodeContext): void {
     this.times.begin(context.now);
     if (isLogWriting || this.#isUnderWay) return;
     this.#isUnderWay = true;
@@ -36,12 +40,12 @@ export class DiskCheck {
     }
     this.#hasFailed = error !== undefined;
     if (error === undefined) this.written(context.now);
+    else this.times.fail();
   }
 
   /** A write is durable. */
   written(now: Instant): void {
-    const isFault = this.times.pass(now);
-    this.#wasTooSlow = isFault && !this.#hasFailed;
+    this.#wasTooSlow = this.times.pass(now);
   }
 
   /** `reason`: why the log cannot be written; undefined: it can again. */

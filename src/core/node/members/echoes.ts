@@ -3,13 +3,14 @@ import type { NodeId } from '../../../model/ids.ts';
 import type { RaftMessage } from '../../raft/messages.ts';
 import { isLarge, type NodeContext } from '../context.ts';
 import { isWitness } from '../witness-role.ts';
+import type { WorkerSummary } from './worker-summary.ts';
 
 /** Programs of a lower feature level do not answer. */
 const ECHO_LEVEL = 14;
 /** Makes a message longer than an Ethernet frame, so that a path which loses large packets does not deliver it. */
 export const PADDING: string = ' '.repeat(1500);
 /** Reads make the leader send many heartbeats. Only one in this time is padded. */
-const PAD_EVERY_MS = 700;
+const PAD_EVERY_MS = 400;
 
 /** What a node says of the log when it answers. */
 export interface Echo {
@@ -20,7 +21,11 @@ export interface Echo {
 /** Between a node and the voters, to show that their streams carry full-size packets in both directions. */
 export type EchoMessage =
   | { readonly kind: 'echo-request'; readonly padding: string }
-  | ({ readonly kind: 'echo'; readonly padding: string } & Echo);
+  | ({
+      readonly kind: 'echo';
+      readonly padding: string;
+      readonly workers?: WorkerSummary | undefined;
+    } & Echo);
 
 /** Fields beside a heartbeat of Raft or its reply. Older versions ignore them. */
 export interface HeartbeatEcho {

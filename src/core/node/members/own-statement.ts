@@ -1,9 +1,14 @@
 import { addMs, earliest, type Instant, instant } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { AGE_LIMIT_MS, type BehindCause, WITNESS_CHECK_MS } from '../../../model/progress.ts';
-import type { AgentProgress } from '../../membership/heart-protocol.ts';
+import {
+  AGE_LIMIT_MS,
+  type BehindCause,
+  type Testimony,
+  WITNESS_CHECK_MS,
+} from '../../../model/progress.ts';
+import type { AgentProgress, HeartToAgent } from '../../membership/heart-protocol.ts';
 import type { RaftMessage } from '../../raft/messages.ts';
-import { abstains, type NodeContext } from '../context.ts';
+import { abstains, isLarge, type NodeContext } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 import { DiskCheck } from './disk-check.ts';
 import {
@@ -15,6 +20,7 @@ import {
 } from './echoes.ts';
 import { FeedCheck } from './feed-check.ts';
 import type { WaitingReports } from './waiting-reports.ts';
+import { workerSummary } from './worker-summary.ts';
 
 /** The clusters of a shared witness check at multiples of this time, so that several of them wake its process once. */
 const GRID_MS = 500;
@@ -45,6 +51,7 @@ export class OwnStatement implements NodePart {
   readonly heartbeats: HeartbeatEchoes = new HeartbeatEchoes();
   readonly #sources: StatementSources;
   #lastPing = 0;
+  #failingPeers = 0;
   /** Without pings: when the next checks are due. */
   #tickAt: Instant | undefined;
   /** When the oldest waiting report becomes late. */
@@ -52,11 +59,17 @@ export class OwnStatement implements NodePart {
   /** What the last answer said, without the times. */
   #said: string | undefined;
   #behind: BehindCause | undefined;
+  #testimony: Testimony | undefined;
 
   constructor(sources: StatementSources, now: Instant) {
     this.#sources = sources;
     this.feed = new FeedCheck(() => (this.#needsLeader ? undefined : sources.source()));
     this.#tickAt = sources.isHeartEmbedded ? now : undefined;
+  }
+
+  /** The newest one of this agent. The views of the heart have only the one before. */
+  get testimony(): Testimony | undefined {
+    return this.#testimony;
   }
 
   pinged(ping: number, context: NodeContext): void {
@@ -69,7 +82,11 @@ export class OwnStatement implements NodePart {
 
   receive(from: NodeId, message: EchoMessage, context: NodeContext): void {
     if (message.kind === 'echo-request') {
-      context.send(from, { kind: 'echo', ...echoOf(context), padding: PADDING });
+      const { voters } = context.raft.configurationStatus().configuration;
+      const isToWorker =
+        isLarge(context) && voters.includes(context.self) && !voters.includes(from);
+      const workers = isToWorker ? workerSummary(context) : undefined;
+      context.send(from, { kind: 'echo', ...echoOf(context), workers, padding: PADDING });
     } else if (Number.isInteger(message.commit)) {
       this.feed.answered(from, message, false, context);
       this.advance(context);
@@ -84,14 +101,26 @@ export class OwnStatement implements NodePart {
   ): void {
     if (padding === undefined) return;
     this.heartbeats.received(from, message);
-    if (echo === undefined) return;
-    this.feed.answered(from, echo, true, context);
+    if (message.kind === 'heartbeat-reply') this.feed.followed(true, context);
+    else if (echo !== undefined) this.feed.answered(from, echo, true, context);
     this.advance(context);
   }
 
   diskChecked(error: string | undefined, context: NodeContext): void {
     this.disk.checked(error, context);
     this.advance(context);
+  }
+
+  /**
+   * Nodes may share their storage. If each waited for its next check, the first one would look alone with its fault, and the
+   * leader's entry about it would end all agents.
+   */
+  fromHeart(message: HeartToAgent, context: NodeContext): void {
+    if (message.kind !== 'view') return;
+    const { peers } = message.view;
+    const failing = peers.filter(({ progress }) => progress?.behind === 'disk-fails').length;
+    if (failing > this.#failingPeers) this.disk.check(this.#sources.isLogWriting(), context);
+    this.#failingPeers = failing;
   }
 
   roleChanged(_role: unknown, context: NodeContext): void {
@@ -128,6 +157,8 @@ export class OwnStatement implements NodePart {
       behind: this.#cause(context),
       waitingSince: resultsSince,
     };
+    const { applied: index, completeUntil: until } = progress;
+    if (until !== undefined) this.#testimony = { index, until };
     const has = [progress.completeUntil, progress.ableAt, since, resultsSince];
     const said = [progress.behind, isLate, ...has.map((at) => at !== undefined)].join();
     if (said === this.#said) return;

@@ -15,6 +15,8 @@ export interface Slowness {
   /** A check that takes longer has met a fault. One that takes less was only slow. */
   readonly maxMs: number;
   readonly rememberedMs: number;
+  /** Number of slow checks within that time from which on the next ones get more time. */
+  readonly leastCount: number;
 }
 
 /** The times of a check that is repeated: when it has last passed, and whether the present one takes too long. */
@@ -23,7 +25,7 @@ export class TimedCheck {
   #passedAt: Instant | undefined;
   #open: { readonly since: Instant; overdueAt: Instant; wasExtended: boolean } | undefined;
   #isOverdue = false;
-  #slowest: { readonly ms: number; readonly until: Instant } | undefined;
+  #slowest: { readonly ms: number; readonly count: number; readonly until: Instant } | undefined;
 
   constructor(slowness: Slowness) {
     this.#slowness = slowness;
@@ -54,7 +56,11 @@ export class TimedCheck {
 
   /** `since`: the answer has been expected from then on. */
   begin(now: Instant, since: Instant = now): void {
-    const patienceMs = Math.max(PATIENCE_MS, SLOW_FACTOR * this.#slowestMs(now));
+    const { ms, count } = this.#recentlySlow(now);
+    const patienceMs = Math.max(
+      PATIENCE_MS,
+      count < this.#slowness.leastCount ? 0 : SLOW_FACTOR * ms,
+    );
     const overdueAt = latest(addMs(since, patienceMs), addMs(now, LEAST_MS));
     this.#open ??= { since, overdueAt, wasExtended: false };
   }
@@ -70,13 +76,20 @@ export class TimedCheck {
     open.overdueAt = addMs(now, LEAST_MS);
   }
 
+  /** The check has ended with an error, so its time says nothing. */
+  fail(): void {
+    this.#open = undefined;
+    this.#isOverdue = false;
+  }
+
   /** Returns whether it took so long that this was a fault. */
   pass(now: Instant): boolean {
     const ms = msBetween(this.#open?.since ?? now, now);
     const isFault = ms > this.#slowness.maxMs;
-    if (!isFault && ms >= Math.max(PATIENCE_MS, this.#slowestMs(now)) / SLOW_FACTOR) {
+    const slow = this.#recentlySlow(now);
+    if (!isFault && ms >= Math.max(PATIENCE_MS, slow.ms) / SLOW_FACTOR) {
       const until = addMs(now, this.#slowness.rememberedMs);
-      this.#slowest = { ms: Math.max(ms, this.#slowestMs(now)), until };
+      this.#slowest = { ms: Math.max(ms, slow.ms), count: slow.count + 1, until };
     }
     this.#open = undefined;
     this.#isOverdue = false;
@@ -84,7 +97,9 @@ export class TimedCheck {
     return isFault;
   }
 
-  #slowestMs(now: Instant): number {
-    return this.#slowest !== undefined && now < this.#slowest.until ? this.#slowest.ms : 0;
+  #recentlySlow(now: Instant): { readonly ms: number; readonly count: number } {
+    return this.#slowest !== undefined && now < this.#slowest.until
+      ? this.#slowest
+      : { ms: 0, count: 0 };
   }
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { isLargeCluster } from '../../../model/cluster-size.ts';
 import { nodeId } from '../../../model/ids.ts';
 import type { NodeDirectories } from '../../../model/node-directories.ts';
+import { WITNESS_CHECK_MS } from '../../../model/progress.ts';
 import { WriteCheck } from '../../../runtime/disk/write-check.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { everySecond } from '../../../runtime/time/every-second.ts';
@@ -55,7 +56,10 @@ export class Witness {
 
   constructor(options: WitnessOptions) {
     this.#options = options;
-    this.#writeCheck = new WriteCheck({ path: join(options.stateDirectory, '.check') });
+    this.#writeCheck = new WriteCheck({
+      path: join(options.stateDirectory, '.check'),
+      sharedMs: WITNESS_CHECK_MS / 2,
+    });
   }
 
   async start(): Promise<void> {
