@@ -2,6 +2,7 @@ import type { Prng } from '../../src/base/prng.ts';
 import { ambushKinds } from './ambush-kinds.ts';
 import { calmKinds, deviceKinds, type FaultKind, lossKinds, stormKinds } from './fault-kinds.ts';
 import { Faults, type Undo } from './faults.ts';
+import { grayKinds, someGrayFaults } from './gray-kinds.ts';
 import { lastingKinds, someLastingFaults } from './lasting-faults.ts';
 import { logKinds } from './log-kinds.ts';
 import { between, exponential, forkPrng } from './random-streams.ts';
@@ -26,6 +27,8 @@ export interface FaultPlan {
   readonly calmMs: number;
   readonly driftMax: number;
   readonly protection: Protection;
+  /** The gray faults of its storms. With any, the run ends with their drill. */
+  readonly gray: readonly FaultKind[];
 }
 
 /** Settings for all seeds of a series. */
@@ -39,7 +42,7 @@ export interface PlanWishes {
   readonly witness?: boolean | undefined;
   /** False: the seed draws no faults of the files of logs. */
   readonly damagesLogs?: boolean | undefined;
-  /** False: the seed draws none of `lastingKinds`. */
+  /** False: the seed draws none of `lastingKinds` and `grayKinds`. */
   readonly drawsLasting?: boolean | undefined;
 }
 
@@ -50,6 +53,7 @@ export const allKinds: readonly FaultKind[] = [
   ...voteKinds,
   ...logKinds,
   ...lastingKinds,
+  ...grayKinds,
 ];
 
 /** Draws what goes wrong under a seed: which kinds of faults, and how often (a swarm, not the average of all). */
@@ -61,7 +65,10 @@ export function drawPlan(seed: number, wishes: PlanWishes): FaultPlan {
   // NTP corrects the rate of a clock, which matters only over a long time.
   const driftMax = profile === 'night' ? 0 : prng.pick([0, 0.0001, 0.001]);
   const protection = wishes.protection ?? drawProtection(seed);
-  const common = { profile, driftMax, protection };
+  const drawnGray = wishes.drawsLasting === false ? [] : someGrayFaults(seed);
+  const gray =
+    wanted === undefined ? drawnGray : grayKinds.filter(({ name }) => wanted.includes(name));
+  const common = { profile, driftMax, protection, gray };
   if (profile === 'calm') {
     const kinds = someOf(prng, calmKinds);
     return { ...common, kinds, everyMs: 2000, oneAtATime: true, calmMs: 5000 };
@@ -81,6 +88,7 @@ export function drawPlan(seed: number, wishes: PlanWishes): FaultPlan {
           ...someVoteFaults(seed),
           ...(wishes.damagesLogs === false ? [] : someLogFaults(seed)),
           ...(wishes.drawsLasting === false ? [] : someLastingFaults(seed)),
+          ...gray,
         ]
       : allKinds.filter((kind) => wanted.includes(kind.name));
   const everyMs = between(prng, 800, 8000);
@@ -97,7 +105,7 @@ export function drawOutbreak(night: FaultPlan, prng: Prng, wishes: PlanWishes): 
   });
   // A step of a clock would last for the rest of the night.
   const passing = kinds.filter(({ name }) => name !== 'clock step');
-  const losses = wishes.kinds === undefined ? lossKinds : [];
+  const losses = wishes.kinds === undefined ? [...lossKinds, ...night.gray] : [];
   return { ...night, kinds: [...passing, ...losses], everyMs: Math.min(everyMs, 5000) };
 }
 

@@ -25,6 +25,7 @@ import {
   type Profile,
   Storm,
 } from './fault-plan.ts';
+import { GrayDrill } from './gray-drill.ts';
 import { agentLoop, clockAhead } from './lasting-faults.ts';
 import { drawLogDrills, runLogDrill } from './log-drill.ts';
 import { loopDrill } from './loop-drill.ts';
@@ -259,6 +260,24 @@ class Run {
     if (simulation.failure === undefined) this.#tasks.checkOnTime(simulation);
     this.#checkScreensAtRest();
     if (profile === 'storm' && simulation.failure === undefined) this.#drillLogs();
+    if (this.#plan.gray.length > 0 && simulation.failure === undefined) this.#drillGray();
+  }
+
+  #drillGray(): void {
+    const simulation = this.#simulation;
+    const { profile, protection } = this.#plan;
+    const hasFenced = profile === 'storm' || profile === 'night';
+    const mayBeHeld = hasFenced && this.#config.fencing !== undefined && protection !== 'pair';
+    const takeoverMs = mayBeHeld ? undefined : this.#takeoverLimitMs;
+    const waitMs = protection === 'watchdog' ? (waitsMs.watchdog ?? 0) : 0;
+    if (!simulation.runFor(SETTLE_MS)) return;
+    if (!new GrayDrill(simulation, this.#calm, { takeoverMs, waitMs }).run()) return;
+    this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'repaired');
+  }
+
+  get #takeoverLimitMs(): number {
+    const farMs = ROUND_TRIPS_OF_TAKEOVER * longestRoundTripMs(this.#options.sites);
+    return TAKEOVER_LIMIT_MS + farMs + (waitsMs[this.#plan.protection] ?? 0);
   }
 
   /** Comes last, so that it does not change the course of the rest. */
@@ -484,8 +503,7 @@ class Run {
         continue;
       }
       awaySince ??= simulation.now;
-      const farMs = ROUND_TRIPS_OF_TAKEOVER * longestRoundTripMs(this.#options.sites);
-      const limitMs = TAKEOVER_LIMIT_MS + farMs + (waitsMs[this.#plan.protection] ?? 0);
+      const limitMs = this.#takeoverLimitMs;
       if (simulation.now - awaySince <= limitMs) continue;
       const text = `${away.join(', ')} not active for more than ${limitMs} ms`;
       simulation.fail('liveness', 'takeover-time', text);

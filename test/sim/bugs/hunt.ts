@@ -5,6 +5,7 @@ import { type RunResult, runSeed } from '../run-seed.ts';
 import { type Bug, installBug } from './bug.ts';
 import { fenceBugs } from './fence-bugs.ts';
 import { fitBugs } from './fit-bugs.ts';
+import { grayBugs } from './gray-bugs.ts';
 import { healthBugs } from './health-bugs.ts';
 import { heartBugs } from './heart-bugs.ts';
 import { lastingBugs } from './lasting-bugs.ts';
@@ -22,6 +23,7 @@ export const allBugs: readonly Bug[] = [
   ...leaseBugs,
   ...heartBugs,
   ...lastingBugs,
+  ...grayBugs,
   ...lossBugs,
   ...voteBugs,
   ...repairBugs,
