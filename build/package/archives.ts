@@ -89,12 +89,12 @@ function controlFile(options: DebOptions, installed: number): string {
     ['Maintainer', maintainer],
     ['Installed-Size', String(installed)],
     ['Depends', 'libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 9), iproute2, systemd (>= 247)'],
-    ['Recommends', 'iputils-arping, iputils-ping, ndisc6'],
+    ['Recommends', 'iputils-arping, iputils-ping, ndisc6, nftables'],
     // The agents bring dozens of packages, so they are installed only for a configuration that uses them. As suggestions
     // they survive `apt-get autoremove` where an earlier version has recommended them. Ubuntu has split them in two.
     [
       'Suggests',
-      'resource-agents, resource-agents-base, resource-agents-extra, fence-agents, haproxy, nftables',
+      'resource-agents, resource-agents-base, resource-agents-extra, fence-agents, haproxy',
     ],
     ['Section', 'admin'],
     ['Priority', 'optional'],

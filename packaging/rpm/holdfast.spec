@@ -21,8 +21,8 @@ AutoReqProv: no
 Requires: libc.so.6(GLIBC_2.28)(64bit), libstdc++.so.6()(64bit), libgcc_s.so.1()(64bit)
 Requires: (iproute or iproute2), systemd >= 247, gawk, util-linux
 Requires(post): systemd, findutils
-Recommends: iputils
-Suggests: resource-agents, haproxy, nftables
+Recommends: iputils, nftables
+Suggests: resource-agents, haproxy
 
 %description
 @DESCRIPTION@
