@@ -1,6 +1,7 @@
 import type { Arrival, StayEnd } from './arrival.ts';
 import type { Happening } from './event.ts';
 import { instanceId, primitiveOf } from './ids.ts';
+import { behindText } from './progress.ts';
 import type { Reason } from './reason.ts';
 import { reasonText } from './reason-text.ts';
 import { utcText } from './utc-time.ts';
@@ -32,7 +33,9 @@ export function arrivalCause({ end, reason, before }: Arrival): string | undefin
 function endText(end: StayEnd, before: readonly Happening[]): string {
   switch (end.kind) {
     case 'node-lost':
-      return `${end.node} lost contact`;
+      return end.evicted === undefined
+        ? `${end.node} lost contact`
+        : `${end.node} could not work (${behindText(end.evicted.cause)})`;
     case 'lease-ended':
       return `${end.node} had lost its lease`;
     case 'contact-lost':

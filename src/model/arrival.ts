@@ -25,9 +25,6 @@ const actionsOf = {
   promoted: { begins: ['promote'], ends: ['demote', 'stop'] },
 } as const;
 
-/** A stay may continue after these, so they count only where the cluster has decided nothing. */
-const ownReports: readonly StayEnd['kind'][] = ['lease-ended', 'contact-lost'];
-
 export type StayRole = keyof typeof actionsOf;
 
 /** For a primitive that has this role on one node at a time. Undefined: it is older than the events. */
@@ -45,7 +42,7 @@ export function lastArrival(
     }
     const former = arrival?.node;
     const ends = before.filter((item) => endsStay(item, primitive, role, former));
-    const end = ends.find(({ kind }) => !ownReports.includes(kind)) ?? ends.at(-1);
+    const end = ends.find((item) => isDecisive(item, before)) ?? ends.at(-1);
     // A probe, or the start that adopts what a node ran alone, only confirms the stay.
     const isProbe = what.kind === 'done' && what.action === 'probe';
     if (what.node === former && (end === undefined || isProbe)) continue;
@@ -91,6 +88,16 @@ function endsStay(
     default:
       return false;
   }
+}
+
+/** A stay may continue after the report of a node, and after an order that was never carried out. */
+function isDecisive(end: StayEnd, before: readonly Happening[]): boolean {
+  if (end.kind !== 'ordered') return end.kind === 'node-lost';
+  return before
+    .slice(before.indexOf(end))
+    .some(
+      (what) => what.kind === 'done' && what.instance === end.instance && what.node === end.node,
+    );
 }
 
 function reasonOf(

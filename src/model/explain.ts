@@ -176,7 +176,7 @@ function explainAll(
   }
   const isPlain = nodes.length === 1 && notPromotedText(own) === undefined;
   if (isPlain && first?.reason !== undefined) {
-    return running(input, resource, nodes[0], first.reason, own[0]);
+    return running(input, resource, nodes[0], first.reason, own);
   }
   if (nodes.length === 0) return explainNoCopy(resource, own);
   const text = `no rule excludes these nodes, so ${resource} runs on ${listText(nodes)}`;
@@ -195,20 +195,26 @@ function promotionCause(input: ExplainInput, own: readonly Assignment[]): string
     own.some((item) => item.instance === instance),
   );
   if (!isSettled || new Set(promoted.map(({ node }) => node)).size !== 1) return undefined;
-  const found = arrivalAt(input, promoted[0], 'promoted');
+  const found = arrivalAt(input, promoted, 'promoted');
   if (found?.arrival.end === undefined) return undefined;
   return `${found.arrival.node}${found.since}, because ${arrivalCause(found.arrival)}`;
 }
 
+/** Of the members of a group the one that came last, which may have been restarted alone. */
 function arrivalAt(
   { history }: ExplainInput,
-  assignment: Assignment | undefined,
+  assignments: readonly Assignment[],
   role: StayRole,
 ): { readonly arrival: Arrival; readonly since: string } | undefined {
-  if (history === undefined || assignment === undefined) return undefined;
-  const arrival = lastArrival(history.events, assignment.resource, role);
-  if (arrival === undefined || arrival.node !== assignment.node) return undefined;
-  return { arrival, since: sinceText(arrival, history.nowMs) };
+  if (history === undefined) return undefined;
+  const arrival = assignments
+    .flatMap(({ resource, node }) => {
+      const found = lastArrival(history.events, resource, role);
+      return found !== undefined && found.node === node ? [found] : [];
+    })
+    .toSorted((a, b) => a.atMs - b.atMs)
+    .at(-1);
+  return arrival && { arrival, since: sinceText(arrival, history.nowMs) };
 }
 
 /** Where a promotable clone is promoted, or why nowhere; empty for other resources. */
@@ -280,7 +286,7 @@ export function explainInstance(input: ExplainInput, assignment: Assignment): Ex
     return hindered('waiting', obstacles, end);
   }
   if (node !== undefined && active.some((item) => item.node === node)) {
-    return running(input, instance, node, reason, assignment);
+    return running(input, instance, node, reason, [assignment]);
   }
   if (active.length > 0) {
     const text = `${reasonText(reason)}, so ${instance} stays on ${places} unchanged`;
@@ -382,10 +388,11 @@ function running(
   name: string,
   node: NodeId | undefined,
   reason: Reason,
-  assignment: Assignment | undefined,
+  own: readonly Assignment[],
 ): Explanation {
-  const isSingle = assignment !== undefined && isExclusive(assignment.instance);
-  const found = isSingle ? arrivalAt(input, assignment, 'started') : undefined;
+  const [assignment] = own;
+  const single = own.filter(({ instance }) => isExclusive(instance));
+  const found = arrivalAt(input, single, 'started');
   const fact = `${name} runs on ${node}${found?.since ?? ''}`;
   if (reason.rule === 'stickiness') {
     const cause = found && arrivalCause(found.arrival);

@@ -2,6 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { instanceId, primitiveOf, resourceId } from '../../../src/model/ids.ts';
 import { utcText } from '../../../src/model/utc-time.ts';
 import { withAllFeatures } from '../all-features.ts';
+import { HealthHost, withHealth } from '../features/health.ts';
+import { grayFaults } from '../gray-faults.ts';
 import type { Host } from '../host.ts';
 import { goodAgents } from '../operation-script.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
@@ -35,7 +37,7 @@ describe('why a resource runs where it does', () => {
     const former = cluster.ownerOf('vip');
     const asked = cluster.otherThan(former);
     former.powerOff();
-    cluster.simulation.waitFor(5000, () => cluster.ownersOf('vip').length > 0, 1);
+    cluster.simulation.waitFor(5000, () => cluster.ownersOf('web').length > 0, 1);
     const startMs = statusOf(cluster, asked).wallMs;
     const times = [-200, 200].map((ms) => utcText(startMs + ms).slice(11, 19));
     cluster.run(3000);
@@ -116,6 +118,28 @@ describe('why a resource runs where it does', () => {
     cluster.run(2000);
     expect(why(cluster, former, 'front')).toBe(
       `front runs on ${cluster.otherThan(former).id} since T, because ${former.id} lost contact. Its warm standby is ready on ${former.id}`,
+    );
+  });
+
+  it('names the disk of a node that lost its lease although it lived', () => {
+    const cluster = group();
+    const former = cluster.ownerOf('web');
+    grayFaults['disk hangs'](cluster.simulation, former);
+    cluster.simulation.world.kill(former.index, instanceId('web'), true);
+    cluster.run(12_000);
+    expect(why(cluster, cluster.otherThan(former), 'front')).toContain(
+      `because ${former.id} could not work (its disk does not complete writes)`,
+    );
+  });
+
+  it.each([true, false])('names the check that got no answer (warm standby: %s)', (isWarm) => {
+    const resources = [withHealth(frontGroup({ overlap: 'allowed' }, isWarm))];
+    const cluster = new Cluster({ nodes: 3, resources }).start();
+    const former = cluster.ownerOf('vip');
+    former.ports.of(HealthHost).hang();
+    cluster.run(6000);
+    expect(why(cluster, former, 'front')).toMatch(
+      new RegExp(`(did not answer|failed) on ${former.id} .*no-answer`),
     );
   });
 
