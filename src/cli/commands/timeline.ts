@@ -1,9 +1,11 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
 import { spanText } from '../../model/duration.ts';
+import { type MeasuredOutage, measuredOutages } from '../../model/health/measured-outages.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
 import {
   type Downtime,
+  downtimesIn,
   downtimesOf,
   knownEvents,
   type TimelineSpan,
@@ -19,7 +21,7 @@ import { checkKnown, resourceNames } from '../known-names.ts';
 export default class Timeline extends ClusterCommand {
   static override summary = 'Show where a resource ran, and each downtime with its cause.';
   static override description =
-    'A downtime counts from the last moment at which the resource was known to work. It covers the events that the cluster keeps: about the last thousand of all resources.';
+    'A downtime counts from the last moment at which the resource was known to work; with a health check also while it gave no answer. It covers the events that the cluster keeps: about the last thousand of all resources.';
   static override examples: string[] = ['timeline web', 'timeline site --json'];
   static override args: ArgInput<{ resource: string }> = {
     resource: string({ description: 'resource, group or clone', required: true }),
@@ -28,6 +30,7 @@ export default class Timeline extends ClusterCommand {
   async run(): Promise<{
     readonly spans: readonly TimelineSpan[];
     readonly downtimes: readonly Downtime[];
+    readonly unanswered: readonly MeasuredOutage[];
   }> {
     const { args } = await this.parse(Timeline);
     const events = knownEvents(await this.client.events(0, 10_000, 0));
@@ -41,33 +44,65 @@ export default class Timeline extends ClusterCommand {
     const parts = new Set([args.resource, ...partsOf(status, args.resource)]);
     const isAsked = (instance: InstanceId): boolean => parts.has(primitiveOf(instance));
     const spans = seenTimeline(status, timelineOf(events, isAsked));
-    const downtimes = downtimesOf(events, isAsked);
-    for (const line of timelineLines(spans, downtimes, status.wallMs, this.screen)) this.log(line);
-    return { spans, downtimes };
+    const unanswered = measuredOutages(events, status.facts).filter(({ resource }) =>
+      [resource, ...partsOf(status, resource)].some((id) => parts.has(id)),
+    );
+    const all = [...downtimesOf(events, isAsked), ...unanswered];
+    const downtimes = downtimesIn(all.map((downtime) => ({ ...downtime, node: undefined })));
+    const { wallMs } = status;
+    const tables = [
+      spanLines(spans, wallMs, this.screen),
+      outageLines(unanswered, wallMs, this.screen),
+    ];
+    const lines = tables.flatMap((table) => (table.length > 0 ? [...table, ''] : []));
+    if (lines.length === 0) this.log('it has not run in the events that are kept');
+    else this.log([...lines, sumText(downtimes, wallMs)].join('\n'));
+    return { spans, downtimes, unanswered };
   }
 }
 
 /** The stays of instances, and the times between them. `nowMs`: wall clock of the node that was asked. */
-function timelineLines(
+function spanLines(
   spans: readonly TimelineSpan[],
-  downtimes: readonly Downtime[],
   nowMs: number,
   { width, paint }: Screen,
 ): readonly string[] {
-  if (spans.length === 0) return ['it has not run in the events that are kept'];
+  if (spans.length === 0) return [];
   const areSeveral = new Set(spans.map(({ instance }) => instance)).size > 1;
   const rows = spans.map((span): Row => {
-    const { instance, fromMs, untilMs, why, isAtMost } = span;
+    const { instance, fromMs, why, isAtMost } = span;
     return [
       ...(areSeveral ? [instance] : []),
       new Date(fromMs).toISOString(),
       placeCell(span),
-      `${isAtMost === true ? 'up to ' : ''}${lengthText((untilMs ?? nowMs) - fromMs)}${untilMs === undefined ? ' until now' : ''}`,
+      `${isAtMost === true ? 'up to ' : ''}${forText(span, nowMs)}`,
       why ?? '',
     ];
   });
   const head = [...(areSeveral ? ['INSTANCE'] : []), 'FROM', 'WHERE', 'FOR', 'BECAUSE'];
-  return [...tableLines(head, rows, width, paint), '', sumText(downtimes, nowMs)];
+  return tableLines(head, rows, width, paint);
+}
+
+/** The times in which health checks got no answer. */
+function outageLines(
+  outages: readonly MeasuredOutage[],
+  nowMs: number,
+  { width, paint }: Screen,
+): readonly string[] {
+  if (outages.length === 0) return [];
+  const rows = outages.map(
+    (outage): Row => [
+      new Date(outage.fromMs).toISOString(),
+      { text: outage.node, mood: 'bad' },
+      forText(outage, nowMs),
+      outage.why,
+    ],
+  );
+  return tableLines(['NO ANSWER FROM', 'WHERE', 'FOR', 'BECAUSE'], rows, width, paint);
+}
+
+function forText({ fromMs, untilMs }: Pick<Downtime, 'fromMs' | 'untilMs'>, nowMs: number): string {
+  return `${lengthText((untilMs ?? nowMs) - fromMs)}${untilMs === undefined ? ' until now' : ''}`;
 }
 
 function placeCell({ node, also = [], isUnknown }: TimelineSpan): Row[number] {
