@@ -1,4 +1,5 @@
 /** What users of other cluster managers have reported of large clusters, as drills for tests and benches. */
+import { VOTERS_MAX } from '../../../src/model/survival.ts';
 import type { LargeCluster } from './large-cluster.ts';
 
 /** After its start a heart promises nothing for this long (R8). */
@@ -35,6 +36,9 @@ export function killLeaders(cluster: LargeCluster, times: number): readonly stri
 
 /** Powers off the leader and the voters after it, simultaneously. Returns the other nodes that were lost. */
 export function loseVoters(cluster: LargeCluster, count: number): readonly string[] {
+  // An earlier drill may have switched a voter off.
+  const working = (): number => cluster.voters().filter(({ powered }) => powered).length;
+  cluster.until('all voters work', 10_000, () => working() >= VOTERS_MAX);
   const before = cluster.lost().length;
   const victims = [...new Set([cluster.leader(), ...cluster.voters()])].slice(0, count);
   for (const host of victims) host.powerOff();

@@ -81,6 +81,7 @@ export class BehindLeader implements NodePart {
     return context.state.members().find(({ node }) => {
       const trouble = this.#troubles.of(node);
       if (trouble?.cause !== 'leader-stream' || trouble.endedAt !== undefined) return false;
+      if (context.now < trouble.since) return false;
       const lastAt = this.#madeWayAt.get(node);
       const isTried = lastAt !== undefined && msBetween(lastAt, context.now) < MAKES_WAY_EVERY_MS;
       return !isTried && !isWitness(context, node);

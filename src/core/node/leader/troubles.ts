@@ -2,7 +2,7 @@ import { Basis } from '../../../base/basis.ts';
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { type BehindCause, isOwnFault } from '../../../model/progress.ts';
-import { isHeard, later, type NodeContext, progressOf } from '../context.ts';
+import { isHeard, later, type NodeContext, peerView, progressOf } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 
 /** A node counts as steady when it has had no trouble for this long. */
@@ -12,10 +12,14 @@ const UNHEARD_MS = 3000;
 /** After a change of the leader, the members have asked the new one and stated the result within this time. */
 const NEW_LEADER_MS = 2000;
 
+/** A node that is heard again after a partition has its streams to all voters within this time. */
+const CONNECT_MS = 4000;
+
 /** A time in which a member was behind, or was not heard. */
 export interface Trouble {
   /** Undefined: it is not heard. */
   readonly cause: BehindCause | undefined;
+  /** In the future while the node still has time to connect. */
   readonly since: Instant;
   /** Undefined: it lasts. */
   readonly endedAt: Instant | undefined;
@@ -65,7 +69,7 @@ export class Troubles implements NodePart {
       if (!heard || cause !== undefined) {
         // The silence of a member counts from its join.
         const goesOn = presence === 'joined' && heard === (lasting?.cause !== undefined);
-        const since = goesOn ? (lasting?.since ?? now) : now;
+        const since = (goesOn ? lasting?.since : undefined) ?? beginOf(node, cause, context);
         next.set(node, { cause, since, endedAt: undefined });
       } else if (last !== undefined) {
         next.set(node, { ...last, endedAt: last.endedAt ?? now });
@@ -91,6 +95,12 @@ export class Troubles implements NodePart {
     const joined = state.members().filter(({ presence }) => presence === 'joined');
     return joined.filter(({ node }) => !this.isSteady(node, now)).length * 2 > joined.length;
   }
+}
+
+function beginOf(node: NodeId, cause: BehindCause | undefined, context: NodeContext): Instant {
+  if (cause === undefined || isOwnFault(cause)) return context.now;
+  const heardMs = peerView(context, node)?.forMs ?? CONNECT_MS;
+  return later(context, Math.max(0, CONNECT_MS - heardMs));
 }
 
 /** When a member that the leader does not hear must be one that keeps its lease by other voters. */
