@@ -3,7 +3,7 @@
 cluster: shop
 resources:
   ip: { agent: address, with: { ip: 192.0.2.10/24 } } # a free address of your network
-  web: { agent: "systemd:nginx" }
+  web: { agent: "systemd:nginx", health: http } # both nodes ask whether it answers: docs/health.md
 groups:
   # It writes no shared data, so that either node may continue alone with it: docs/two-nodes.md
   # nginx runs on both, and only the address moves.

@@ -11,6 +11,7 @@ import { commandFeatures } from './feature-commands.ts';
 import { withCauses } from './missing-resources.ts';
 import type { RelationBranch } from './render/relation-lines.ts';
 import { UserError } from './user-error.ts';
+import { waitForAnswers } from './wait-for-answers.ts';
 import { pendingError, poll } from './wait-until-settled.ts';
 
 /** A change that was written. */
@@ -55,9 +56,9 @@ export async function waitForResult(
   const { shortfalls } = effectsIn(status);
   const [first] = shortfalls;
   if (first === undefined) {
-    for (const feature of commandFeatures) {
-      await feature.waitAfterChange?.(client, { before, status, isFile, endsAt, waitMs });
-    }
+    const change = { before, status, isFile, endsAt, waitMs };
+    await waitForAnswers(client, change);
+    for (const feature of commandFeatures) await feature.waitAfterChange?.(client, change);
     return status;
   }
   const { text, hint } = await explained(client, first);

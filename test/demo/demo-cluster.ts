@@ -20,6 +20,7 @@ resources:
   web:
     agent: process
     with: { command: "nginx -g 'daemon off;' -c ${webConfiguration}" }
+    health: http
 
 # Together on one node: the address comes up first, then the web server.
 groups:

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { otherExitCodes } from '../../src/api/exit-codes.ts';
 import type { CommandResult } from '../lab/command.ts';
 import type { Host } from '../lab/host.ts';
 import { nodePath } from '../lab/project.ts';
@@ -56,12 +57,20 @@ test('a dry run names it with its cause, and is silent about a right one', async
   expect(await warning('{ check: http, timeout: 5s }')).toBeUndefined();
 });
 
-test('applied, it restarts and moves nothing', async () => {
+test('applied, it is named again, fails a wait, and restarts and moves nothing', async () => {
   const since = await cluster.lastEvent();
-  expect(
-    (await run('resource', 'set', 'web', 'health=8080', 'health.start-period=0s')).stderr,
-  ).toContain('connection refused');
-  expect((await apply('{ check: http, timeout: 5s }', '--wait')).exitCode).toBe(0);
+  const set = await run('resource', 'set', 'web', 'health=8080', '--wait=1s');
+  expect(set.stderr).toMatch(/^warning: web: health fails, .*connection refused/);
+  expect(set.exitCode).not.toBe(0);
+  const wrong = await apply('{ check: 8081, start-period: 0s }', '--wait');
+  expect(wrong.stderr).toContain(
+    `the change was made, but web has not passed its health check on ${owner.name}: ${floatingIp}:8081: connection refused`,
+  );
+  expect(wrong.exitCode).toBe(otherExitCodes.unsatisfied);
+  expect(await apply('{ check: http, timeout: 5s }', '--wait')).toMatchObject({
+    exitCode: 0,
+    stderr: '',
+  });
   const events = await cluster.events(other, since);
   expect(events.filter(({ what }) => what.kind === 'ordered')).toEqual([]);
 });

@@ -43,7 +43,7 @@ afterAll(async () => {
 /** A machine without nginx, and a mirror that has it: a small server that says the name of its host. */
 async function offerWebServer(host: Host): Promise<void> {
   const tree = '/srv/nginx';
-  const server = `use IO::Socket::INET; use Sys::Hostname;
+  const server = `use IO::Socket::INET; use Sys::Hostname; $SIG{PIPE} = 'IGNORE';
 my $port = IO::Socket::INET->new(LocalPort => 80, Listen => 9, ReuseAddr => 1) or die;
 while (my $client = $port->accept) {
   while (<$client>) { last if /^\\r?\\n/ }
