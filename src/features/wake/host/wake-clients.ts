@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
-import { fromAddresses, type PortRules, withPortRules } from '../../../runtime/port-rules.ts';
+import { fromAddresses, withPortRules } from '../../../runtime/port-rules.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { type Connection, type Connections, endsOf } from '../model.ts';
-import { sendSyn } from './send-syn.ts';
+import { SynThread, sendSyns } from './send-syns.ts';
 
 export interface WakeOptions {
   /** Settles when `isDead` knows the connections of this host. */
@@ -50,20 +50,29 @@ const onlyAck = '@th,104,8 set 0x10';
  */
 export async function wakeClients(connections: Connections, options: WakeOptions): Promise<void> {
   const announced = pause(ANNOUNCED_MS);
+  const ports = byPort(connections);
+  const [busiest, most = []] = ports[0] ?? [];
+  const threads = SynThread.forSegments(most.length);
+  const dead = (clients: readonly Client[]): readonly Client[] =>
+    clients.filter(({ address, connection }) => options.isDead(address, connection));
   await withPortRules('wake', async (rules) => {
-    const started = rules.set([]);
-    const ports = byPort(connections);
-    await Promise.all([started, announced, options.ready, untilListening(ports[0]?.[0])]);
-    for (const round of [0, 1]) {
-      if (round > 0) await pause(REPEAT_MS);
-      for (const [pass, numbers] of numberPairs.entries()) {
-        const rest = round + pass === 0 ? nextTurn : () => pause(REST_MS);
-        for (const [port, clients] of ports) {
-          await rules.set(rewrites(port, clients, numbers));
-          await sendTo(clients, rules, options, rest);
-        }
+    await Promise.all([rules.set([]), announced, options.ready, untilListening(busiest)]);
+    // The first pass reaches all clients without a firewall.
+    for (const [pass, numbers] of [...numberPairs, ...numberPairs].entries()) {
+      if (pass === numberPairs.length) await pause(REPEAT_MS);
+      const rest = pass === 0 ? nextTurn : () => pause(REST_MS);
+      for (const [port, clients] of ports) {
+        await rules.set(rewrites(port, clients, numbers));
+        await sendTo(
+          dead(clients),
+          rules.port,
+          pass === 0 && port === busiest ? threads : [],
+          rest,
+        );
       }
     }
+  }).finally(() => {
+    for (const thread of threads) thread.close();
   });
 }
 
@@ -97,14 +106,20 @@ function rewrites(port: number, clients: readonly Client[], numbers: string): re
   );
 }
 
+/** This thread and each further one take an equal share. */
 async function sendTo(
   clients: readonly Client[],
-  rules: PortRules,
-  { isDead }: WakeOptions,
+  port: number,
+  threads: readonly SynThread[],
   rest: () => Promise<unknown>,
 ): Promise<void> {
-  for (const [at, { address, connection, peer, peerPort }] of clients.entries()) {
-    if (isDead(address, connection)) sendSyn(address, rules.port, peer, peerPort);
-    if (at % SLICE === SLICE - 1) await rest();
+  const size = Math.ceil(clients.length / (threads.length + 1));
+  const shareOf = (at: number): readonly Client[] => clients.slice(at * size, (at + 1) * size);
+  const others = threads.map((thread, at) => thread.send(port, shareOf(at + 1)));
+  const own = shareOf(0);
+  for (let at = 0; at < own.length; at += SLICE) {
+    if (at > 0) await rest();
+    sendSyns(port, own.slice(at, at + SLICE));
   }
+  await Promise.all(others);
 }
