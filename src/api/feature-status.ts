@@ -2,6 +2,7 @@ import { inRankOrder, type Ranked } from '../base/ranked.ts';
 import * as registry from '../features/problems.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
+import type { Remedy } from '../model/survival.ts';
 import type { StatusReport } from './requests.ts';
 import type { ProblemCode, StatusProblem } from './status-problem.ts';
 
@@ -13,6 +14,8 @@ import type { ProblemCode, StatusProblem } from './status-problem.ts';
 export interface FeatureStatus<Code extends ProblemCode = never> extends Ranked {
   /** The feature's problems in a report, which may come from an older agent. */
   problems(status: StatusReport): readonly StatusProblem[];
+  /** What could be better, and is no problem. Only `doctor` shows it. */
+  advice?(status: StatusReport): readonly Remedy[];
   /** The meaning of each of its codes, for `holdfast help CODE`. */
   readonly meanings: Readonly<Record<Code, string>>;
   /** The codes of problems that usually end once the resources run; they are listed after their causes. */

@@ -3,6 +3,7 @@
 export { featureStatus as alerts } from './alerts/problems.ts';
 export { featureStatus as coordination } from './coordination/problems.ts';
 export { featureStatus as drbd } from './drbd/problems.ts';
+export { featureStatus as exposed } from './exposed/problems.ts';
 export { featureStatus as farms } from './farms/problems.ts';
 export { featureStatus as health } from './health/problems.ts';
 export { featureStatus as legacy } from './legacy/problems.ts';

@@ -2,6 +2,7 @@
 
 export { alerts } from './alerts/state.ts';
 export { coordination } from './coordination/state.ts';
+export { exposed } from './exposed/state.ts';
 export { farms } from './farms/state.ts';
 export { legacy } from './legacy/state.ts';
 export { mirrors } from './mirrors/state.ts';

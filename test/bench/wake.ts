@@ -99,7 +99,7 @@ async function costs(cluster: TestCluster, options: BenchOptions): Promise<void>
     const visitor = new OutsideProgram(cluster.lab, ['sh', '-c', requests]);
     const without = await usage(
       cluster,
-      config.replace('options: {', '$& wake-clients: false,'),
+      config.replace('options: {', '$& wake-clients: false, watch-ports: false,'),
       options,
     );
     const using = await usage(cluster, config, options);

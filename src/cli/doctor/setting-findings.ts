@@ -1,3 +1,4 @@
+import { featureStatuses } from '../../api/feature-status.ts';
 import { detectMinMsOf } from '../../model/cluster-size.ts';
 import { type ClusterConfig, INFINITY_SCORE, type Rule } from '../../model/config.ts';
 import { warmStandbyFault } from '../../model/config-file/check-warm-standby.ts';
@@ -38,6 +39,9 @@ export function settingFindings({
     ...monitorFindings(config),
     ...protectionFindings(config),
     ...warmFindings(config, nodes),
+    ...featureStatuses
+      .flatMap((feature) => feature.advice?.(status) ?? [])
+      .map(({ text, command }) => setting('note', text, command)),
     ...nodeFindings(config, nodes),
     ...cloudFindings(config, hosts),
   ];

@@ -118,7 +118,7 @@ function topOf({ resources }: Configured, id: ResourceId): ResourceConfig | unde
 }
 
 /** The top-level resources that a mandatory rule keeps on the same node as this one. */
-function placedWith(config: Configured, top: ResourceConfig): readonly ResourceConfig[] {
+export function placedWith(config: Configured, top: ResourceConfig): readonly ResourceConfig[] {
   const bundles = config.rules.flatMap((rule): readonly (readonly ResourceId[])[] => {
     if (rule.kind !== 'colocation' && rule.kind !== 'colocation-sets') return [];
     if (rule.score < INFINITY_SCORE || rule.by !== undefined) return [];
@@ -132,7 +132,7 @@ function placedWith(config: Configured, top: ResourceConfig): readonly ResourceC
 }
 
 /** An address in a clone is on many nodes, so it leads to no certain copy. */
-function floatingOf(resources: readonly ResourceConfig[]): readonly Floating[] {
+export function floatingOf(resources: readonly ResourceConfig[]): readonly Floating[] {
   const cloned = new Set(
     resources
       .filter(({ kind }) => kind === 'clone')

@@ -92,6 +92,15 @@ export const clusterSettings = {
     means:
       '`false`: after a takeover, [clients that wait](waiting-clients.md) on a connection to the former holder of a floating address are not woken',
   },
+  watchPorts: {
+    key: 'watch-ports',
+    type: 'flag',
+    default: true,
+    omitted: true,
+    since: 14,
+    means:
+      '`false`: the cluster does not [watch the ports](watched-ports.md) of resources without `health`',
+  },
   disks: {
     type: 'text',
     since: 8,

@@ -1,0 +1,51 @@
+import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
+import { isFloatingAddress } from '../../../model/config-file/check-addresses.ts';
+import {
+  type Floating,
+  floatingOf,
+  healthChecks,
+  placedWith,
+} from '../../../model/health/health-checks.ts';
+import type { ResourceId } from '../../../model/ids.ts';
+import { chainTo } from '../../../model/resource-settings.ts';
+import { primitivesOf } from '../../../model/resources.ts';
+import { balancerName } from '../../farms/model.ts';
+
+/** A resource that is placed with floating addresses, and has no `health`. */
+export interface WatchedServer {
+  readonly primitive: PrimitiveConfig;
+  /** In the order in which `health` chooses among them. */
+  readonly floating: readonly Floating[];
+}
+
+type Servers = ReadonlyMap<ResourceId, WatchedServer>;
+
+/** Made once for each configuration, which never changes. */
+const known = new WeakMap<ClusterConfig, Servers>();
+
+export function watchedServers(config: ClusterConfig | undefined): Servers {
+  if (config === undefined || config.options.watchPorts === false) return new Map();
+  const found = known.get(config) ?? serversIn(config);
+  known.set(config, found);
+  return found;
+}
+
+function serversIn(config: ClusterConfig): Servers {
+  // A balancer would pass each question on to a back end.
+  const others = new Set<string>([
+    ...healthChecks(config).map(({ server }) => server),
+    ...(config.farms ?? []).map(({ name }) => balancerName(name)),
+  ]);
+  const withAddresses = config.resources.filter((top) => floatingOf([top]).length > 0);
+  const tops = new Set(withAddresses.flatMap((top) => [top, ...placedWith(config, top)]));
+  const servers = new Map<ResourceId, WatchedServer>();
+  for (const top of tops) {
+    const floating = floatingOf([top, ...placedWith(config, top)]);
+    for (const primitive of primitivesOf(top)) {
+      if (isFloatingAddress(primitive) || others.has(primitive.id)) continue;
+      const isOff = chainTo([top], primitive.id).some(({ meta }) => meta.health?.check === 'off');
+      if (!isOff) servers.set(primitive.id, { primitive, floating });
+    }
+  }
+  return servers;
+}

@@ -1,0 +1,65 @@
+import type { NodeContext } from '../../core/node/context.ts';
+import type { FeatureNode } from '../../core/node/feature-node.ts';
+import type { PendingProposals } from '../../core/node/log/pending-proposals.ts';
+import type { NodePart } from '../../core/node/node-part.ts';
+import type { ClusterState } from '../../core/store/cluster-state.ts';
+import type { PortAnswer } from '../../model/port-protocol.ts';
+import { healthLine } from './model/health-line.ts';
+import { watchedServers } from './model/watched-servers.ts';
+import { type ExposedPort, exposedProtocol, type PortNews, placeKey } from './model.ts';
+import { type Service, servicesIn } from './node/services.ts';
+import type { PortReport } from './problems.ts';
+import { exposed, isKnown } from './state.ts';
+
+export const featureNode: FeatureNode = {
+  part: ({ proposals }) => new PortNewsPart(proposals),
+  report({ state }) {
+    const ports = exposed.save(state.sections.of(exposed));
+    if (ports.length === 0) return {};
+    const byServer = Map.groupBy(ports, ({ server }) => server);
+    const exposedPorts = servicesIn(state).flatMap((service) =>
+      (byServer.get(service.server.primitive.id) ?? [])
+        .filter(({ address }) => service.addresses.includes(address))
+        .map((port) => reportOf(port, service)),
+    );
+    return { exposedPorts };
+  },
+};
+
+/** What the holder finds counts alone. Other nodes must all fail, because the fault may be that of one of them. */
+function reportOf(exposedPort: ExposedPort, service: Service): PortReport {
+  const { server, address, port, wasOpen } = exposedPort;
+  const { holder, observers, run } = service;
+  const faults = exposedPort.faults.filter((fault) => fault.run === run);
+  const own = faults.find(({ node }) => node === holder);
+  const seen = faults.filter(({ node }) => observers.includes(node));
+  const cause = (own ?? (seen.length === observers.length ? seen[0] : undefined))?.cause;
+  const health = healthLine(exposedPort, service.server);
+  return { server, address, port, wasOpen, holder, observers, cause, health };
+}
+
+/** Puts the news of the port into the log. */
+class PortNewsPart implements NodePart {
+  readonly #proposals: PendingProposals;
+
+  constructor(proposals: PendingProposals) {
+    this.#proposals = proposals;
+  }
+
+  answered(input: PortAnswer, { self, wallMs: atMs, now }: NodeContext): void {
+    const command = exposedProtocol.answerIn(input);
+    if (command === undefined) return;
+    const isDone = ({ sections, config }: ClusterState): boolean =>
+      isKnown(sections.of(exposed), command) ||
+      (command.kind === 'listens' && !watchedServers(config).has(command.server));
+    const entry = { kind: 'section', section: exposed.name, command, by: self, atMs } as const;
+    this.#proposals.drop(keyOf(command));
+    this.#proposals.add(keyOf(command), entry, isDone, now);
+  }
+}
+
+/** News replace earlier ones with the same key. */
+function keyOf(news: PortNews): string {
+  if (news.kind === 'listens') return `exposed listens ${news.server}`;
+  return `exposed ${news.kind === 'open' ? 'open' : 'fault'} ${placeKey(news)}`;
+}

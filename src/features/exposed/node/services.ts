@@ -1,0 +1,44 @@
+import type { ClusterState } from '../../../core/store/cluster-state.ts';
+import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { works } from '../../../model/status.ts';
+import { observersOf } from '../../health/node/targets.ts';
+import { type WatchedServer, watchedServers } from '../model/watched-servers.ts';
+import { EXPOSED_LEVEL } from '../model.ts';
+
+/** A watched server that runs together with floating addresses, and that no order is changing. */
+export interface Service {
+  readonly server: WatchedServer;
+  readonly holder: NodeId;
+  /** Its addresses on that node. */
+  readonly addresses: readonly string[];
+  /** As in `PortFault`. */
+  readonly run: number;
+  /** The other nodes that ask it. */
+  readonly observers: readonly NodeId[];
+}
+
+export function servicesIn(state: ClusterState): readonly Service[] {
+  const servers = watchedServers(state.config);
+  if (servers.size === 0 || state.level < EXPOSED_LEVEL) return [];
+  const { instances, orders } = state.facts();
+  const changing = new Set(orders.map(({ instance, node }) => `${instance} ${node}`));
+  const steady = instances.filter(
+    (it) =>
+      works(it) &&
+      state.member(it.node)?.presence === 'joined' &&
+      !changing.has(`${it.instance} ${it.node}`),
+  );
+  const copies = Map.groupBy(steady, ({ instance }) => primitiveOf(instance));
+  return [...servers].flatMap(([id, server]): readonly Service[] => {
+    const held = server.floating.flatMap(({ resource, address }) =>
+      (copies.get(resource) ?? []).map((status) => ({ address, status })),
+    );
+    const copy = copies.get(id)?.find(({ node }) => held.some((it) => it.status.node === node));
+    if (copy === undefined) return [];
+    const holder = copy.node;
+    const here = held.filter(({ status }) => status.node === holder);
+    const run = Math.max(copy.assignment ?? 0, ...here.map((it) => it.status.assignment ?? 0));
+    const addresses = here.map(({ address }) => address);
+    return [{ server, holder, addresses, run, observers: observersOf(state, holder) }];
+  });
+}

@@ -1,0 +1,135 @@
+import type { ClusterState } from '../../core/store/cluster-state.ts';
+import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
+import { tcpCounters } from '../../runtime/tcp-counters.ts';
+import { knock, type Reaction, takesConnections, visit } from './host/knock.ts';
+import { ListeningSockets } from './host/listening.ts';
+import { type ExposedPort, exposedProtocol, type PortNews, placeKey } from './model.ts';
+import { type Service, servicesIn } from './node/services.ts';
+import { FarPort } from './port/far-port.ts';
+import { OwnPorts } from './port/own-ports.ts';
+import { exposed, isKnown } from './state.ts';
+
+export const featurePort: FeaturePort = { open: (around) => new ExposedWatch(around) };
+
+/** What this node remembers of one run of a service. */
+interface Watch {
+  service: Service;
+  readonly own: OwnPorts;
+  readonly far: Map<string, FarPort>;
+}
+
+interface Question {
+  readonly watch: Watch;
+  readonly port: ExposedPort;
+  readonly far: FarPort;
+}
+
+/** Watches the ports of resources without `health`: from inside on the holder of their address, from outside on other nodes. */
+class ExposedWatch implements Port {
+  readonly #around: PortAround;
+  readonly #sockets = new ListeningSockets();
+  #seen: readonly unknown[] = [];
+  #watches = new Map<string, Watch>();
+  #listed = { atMs: -Infinity, established: 0 };
+  #isListing = false;
+  #isAsking = false;
+
+  constructor(around: PortAround) {
+    this.#around = around;
+  }
+
+  look(): void {
+    const nowMs = performance.now();
+    this.#follow(this.#around.state(), nowMs);
+    if (this.#watches.size === 0) return;
+    const watches = [...this.#watches.values()];
+    const isOwn = ({ service }: Watch): boolean => service.holder === this.#around.self;
+    if (!this.#isListing) void this.#list(watches.filter(isOwn), nowMs);
+    if (!this.#isAsking)
+      void this.#askDue(
+        watches.filter((it) => !isOwn(it)),
+        nowMs,
+      );
+  }
+
+  #follow(state: ClusterState, nowMs: number): void {
+    const seen = [state, state.changed, state.configVersion, state.level];
+    if (seen.every((item, at) => item === this.#seen[at])) return;
+    this.#seen = seen;
+    const { self } = this.#around;
+    const before = this.#watches;
+    this.#watches = new Map();
+    for (const service of servicesIn(state)) {
+      if (service.holder !== self && !service.observers.includes(self)) continue;
+      const key = `${service.server.primitive.id} ${service.run}`;
+      const watch = before.get(key) ?? { service, own: new OwnPorts(self, nowMs), far: new Map() };
+      watch.service = service;
+      this.#watches.set(key, watch);
+    }
+  }
+
+  async #list(watches: readonly Watch[], nowMs: number): Promise<void> {
+    if (watches.length === 0) return;
+    const { established } = tcpCounters();
+    const isBusy = established !== this.#listed.established;
+    const ageMs = nowMs - this.#listed.atMs;
+    if (watches.every(({ own }) => ageMs < own.pauseMs(isBusy, nowMs))) return;
+    this.#listed = { atMs: nowMs, established };
+    this.#isListing = true;
+    const sockets = await this.#sockets.list();
+    this.#isListing = false;
+    if (sockets === undefined) return;
+    for (const { own, service } of watches) {
+      this.#report(own.listed(service, sockets, this.#portsOf(service), performance.now()));
+    }
+  }
+
+  async #askDue(watches: readonly Watch[], nowMs: number): Promise<void> {
+    const due = watches.flatMap((watch) =>
+      this.#portsOf(watch.service).flatMap((port): readonly Question[] => {
+        const far = watch.far.get(placeKey(port)) ?? new FarPort(this.#around.self);
+        watch.far.set(placeKey(port), far);
+        return far.isDue(port, watch.service, nowMs) ? [{ watch, port, far }] : [];
+      }),
+    );
+    if (due.length === 0) return;
+    for (const { far } of due) far.asked(nowMs);
+    const knocked = due.filter(({ port }) => !takesConnections(port));
+    this.#isAsking = true;
+    const knocks = knocked.length === 0 ? [] : knock(knocked.map(({ port }) => port));
+    await Promise.all(
+      due.map(async (question) => {
+        const at = knocked.indexOf(question);
+        const reaction = at < 0 ? await visit(question.port) : (await knocks)[at];
+        await this.#reacted(question, reaction ?? 'unknown');
+      }),
+    );
+    this.#isAsking = false;
+  }
+
+  async #reacted({ watch, port, far }: Question, reaction: Reaction): Promise<void> {
+    const { service } = watch;
+    const counts = reaction === 'open' || (await this.#reaches(service));
+    this.#report(far.reacted(counts ? reaction : 'unknown', port, service, performance.now()));
+  }
+
+  /** A link that is down explains a failure, and is a problem of its own. */
+  async #reaches({ holder }: Service): Promise<boolean> {
+    const answer = await this.#around.ask({ kind: 'links', of: 'this-node' });
+    const links = answer.kind === 'links' ? answer.nodes.flatMap((node) => node.links) : [];
+    return links.every(({ peer, up }) => peer !== holder || up);
+  }
+
+  #portsOf({ server, addresses }: Service): readonly ExposedPort[] {
+    return [...this.#around.state().sections.of(exposed).values()].filter(
+      (port) => port.server === server.primitive.id && addresses.includes(port.address),
+    );
+  }
+
+  #report(news: readonly PortNews[]): void {
+    const { state, feed } = this.#around;
+    for (const item of news) {
+      if (!isKnown(state().sections.of(exposed), item)) feed(exposedProtocol.answer(item));
+    }
+  }
+}

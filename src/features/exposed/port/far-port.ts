@@ -1,0 +1,69 @@
+import type { NodeId } from '../../../model/ids.ts';
+import { type Reaction, takesConnections } from '../host/knock.ts';
+import { type ExposedPort, LASTING_MS, type PortNews } from '../model.ts';
+import type { Service } from '../node/services.ts';
+
+/** Between two questions, in ms. Each knock changes the rules of nftables, which auditd logs. */
+const pausesMs = {
+  visit: { usual: 2000, faulty: 2000 },
+  knock: { usual: 60_000, faulty: 15_000 },
+  suspect: 2000,
+  /** A port that has never been open, or that this node cannot ask: a firewall may log each try. */
+  closed: 600_000,
+};
+/** Tries before a port that has never been open counts as closed. */
+const FIRST_TRIES = 3;
+
+/** When another node than the holder asks one port, and what it reports. */
+export class FarPort {
+  readonly #self: NodeId;
+  #askedMs = -Infinity;
+  #failing: { readonly sinceMs: number; readonly count: number } | undefined;
+  #unknowns = 0;
+
+  constructor(self: NodeId) {
+    this.#self = self;
+  }
+
+  /** While all is well, only the first observer asks. */
+  isDue(port: ExposedPort, { observers, run }: Service, nowMs: number): boolean {
+    const isFaulty = port.faults.some((fault) => fault.run === run);
+    const hasReported = port.faults.some((it) => it.run === run && it.node === this.#self);
+    if (port.wasOpen && !isFaulty && observers[0] !== this.#self) return false;
+    const pauses = takesConnections(port) ? pausesMs.visit : pausesMs.knock;
+    const failures = this.#failing?.count ?? 0;
+    let pauseMs = isFaulty ? pauses.faulty : pauses.usual;
+    if ((failures > 0 && !hasReported) || this.#unknowns > 0) pauseMs = pausesMs.suspect;
+    if (this.#unknowns >= FIRST_TRIES)
+      pauseMs = port.wasOpen ? pausesMs.knock.usual : pausesMs.closed;
+    if (!port.wasOpen && failures >= FIRST_TRIES) pauseMs = pausesMs.closed;
+    // The looks come once a second, a little early or late.
+    return nowMs - this.#askedMs >= pauseMs - 500;
+  }
+
+  asked(nowMs: number): void {
+    this.#askedMs = nowMs;
+  }
+
+  reacted(
+    reaction: Reaction,
+    known: ExposedPort,
+    { run }: Service,
+    nowMs: number,
+  ): readonly PortNews[] {
+    const { address, port, wasOpen, faults } = known;
+    const place = { address, port, node: this.#self };
+    const opened = { kind: 'open', address, port } as const;
+    this.#unknowns = reaction === 'unknown' ? this.#unknowns + 1 : 0;
+    if (reaction === 'open' || reaction === 'unknown') {
+      this.#failing = undefined;
+      return [...(reaction === 'open' ? [opened] : []), { kind: 'fine', ...place }];
+    }
+    const { sinceMs = this.#askedMs, count = 0 } = this.#failing ?? {};
+    this.#failing = { sinceMs, count: count + 1 };
+    if (!wasOpen) return reaction === 'silent' ? [opened] : [];
+    // Another node has seen it last already.
+    const isLasting = nowMs - sinceMs >= LASTING_MS || faults.some((it) => it.run === run);
+    return isLasting ? [{ kind: 'fault', ...place, run, cause: reaction }] : [];
+  }
+}

@@ -1,0 +1,98 @@
+import type { FeatureStatus } from '../../api/feature-status.ts';
+import type { StatusReport } from '../../api/requests.ts';
+import { problem, type StatusProblem } from '../../api/status-problem.ts';
+import { addressText } from '../../model/address-port.ts';
+import type { NodeId } from '../../model/ids.ts';
+import { listText } from '../../model/reason-text.ts';
+import type { Remedy } from '../../model/survival.ts';
+import type { ExposedPort, PortCause } from './model.ts';
+
+declare module '../../api/requests.ts' {
+  interface StatusReport {
+    /** The ports behind floating addresses of the running resources without `health`. Undefined: none is known. */
+    readonly exposedPorts?: readonly PortReport[];
+  }
+}
+
+declare module '../../api/status-problem.ts' {
+  interface ProblemCodes {
+    readonly exposed: ExposedProblemCode;
+  }
+}
+
+export interface PortReport extends Omit<ExposedPort, 'faults'> {
+  readonly holder: NodeId;
+  readonly observers: readonly NodeId[];
+  /** Undefined: nothing is known to be wrong. */
+  readonly cause?: PortCause | undefined;
+  /** A value of `health` that asks this port. */
+  readonly health: string;
+}
+
+type ExposedProblemCode = 'port-fails';
+
+export const featureStatus: FeatureStatus<ExposedProblemCode> = {
+  problems: (status) => byServer(status).flatMap(problemsOf),
+  advice: (status) => byServer(status).flatMap(adviceOf),
+  meanings: {
+    'port-fails':
+      'a resource runs, but its port behind a floating address does not accept connections, or no longer those of other nodes. Without `health` nothing is restarted or moved.',
+  },
+};
+
+function byServer({ exposedPorts = [] }: StatusReport): readonly (readonly PortReport[])[] {
+  return [...Map.groupBy(exposedPorts, ({ server }) => server).values()];
+}
+
+/** For a resource without a problem. Other nodes would ask a port that is closed to them in vain. */
+function adviceOf(ports: readonly PortReport[]): readonly Remedy[] {
+  const first = ports.find(({ wasOpen }) => wasOpen) ?? ports[0];
+  if (first === undefined || ports.some(({ cause }) => cause !== undefined)) return [];
+  const { server, holder, observers } = first;
+  const closed = ports.filter(({ wasOpen }) => !wasOpen && observers.length > 0).map(addressText);
+  const text = [
+    `${server} listens at ${listText(ports.map(addressText))} and has no health check: if it hangs, it is not restarted or moved`,
+    ...(closed.length === 0
+      ? []
+      : [
+          `no other node has reached ${listText(closed)} yet: check the firewall of ${holder} first, and that the nodes have nftables`,
+        ]),
+  ].join('; ');
+  return [{ text, command: setHealth(first) }];
+}
+
+/** One for each resource, about its first port that fails. */
+function problemsOf(ports: readonly PortReport[]): readonly StatusProblem[] {
+  const failing = ports.filter(({ cause }) => cause !== undefined);
+  const [first] = failing;
+  if (first?.cause === undefined) return [];
+  const { server } = first;
+  const more = failing.length === 1 ? '' : ` (and ${failing.length - 1} more of its ports)`;
+  const text = `${faultText(first, first.cause)}${more}. ${server} has no health check, so nothing is restarted or moved`;
+  const isClosed = first.cause === 'refused' || first.cause === 'dropped';
+  const remedies = [
+    isClosed
+      ? { text: 'if that is intended', command: `holdfast resource set ${server} health=off` }
+      : { text: 'to repair it once', command: `holdfast resource restart ${server}` },
+    { text: 'to let the cluster act', command: setHealth(first) },
+  ];
+  return [{ ...problem('warning', 'port-fails', server, text, setHealth(first)), remedies }];
+}
+
+function faultText(report: PortReport, cause: PortCause): string {
+  const { server, holder, port } = report;
+  const [place, others] = [addressText(report), listText(report.observers)];
+  const firewall = `check the firewall of ${holder} for TCP port ${port}`;
+  const texts: Readonly<Record<PortCause, string>> = {
+    'not-listening': `${server} runs on ${holder}, but does not listen at ${place}`,
+    'not-accepting': `${server} on ${holder} does not accept the connections that wait at ${place}`,
+    silent: `${server} on ${holder} does not react to connections from ${others} to ${place}`,
+    refused: `${holder} refuses connections from ${others} to ${server} at ${place}: ${firewall}`,
+    dropped: `connections from ${others} to ${server} at ${place} get no answer: ${firewall}`,
+  };
+  return texts[cause];
+}
+
+function setHealth({ server, health }: PortReport): string {
+  return `holdfast resource set ${server} health=${/^[\d.:]+$/.test(health) ? health : `'${health}'`}`;
+}
