@@ -10,6 +10,7 @@ import {
   processStat,
   readText,
 } from '../gate/proc.ts';
+import { ExitWatch } from './exit-watch.ts';
 
 /** The meaning of the end of a process for its instance. */
 export type LifeEvent =
@@ -41,12 +42,13 @@ const pollMs = 50;
 
 /**
  * Reports within milliseconds that the processes of an instance have ended. The kernel reports an empty control group, and
- * the end of a process that this agent has started. Other main processes, which may leave others behind, are polled every
- * 50 ms with one system call: those that a resource agent has started, or an earlier process of this agent.
+ * the end of a process that this agent has started. Other main processes may leave others behind: those that a resource agent
+ * has started, or an earlier process of this agent. They are polled every 50 ms unless `ExitWatch` covers them.
  */
 export class LifeWatch {
   readonly #on: (event: LifeEvent, ageMs: number) => void;
   readonly #watched = new Map<InstanceId, Watched>();
+  readonly #exits = new ExitWatch((pid, isCovered) => this.#covered(pid, isCovered));
   #timer: NodeJS.Timeout | undefined;
 
   /** @param on gets the age of the main process, too */
@@ -84,6 +86,7 @@ export class LifeWatch {
     const isPolled = mainEnded === undefined || main.pid !== mainPid;
     const watched = { cells: populated, main, onlyRoot, watchers, description, isPolled };
     this.#watched.set(instance, watched);
+    if (isPolled) this.#exits.follow(main.pid);
     void mainEnded?.then(() => {
       if (this.#watched.get(instance) !== watched) return;
       // If it has not ended, the thread that waits for it has.
@@ -102,6 +105,16 @@ export class LifeWatch {
     this.#setTimer();
   }
 
+  #covered(pid: number, isCovered: boolean): void {
+    for (const [instance, watched] of [...this.#watched]) {
+      if (watched.main.pid !== pid) continue;
+      watched.isPolled = !isCovered;
+      // Also if it is covered now: the process id may be that of another process already.
+      if (!isAlive(pid, watched.main.startTime)) this.#look(instance);
+    }
+    this.#setTimer();
+  }
+
   #setTimer(): void {
     if ([...this.#watched.values()].some(({ isPolled }) => isPolled)) {
       this.#timer ??= setInterval(() => this.#poll(), pollMs).unref();
@@ -117,6 +130,7 @@ export class LifeWatch {
 
   close(): void {
     for (const instance of [...this.#watched.keys()]) this.unwatch(instance);
+    this.#exits.close();
   }
 
   #watchFile(instance: InstanceId, file: string): FSWatcher[] {

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { setImmediate } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { instanceId } from '../../../src/model/ids.ts';
 import type { Cell } from '../../../src/runtime/gate/gate.ts';
 import { type LifeEvent, LifeWatch } from '../../../src/runtime/resources/life-watch.ts';
@@ -50,6 +51,17 @@ describe('the end of a main process', () => {
     expect(events).toEqual([]);
     main.kill('SIGKILL');
     await expect.poll(() => events, patient).toMatchObject([{ kind: 'main-exited' }]);
+  });
+
+  test('is reported by the kernel without a timer, also for a process that this agent has not started', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    life.watch(web, [cellOf([main, worker])], main.pid);
+    while (vi.getTimerCount() > 0) await setImmediate();
+    expect(events).toEqual([]);
+    main.kill('SIGKILL');
+    while (events.length === 0) await setImmediate();
+    expect(events).toMatchObject([{ kind: 'main-exited' }]);
   });
 
   test('is noticed if an earlier agent has started it', async () => {
