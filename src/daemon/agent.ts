@@ -37,7 +37,7 @@ import type { LoadedCredentials } from '../runtime/pki/node-credentials.ts';
 import { Resources } from '../runtime/resources/resources.ts';
 import { RareJournal } from '../runtime/service/rare-journal.ts';
 import { AlarmClock } from '../runtime/time/alarm-clock.ts';
-import { everySecond } from '../runtime/time/every-second.ts';
+import { everySecond, shareWakeUp } from '../runtime/time/every-second.ts';
 import { WallWatch } from '../runtime/time/wall-watch.ts';
 import { Admission } from './admission.ts';
 import { AskedNodes } from './asked-nodes.ts';
@@ -134,6 +134,7 @@ export class Agent {
           }
         }
         this.#driver.feed({ kind: 'heart', message });
+        if (message.kind === 'ping') shareWakeUp();
         if (message.kind === 'gate') {
           this.#openIncarnation = message.open ? message.incarnation : undefined;
           this.#prepareUnits();

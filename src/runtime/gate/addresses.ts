@@ -41,6 +41,11 @@ interface Removal {
   readonly done: (left: readonly LeftAddress[]) => void;
 }
 
+/** After this number of looks with the same result, … */
+const STEADY_LOOKS = 20;
+/** … only one in this number of renewals is followed by a look, whose answer wakes the heart. */
+const RENEWALS_PER_LOOK = 4;
+
 /**
  * The floating IPs of this node, set by the heart alone. The kernel ends each by itself one to two
  * seconds after its last renewal (it looks at most once a second), so that a host that is frozen as a
@@ -61,6 +66,8 @@ export class Addresses {
   #renewedFor: readonly Device[] = [];
   /** The devices as they were at the last look. */
   #devices: readonly Device[] = [];
+  /** The result of the last looks after renewals, how often in a row, and the renewals since the last one. */
+  #steady = { shown: '', looks: 0, renewals: 0 };
   #isAtWork = false;
   /** Addresses that were set here and not removed since. */
   readonly #held = new Map<string, HeldAddress>();
@@ -111,7 +118,10 @@ export class Addresses {
     if (known.length > 0) {
       const { commands, routes } = holdCommands(known, this.#devices, forMs);
       this.#ip.post([...commands, ...routes.values()]);
-      this.#renewed = known;
+      this.#steady.renewals += 1;
+      const isSteady =
+        this.#steady.looks >= STEADY_LOOKS && this.#steady.renewals < RENEWALS_PER_LOOK;
+      this.#renewed = isSteady ? [] : known;
       this.#renewedFor = this.#devices;
     }
     const isAsked = ({ address }: HeldAddress): boolean =>
@@ -126,6 +136,7 @@ export class Addresses {
 
   #work(): void {
     if (this.#isAtWork) return;
+    if (this.#removals.length + this.#settings.length > 0) this.#steady.looks = 0;
     if (this.#removals.length > 0) this.#remove(this.#removals.splice(0));
     else if (this.#settings.length > 0) this.#set(this.#settings.splice(0));
     else this.#look();
@@ -235,6 +246,7 @@ export class Addresses {
     this.#run(questions, ({ shown, errors }) => {
       if (errors.size > 0) this.#ip.restart(); // A device may have another number now.
       this.#devices = readDevices(shown);
+      this.#noteLook(errors.size > 0);
       if (this.#devices.some(isDisordered)) return this.#reorder();
       const { routes } = holdCommands([...this.#held.values()], this.#devices);
       const former = [...(this.#routed ?? networks)].filter((network) => !routes.has(network));
@@ -243,6 +255,17 @@ export class Addresses {
       const settled = settleCommands(renewed, renewedFor, this.#devices);
       this.#ip.post([...settled, ...former.map(forgetRoute)]);
     });
+  }
+
+  /** Lifetimes are left out, because those of DHCP count down. */
+  #noteLook(hasFailed: boolean): void {
+    const shown = this.#devices
+      .flatMap(({ name, addresses }) =>
+        addresses.map(({ address, prefix }) => `${name} ${address}/${prefix}`),
+      )
+      .join();
+    const isSame = !hasFailed && shown === this.#steady.shown;
+    this.#steady = { shown, looks: isSame ? this.#steady.looks + 1 : 0, renewals: 0 };
   }
 
   /** Puts the host's own addresses first again. */

@@ -11,7 +11,7 @@ export type KernelEvent =
     }
   /** The device did not have it before. */
   | { readonly kind: 'address-new'; readonly device: string; readonly address: string }
-  /** An address came or was renewed, behind another one of its network. */
+  /** An address came, behind another one of its network. */
   | { readonly kind: 'address-second'; readonly device: string; readonly address: string }
   /** A device has a carrier again, or has lost it. */
   | { readonly kind: 'carrier'; readonly device: string; readonly isThere: boolean }
@@ -22,6 +22,20 @@ export type KernelEvent =
 const restartMs = 100;
 /** After its start: it hears everything by then. */
 const settledMs = 100;
+
+/**
+ * Runs its arguments, and drops the lines about floating addresses that only repeat an earlier one: each renewal would wake the
+ * agent. Any other line makes all of them new again. Without Perl they all pass.
+ */
+const withoutRenewals = `[ -x /usr/bin/perl ] || exec "$@"
+exec /usr/bin/perl -e '
+  if (open(my $lines, "|-") // die) { open(STDOUT, ">&", $lines); exec @ARGV; die }
+  $| = 1; my %seen;
+  while (<STDIN>) {
+    if (/^\\d.* valid_lft 1sec /) { next if $seen{$_}++ } else { %seen = () }
+    print;
+  }
+' -- "$@"`;
 
 /** Follows `ip monitor`: one long-lived process for everything that is watched on this host. */
 export class KernelEvents {
@@ -43,10 +57,19 @@ export class KernelEvents {
 
   start(): void {
     if (this.#child !== undefined || this.#closed) return;
-    const [file = 'ip', ...argv] = [...this.#command, '-o', 'monitor', 'address', 'link'];
+    const argv = [
+      '-c',
+      withoutRenewals,
+      'sh',
+      ...this.#command,
+      '-o',
+      'monitor',
+      'address',
+      'link',
+    ];
     let child: ChildProcess;
     try {
-      child = spawn(file, argv, { stdio: ['ignore', 'pipe', 'pipe'] });
+      child = spawn('/bin/sh', argv, { stdio: ['ignore', 'pipe', 'pipe'] });
     } catch {
       this.#startLater(); // No memory for it now (ENOMEM).
       return;

@@ -1,4 +1,13 @@
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  onTestFinished,
+  test,
+} from 'vitest';
 import { instanceId } from '../../../src/model/ids.ts';
 import {
   Addresses,
@@ -6,6 +15,7 @@ import {
   type LeftAddress,
 } from '../../../src/runtime/gate/addresses.ts';
 import { IpBatch } from '../../../src/runtime/gate/ip-batch.ts';
+import { type KernelEvent, KernelEvents } from '../../../src/runtime/resources/kernel-events.ts';
 import { TwoNetworks } from './network.ts';
 import { promptMs, until } from './support.ts';
 
@@ -36,6 +46,38 @@ describe('addresses that the heart holds', () => {
     new Promise((resolve) => addresses.remove(held, resolve));
   const isThere = ({ address }: HeldAddress): boolean =>
     networks.ip(networks.left, 'addr', 'show', 'dev', 'net0').includes(` ${address}/`);
+
+  test("renewals do not reach the agent, and the loss of the host's own address is still repaired", async () => {
+    const events: KernelEvent[] = [];
+    const monitor = new KernelEvents(
+      (event) => events.push(event),
+      [...networks.in(networks.left), 'ip'],
+    );
+    const own = ['10.99.0.1/24', 'dev', 'net0'];
+    onTestFinished(async () => {
+      monitor.close();
+      await remove(v4);
+      networks.ip(networks.left, 'addr', 'replace', ...own);
+    });
+    monitor.start();
+    await expect.poll(() => events).toContainEqual({ kind: 'missed' });
+    await set(v4);
+    let renewals = 0;
+    const timer = setInterval(() => {
+      renewals += 1;
+      addresses.renew([v4]);
+    }, 25);
+    onTestFinished(() => clearInterval(timer));
+    const patient = { timeout: 10_000 };
+    await expect.poll(() => renewals, patient).toBeGreaterThan(60);
+    expect(events.filter(({ kind }) => kind === 'address-second')).toHaveLength(1);
+    networks.ip(networks.left, 'addr', 'del', ...own);
+    await expect
+      .poll(() => events, patient)
+      .toContainEqual(expect.objectContaining({ kind: 'address-gone', address: '10.99.0.1' }));
+    const shown = (): string => networks.ip(networks.left, 'addr', 'show', 'dev', 'net0');
+    await expect.poll(shown, patient).toContain(`${v4.address}/32`);
+  });
 
   for (const held of [v4, v6]) {
     test(`${held.address} is there when set, and gone when removed`, async () => {
