@@ -11,7 +11,7 @@ import {
   unitProcessesOf,
 } from './node-processes.ts';
 import { type BenchOptions, eachAge } from './options.ts';
-import { profileOf } from './perf-profile.ts';
+import { nameFunctions, profileOf } from './perf-profile.ts';
 
 /** What was busy at the start settles in this time. */
 const settleSeconds = 10;
@@ -35,6 +35,10 @@ export async function footprint(options: BenchOptions): Promise<void> {
       const cluster = await benchCluster(profile, agent);
       try {
         await untilSteady(cluster);
+        if (options.perf && agent !== 'process') {
+          await nameFunctions(await cluster.activeHost());
+          await untilSteady(cluster);
+        }
         const { hosts } = cluster.lab;
         const [active, leader] = [await cluster.activeHost(), await cluster.leader()];
         const unit = agent === 'process' ? undefined : 'holdfast';
