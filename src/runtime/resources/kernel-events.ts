@@ -19,6 +19,8 @@ export type KernelEvent =
   /** Events may have been missed, because the connection was opened again or was too slow: check the state. */
   | { readonly kind: 'missed' };
 
+/** Without lines that pass, nothing else would end it after a crash of the agent. */
+const endsWithParent: readonly string[] = ['--pdeathsig', 'KILL'];
 const restartMs = 100;
 /** After its start: it hears everything by then. */
 const settledMs = 100;
@@ -69,7 +71,9 @@ export class KernelEvents {
     ];
     let child: ChildProcess;
     try {
-      child = spawn('/bin/sh', argv, { stdio: ['ignore', 'pipe', 'pipe'] });
+      child = spawn('setpriv', [...endsWithParent, '/bin/sh', ...argv], {
+        stdio: ['ignore', 'pipe', 'pipe'],
+      });
     } catch {
       this.#startLater(); // No memory for it now (ENOMEM).
       return;

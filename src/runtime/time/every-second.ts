@@ -1,6 +1,6 @@
 const SECOND_MS = 1000;
 /** A wake-up for another reason may be this much earlier or later than the second. */
-const SLACK_MS = 200;
+const SLACK_MS = 300;
 
 const works = new Set<() => void>();
 let timer: NodeJS.Timeout | undefined;
