@@ -119,6 +119,14 @@ async function screenOf(
   agent.status = (situations[situation] ?? situations.calm)?.() ?? agent.status;
   agent.events = [...history(situation)];
   isAway = situation === 'away';
+  if (command.startsWith('timeline')) {
+    // The history ends with the site on charlie, and the status has to agree.
+    const { facts } = agent.status;
+    const instances = facts.instances.map((item) =>
+      ['ip', 'web'].includes(item.instance) ? { ...item, node: nodeId('charlie') } : item,
+    );
+    agent.status = { ...agent.status, facts: { ...facts, instances } };
+  }
   if (command === 'top') {
     const state = withEvents({ ...firstState, status: agent.status }, agent.events);
     return topFrame(state, { columns, rows }, plainPaint).join('\n');
