@@ -42,8 +42,15 @@ export function namedCause(status: StatusReport, node: NodeId): BehindCause | un
   const cause = causeOf(status, node);
   if (cause === 'agent-down' || cause === 'no-leader') return undefined;
   if (abstainingNodes(status).includes(node)) return undefined;
+  if (cause === 'leader-stream' && node === status.self && missesVoter(status)) return undefined;
   const isFull = status.facts.members.some((item) => item.node === node && item.diskTrouble);
   return isFull && cause === 'disk-fails' ? undefined : cause;
+}
+
+/** Not even the heartbeats of a voter arrive here, although they do on another node. So TCP is not to blame. */
+function missesVoter({ peers, raft }: StatusReport): boolean {
+  const missed = peers.filter(({ node, heard }) => !heard && raft.voters.includes(node));
+  return missed.some(({ node }) => peers.some(({ heard, hears }) => heard && hears.includes(node)));
 }
 
 function behindProblem(

@@ -46,7 +46,7 @@ async function holdUpReport(scene: Scene): Promise<void> {
   await scene.type(`resource move db ${owner.id}`);
   cluster.simulation.streams.holdUp(owner.index, cluster.leader().index, 8000);
   cluster.simulation.world.kill(owner.index, instanceId('db'), true);
-  scene.wait(3000);
+  scene.until('reports-late');
 }
 
 function refuseFencing(scene: Scene, node: string): void {

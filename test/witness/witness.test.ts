@@ -177,7 +177,8 @@ describe('shared witness', { timeout: 4 * waitMs }, () => {
     await witness.start();
     expect(await witness.leave('shop')).toBe(true);
     expect(await witness.leave('shop')).toBe(false);
-    expect(readdirSync(join(directory, 'witness'))).toEqual(['bank']);
+    const names = readdirSync(join(directory, 'witness'));
+    expect(names.filter((name) => name !== '.check')).toEqual(['bank']);
   });
 });
 

@@ -98,6 +98,21 @@ describe('an idle node', () => {
     },
   );
 
+  it('whose agents hang, one after the other, is named when the second one is killed', () => {
+    const cluster = new Cluster({ nodes: 3, resources: [] }).start();
+    const leader = cluster.leader();
+    const host = cluster.otherThan(leader);
+    for (let ms = 0; ms < 7000; ms += 250) {
+      if (host.agent?.stalled === false) {
+        cluster.run(50);
+        host.stallAgent(60_000);
+      }
+      cluster.run(250);
+    }
+    expect(namingTexts(statusOf(cluster, leader))).toContain('is restarted again and again');
+    expect(isCurrent(reportOf(statusOf(cluster, leader), host))).toBe(false);
+  });
+
   it('that reaches all but the leader says so', () => {
     const lines: string[] = [];
     const cluster = new Cluster({
