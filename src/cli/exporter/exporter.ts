@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { StatusReport } from '../../api/requests.ts';
+import { unansweringCopies } from '../../model/health/health-status.ts';
 import { httpRefusal, type OwnNames } from '../../model/http-guard.ts';
-import { isName } from '../../model/ids.ts';
+import { isName, primitiveOf } from '../../model/ids.ts';
 import { acceptedKinds, type LegacyUse } from '../../model/legacy-http.ts';
+import { chainTo } from '../../model/resource-settings.ts';
 import { limitMonitoringPort } from '../../runtime/service/monitoring-port.ts';
 import { RareJournal } from '../../runtime/service/rare-journal.ts';
 import { RecentUses } from '../../runtime/service/recent-uses.ts';
@@ -179,5 +181,11 @@ export function healthAnswer(
   if (!nodes.includes(self) || view.state === 'starting' || view.state === 'stopping') {
     return { code: 503, text: `false on ${self}: ${what}` };
   }
+  const isSilent = unansweringCopies(status.facts).some(
+    ({ instance, node }) =>
+      node === self &&
+      chainTo(status.resources, primitiveOf(instance)).some(({ id }) => id === name),
+  );
+  if (isSilent) return { code: 503, text: `${name} does not answer its check on ${self}` };
   return { code: 200, text: `${what} on ${self}` };
 }

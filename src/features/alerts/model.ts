@@ -3,6 +3,7 @@ import type { ClusterEvent, Happening } from '../../model/event.ts';
 import type { FeatureModel } from '../../model/feature-model.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { chainTo } from '../../model/resource-settings.ts';
+import { primitivesOf } from '../../model/resources.ts';
 import { type Complete, complete } from '../../model/settings/setting.ts';
 import { alertSettings } from './config/settings.ts';
 
@@ -151,6 +152,11 @@ export function concerns(
     if (!nodes.includes(what.node)) return false;
   }
   if (resources !== undefined && 'task' in what) return resources.includes(what.task);
+  if (resources !== undefined && kind === 'resource' && 'resource' in what && what.resource) {
+    const [subject, ...parents] = chainTo(config.resources, what.resource);
+    const related = subject === undefined ? [] : [subject, ...parents, ...primitivesOf(subject)];
+    return related.some((resource) => resources.includes(resource.id));
+  }
   if (resources === undefined || !('instance' in what)) return true;
   const primitive = primitiveOf(what.instance);
   const chain = chainTo(config.resources, primitive).map((resource) => String(resource.id));

@@ -76,13 +76,14 @@ class HealthWork implements NodePart {
   #follow(checks: readonly HealthCheck[], state: ClusterState, context: NodeContext): void {
     const before = this.#works;
     if (checks.length + before.size === 0) return;
+    const known = new Map([...before].map(([key, { check }]) => [check, key]));
     const nextId = (): number => {
       this.#lastId += 1;
       return this.#lastId;
     };
     this.#works = new Map(
       checks.map((check) => {
-        const key = `${check.subject} ${check.server} ${questionKey(check)}`;
+        const key = known.get(check) ?? `${check.subject} ${check.server} ${questionKey(check)}`;
         return [key, { check, work: before.get(key)?.work ?? new CheckWork(check, nextId) }];
       }),
     );

@@ -66,11 +66,17 @@ export const featureStatus: FeatureStatus<HealthProblemCode> = {
 };
 
 function problemsOf(check: CheckReport): readonly StatusProblem[] {
-  const { incidents, sightings, node: holder } = check;
+  const { resource, passed, incidents, node: holder } = check;
+  // The server that has the address fails at loopback as well, so it listens on the floating address alone.
+  const isUncheckable = passed.includes('owner') && !passed.includes('own');
+  const isVoid = (sighting: Sighting): boolean => isUncheckable && sighting.vantage === 'own';
+  const sightings = check.sightings.filter((sighting) => !isVoid(sighting));
+  const text = `the standbys of ${resource} are not checked, because it answers only at its floating address: let it listen on all addresses`;
   const isJudged = ({ node }: Sighting): boolean =>
     incidents.some((it) => it.isDown && (it.isCopy ? it.node === node : node === holder));
   const open = sightings.filter((sighting) => sighting.result !== 'passed' && !isJudged(sighting));
   return [
+    ...(check.sightings.some(isVoid) ? [problem('note', 'check-doubtful', resource, text)] : []),
     ...incidents.flatMap((incident) => incidentProblem(check, incident) ?? []),
     ...[...Map.groupBy(open, ({ node }) => node)].flatMap(([node, list]) =>
       sightingProblems(check, node, list),
@@ -106,6 +112,7 @@ function sightingProblems(
   list: readonly Sighting[],
 ): readonly StatusProblem[] {
   const { resource, target, passed } = check;
+  const logs = `holdfast logs --resource=${check.server}`;
   const blind = list
     .filter(({ result }) => result === 'blind')
     .map(({ by, text }) =>
@@ -114,7 +121,7 @@ function sightingProblems(
         'check-doubtful',
         resource,
         `${by} cannot check ${resource} at ${target}: ${text}`,
-        networkOf(by),
+        by === node ? logs : networkOf(by),
       ),
     );
   const failing = list.filter(isFailing);
@@ -123,7 +130,6 @@ function sightingProblems(
   if (first === undefined) return blind;
   const askers = failing.map(({ by }) => by).join(', ');
   const answered = check.sightings.find((it) => it.node === node && it.result === 'passed');
-  const logs = `holdfast logs --resource=${check.server}`;
   if (own === undefined || answered !== undefined) {
     const suspect = passed.includes('others') || answered !== undefined ? first.by : node;
     const because =

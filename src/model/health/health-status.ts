@@ -180,16 +180,32 @@ export function isFailing({ result }: SightingNews): boolean {
   return result === 'failed' || result === 'starting' || result === 'vague';
 }
 
+/** Made once for each list, which never changes. A large cluster has long lists, and every node reads them after each entry. */
+function cached<Key extends object, Value>(make: (key: Key) => Value): (key: Key) => Value {
+  const known = new WeakMap<Key, Value>();
+  return (key) => {
+    const value = known.get(key) ?? make(key);
+    known.set(key, value);
+    return value;
+  };
+}
+
+const incarnationsOf = cached(
+  (members: Facts['members']) =>
+    new Map(members.flatMap((it) => (it.presence === 'joined' ? [[it.node, it.incarnation]] : []))),
+);
+
+const workingByPrimitive = cached((instances: Facts['instances']) =>
+  Map.groupBy(instances.filter(works), ({ instance }) => primitiveOf(instance)),
+);
+
 /** The items whose node is still the same member. */
 export function ofMembers<T extends { readonly incarnation: number }>(
   items: readonly T[],
   nodeOf: (item: T) => NodeId,
   { members }: Pick<ClusterStatus, 'members'>,
 ): readonly T[] {
-  return items.filter((item) => {
-    const member = members.find(({ node }) => node === nodeOf(item));
-    return member?.presence === 'joined' && member.incarnation === item.incarnation;
-  });
+  return items.filter((item) => incarnationsOf(members).get(nodeOf(item)) === item.incarnation);
 }
 
 export function currentSightings(
@@ -204,15 +220,11 @@ export function workingCopies(
   id: ResourceId,
   { instances, members }: Facts,
 ): readonly InstanceStatus[] {
-  const joined = new Set(
-    members.flatMap(({ node, presence }) => (presence === 'joined' ? [node] : [])),
-  );
-  return instances.filter(
-    (it) => primitiveOf(it.instance) === id && works(it) && joined.has(it.node),
-  );
+  const joined = incarnationsOf(members);
+  return (workingByPrimitive(instances).get(id) ?? []).filter(({ node }) => joined.has(node));
 }
 
-export interface UnansweringCopy extends Pick<InstanceStatus, 'instance' | 'node' | 'sinceMs'> {
+export interface UnansweringCopy extends Pick<InstanceStatus, 'instance' | 'node'> {
   readonly text: string;
 }
 
@@ -220,17 +232,21 @@ export interface UnansweringCopy extends Pick<InstanceStatus, 'instance' | 'node
  * The copies that get no clients and no address, because they do not answer and another copy does. If none answers, the cause is
  * probably not in the copies, and all remain in use.
  */
-export function unansweringCopies(facts: Facts): readonly UnansweringCopy[] {
+export const unansweringCopies: (facts: Facts) => readonly UnansweringCopy[] =
+  cached(findUnanswering);
+
+function findUnanswering(facts: Facts): readonly UnansweringCopy[] {
   return (facts.health ?? []).flatMap((status) => {
     const sightings = currentSightings(status, facts);
     if (!sightings.some(isFailing)) return [];
     const copies = workingCopies(status.server, facts);
-    const silent = copies.flatMap(({ instance, node, sinceMs }): readonly UnansweringCopy[] => {
-      const here = sightings.filter((sighting) => sighting.node === node);
+    const byNode = Map.groupBy(sightings, ({ node }) => node);
+    const silent = copies.flatMap(({ instance, node }): readonly UnansweringCopy[] => {
+      const here = byNode.get(node) ?? [];
       const own = here.find((sighting) => sighting.by === node && isFailing(sighting));
       if (own === undefined || !status.passed.includes(own.vantage)) return [];
       const isReached = own.vantage === 'owner' && here.some(({ result }) => result === 'passed');
-      return isReached ? [] : [{ instance, node, sinceMs, text: own.text }];
+      return isReached ? [] : [{ instance, node, text: own.text }];
     });
     return silent.length === copies.length ? [] : silent;
   });

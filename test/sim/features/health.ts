@@ -54,6 +54,8 @@ export interface HealthFaults {
   /** It refuses connections for this time after its start. */
   startMs?: number;
   isSaturated?: boolean;
+  /** It listens on the floating address alone. */
+  isBound?: boolean;
   /** Its own packets are dropped, which the controls find; or its route is wrong; or the controls find nothing. */
   sight?: 'blind' | 'wrong-route' | 'deceived';
 }
@@ -112,7 +114,8 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     after(asking.delayMs, ask);
   }
 
-  #ask({ question: { timeoutMs }, control }: Asking): Result {
+  #ask({ question, control }: Asking): Result {
+    const { timeoutMs } = question;
     const { world, network } = this.#around;
     const { index } = this.#host;
     const { sight, isSaturated } = this.faults;
@@ -132,7 +135,9 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     if (target === undefined || isCut || (sight === 'wrong-route' && at !== index)) {
       return { ...failed('no-connection'), isVague: true };
     }
-    const cause = target.#failure(at !== index);
+    const isLoopback =
+      'to' in question && 'host' in question.to && question.to.host === '127.0.0.1';
+    const cause = isLoopback && this.faults.isBound ? 'refused' : target.#failure(at !== index);
     if (cause !== undefined) return failed(cause);
     const agoMs = target.faults.answerMs?.(this.#prng) ?? between(this.#prng, 1, 5);
     return agoMs > timeoutMs

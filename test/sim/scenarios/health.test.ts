@@ -1,10 +1,17 @@
 import { describe, expect, it } from 'vitest';
+import { healthAnswer } from '../../../src/cli/exporter/exporter.ts';
 import { BRAKED_MS, HEALTHY_MS } from '../../../src/features/health/node/judge.ts';
-import type { MetaConfig, OnFail, ResourceConfig } from '../../../src/model/config.ts';
+import {
+  defaultNode,
+  type MetaConfig,
+  type OnFail,
+  type ResourceConfig,
+} from '../../../src/model/config.ts';
 import { happeningText } from '../../../src/model/event-text.ts';
 import { unansweringCopies } from '../../../src/model/health/health-status.ts';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
+import { configOf } from '../../cli/support/status-fixture.ts';
 import { FrontWatch, type HealthFaults, HealthHost, withHealth } from '../features/health.ts';
 import type { Host } from '../host.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
@@ -135,6 +142,17 @@ describe('a service that runs and does not answer', () => {
     expect(front.starts('vip')).toEqual(['bravo', 'alpha']);
   });
 
+  it('stays on a node that it has left, once it had to return and answers', () => {
+    const { cluster, owner, other, front } = start(3, warm(), { witness: true });
+    port(owner).hang();
+    cluster.run(5000);
+    other.powerOff();
+    cluster.run(5000);
+    other.powerOn();
+    cluster.run(20_000);
+    expect(front.starts('vip')).toEqual([other.id, owner.id]);
+  });
+
   it('moves again after a move that has helped', () => {
     const { cluster, front } = start(2, warm());
     for (let round = 0; round < 2; round += 1) {
@@ -186,6 +204,30 @@ describe('a copy that does not answer', () => {
     expect(front.starts('vip')).toEqual([good.id]);
   });
 
+  it('is found although it has never answered', () => {
+    const { cluster, other, codes, front } = start(2, frontGroup({ overlap: 'allowed' }, true));
+    port(other).faults = { hasErrors: true };
+    cluster.configure(() => ({ resources: [warm()] }));
+    cluster.run(10_000);
+    expect([codes(), front.starts('web')]).toEqual([['warning copy-unanswered'], [other.id]]);
+  });
+
+  it('is left alone and used if the server listens only on the floating address', () => {
+    const { cluster, owner, everywhere, codes, front } = start(
+      2,
+      frontGroup({ overlap: 'allowed' }, true),
+    );
+    everywhere({ isBound: true });
+    cluster.configure(() => ({ resources: [warm()] }));
+    cluster.calmly(() => cluster.run(10_000));
+    expect([codes(), front.events.map(({ kind }) => kind)]).toEqual([
+      ['note check-doubtful'],
+      ['configured'],
+    ]);
+    port(owner).hang();
+    expect(front.untilServed(REPAIR_MS)).toBe(true);
+  });
+
   it('is chosen if no other node is left', () => {
     const { cluster, owner, other } = start(2, warm());
     port(other).faults = { hasErrors: true };
@@ -215,9 +257,65 @@ describe('a copy that does not answer', () => {
       [other.id],
       ['warning copy-unanswered'],
     ]);
+    const balanced = cluster.simulation.hosts.filter(
+      (host) => healthAnswer('/health/webs', statusOf(cluster, host))?.code === 503,
+    );
+    expect(balanced).toEqual([other]);
     everywhere({ hasErrors: true });
     cluster.run(10_000);
     expect([leftOut(), new Set(codes())]).toEqual([[], new Set(['critical service-unanswered'])]);
+  });
+});
+
+describe('a promoted copy', () => {
+  function database(hasAddress: boolean) {
+    const address = `  vip: { agent: address, with: { ip: 10.0.0.100/24 } }\nrules:\n  - together: { dependent: vip, with: promoted webs }`;
+    const { resources, rules } = configOf(`cluster: demo
+clones: { webs: { of: web, promotable: true } }
+resources:
+  web:
+    agent: ocf:pacemaker:Stateful
+    health: { check: 5432, start-period: 4s }
+    monitor: [{ every: 5s }, { every: 4s, role: promoted }]
+${hasAddress ? address : ''}`);
+    const node = { ...defaultNode, attributes: { 'promotion-web': '10' } };
+    const change: ClusterShape['change'] = (config, names) => ({
+      ...config,
+      nodes: Object.fromEntries(names.map((name) => [name, node])),
+    });
+    const started = start(3, warm(), { resources, rules, change });
+    const { cluster } = started;
+    const primary = (): Host | undefined =>
+      cluster.simulation.hosts.find(({ index }) =>
+        cluster.simulation.world
+          .kernel(index)
+          .things.values()
+          .some(({ isPromoted }) => isPromoted),
+      );
+    return { ...started, primary, first: primary() ?? expect.fail('no primary') };
+  }
+
+  it.each([true, false])('is restarted if it hangs (with an address: %s)', (hasAddress) => {
+    const { cluster, first, primary, front, codes } = database(hasAddress);
+    port(first).hang();
+    cluster.run(4000);
+    expect([front.starts('web'), port(primary() ?? first).serves, codes()]).toEqual([
+      [first.id],
+      true,
+      [],
+    ]);
+    expect(front.events.filter((what) => what.kind === 'answered' && !what.isCopy)).toHaveLength(1);
+  });
+
+  it('leaves a node that drops its port, for a replica that answers', () => {
+    const { cluster, first, primary, front } = database(true);
+    const bad = cluster.otherThan(first);
+    port(bad).faults = { hasErrors: true };
+    cluster.run(8000);
+    port(first).faults = { drops: 'others' };
+    expect(front.untilServed(3000)).toBe(true);
+    cluster.run(1000);
+    expect(primary()?.id).toBe(cluster.otherThan(first, bad).id);
   });
 });
 
@@ -298,6 +396,37 @@ describe('the brake', () => {
     expect(front.starts('web')).toHaveLength(4);
   });
 
+  it('does not move an address because the standby finds the database back first', () => {
+    const { cluster, other, front, everywhere } = start(2, warm());
+    everywhere({ hasErrors: true });
+    cluster.run(15_000);
+    port(other).faults = {};
+    cluster.run(600);
+    everywhere({});
+    cluster.run(5000);
+    expect(front.starts('vip')).toEqual([]);
+  });
+
+  it('is sent to the alerts that name the group or a member', () => {
+    const { alerts = [] } = configOf('cluster: demo\nalerts: { ops: { script: /x } }');
+    const named = (name: string) =>
+      alerts.map((alert) => ({ ...alert, resources: [resourceId(name)] }));
+    const heard = ['web', 'front', 'db'].map((name) => {
+      const { cluster, owner, everywhere } = start(2, warm(), {
+        change: (config) => ({ ...config, alerts: named(name) }),
+      });
+      everywhere({ hasErrors: true });
+      cluster.run(10_000);
+      const sent = new Set(cluster.simulation.alertSink.heard.map(({ event }) => event));
+      const events = owner.agent?.state?.eventsAfter(0, 1000) ?? [];
+      return events.some(
+        ({ number, what }) =>
+          sent.has(number) && what.kind === 'unanswered' && what.step === 'brake',
+      );
+    });
+    expect(heard).toEqual([true, true, false]);
+  });
+
   it.each([1, 2, 3])('lets an overload follow the address only once (seed %i)', (seed) => {
     const { cluster, front } = start(seed === 1 ? 2 : 3, seed === 3 ? cold() : warm(), { seed });
     const overloaded: HealthFaults = { answerMs: (prng) => (prng.chance(0.15) ? 20 : 9000) };
@@ -332,10 +461,8 @@ describe('the brake', () => {
 describe('the cluster only reports', () => {
   it('about a check that has never passed', () => {
     const { cluster, everywhere, steps, codes } = start(2, warm());
-    cluster.configure(() => ({ resources: [withHealth(warm(), { check: '/typo' })] }));
     everywhere({ hasErrors: true });
-    // The first checks of the new question have passed meanwhile.
-    cluster.configure(() => ({ resources: [withHealth(warm(), { check: '/other-typo' })] }));
+    cluster.configure(() => ({ resources: [withHealth(warm(), { check: '/typo' })] }));
     cluster.calmly(() => cluster.run(20_000));
     expect(steps()).toEqual(['never-passed']);
     expect(codes()).toContain('critical service-unanswered');

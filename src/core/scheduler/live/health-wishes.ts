@@ -39,13 +39,16 @@ function wishesOf({ facts, spans, nodes, wallMs }: Situation, status: HealthStat
   const unit = spans.get(status.address ?? status.server)?.unit;
   const first = unit?.clone === undefined ? unit?.parts[0] : undefined;
   if (first === undefined) return { bans: [], recheckAtMs: undefined };
-  // A failback during the incident would be a second move.
-  const forMs = incidentOf(status) ? Number.POSITIVE_INFINITY : first.settings.failureWindowMs;
-  const avoided = ofMembers(status.avoided, ({ node }) => node, facts).filter(
-    ({ sinceMs }) => sinceMs + forMs > wallMs,
-  );
-  // Only a verdict moves the address from its node.
+  const incident = incidentOf(status);
+  // Only a verdict moves a service from its node, also from one to which it had to return.
   const holders = first.instances.flatMap(placesOf).map((index) => nodes[index]?.id);
+  const leaving = incident?.isDown && incident.isMoveTried ? incident.node : undefined;
+  // A failback during the incident would be a second move.
+  const forMs = incident ? Number.POSITIVE_INFINITY : first.settings.failureWindowMs;
+  const avoided = ofMembers(status.avoided, ({ node }) => node, facts).filter(
+    ({ node, sinceMs }) =>
+      sinceMs + forMs > wallMs && (node === leaving || !holders.includes(node)),
+  );
   const silent = unansweringCopies(facts).filter(
     ({ instance, node }) => primitiveOf(instance) === status.server && !holders.includes(node),
   );

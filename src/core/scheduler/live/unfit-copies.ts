@@ -1,8 +1,9 @@
-import { fitResources, unfitText } from '../../../model/fitness.ts';
+import { copyKey, fitResources, unfitText } from '../../../model/fitness.ts';
+import { unansweringCopies } from '../../../model/health/health-status.ts';
 import { primitiveOf } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { promotedMaxOf } from '../../../model/resources.ts';
-import type { InstanceStatus, Unfit } from '../../../model/status.ts';
+import type { ClusterStatus, InstanceStatus, Unfit } from '../../../model/status.ts';
 import type { Decision } from '../policy/decision.ts';
 import type { PolicyInput } from '../policy/input.ts';
 
@@ -19,7 +20,7 @@ export function unpromotableCopies(
   ask: (unpromotable: Unpromotable) => Decision,
 ): Unpromotable {
   const fits = fitResources(config);
-  let copies = status.instances.filter(
+  let copies = withUnanswering(status).filter(
     (copy): copy is UnfitCopy =>
       copy.unfit !== undefined &&
       copy.role !== 'stopped' &&
@@ -43,6 +44,22 @@ export function unpromotableCopies(
     copies = copies.filter((copy) => !isException(copy) || isServed(copy));
   }
   return copies.map(asBar);
+}
+
+/** A replica that does not answer its check counts as not fit. A promoted copy is demoted only by the verdict of its node. */
+function withUnanswering(status: ClusterStatus): readonly InstanceStatus[] {
+  const silent = new Map(unansweringCopies(status).map((copy) => [copyKey(copy), copy.text]));
+  if (silent.size === 0) return status.instances;
+  return status.instances.map((copy) => {
+    const text = copy.role === 'started' ? silent.get(copyKey(copy)) : undefined;
+    if (text === undefined) return copy;
+    const unfit = {
+      reason: `it does not answer (${text})`,
+      sinceMs: copy.sinceMs,
+      index: status.index,
+    };
+    return { ...copy, unfit: copy.unfit ?? unfit };
+  });
 }
 
 function asBar({ instance, node, unfit }: UnfitCopy): Unpromotable[number] {

@@ -23,9 +23,12 @@ export interface Wanted {
   readonly agoMs: number;
 }
 
-/** A node asks its own server, and that of the node with the address. */
-type Side = 'own' | 'other';
-const sides: readonly Side[] = ['own', 'other'];
+/**
+ * A node asks its own server, and that of the node with the address. `trial`: that node asks its server once as if it were a
+ * standby, which shows whether the failure of a standby means anything.
+ */
+type Side = 'own' | 'other' | 'trial';
+const sides: readonly Side[] = ['own', 'other', 'trial'];
 
 interface Watch {
   readonly target: Target;
@@ -79,6 +82,7 @@ export class CheckWork {
     );
     const observed = holder && observers.includes(self) ? holder : undefined;
     this.#aim('other', observed && { ...observed, vantage: 'others' }, context);
+    this.#aim('trial', this.#trial(context), context);
     if (doubt === 0) this.#doubtedAt = undefined;
     else if (this.#doubt === 0 || isMoved) this.#doubtedAt = now;
     const isNews = doubt !== 0 && doubt !== this.#doubt;
@@ -104,7 +108,8 @@ export class CheckWork {
         watch.confirmed = watch.asking.doubt;
         if (side === 'own') this.#answeredUnder = watch.target.server.assignment;
       }
-      this.#ask(side, watch, state, context);
+      if (side !== 'trial' || watch.series.seen === undefined)
+        this.#ask(side, watch, state, context);
       return true;
     }
     return false;
@@ -120,11 +125,20 @@ export class CheckWork {
       if (vantage !== undefined && this.#status?.passed.includes(vantage) !== true) {
         wanted.set(`passed ${side}`, { news: { kind: 'passed', vantage }, agoMs: 0 });
       }
-      const sighting = this.#sightingNews(side, context);
+      const sighting = side === 'trial' ? undefined : this.#sightingNews(side, context);
       if (sighting !== undefined) wanted.set(`sighting ${side}`, sighting);
     }
     const ruling = this.#rule(state, context);
     return ruling === undefined ? wanted : wanted.set('incident', ruling);
+  }
+
+  #trial({ self }: NodeContext): Target | undefined {
+    const { holder } = this.#placement;
+    const { passed = [] } = this.#status ?? {};
+    const isOpen =
+      this.#check.runs !== 'once' && passed.includes('owner') && !passed.includes('own');
+    if (!isOpen || holder?.server.node !== self) return undefined;
+    return { ...holder, vantage: 'own', address: this.#check.ownAddress };
   }
 
   #presentDoubt(): number {

@@ -21,12 +21,11 @@ function checkReport(check: HealthCheck, state: ClusterState): CheckReport {
       ? servers.some(({ server }) => server.node === node)
       : observers.includes(by) && holder?.run === run,
   );
-  const only = check.runs === 'once' ? servers[0] : undefined;
   return {
     resource: check.subject,
     server: check.server,
     target: targetText(check, check.floating?.address ?? check.ownAddress),
-    node: (holder ?? only)?.server.node,
+    node: servers.find(({ isCopy }) => !isCopy)?.server.node,
     copies: check.runs !== 'once' && check.floating === undefined ? nodes : undefined,
     passed: status?.passed ?? [],
     sightings,

@@ -70,12 +70,14 @@ export class Judge {
   rule(known: Case): Ruling | undefined {
     const { self, now, check, status, target, series } = known;
     this.#deadline = undefined;
-    const isCopy = check.runs !== 'once' && target.vantage === 'own';
+    const { isCopy } = target;
     // A copy that has got the address continues in the incident of the service.
     const former = isCopy ? undefined : incidentOf(status, self);
     if (former !== undefined)
       return { news: { kind: 'over', isCopy: true, follows: former.index }, agoMs: 0 };
     const incident = incidentOf(status, isCopy ? self : undefined);
+    // A server that listens on the floating address alone cannot be checked as a standby.
+    if (isCopy && check.floating !== undefined && !status?.passed.includes('own')) return undefined;
     const follows = incident?.index ?? 0;
     if (this.#incident?.index !== follows) this.#incident = { index: follows, seenAt: now };
     const { seenAt } = this.#incident;
@@ -169,7 +171,7 @@ export class Judge {
       !this.#hasLasted(seenAt, MOVE_MS, now)
     )
       return undefined;
-    const refuge = isCopy ? 'none' : this.#refuge(known, seenAt);
+    const refuge = isCopy ? 'none' : this.#refuge(known, isSame, seenAt);
     if (refuge === undefined) return undefined;
     const { instance, assignment } = target.server;
     const onFail = onFailOf(config, { instance, action: 'monitor' });
@@ -204,22 +206,27 @@ export class Judge {
   }
 
   /** Undefined: a standby still has time to report. */
-  #refuge(known: Case, seenAt: Instant): Means['refuge'] | undefined {
-    const { self, check, status, placement, sightings, target } = known;
+  #refuge(known: Case, isDown: boolean, seenAt: Instant): Means['refuge'] | undefined {
+    const { self, now, wallMs, check, status, placement, sightings, target } = known;
     if (check.runs === 'once') return known.hasOtherNode ? 'cold' : 'none';
     const standbys = placement.servers
       .map(({ server }) => server.node)
       .filter((node) => node !== self);
-    if (standbys.length === 0) return 'none';
+    if (standbys.length === 0 || check.floating === undefined) return 'none';
     // The address follows the promoted copy, so a restart of that must come first.
     const refuge = target.server.role === 'promoted' ? 'cold' : 'standby';
-    // A server that listens on the floating address alone cannot be checked as a standby.
     if (status?.passed.includes('own') !== true) return refuge;
-    const results = standbys.map(
-      (node) => sightings.find((it) => it.by === node && it.node === node)?.result,
+    const reports = standbys.map((node) =>
+      sightings.find((it) => it.by === node && it.node === node),
     );
-    if (results.includes('passed')) return refuge;
-    if (!results.includes(undefined)) return 'silent-standbys';
+    const passed = reports.flatMap((it) => (it?.result === 'passed' ? [wallMs - it.sinceMs] : []));
+    if (isDown && passed.length > 0) {
+      // After a fault of all copies the standby may just be the first to recover.
+      const since = addMs(now, -Math.max(...passed));
+      return this.#hasLasted(since, 2 * roundMs(check), now) ? refuge : undefined;
+    }
+    if (passed.length > 0) return refuge;
+    if (isDown || !reports.includes(undefined)) return 'silent-standbys';
     // A standby that has not reported a failure by then answers, or is too busy to report.
     return this.#isWaitOver(known, seenAt) ? refuge : undefined;
   }

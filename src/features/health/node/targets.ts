@@ -2,6 +2,7 @@ import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { HealthCheck } from '../../../model/health/health-checks.ts';
 import { type Vantage, workingCopies } from '../../../model/health/health-status.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { promotedMaxOf } from '../../../model/resources.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
 
 /** Number of other nodes that ask a service. */
@@ -14,6 +15,8 @@ export interface Target {
   readonly address: string;
   /** As in `SightingNews`. */
   readonly run: number;
+  /** Clients do not depend on this server: it is a standby, a replica, or one of several copies. */
+  readonly isCopy: boolean;
 }
 
 /** The servers of a check that run, and that no order is changing. */
@@ -44,10 +47,15 @@ export function placementOf(check: HealthCheck, state: ClusterState): Placement 
   const servers = [...byNode.values()].flatMap((server): readonly Target[] => {
     if (floating !== undefined && address?.node === server.node) {
       const run = Math.max(server.assignment, address.assignment);
-      return [{ server, vantage: 'owner', address: floating.address, run }];
+      return [{ server, vantage: 'owner', address: floating.address, run, isCopy: false }];
     }
     if (floating !== undefined && check.runs === 'once') return [];
-    return [{ server, vantage: 'own', address: ownAddress, run: server.assignment }];
+    const isPrimary =
+      floating === undefined &&
+      server.role === 'promoted' &&
+      promotedMaxOf(state.config, check.server) === 1;
+    const isCopy = check.runs !== 'once' && !isPrimary;
+    return [{ server, vantage: 'own', address: ownAddress, run: server.assignment, isCopy }];
   });
   const holder = servers.find(({ vantage }) => vantage === 'owner');
   const isObserved = holder !== undefined && check.isRemote;

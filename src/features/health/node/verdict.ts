@@ -94,7 +94,7 @@ export function remedy(fault: Fault, incident: Incident | undefined, means: Mean
   if (mayMove && (isMoveBetter || !mayRestart)) return { step: 'move' };
   if (mayRestart) return { step: 'restart' };
   if (hasMoved) return { step: 'brake', hold: 'move-did-not-help' };
-  if (incident?.isCopy) return { step: 'brake', hold: 'restart-did-not-help' };
+  if (refuge === 'none') return { step: 'brake', hold: 'restart-did-not-help' };
   return {
     step: 'brake',
     hold: refuge === 'silent-standbys' ? 'fails-everywhere' : 'no-other-node',
