@@ -120,6 +120,28 @@ describe('three nodes', () => {
     expect((await clients.woken()).reset).toBe(1);
   });
 
+  it('leaves no rule when the agent is killed meanwhile', async () => {
+    const former = await holder();
+    const next = cluster.running.find((host) => host !== former) ?? expect.fail('no other host');
+    const clients = await WaitingClients.open(cluster.lab, floatingIp, 1);
+    const script = `until nft list tables | grep -q holdfast_wake; do sleep 0.1; done
+      kill -KILL $(pgrep -f "[a]gent[.]js")`;
+    await Promise.all([next.execOrThrow(['sh', '-c', script]), moveAway(former, next)]);
+    await untilNoRules(next);
+    clients.kill();
+  });
+
+  it('takes over without nft, and says why the clients still wait', async () => {
+    const former = await holder();
+    const next = cluster.running.find((host) => host !== former) ?? expect.fail('no other host');
+    const clients = await WaitingClients.open(cluster.lab, floatingIp, 1);
+    await next.execOrThrow(['mount', '--bind', '/dev/null', '/usr/sbin/nft']);
+    await moveAway(former, next);
+    await expect.poll(() => next.unitLog('holdfast')).toMatch(/not woken; that needs .*nftables/);
+    await next.execOrThrow(['umount', '/usr/sbin/nft']);
+    clients.kill();
+  });
+
   it('ends the wait of a psql that listens', async () => {
     const former = await holder();
     await startPostgres(former);
