@@ -65,6 +65,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/gray/all-nodes.test.ts',
   'test/e2e/gray/idle-node.test.ts',
   'test/e2e/gray/leader.test.ts',
+  'test/e2e/gray/pair.test.ts',
   'test/e2e/gray/service-node.test.ts',
   'test/e2e/history.test.ts',
   'test/e2e/imports/debian-cron.test.ts',

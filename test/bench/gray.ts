@@ -50,6 +50,8 @@ async function measure(fault: GrayFault, drills: GrayDrills, options: BenchOptio
     say(`${where}: dead service`, 'ms', await drills.onServiceNode(fault, leader), recovered);
   }
   if (fault.effect !== 'network' && begins('all nodes')) {
-    say('all nodes: stops and moves', '', (await drills.onAllNodes(fault)).length, none);
+    const harm = await drills.onAllNodes(fault);
+    for (const line of harm) options.progress(line);
+    say('all nodes: stops and moves', '', harm.length, none);
   }
 }

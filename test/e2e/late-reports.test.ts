@@ -13,7 +13,9 @@ const firewall = `table ip wall {
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await TestCluster.up({ name: 'late-reports', config: webConfig('default') });
+  // With the usual limit the node would lose its lease before the screens are read.
+  const config = webConfig('default').replace('loss-limit: 0', 'loss-limit: 0, agent-grace: 5min');
+  cluster = await TestCluster.up({ name: 'late-reports', config });
 });
 afterAll(() => cluster?.down());
 

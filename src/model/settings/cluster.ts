@@ -30,7 +30,8 @@ export const clusterSettings = {
     key: 'agent-grace',
     duration: ['500ms', '5min'],
     default: '5s',
-    means: 'how long a node stays a member while its agent restarts (500ms to 5min)',
+    means:
+      'how long a node stays a member while its agent restarts, or while work waits for it and it is behind (500ms to 5min)',
   },
   takeover: {
     choice: ['lease', 'fencing'],

@@ -58,15 +58,15 @@ export class GrayDrills {
     });
   }
 
-  /** The web server dies on beta, right after the fault. Returns how long a client waited, in ms. */
+  /** The web server dies on beta: right after the fault if beta leads, otherwise once it shows. Returns how long a client waited, in ms. */
   onServiceNode(fault: GrayFault, leader: 'alpha' | 'beta'): Promise<number> {
     return this.#drill({ site: 'beta', leader }, async (cluster, observer, strike) => {
       const host = cluster.host('beta');
-      const pids = await serverPids(host);
       await strike(fault, host);
+      // Small messages still pass until the first large one.
+      if (fault.effect === 'disables' && leader !== 'beta') await untilNamed(cluster);
       await observer.mark('failure');
-      await host.exec(['kill', '-KILL', ...pids]);
-      while ((await serverPids(host)).some((pid) => pids.includes(pid))) await pause(10);
+      await killServer(host);
       await observer.waitForAnswer({ timeoutMs: patienceMs });
       const running = await Promise.all(cluster.hosts.map(serverPids));
       if (running.filter(({ length }) => length > 0).length > 1) throw new Error('two web servers');
@@ -161,6 +161,14 @@ function isWhole({ raft, facts }: StatusReport): boolean {
   return raft.voters.length === 5 && facts.members.every(({ behind }) => behind === undefined);
 }
 
+/** If only the leader has no stream to beta, another node leads and beta works again. */
+function isBetaBehind({ facts, raft }: StatusReport): boolean {
+  const isMarked = facts.members.some(
+    ({ node, behind }) => node === 'beta' && behind !== undefined,
+  );
+  return isMarked || raft.leader !== 'alpha';
+}
+
 function namesBeta(status: StatusReport): boolean {
   return problemsOf(status).some(({ about, severity }) => about === 'beta' && severity !== 'note');
 }
@@ -172,7 +180,16 @@ async function untilNamed(cluster: TestCluster): Promise<IdleResult['named']> {
   const afterMs = performance.now() - began;
   const screen = async (command: string): Promise<string> =>
     (await host.exec([`${projectRoot}/bin/holdfast`, command])).stdout;
+  // A single restart of an agent is named too, and is no reason to avoid the node.
+  await cluster.until('the fault lasts', isBetaBehind, { host, timeoutMs: patienceMs });
   return { afterMs, status: await screen('status'), check: await screen('check') };
+}
+
+/** Returns when none of its processes can answer any more. */
+export async function killServer(host: Host): Promise<void> {
+  const pids = await serverPids(host);
+  await host.exec(['kill', '-KILL', ...pids]);
+  while ((await serverPids(host)).some((pid) => pids.includes(pid))) await pause(10);
 }
 
 async function serverPids(host: Host): Promise<readonly string[]> {

@@ -35,13 +35,11 @@ export function taskStorm(seed: number): FaultPlan {
   const wanted = prng.chance(0.1) ? [...names, 'clock step'] : names;
   const kinds = allKinds.filter(({ name }) => wanted.includes(name));
   return {
-    ...{
-      profile: 'storm',
-      gray: [],
-      protection: 'none',
-      oneAtATime: prng.chance(0.3),
-      calmMs: 2000,
-    },
+    profile: 'storm',
+    gray: [],
+    protection: 'none',
+    oneAtATime: prng.chance(0.3),
+    calmMs: 2000,
     kinds: [...new Map([...kinds, clockShift].map((kind) => [kind.name, kind])).values()],
     everyMs: between(prng, 3000, 12_000),
     driftMax: prng.pick([0, 0.0001, 0.001]),

@@ -1,0 +1,54 @@
+/** Two nodes, which commit nothing while the disk of a voter hangs. */
+import { expect, it, onTestFinished } from 'vitest';
+import { moveSite } from '../../bench/bench-cluster.ts';
+import { freezeLoopDisk, mountLoopDisk } from '../../lab/loop-disk.ts';
+import { floatingIp, holdfast, TestCluster, webConfig } from '../cluster.ts';
+import { TwoNodeCluster } from '../two-node-cluster.ts';
+import { killServer, RECOVERY_MAX_MS } from './drills.ts';
+import { grayFaults, stateDirectory } from './faults.ts';
+
+it('the only voter makes way when its disk hangs and its web server dies', async () => {
+  const cluster = await TestCluster.up({
+    name: `grayp-${process.pid % 100_000}`,
+    hosts: 2,
+    config: webConfig('default').replace('web] }', 'web], overlap: allowed, warm-standby: true }'),
+    prepare: (host) => mountLoopDisk(host, stateDirectory),
+  });
+  onTestFinished(() => cluster.down());
+  const [voter, other] = [cluster.host('alpha'), cluster.host('beta')];
+  await moveSite(cluster, voter);
+  await cluster.untilCalm();
+  const observer = await cluster.lab.observe({ address: floatingIp });
+  await observer.waitForAnswer({ from: voter.name });
+  const thaw = await freezeLoopDisk(voter, stateDirectory);
+  try {
+    await killServer(voter);
+    await observer.waitForAnswer({ from: other.name, timeoutMs: RECOVERY_MAX_MS });
+    const status = await holdfast(other, ['status']).catch((error: Error) => error.message);
+    expect(status).toMatch(/beta continues alone/);
+    expect(status).toMatch(/its disk does not complete writes/);
+  } finally {
+    thaw();
+  }
+  await cluster.untilCalm();
+  await observer.waitForAnswer({ from: other.name });
+  expect((await observer.stop()).overlaps).toEqual([]);
+});
+
+it('of two voters with a blocked port, the one whose web server dies is fenced', async () => {
+  const pair = await TwoNodeCluster.up(`grayf-${process.pid % 100_000}`);
+  onTestFinished(() => pair.down());
+  await pair.untilReady();
+  const { cluster } = pair;
+  const active = await cluster.activeHost();
+  const peer = cluster.hosts.find((host) => host !== active) ?? expect.fail();
+  const observer = await cluster.lab.observe({ address: floatingIp });
+  await observer.waitForAnswer();
+  const fault = grayFaults.find(({ name }) => name === 'port blocked') ?? expect.fail();
+  await fault.strike(active, { lab: cluster.lab, peer });
+  await killServer(active);
+  await observer.waitForAnswer({ from: peer.name, timeoutMs: RECOVERY_MAX_MS });
+  expect((await observer.stop()).overlaps).toEqual([]);
+  expect(await holdfast(peer, ['events'])).toMatch(/is lost: it has no working TCP connection/);
+  await pair.untilReady(); // The rules of the firewall have ended with the power.
+});
