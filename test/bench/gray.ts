@@ -28,7 +28,7 @@ export async function gray(options: BenchOptions): Promise<void> {
 
 async function measure(fault: GrayFault, drills: GrayDrills, options: BenchOptions): Promise<void> {
   const begins = (where: string): boolean => {
-    if (!isWanted(`${fault.name}, ${where}`, options)) return false;
+    if (!isWanted(`${fault.name}: ${where}`, options)) return false;
     options.progress(`${fault.name}, ${where}`);
     return true;
   };

@@ -1,4 +1,5 @@
 import type { Instant } from '../../base/instant.ts';
+import { isOwnFault } from '../../model/progress.ts';
 import { STEADY_MS } from './crash-loop.ts';
 import type { Departure } from './departure.ts';
 import type { Configure, HeartParts } from './heart-parts.ts';
@@ -127,9 +128,13 @@ export class OwnRounds {
     this.#parts.guard.setPeerRuns(this.#parts.peers.list.map(({ node, run }) => [node, run]));
   }
 
-  /** After too long without a working agent a node asks for no lease, so that its resources can move to other nodes. */
+  /**
+   * After too long without a working agent a node asks for no lease, so that its resources can move to other nodes. It waits
+   * while their agents fail too, for example on a storage system that all nodes share.
+   */
   #checkGrace(timing: HeartTiming, now: Instant): void {
-    const givenUp = this.#parts.agent.idleMs(now) > timing.agentGraceMs;
+    const isOver = this.#parts.agent.idleMs(now) > timing.agentGraceMs;
+    const givenUp = isOver && (this.#givenUp || !this.#isFaultShared(now));
     if (givenUp && !this.#givenUp) this.#parts.out.note({ kind: 'agent-given-up' });
     this.#givenUp = givenUp;
   }
@@ -152,6 +157,12 @@ export class OwnRounds {
     out.note({ kind: 'makes-way' });
     guard.refused(guard.incarnation, now);
     views.changed();
+  }
+
+  #isFaultShared(now: Instant): boolean {
+    const isUnsteady = (peer: PeerWatch): boolean =>
+      peer.heard && (peer.agentWorksMs(now) === 0 || isOwnFault(peer.progress.present?.behind));
+    return this.#parts.peers.list.some(isUnsteady) && !this.#othersCanTakeOver(now);
   }
 
   /** Other nodes with steady agents are a majority of the voters, and one of them runs resources. */

@@ -67,6 +67,20 @@ describe('agents that greet and die', () => {
   });
 });
 
+describe('agents that do not start', () => {
+  it('on all nodes stop nothing, and on the last one lose their resources', () => {
+    const cluster = new Cluster({ nodes: 3 }).start();
+    const owner = cluster.ownerOf('db');
+    cluster.calmly(() => {
+      for (const host of cluster.simulation.hosts)
+        host.breakAgent(host === owner ? 60_000 : 15_000);
+      cluster.run(15_000);
+    });
+    const hasMoved = (): boolean => cluster.ownersOf('db').some((index) => index !== owner.index);
+    expect(cluster.simulation.waitFor(15_000, hasMoved)).toBe(true);
+  });
+});
+
 describe('an automatic ticket', () => {
   const text = `options: { loss-limit: 0, detect: { min: 2s } }
 resources:
