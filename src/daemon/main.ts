@@ -4,6 +4,7 @@ import { socketNameOf } from '../model/access.ts';
 import { nodeDirectories } from '../model/node-directories.ts';
 import { VERSION } from '../model/version.ts';
 import { exitCodeOf } from '../runtime/exit-code.ts';
+import { endWithoutDescriptors } from '../runtime/gate/proc.ts';
 import { loadNodeFile } from '../runtime/identity/node-file.ts';
 import { journal, keepJournal } from '../runtime/journal.ts';
 import { loadCredentials } from '../runtime/pki/node-credentials.ts';
@@ -12,12 +13,21 @@ import { Agent } from './agent.ts';
 
 /** Above ordinary work, so that decisions are made on a busy machine too; far below the heart. */
 const NICENESS = -10;
+/** As in sysexits.h. */
+const EXIT_OS_ERROR = 71;
 
 /** The agent: a child of the heart, with the channel to it on its file descriptor 3. */
 async function main(): Promise<void> {
   raisePriority();
   const directories = nodeDirectories(process.env);
   keepJournal(directories.run, 'agent');
+  endWithoutDescriptors(() => {
+    journal(
+      'error',
+      'agent: restarting, because it has no free file descriptor; resources keep running',
+    );
+    process.exit(EXIT_OS_ERROR);
+  });
   const node = loadNodeFile(directories);
   const credentials = loadCredentials(directories.etc);
   if (

@@ -16,6 +16,13 @@ export interface ProcessStat {
 /** Kernel files have no size, so `readFileSync` would make such a buffer for each of them. */
 const piece = Buffer.allocUnsafeSlow(64 * 1024);
 
+let withoutDescriptors: (() => void) | undefined;
+
+/** Without a free file descriptor every process looks as if it had ended. `end` is called before any caller can conclude that. */
+export function endWithoutDescriptors(end: () => void): void {
+  withoutDescriptors = end;
+}
+
 /** The text of a small kernel file, or undefined where it cannot be read. */
 export function readText(path: string): string | undefined {
   let file: number | undefined;
@@ -26,7 +33,9 @@ export function readText(path: string): string | undefined {
       text += piece.toString('latin1', 0, length);
     }
     return text;
-  } catch {
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'EMFILE' || code === 'ENFILE') withoutDescriptors?.();
     return undefined; // The process or the control group has just gone.
   } finally {
     if (file !== undefined) closeSync(file);
