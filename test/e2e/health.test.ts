@@ -126,6 +126,7 @@ test.each([
   ['output', `ip daddr ${floatingIp} tcp dport 80 drop`],
   ['output', `ip daddr ${floatingIp} tcp dport 80 reject`],
   ['input', `ip saddr ${floatingIp} drop`],
+  ['input', `ip saddr ${floatingIp} tcp sport 80 drop`],
 ] as const)('the only observer decides nothing with the %s rule `%s`', async (hook, rule) => {
   await firewall(standby, hook, rule);
   await untilCodes(['check-doubtful']);
@@ -135,6 +136,26 @@ test.each([
     on: [standby],
     shows: /chain fault/,
   });
+  expect(await happenings()).toEqual([]);
+});
+
+test('the address leaves a node whose answers take a wrong route', async () => {
+  const ip = (line: string) => owner.execOrThrow(['ip', ...line.split(' ')]);
+  await ip('route add default via 10.77.0.250 table 100');
+  await untilMoved(async () => void (await ip(`rule add from ${floatingIp} table 100`)));
+  await ip('rule delete table 100');
+});
+
+test('the only observer decides nothing with a wrong route', async () => {
+  await standby.execOrThrow(['ip', 'route', 'add', floatingIp, 'via', '10.77.0.250']);
+  await untilCodes(['check-doubtful']);
+  await follow(owner, {
+    code: 'check-doubtful',
+    proposes: `on ${standby.name}: nft list ruleset && ip route`,
+    on: [standby],
+    shows: /via 10.77.0.250/,
+  });
+  await standby.execOrThrow(['ip', 'route', 'delete', floatingIp]);
   expect(await happenings()).toEqual([]);
 });
 

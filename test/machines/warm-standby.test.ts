@@ -36,6 +36,19 @@ describe('a warm standby on two machines', () => {
   const mainPid = (host: Host): Promise<string> =>
     host.execOrThrow(['systemctl', 'show', '-P', 'MainPID', 'nginx']);
 
+  test('without it, a unit that hangs is killed and started again within seconds', async () => {
+    await holdfast(active, 'resource', 'set', 'web', 'health=http', '--wait');
+    const before = await mainPid(active);
+    await active.execOrThrow(['systemctl', 'kill', '--signal=STOP', 'nginx']);
+    await expect.poll(() => says('events'), soon).toContain(`web answers on ${active.name}, after`);
+    const [, seconds] = /after ([\d.]+) s without answers/.exec(await says('events')) ?? [];
+    console.log(`no answers for ${seconds} s`);
+    // On a saturated host the verdict alone takes 6 s. The timeout of the stop is longer.
+    expect(Number(seconds)).toBeLessThan(10);
+    expect(await mainPid(active)).not.toBe(before);
+    await holdfast(active, 'resource', 'set', 'web', 'health=off');
+  });
+
   test('doctor proposes it, and a server that listens only on the floating address is named', async () => {
     const command = 'holdfast resource set site warm-standby=true';
     expect(await says('doctor')).toContain(command);

@@ -114,14 +114,16 @@ function sightingProblems(
   const { resource, target, passed } = check;
   const logs = `holdfast logs --resource=${check.server}`;
   const blind = list
-    .filter(({ result }) => result === 'blind')
-    .map(({ by, text }) =>
+    .filter(({ result }) => result === 'blind' || result === 'slow')
+    .map(({ by, text, result }) =>
       problem(
         'warning',
         'check-doubtful',
         resource,
-        `${by} cannot check ${resource} at ${target}: ${text}`,
-        by === node ? logs : networkOf(by),
+        result === 'slow'
+          ? `${resource} on ${node} is slow or hangs: ${text}. The processors of ${by} are saturated, so it waits longer`
+          : `${by} cannot check ${resource} at ${target}: ${text}`,
+        by === node || result === 'slow' ? logs : networkOf(by),
       ),
     );
   const failing = list.filter(isFailing);

@@ -41,9 +41,9 @@ export interface SightingNews {
   readonly run: number;
   /**
    * `starting`: it fails within `start-period`. `vague`: it fails, and the way from the asking node to the address may be the
-   * cause. `blind`: the asking node has a fault of its own.
+   * cause. `blind`: the asking node has a fault of its own. `slow`: the asking node is saturated, and repeats a check with more time.
    */
-  readonly result: 'passed' | 'failed' | 'starting' | 'vague' | 'blind';
+  readonly result: 'passed' | 'failed' | 'starting' | 'vague' | 'blind' | 'slow';
   readonly cause?: FailureCause | undefined;
   readonly text: string;
 }

@@ -114,7 +114,7 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     after(asking.delayMs, ask);
   }
 
-  #ask({ question, control }: Asking): Result {
+  #ask({ question, peer }: Asking): Result {
     const { timeoutMs } = question;
     const { world, network } = this.#around;
     const { index } = this.#host;
@@ -122,9 +122,9 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     const failed = (cause: FailureCause): Result => ({
       finding: { kind: 'failed', cause, text: cause },
       agoMs: cause.startsWith('no-') ? timeoutMs : between(this.#prng, 1, 5),
-      isSaturated: isSaturated === true && cause.startsWith('no-'),
+      isSaturated: isSaturated === true && cause === 'no-answer',
     });
-    const at = control === undefined ? index : world.activeOn(vip).at(-1);
+    const at = peer === undefined ? index : world.activeOn(vip).at(-1);
     const target = hostsOf.get(world)?.[at ?? -1];
     if (sight === 'blind')
       return { finding: { kind: 'unasked', cause: 'no-route', text: 'blind' }, agoMs: timeoutMs };

@@ -37,7 +37,7 @@ export class Asker {
   }
 
   async #ask(asking: Asking, running: Running): Promise<void> {
-    const { id, question, repeat, control } = asking;
+    const { id, question, repeat, peer } = asking;
     const { signal } = running.stop;
     const began = performance.now();
     const finding: Finding = await ask(question, signal);
@@ -49,7 +49,7 @@ export class Asker {
       return this.#askAfter(everyMs - ((now + EARLY_MS) % everyMs) + EARLY_MS, asking, running);
     }
     const result =
-      finding.kind === 'failed' ? await controlled(question, finding, control) : { finding };
+      finding.kind === 'failed' ? await controlled(question, finding, peer) : { finding };
     if (!signal.aborted) this.#answer({ id, ...result, agoMs: performance.now() - began });
   }
 }

@@ -10,8 +10,8 @@ export interface Asking {
    * healthy service costs no step of the machine.
    */
   readonly repeat?: { readonly everyMs: number; readonly withinMs: number } | undefined;
-  /** For a server on another node: another port at the same address, which shows that the way to it works. */
-  readonly control?: Endpoint | undefined;
+  /** For a server on another node: the addresses of that node, which show whether the way to it works. */
+  readonly peer?: readonly Endpoint[] | undefined;
 }
 
 /** Replaces the asking with the same key; without one it ends it. */
@@ -27,7 +27,7 @@ export interface HealthAnswer {
   readonly agoMs: number;
   /** The time ran out while the processors of this host were saturated. */
   readonly isSaturated?: boolean | undefined;
-  /** The control port did not react either. */
+  /** Nothing shows that packets for the address reach its node. */
   readonly isVague?: boolean | undefined;
 }
 

@@ -16,8 +16,12 @@ const EAGER_MS = 3000;
 type Timing = Pick<HealthCheck, 'everyMs' | 'timeoutMs' | 'fall'>;
 
 /** What a series of checks shows. `since` is the beginning of the first check with that result. */
-export type Seen = { readonly since: Instant; readonly text: string } & (
-  | { readonly kind: 'passing' | 'blind' }
+export type Seen = {
+  readonly since: Instant;
+  readonly text: string;
+} & /** `slow`: a check has timed out on a saturated host, and the longer ones are not over. */
+(
+  | { readonly kind: 'passing' | 'blind' | 'slow' }
   | { readonly kind: 'failing'; readonly cause: FailureCause; readonly isVague: boolean }
 );
 
@@ -92,7 +96,8 @@ export class CheckSeries {
     if (isStalled || isSaturated) {
       const wasPatient = this.isStrained(now) && this.#strain?.timeoutMs === longestMs;
       this.#strained(longestMs, now);
-      if (!wasPatient) return;
+      if (!wasPatient)
+        return isSaturated ? this.#add({ kind: 'slow', since, text }, timing) : undefined;
     }
     if (finding.kind === 'unasked') return this.#add({ kind: 'blind', since, text }, timing);
     this.#add({ kind: 'failing', since, text, cause: finding.cause, isVague }, timing);
@@ -105,11 +110,12 @@ export class CheckSeries {
 
   #add(result: Seen, { fall, everyMs }: Timing): void {
     const row = this.#row?.kind === result.kind ? this.#row : undefined;
-    this.#row = { ...result, since: row?.since ?? result.since };
+    const first = result.kind === 'failing' && this.#row?.kind === 'slow' ? this.#row : row;
+    this.#row = { ...result, since: first?.since ?? result.since };
     this.#rowLength = row === undefined ? 1 : this.#rowLength + 1;
     // Eager checks must not reach `fall` sooner than the usual ones.
     const lastsMs = msBetween(this.#row.since, result.since) + everyMs / 2;
     const isLong = this.#rowLength >= fall && lastsMs >= (fall - 1) * everyMs;
-    if (result.kind === 'passing' || isLong) this.#seen = this.#row;
+    if (result.kind === 'passing' || result.kind === 'slow' || isLong) this.#seen = this.#row;
   }
 }

@@ -190,13 +190,11 @@ export class CheckWork {
     const isUrgent = doubt !== 0 && doubt !== watch.confirmed && this.#isAsked(side, context);
     const { timeoutMs, ...timing } = series.next(this.#check, isUrgent, context.now);
     const question = questionOf({ ...this.#check, timeoutMs }, target.address);
-    const port =
-      side === 'other' ? state.member(target.server.node)?.addresses[0]?.port : undefined;
-    const control = port === undefined ? undefined : { host: target.address, port };
+    const peer = side === 'other' ? (state.member(target.server.node)?.addresses ?? []) : undefined;
     const id = this.#nextId();
     watch.asking = { id, doubt, isQuiet: timing.repeat !== undefined };
     context.emit(
-      healthProtocol.call({ key: this.#key(side), asking: { id, question, ...timing, control } }),
+      healthProtocol.call({ key: this.#key(side), asking: { id, question, ...timing, peer } }),
     );
   }
 
@@ -275,7 +273,7 @@ export class CheckWork {
 }
 
 function resultOf(seen: Seen, isStarting: boolean): SightingNews['result'] {
-  if (seen.kind !== 'failing') return seen.kind === 'passing' ? 'passed' : 'blind';
+  if (seen.kind !== 'failing') return seen.kind === 'passing' ? 'passed' : seen.kind;
   if (isStarting) return 'starting';
   return seen.isVague ? 'vague' : 'failed';
 }

@@ -134,7 +134,8 @@ export class Judge {
 
   #own({ series, check, now, isStarting, isConfirmed, doubtedAt }: Case): Evidence['own'] {
     const { seen, last } = series;
-    if (seen === undefined || seen.kind !== last?.kind) return { kind: 'unsure' };
+    if (seen === undefined || seen.kind !== last?.kind || seen.kind === 'slow')
+      return { kind: 'unsure' };
     if (isStarting) return { kind: 'starting' };
     if (seen.kind === 'failing') return seen;
     if (seen.kind === 'blind') return { kind: 'blind' };

@@ -57,7 +57,7 @@ test('on a saturated host only timeouts of five times the length count', () => {
   const run = new Run();
   run.check(passed);
   const seen = [1, 2, 3].map(() => run.check(silent, { isSaturated: true }));
-  expect([seen, run.now]).toEqual([['passing', 'passing', 'failing'], 6000]);
+  expect([seen, run.now]).toEqual([['slow', 'slow', 'failing'], 6000]);
 });
 
 test('failures between which the node could not see are no series', () => {
