@@ -26,10 +26,14 @@ export async function benchCluster(
 export const exclusiveIp = '10.77.0.101';
 
 /** Two nodes with the first example of README, and an exclusive address. */
-export async function pairCluster(profile: Profile, agent: WebAgent): Promise<TestCluster> {
-  const name = `pair${process.pid % 1_000_000}`;
+export async function pairCluster(
+  profile: Profile,
+  agent: WebAgent,
+  health = 'http',
+): Promise<TestCluster> {
+  const name = `${health === 'off' ? 'bare' : 'pair'}${process.pid % 1_000_000}`;
   const config = siteConfig(profile, agent)
-    .replace('[ip, web] }', '[ip, web], overlap: allowed, warm-standby: true, health: http }')
+    .replace('[ip, web] }', `[ip, web], overlap: allowed, warm-standby: true, health: ${health} }`)
     .replace('groups:', `  data: { agent: address, with: { ip: ${exclusiveIp}/24 } }\ngroups:`);
   if (agent !== 'process') return await machineCluster(name, 2, config);
   return await TestCluster.up({ name, hosts: 2, config });

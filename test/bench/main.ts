@@ -27,6 +27,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   saturation: async () => (await import('./saturation.ts')).saturation,
   'slow-disk': async () => (await import('./saturation.ts')).slowDisk,
   gray: async () => (await import('./gray.ts')).gray,
+  'health-cost': async () => (await import('./health-cost.ts')).healthCost,
   footprint: async () => (await import('./footprint.ts')).footprint,
   addresses: async () => (await import('./addresses.ts')).addresses,
   wake: async () => (await import('./wake.ts')).wake,
@@ -75,7 +76,14 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
 };
 
 /** Those that run a web server by the agents that are asked for. */
-const withAgents: readonly string[] = ['failover', 'phases', 'pair', 'footprint', 'saturation'];
+const withAgents: readonly string[] = [
+  'failover',
+  'phases',
+  'pair',
+  'footprint',
+  'health-cost',
+  'saturation',
+];
 /** As root, these also run on booted machines unless agents are named. */
 const withBothKinds: readonly string[] = ['failover', 'phases'];
 
