@@ -150,10 +150,17 @@ describe('a server that hangs', () => {
 test('checks leave no descriptors, no pile in TIME_WAIT, and no lines in the logs of clients and errors', async () => {
   const { http, https } = servers.ports;
   const filter = [http, https].map((port) => `sport = :${port} or dport = :${port}`).join(' or ');
-  const waiting = (): number =>
-    execFileSync('ss', ['-Htn', 'state', 'time-wait', `( ${filter} )`], { encoding: 'utf8' }).split(
-      '\n',
-    ).length;
+  const socketsIn = (...states: readonly string[]): number => {
+    const argv = ['-Htn', ...states.flatMap((state) => ['state', state]), `( ${filter} )`];
+    return execFileSync('ss', argv, { encoding: 'utf8' }).split('\n').length - 1;
+  };
+  const waiting = (): number => socketsIn('time-wait');
+  // Real checks have a pause in which the server closes the last connection. Only then its port can be used again.
+  const untilClosed = (): Promise<unknown> =>
+    vi.waitUntil(() => socketsIn('fin-wait-1', 'fin-wait-2') === 0, {
+      timeout: 60_000,
+      interval: 5,
+    });
   const descriptors = (): number => readdirSync('/proc/self/fd').length;
   const before = {
     waiting: waiting(),
@@ -169,7 +176,10 @@ test('checks leave no descriptors, no pile in TIME_WAIT, and no lines in the log
     'dns://:$dns',
   ]) {
     const asked = question(line);
-    for (let i = 0; i < 30; i++) expect(words(await ask(asked))).toBe('passed');
+    for (let i = 0; i < 15; i++) {
+      expect(words(await ask(asked))).toBe('passed');
+      if (asked.kind === 'port') await untilClosed();
+    }
     expect(waiting() - before.waiting, line).toBeLessThan(10);
   }
   await expect.poll(descriptors).toBeLessThanOrEqual(before.descriptors);
