@@ -1,5 +1,5 @@
 import type { Instant } from '../../base/instant.ts';
-import { isOwnFault } from '../../model/progress.ts';
+import { AGE_LIMIT_MS, isOwnFault } from '../../model/progress.ts';
 import { STEADY_MS } from './crash-loop.ts';
 import type { Departure } from './departure.ts';
 import type { Configure, HeartParts } from './heart-parts.ts';
@@ -95,7 +95,9 @@ export class OwnRounds {
   #followReports(progress: StatedProgress | undefined): void {
     const { agent, pace, peers, guard, views } = this.#parts;
     const areLate = agent.reportsLate && !pace.isWitness;
-    const news = newsOf(progress);
+    // Peers show this node as unknown until they have a current testimony again.
+    const isCurrent = pace.isWitness || (progress?.testimony?.agoMs ?? Infinity) <= AGE_LIMIT_MS;
+    const news = `${newsOf(progress)} ${isCurrent}`;
     if (areLate === this.#reportsLate && news === this.#news) return;
     if (news !== this.#news) views.changed();
     this.#news = news;

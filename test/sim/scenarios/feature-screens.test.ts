@@ -177,6 +177,9 @@ describe('the screens of features', () => {
     const standby = { ...defaultNode, standby: true };
     const others = cluster.simulation.hosts.filter((host) => host !== owner);
     cluster.configure(() => ({ nodes: Object.fromEntries(others.map(({ id }) => [id, standby])) }));
+    // The disk begins to hang just before the second run, because a node that is known to be behind gets none.
+    firstRun(cluster, leader);
+    cluster.run(14_000);
     owner.disk.quality = { syncMinMs: 40_000, syncMaxMs: 40_000 };
     const status = firstRun(cluster, leader);
     cluster.run(2900);

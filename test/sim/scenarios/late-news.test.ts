@@ -4,6 +4,7 @@ import { agesOf, nodesInReach, sightsOf } from '../../../src/api/seen-status.ts'
 import { defaultNode } from '../../../src/model/config.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
+import { grayFaults, onAll } from '../gray-faults.ts';
 import type { Host } from '../host.ts';
 import { goodAgents } from '../operation-script.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
@@ -278,5 +279,25 @@ describe('a resource that no other node may run, and whose node is lost before i
     expect(why).toMatchObject({
       explanation: { statement: expect.stringMatching(`${host.id} .*may (still )?be running`) },
     });
+  });
+});
+
+describe('a node whose agent works again after many restarts', () => {
+  it('is known on the witness before the next slow heartbeat', () => {
+    const cluster = new Cluster({ nodes: 3, witness: true, resources: [] }).start();
+    const witness = cluster.host(2);
+    const host = cluster.otherThan(cluster.leader(), witness);
+    cluster.run(10_000);
+    const repair = onAll(cluster.simulation, grayFaults['agent restarts']);
+    cluster.run(10_000);
+    repair();
+    const isKnownOn = (asked: Host): boolean =>
+      sightsOf(statusOf(cluster, asked)).get(host.id) === 'known';
+    const leader = cluster.otherThan(host, witness);
+    cluster.run(1000);
+    expect(isKnownOn(witness)).toBe(false);
+    expect(cluster.simulation.waitFor(30_000, () => isKnownOn(leader), 100)).toBe(true);
+    cluster.run(300);
+    expect(isKnownOn(witness)).toBe(true);
   });
 });

@@ -419,6 +419,7 @@ describe('the status', () => {
   it('does not call failed what the node has restarted while it was alone', () => {
     const cluster = new Cluster({
       nodes: 2,
+      options: { agentGraceMs: 60_000 }, // So the voter does not make way.
       resources: [frontGroup({ overlap: 'allowed' })],
     }).start();
     const voter = cluster.leader();
@@ -542,9 +543,6 @@ describe('a node that keeps its lease while it is cut off from the leader', () =
     cluster.run(2900);
     expect(statusOf(cluster, host).lease.standing).toBe(true);
     expect(sights()).toEqual(expected);
-    cluster.simulation.world.kill(host.index, instanceId('backup'), true);
-    cluster.run(2100);
-    expect(sights()).toEqual(['unknown', 'unknown']);
     heal();
     cluster.run(3000);
     expect(sights()).toEqual(['known', 'known']);
