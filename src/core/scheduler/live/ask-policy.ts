@@ -137,7 +137,7 @@ function inputFor(
       ...failureBans(situation),
       ...copyBans(situation),
       ...unfencingBans(situation),
-      ...behindBans(situation),
+      ...behindBans(situation, names),
       ...(wanted.stays ?? []),
       ...connectionWishes(situation),
       ...readinessWishes(situation),

@@ -14,6 +14,7 @@ import type { PolicyPlacement } from '../policy/decision.ts';
 import type { BanInput, PolicyInput } from '../policy/input.ts';
 import { partOf, type Situation } from '../situation.ts';
 import type { Instance, Unit } from '../units.ts';
+import type { Names } from './names.ts';
 
 /** Stronger than usual preferences and readiness, and weaker than working servers and connections. */
 const STAYS_SCORE = 20_000;
@@ -24,31 +25,55 @@ interface BehindNode {
   readonly reason: ReasonOf<'node-behind'>;
 }
 
-export function behindBans(situation: Situation): readonly BanInput[] {
+export function behindBans(situation: Situation, names: Names): readonly BanInput[] {
   return behindNodes(situation).flatMap(({ node, index, reason }) => {
     const there = new Set(situation.units.filter((unit) => isAt(unit, index)));
     const bound = withCompanions(situation, there, index);
-    return situation.units
-      .filter((unit) => !bound.has(unit))
-      .flatMap(({ parts }) => parts)
-      .map(({ primitive }) => ({ resource: primitive.id, node, reason }));
+    const banned = (unit: Unit): readonly string[] => {
+      if (!bound.has(unit)) return unit.parts.map(({ primitive }) => primitive.id);
+      return there.has(unit) && hasDistinctCopies(unit)
+        ? otherCopies(situation, names, unit, index)
+        : [];
+    };
+    return situation.units.flatMap(banned).map((resource) => ({ resource, node, reason }));
   });
+}
+
+/** Whether the policy distinguishes the copies of a clone, so that a node with one of them can get another one. */
+function hasDistinctCopies({ clone }: Unit): boolean {
+  return clone !== undefined && (clone.unique === true || clone.maxPerNode > 1);
+}
+
+/** The policy's names of all members of the copies that are not on a node. */
+function otherCopies(
+  { nodes }: Situation,
+  names: Names,
+  { clone, parts }: Unit,
+  node: number,
+): readonly string[] {
+  const all = parts.flatMap(({ instances }) => instances);
+  const copies = new Set(all.filter((it) => allPlaces(it).includes(node)).map(({ copy }) => copy));
+  const own = new Set(all.filter(({ copy }) => copies.has(copy)).map((it) => names.inHistory(it)));
+  const length = clone?.max ?? nodes.length;
+  return parts
+    .flatMap(({ primitive }) => Array.from({ length }, (_, number) => `${primitive.id}:${number}`))
+    .filter((name) => !own.has(name));
 }
 
 /**
  * Preferences for the units that these placements would take from such a member. Others get none, because a score also
- * moves colocated resources, and attracts further copies of a clone that may have several on a node.
+ * moves colocated resources.
  */
 export function staysWishes(
   situation: Situation,
   placements: readonly (PolicyPlacement | undefined)[],
 ): readonly BanInput[] {
   return behindNodes(situation).flatMap(({ node, index, reason }) =>
-    situation.units.flatMap(({ clone, parts }): readonly BanInput[] => {
+    situation.units.flatMap(({ parts }): readonly BanInput[] => {
       const leaves = (instance: Instance): boolean =>
         allPlaces(instance).includes(index) && placements[instance.index]?.node !== node;
       const resource = parts[0]?.primitive.id;
-      if (resource === undefined || (clone?.maxPerNode ?? 1) > 1) return [];
+      if (resource === undefined) return [];
       if (!parts.some(({ instances }) => instances.some(leaves))) return [];
       const score = STAYS_SCORE;
       return [{ resource, node, score, reason: { ...reason, score }, isHabit: true }];
