@@ -48,6 +48,8 @@ interface Holder {
   readonly isOpen: boolean;
   readonly runs: boolean;
   readonly isFit: boolean;
+  /** Its stop has begun and is not complete: the members of a group stop one after the other. */
+  readonly isStopping: boolean;
   /** When it last started or stopped; wall clock. */
   readonly sinceMs: number;
   /** What is remembered of its data; undefined: it has none that was ever complete. */
@@ -92,7 +94,11 @@ interface ClonePlan {
 
 function planClone(clone: ReplacingClone, snapshot: Snapshot): ClonePlan {
   const { wallMs } = snapshot;
-  const holders = holdersOf(clone, snapshot);
+  const all = holdersOf(clone, snapshot);
+  // A surplus copy is no longer fit once its stop has begun. It must not count as a new one that is awaited.
+  const hasEnough = all.filter(({ isOpen, isFit }) => isOpen && isFit).length >= clone.max;
+  const ending = all.filter(({ isOpen, isStopping }) => hasEnough && isOpen && isStopping);
+  const holders = all.filter((holder) => !ending.includes(holder));
   const running = holders.filter(({ isOpen, runs }) => isOpen && runs);
   const away = holders.filter(({ isOpen, runs, held }) => held !== undefined && !(isOpen && runs));
   const returning = away.filter(({ isOpen }) => isOpen);
@@ -125,11 +131,16 @@ function planClone(clone: ReplacingClone, snapshot: Snapshot): ClonePlan {
   return {
     clone: clone.id,
     max,
-    bans: holders.flatMap((holder) => placeOf(clone, holder, spares > 0 ? undefined : reason)),
+    bans: [
+      ...holders.flatMap((holder) => placeOf(clone, holder, spares > 0 ? undefined : reason)),
+      ...ending.flatMap(({ node }) =>
+        primitivesOf(clone).map(({ id }) => ({ resource: id, node, reason })),
+      ),
+    ],
     replaced: holders.flatMap(({ node, held }) =>
       missing === undefined || held !== undefined ? [] : [[placeKey(clone.id, node), missing]],
     ),
-    notes: notesOf(clone, holders, snapshot),
+    notes: notesOf(clone, all, snapshot),
     replaceAtMs: awaited.length === 0 ? undefined : Math.min(...awaited.map(endOf)),
   };
 }
@@ -178,6 +189,7 @@ function holdersOf(clone: CloneConfig, snapshot: Snapshot): readonly Holder[] {
         primitives.every((id) =>
           own.some((copy) => primitiveOf(copy.instance) === id && isFit(copy)),
         ),
+      isStopping: changing.some(({ action }) => action === 'stop') || isPartlyStopped(own),
       sinceMs: Math.max(0, ...own.map(({ sinceMs }) => sinceMs)),
       held: mayRun ? readHeldCopy(status.kept?.[node]?.[copyAttribute(clone.id)]) : undefined,
     };
@@ -190,6 +202,15 @@ function isOpen({ node, presence }: MemberStatus, { nodes }: ClusterConfig): boo
 
 function isActive({ role, failed, blocked }: InstanceStatus): boolean {
   return role !== 'stopped' || failed !== undefined || blocked !== undefined;
+}
+
+/** Whether a member of a copy was stopped after the start of those that still run. */
+function isPartlyStopped(members: readonly InstanceStatus[]): boolean {
+  const starts = members.filter(isActive).map(({ assignment = 0 }) => assignment);
+  const stops = members.flatMap((member) =>
+    isActive(member) ? [] : (member.lastStop?.order ?? []),
+  );
+  return starts.length > 0 && Math.max(0, ...stops) > Math.max(...starts);
 }
 
 function isFit(status: InstanceStatus): boolean {
