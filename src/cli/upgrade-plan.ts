@@ -1,3 +1,4 @@
+import { causeOf } from '../api/progress-report.ts';
 import { abstainingNodes, quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
@@ -42,7 +43,10 @@ export function upgradeObstacle(
   if (critical !== undefined) return critical.text;
   const isHeard = (voter: NodeId): boolean =>
     voter === self || peers.some((peer) => peer.node === voter && peer.heard && peer.agent);
-  const without = [node, ...abstainingNodes(status)];
+  const behind = facts.members
+    .filter((member) => member.behind !== undefined && causeOf(status, member.node) !== undefined)
+    .map((member) => member.node);
+  const without = [node, ...abstainingNodes(status), ...behind];
   const others = raft.voters.filter((voter) => !without.includes(voter) && isHeard(voter));
   const isNeeded = raft.voters.includes(node) && raft.voters.length > 2;
   if (isNeeded && others.length * 2 <= raft.voters.length) {

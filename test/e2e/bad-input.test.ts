@@ -268,7 +268,7 @@ describe('a node that is not what it says', () => {
     await beta.stopUnit('holdfast');
     await cluster.untilEvent(({ what }) => what.kind === 'node-down', since);
     expect(await command(gamma, 'leave')).toContain(
-      'without gamma only 1 of 2 voters would be left (silent: beta): the cluster would lose its quorum',
+      'without gamma only 1 of 2 voters would be left (silent or behind: beta): the cluster would lose its quorum',
     );
     await beta.startUnit(await agentUnit());
   });

@@ -26,7 +26,7 @@ export function whyNotLeave(context: NodeContext): ApiResponse | undefined {
   const silent = staying.filter((voter) => !heard.includes(voter)).join(', ');
   return errorResponse(
     'unsafe',
-    `without ${context.self} only ${heard.length} of ${staying.length} voters would be left (silent: ${silent}): the cluster would lose its quorum and stop everything`,
+    `without ${context.self} only ${heard.length} of ${staying.length} voters would be left (silent or behind: ${silent}): the cluster would lose its quorum and stop everything`,
     'bring other voters back first; see "holdfast quorum status"',
   );
 }

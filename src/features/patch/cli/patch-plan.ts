@@ -44,7 +44,7 @@ export function patchObstacle(status: StatusReport, node: NodeId): string | unde
   if (!facts.members.some((it) => it.node === node && it.presence === 'joined')) {
     return `${node} is not online`;
   }
-  return upgradeObstacle(status, problemsOf(status), node);
+  return behindNode(status, node) ?? upgradeObstacle(status, problemsOf(status), node);
 }
 
 export function baselineOf(status: StatusReport): Baseline {
@@ -79,12 +79,17 @@ function newProblems(status: StatusReport, baseline: Baseline): readonly StatusP
 }
 
 /** Another node that has failed, has left, is shutting down or is behind, in words. */
-export function missingNode({ facts, self, leaving = [] }: StatusReport): string | undefined {
+export function missingNode(status: StatusReport): string | undefined {
+  const { facts, self, leaving = [] } = status;
   const missing = facts.members.find(
     ({ node, presence }) =>
       node !== self && (presence === 'joined' ? leaving.includes(node) : presence !== 'absent'),
   );
-  if (missing !== undefined) return `${missing.node} is not online`;
+  return missing === undefined ? behindNode(status, self) : `${missing.node} is not online`;
+}
+
+/** A node other than this one that is behind, and so cannot take over, in words. */
+function behindNode({ facts }: StatusReport, self: NodeId): string | undefined {
   const late = facts.members.find(({ node, behind }) => node !== self && behind !== undefined);
   return late?.behind && markText(late.node, late.behind.cause);
 }
