@@ -55,7 +55,8 @@ export async function otherKinds(
   return new Map(found.flat());
 }
 
-async function checkUpOf(client: Client, node: NodeId): Promise<HostCheckUp | undefined> {
+/** Undefined if the node does not answer. */
+export async function checkUpOf(client: Client, node: NodeId): Promise<HostCheckUp | undefined> {
   try {
     return (await client.checkUp(node)).value;
   } catch (error) {

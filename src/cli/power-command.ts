@@ -1,5 +1,7 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
+import { nodeId } from '../model/ids.ts';
+import { checkReconnect } from './check-reconnect.ts';
 import { ClusterCommand } from './cluster-command.ts';
 import { confirm } from './confirm.ts';
 import { durationFlag, yesFlag } from './flags.ts';
@@ -29,10 +31,12 @@ export abstract class PowerCommand extends ClusterCommand {
     const { args, flags } = await this.parse(PowerCommand);
     const { node } = args;
     const { action } = this;
-    checkPower(await this.client.status(), node, action);
+    const status = await this.client.status();
+    checkPower(status, node, action);
+    if (action === 'reboot') await checkReconnect(this.client, status, [nodeId(node)]);
     await confirm(`${action} the host of ${node}`, node, flags.yes);
-    // Another node may have failed while the question was open.
-    if (!flags.yes) checkPower(await this.client.status(), node, action);
+    // Another node may have failed during the check, or while the question was open.
+    checkPower(await this.client.status(), node, action);
     const report = (line: string): void => this.logToStderr(line);
     await powerNode(this.client, { node, action, waitMs: flags.timeout ?? TIMEOUT_MS, report });
     // No agent is left there to say when the host is off.

@@ -4,7 +4,9 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { StatusReport } from '../../src/api/requests.ts';
 import { ControlClient } from '../../src/client/control-client.ts';
 import { takeTurn } from '../../src/features/patch/cli/node-turn.ts';
+import { grayFaults } from '../sim/gray-faults.ts';
 import type { Host } from '../sim/host.ts';
+import { healthyHost } from './support/host-fixture.ts';
 import { ServedCluster } from './support/served-cluster.ts';
 
 let served: ServedCluster;
@@ -124,6 +126,30 @@ describe('cluster patch', { timeout: 60_000 }, () => {
     expect(during).toHaveProperty('standby', true);
     expect(during).not.toHaveProperty('softStandby');
     expect(placesOf('web')).toEqual(['alpha']);
+  });
+
+  test.each([
+    ['before its turn', 'wait', ['alpha']],
+    ['during its command', 'reboot', ['bravo']],
+  ])('does not reboot a node whose port was closed %s', async (_, step, places) => {
+    const client = await begin({ reboot: 'always' });
+    const ask = vi.spyOn(client, 'ask');
+    vi.spyOn(client, 'checkUp').mockImplementation(async (node) => {
+      const stream = served.status.patch?.step === step ? 'silent' : 'open';
+      const ways = healthyHost(node).ways.map((way) => ({ ...way, stream }) as const);
+      return { value: healthyHost(node, { ways }), clock: undefined };
+    });
+    expect(await work(client)).toMatch(/^alpha could not join again.* nft insert rule/);
+    expect(placesOf('web')).toEqual(places);
+    expect(ask.mock.calls.map(([name]) => name)).not.toContain('power');
+  });
+
+  test('hands nothing over while the peer is behind', async () => {
+    const client = await begin({ allowStop: true });
+    grayFaults['disk hangs'](served.cluster.simulation, bravo());
+    served.cluster.run(6000);
+    expect(await work(client)).toContain('bravo is behind');
+    expect([placesOf('web'), served.status.nodes.alpha?.standby]).toEqual([['alpha'], undefined]);
   });
 
   test('says that its node is down', async () => {

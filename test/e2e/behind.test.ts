@@ -48,6 +48,25 @@ const restarts: Fault = async (host) => {
   return () => host.stopUnit('fault');
 };
 
+it('a patch does not begin while the firewalls pass only established connections', async () => {
+  const [asked = expect.fail(), ...others] = cluster.hosts;
+  const dryRun = async (): Promise<string> => {
+    const argv = ['cluster', 'patch', '--dry-run', '--', 'true'];
+    return (await asked.exec([`${projectRoot}/bin/holdfast`, ...argv])).stdout;
+  };
+  const close = dropped('tcp dport 7400 tcp flags & (syn | ack) == syn drop;');
+  await expect.poll(dryRun, { timeout: 30_000 }).toMatch(/^would run .*\n$/);
+  const repairs = [await close(asked)];
+  try {
+    // This node can still call the others.
+    expect(await dryRun()).toMatch(/^would run .*\n$/);
+    repairs.push(...(await Promise.all(others.map(close))));
+    expect(await dryRun()).toMatch(/could not join again.* tcp dport 7400 accept/);
+  } finally {
+    for (const repair of repairs) await repair();
+  }
+});
+
 it.each<[string, Fault, string]>([
   ['write errors', refusedWrites, 'writes to its disk fail'],
   ['a frozen file system', (host) => freezeLoopDisk(host, state), 'its disk does not complete'],

@@ -209,7 +209,7 @@ function wayFindings({ checkUp, node }: ExaminedHost, way: HostWay, say: Say): r
 }
 
 /** A rule at the end of the chain would come after the one that drops the packets. */
-function openPort(protocol: 'udp' | 'tcp', port: number, where: string): string {
+export function openPort(protocol: 'udp' | 'tcp', port: number, where: string): string {
   return `open it in the firewall of ${where}; with nftables, until the next boot: nft insert rule inet filter input ${protocol} dport ${port} accept`;
 }
 

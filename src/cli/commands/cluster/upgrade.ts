@@ -4,6 +4,7 @@ import { problemsOf } from '../../../api/problems.ts';
 import type { StatusReport } from '../../../api/requests.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { withoutRevision } from '../../../model/package-manager/package-manager.ts';
+import { checkReconnect, reconnectObstacle } from '../../check-reconnect.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { confirm } from '../../confirm.ts';
 import { dryRunFlag, durationFlag, switchFlag, yesFlag } from '../../flags.ts';
@@ -92,6 +93,8 @@ export default class ClusterUpgrade extends ClusterCommand {
     }
     const batch = fit.slice(0, batchSize(flags['pause-after'], fit));
     this.#showPlan(status, found, batch);
+    if (flags['dry-run']) await this.#showClosedPort(status, batch);
+    else await checkReconnect(this.client, status, batch);
     for (const need of needs) this.log(`note: ${need}: run the command again with that file`);
     for (const node of shared) {
       this.log(`note: ${node} is a shared witness: upgrade the package on its own machine`);
@@ -157,6 +160,11 @@ export default class ClusterUpgrade extends ClusterCommand {
     for (const { node } of away) {
       this.log(`note: ${node} is offline: upgrade its package by hand before it joins again`);
     }
+  }
+
+  async #showClosedPort(status: StatusReport, nodes: readonly NodeId[]): Promise<void> {
+    const obstacle = await reconnectObstacle(this.client, status, nodes);
+    if (obstacle !== undefined) this.log(`it cannot begin yet: ${obstacle}`);
   }
 
   /** Raises the feature level to the highest one that all nodes support. */

@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { StatusReport } from '../../../api/requests.ts';
 import { defined } from '../../../base/assert.ts';
 import { checkHarm } from '../../../cli/check-harm.ts';
+import { reconnectObstacle } from '../../../cli/check-reconnect.ts';
 import { switchNode } from '../../../cli/switch-node.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
@@ -118,6 +119,7 @@ class Step {
   async #wait(): Promise<Next> {
     const { baseline, beganMs } = this.#patch;
     if (baseline !== undefined) await this.#clearFailures(beganMs);
+    if (this.#patch.order.reboot !== 'never') await this.#refuseClosedPort();
     const status = await this.#untilCalm();
     await this.#refuseHarm();
     return { next: 'hand-over', baseline: baseline ?? baselineOf(status) };
@@ -129,6 +131,13 @@ class Step {
     const { source, config } = await this.#ask(() => this.#client.config());
     const text = setNode(source ?? writeConfig(config), this.#node, { standby: true });
     await checkHarm(this.#client, text, undefined);
+  }
+
+  /** Rejects if this node could not join again after a reboot. */
+  async #refuseClosedPort(): Promise<void> {
+    const status = await this.#ask(() => this.#client.status());
+    const obstacle = await reconnectObstacle(this.#client, status, [this.#node]);
+    if (obstacle !== undefined) throw new UserError('unsafe', obstacle);
   }
 
   /** After a repair, the failures of the former attempt must not keep resources off this node. */
@@ -187,7 +196,8 @@ class Step {
 
   async #reboot(): Promise<Next> {
     if (bootId() !== this.#patch.boot) return { next: 'check' };
-    // Another node may have failed while the command ran.
+    // The command may have changed the firewall, and another node may have failed while it ran.
+    await this.#refuseClosedPort();
     await this.#untilCalm();
     await this.#refuseHarm();
     await this.#ask(() => this.#client.ask('power', { node: this.#node, action: 'reboot' }));

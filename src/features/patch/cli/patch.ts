@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { string } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
+import { checkReconnect, reconnectObstacle } from '../../../cli/check-reconnect.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { confirm } from '../../../cli/confirm.ts';
 import { dryRunFlag, durationFlag, switchFlag, yesFlag } from '../../../cli/flags.ts';
@@ -103,8 +104,12 @@ export default class ClusterPatch extends ClusterCommand {
     const what = `run ${shownCommand(order.argv)} on ${listText(nodes)}, in this order (reboot: ${order.reboot})`;
     const [first = status.self] = nodes;
     const obstacle = patchObstacle(status, first);
+    const rebooting = order.reboot === 'never' ? [] : nodes;
     if (flags['dry-run']) {
-      const why = status.patch === undefined ? obstacle : 'another patch is unfinished';
+      const why =
+        status.patch === undefined
+          ? (obstacle ?? (await reconnectObstacle(this.client, status, rebooting)))
+          : 'another patch is unfinished';
       this.log(`would ${what}${why === undefined ? '' : `\nit cannot begin yet: ${why}`}`);
       return { changed: true, dryRun: true, patched: [], left: nodes };
     }
@@ -114,6 +119,7 @@ export default class ClusterPatch extends ClusterCommand {
       if (obstacle !== undefined && status.patch === undefined) {
         throw new UserError('unsafe', `not possible now: ${obstacle}`, 'holdfast status');
       }
+      if (status.patch === undefined) await checkReconnect(this.client, status, rebooting);
       await this.client.changeSection('patch', 'begin', { ...order, nodes });
     } catch (error) {
       if (!(error instanceof ClusterError && error.code === 'exists')) throw error;
