@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { holdsUp } from '../../../src/model/behind.ts';
-import { isExclusive, type NodeId, nodeId } from '../../../src/model/ids.ts';
+import { type NodeId, nodeId } from '../../../src/model/ids.ts';
 import { fc, runs } from '../../properties.ts';
 import { happen, heal, newWorld } from './happen.ts';
 import { happenings, nodeNames, configs as plainConfigs } from './random-cluster.ts';
@@ -16,18 +16,19 @@ function mark(world: World, node: NodeId): void {
 }
 
 describe('the mark of a node that is behind', () => {
-  test('changes nothing in a cluster that runs all its resources', () => {
+  test('stops and moves nothing in a cluster that is at rest', () => {
     fc.assert(
       fc.property(configs, happenings, nodes, (config, items, node) => {
         const world = newWorld(config);
         for (const item of items) happen(world, item);
         heal(world);
-        // The rules of a resource that runs nowhere pull at the others, and they do so differently with each new ban.
-        const { assignments } = world.plan();
-        if (assignments.some((item) => item.node === undefined && isExclusive(item.instance)))
-          return;
         mark(world, node);
-        expect(world.giveOrders()).toEqual([]);
+        // Capacity is given out in another order, so a resource that ran nowhere may get a node.
+        const ends = world
+          .plan()
+          .actions.filter(({ action, blockedBy }) => action === 'stop' && blockedBy === undefined);
+        expect(ends).toEqual([]);
+        expect(world.giveOrders().filter((order) => order.node === node)).toEqual([]);
       }),
       cases,
     );

@@ -36,7 +36,7 @@ import { World } from './world.ts';
  *   warm site [off]              switches the warm standby of a group
  *   delete web
  *   prefer ID web alpha SCORE    location; SCORE may be inf or -inf
- *   with ID web ip SCORE         colocation: web with ip
+ *   with ID web ip SCORE [NAME]  colocation: web with ip, or on a node with the same value of an attribute
  *   order ID ip web [optional] [one-way]
  *   drop ID                      removes a rule
  *   outside web alpha            it runs there, and nobody told the cluster
@@ -186,6 +186,7 @@ export class Script {
           dependent: resourceId(second),
           primary: resourceId(third),
           score: scoreOf(fourth),
+          ...(args[4] === undefined ? {} : { by: args[4] }),
         });
       case 'order':
         return this.#order(first, resourceId(second), resourceId(third), args.slice(3));

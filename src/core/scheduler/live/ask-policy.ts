@@ -14,7 +14,13 @@ import type { BanInput, ConstraintInput, PolicyInput, ResourceInput } from '../p
 import { nodeAt, partOf, readSituation, type Situation } from '../situation.ts';
 import { type Ties, tiedUnits } from '../ties.ts';
 import type { Instance, Unit } from '../units.ts';
-import { behindBans, behindCopies, isProbeDeferred, staysWishes } from './behind-nodes.ts';
+import {
+  behindBans,
+  behindCopies,
+  calmerOf,
+  isProbeDeferred,
+  staysWishes,
+} from './behind-nodes.ts';
 import { healthWishes } from './health-wishes.ts';
 import { Names } from './names.ts';
 import { outdatedCopies } from './outdated-copies.ts';
@@ -71,15 +77,21 @@ export function askPolicy(
   });
   const waiting = new Map<number, readonly NodeId[]>();
   const stays = new Map<string, BanInput>();
+  const place = (wanted: Wanted): Asked & Pick<Answer, 'placements'> => {
+    const { names, decision } = askOnce(snapshot, situation, wanted);
+    return { names, decision, placements: placementsByInstance(situation, decision, names) };
+  };
   for (;;) {
     const held = new Set(waiting.keys());
     const wanted = { moves, held, unpromotable, stays: [...stays.values()] };
-    const { names, decision } = askOnce(snapshot, situation, wanted);
-    const placements = placementsByInstance(situation, decision, names);
-    for (const wish of staysWishes(situation, placements)) {
+    const marked = place(wanted);
+    for (const wish of staysWishes(situation, marked.placements)) {
       stays.set(`${wish.resource} ${wish.node}`, wish);
     }
     if (stays.size > wanted.stays.length) continue;
+    const { names, decision, placements } = calmerOf(situation, marked, () =>
+      place({ moves, held, unpromotable, isUnmarked: true }),
+    );
     const early = movesTooEarly(situation, ties, placements, held);
     if (early.size === 0) {
       const times = [config, warmWishes(situation), healthWishes(situation)].flatMap(
@@ -104,6 +116,8 @@ interface Wanted {
   readonly unpromotable: NonNullable<PolicyInput['unpromotable']>;
   /** Preferences that keep resources on nodes that are behind. */
   readonly stays?: readonly BanInput[] | undefined;
+  /** Nothing is banned from nodes that are behind. */
+  readonly isUnmarked?: boolean | undefined;
 }
 
 function inputFor(
@@ -137,7 +151,7 @@ function inputFor(
       ...failureBans(situation),
       ...copyBans(situation),
       ...unfencingBans(situation),
-      ...behindBans(situation, names),
+      ...(wanted.isUnmarked === true ? [] : behindBans(situation, names)),
       ...(wanted.stays ?? []),
       ...connectionWishes(situation),
       ...readinessWishes(situation),

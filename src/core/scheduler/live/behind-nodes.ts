@@ -12,12 +12,15 @@ import type { NodeView } from '../nodes.ts';
 import { allPlaces } from '../places.ts';
 import type { PolicyPlacement } from '../policy/decision.ts';
 import type { BanInput, PolicyInput } from '../policy/input.ts';
-import { partOf, type Situation } from '../situation.ts';
+import { nodeAt, partOf, type Situation } from '../situation.ts';
 import type { Instance, Unit } from '../units.ts';
 import type { Names } from './names.ts';
 
 /** Stronger than usual preferences and readiness, and weaker than working servers and connections. */
 const STAYS_SCORE = 20_000;
+
+/** By the index of the instance. */
+type Placements = readonly (PolicyPlacement | undefined)[];
 
 interface BehindNode {
   readonly node: NodeId;
@@ -64,10 +67,7 @@ function otherCopies(
  * Preferences for the units that these placements would take from such a member. Others get none, because a score also
  * moves colocated resources.
  */
-export function staysWishes(
-  situation: Situation,
-  placements: readonly (PolicyPlacement | undefined)[],
-): readonly BanInput[] {
+export function staysWishes(situation: Situation, placements: Placements): readonly BanInput[] {
   return behindNodes(situation).flatMap(({ node, index, reason }) =>
     situation.units.flatMap(({ parts }): readonly BanInput[] => {
       const leaves = (instance: Instance): boolean =>
@@ -79,6 +79,45 @@ export function staysWishes(
       return [{ resource, node, score, reason: { ...reason, score }, isHabit: true }];
     }),
   );
+}
+
+/**
+ * The bans and preferences for such a member also change the scores of colocated resources, and the order in which
+ * capacity is given out. If that would move running instances, and the answer without them needs nothing new from the
+ * member and moves fewer, that answer is better.
+ */
+export function calmerOf<Answer extends { readonly placements: Placements }>(
+  situation: Situation,
+  marked: Answer,
+  askUnmarked: () => Answer,
+): Answer {
+  const behind = behindNodes(situation);
+  if (behind.length === 0) return marked;
+  const moved = displaced(situation, marked.placements);
+  if (moved.size === 0) return marked;
+  const unmarked = askUnmarked();
+  const own = displaced(situation, unmarked.placements);
+  const arrives = (instance: Instance): boolean =>
+    behind.some(
+      ({ node, index }) =>
+        placedOn(unmarked.placements, instance) === node && !allPlaces(instance).includes(index),
+    );
+  const isCalmer = own.size < moved.size && [...own].every((instance) => moved.has(instance));
+  return isCalmer && !situation.instances.some(arrives) ? unmarked : marked;
+}
+
+/** The instances that run, and would have to stop or move. */
+function displaced(situation: Situation, placements: Placements): ReadonlySet<Instance> {
+  return new Set(
+    situation.instances.filter((instance) =>
+      allPlaces(instance).some((at) => nodeAt(situation, at).id !== placedOn(placements, instance)),
+    ),
+  );
+}
+
+function placedOn(placements: Placements, { index }: Instance): string | undefined {
+  const placement = placements[index];
+  return placement?.role === 'stopped' ? undefined : placement?.node;
 }
 
 /** Why a resource stays on its node, if that is behind. */
