@@ -170,7 +170,7 @@ function isBetaBehind({ facts, raft }: StatusReport): boolean {
 }
 
 function namesBeta(status: StatusReport): boolean {
-  return problemsOf(status).some(({ about, severity }) => about === 'beta' && severity !== 'note');
+  return problemsOf(status).some(({ text }) => text.startsWith('beta is behind'));
 }
 
 async function untilNamed(cluster: TestCluster): Promise<IdleResult['named']> {
@@ -180,8 +180,7 @@ async function untilNamed(cluster: TestCluster): Promise<IdleResult['named']> {
   const afterMs = performance.now() - began;
   const screen = async (command: string): Promise<string> =>
     (await host.exec([`${projectRoot}/bin/holdfast`, command])).stdout;
-  // A single restart of an agent is named too, and is no reason to avoid the node.
-  await cluster.until('the fault lasts', isBetaBehind, { host, timeoutMs: patienceMs });
+  await cluster.until('the cluster avoids beta', isBetaBehind, { host, timeoutMs: patienceMs });
   return { afterMs, status: await screen('status'), check: await screen('check') };
 }
 

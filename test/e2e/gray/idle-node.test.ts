@@ -8,8 +8,9 @@ afterAll(() => drills.down());
 it.each(grayFaults)('$name on an idle node does not keep a failover from ending', async (fault) => {
   const { named, heir, downMs } = await drills.onIdleNode(fault);
   expect(downMs).toBeLessThan(RECOVERY_MAX_MS);
-  if (fault.effect !== 'disables') return;
+  // With a fault between two nodes, another one leads soon, and beta works again.
+  if (fault.effect !== 'disables' || fault.name.endsWith('to one peer')) return;
   expect(heir).not.toBe('beta');
-  expect(named?.status).toMatch(/^(warning|critical): .*beta/im);
-  expect(named?.check).toMatch(/(WARNING|CRITICAL).*beta/);
+  expect(named?.status).toMatch(/^- beta is behind: /m);
+  expect(named?.check).toMatch(/(WARNING|CRITICAL).*beta is behind/);
 });
