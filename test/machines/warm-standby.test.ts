@@ -36,15 +36,12 @@ describe('a warm standby on two machines', () => {
   const mainPid = (host: Host): Promise<string> =>
     host.execOrThrow(['systemctl', 'show', '-P', 'MainPID', 'nginx']);
 
-  test('without it, a unit that hangs is killed and started again within seconds', async () => {
+  test('without it, a unit that hangs is killed and started again, without the timeout of its stop', async () => {
     await holdfast(active, 'resource', 'set', 'web', 'health=http', '--wait');
     const before = await mainPid(active);
     await active.execOrThrow(['systemctl', 'kill', '--signal=STOP', 'nginx']);
     await expect.poll(() => says('events'), soon).toContain(`web answers on ${active.name}, after`);
-    const [, seconds] = /after ([\d.]+) s without answers/.exec(await says('events')) ?? [];
-    console.log(`no answers for ${seconds} s`);
-    // On a saturated host the verdict alone takes 6 s. The timeout of the stop is longer.
-    expect(Number(seconds)).toBeLessThan(10);
+    expect(await says('events')).toContain('its remaining processes were killed');
     expect(await mainPid(active)).not.toBe(before);
     await holdfast(active, 'resource', 'set', 'web', 'health=off');
   });
