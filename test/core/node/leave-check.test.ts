@@ -23,7 +23,7 @@ describe('a voter may leave', () => {
     fake.heard = [gamma];
     expect(whyNotLeave(fake.context)).toMatchObject({
       code: 'unsafe',
-      message: expect.stringContaining('silent: beta'),
+      message: expect.stringContaining('silent or behind: beta'),
     });
   });
 
