@@ -12,8 +12,17 @@ export const RECOVERY_MS = 10_000;
 /** The time between two kills in `agent restarts`. */
 const KILL_EVERY_MS = 1500;
 
+type GrayName =
+  | 'disk hangs'
+  | 'write errors'
+  | 'port blocked'
+  | 'large packets lost'
+  | 'agent restarts';
+
+type MildName = 'disk takes seconds' | 'calls to it blocked' | 'its calls blocked';
+
 /** Faults after which a host cannot work until the repair. */
-export const grayFaults = {
+export const grayFaults: Readonly<Record<GrayName, GrayFault>> = {
   'disk hangs': (_simulation, { disk }) => {
     disk.hang();
     return () => disk.repair();
@@ -38,10 +47,10 @@ export const grayFaults = {
       isOver = true;
     };
   },
-} as const satisfies Record<string, GrayFault>;
+};
 
 /** Faults with which a host still works, slowly or after its streams have been opened from the other end. */
-export const mildFaults = {
+export const mildFaults: Readonly<Record<MildName, GrayFault>> = {
   'disk takes seconds': (_simulation, { disk }) => {
     disk.quality = { syncMinMs: 1000, syncMaxMs: 2000 };
     return () => disk.repair();
@@ -49,7 +58,7 @@ export const mildFaults = {
   'calls to it blocked': ({ streams }, { index }) =>
     streams.filter(({ from, to, caller }) => caller !== index && (from === index || to === index)),
   'its calls blocked': ({ streams }, { index }) => streams.filter(({ caller }) => caller === index),
-} as const satisfies Record<string, GrayFault>;
+};
 
 /** No stream works between these two hosts. */
 export function blockPortBetween({ streams }: Simulation, one: Host, other: Host): Undo {
