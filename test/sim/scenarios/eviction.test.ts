@@ -266,6 +266,13 @@ describe('a pair with one voter and a warm standby', () => {
     });
   });
 
+  it('does not spin when the last resource that may overlap goes just after another change', () => {
+    const cluster = start(0, { seed: 1073, ...shape });
+    cluster.configure(({ options }) => ({ options: { ...options, stickiness: 500 } }));
+    expect(cluster.configure(() => ({ resources: [], rules: [] }))?.kind).toBe('done');
+    cluster.run(5000);
+  });
+
   it('keeps a resource that may not overlap on a voter that cannot write', () => {
     const resources = [...shape.resources, primitive('db', { kind: 'process' })];
     const cluster = start(0, { seed: 1073, ...shape, resources });

@@ -158,7 +158,7 @@ export class InterimWork implements NodePart {
 
   wake(context: NodeContext): void {
     this.take({ kind: 'wake' }, context);
-    if (this.#way.lookAt !== undefined) context.changed();
+    this.#way.wake(context);
   }
 
   /** R21, for the heart of the voter. */

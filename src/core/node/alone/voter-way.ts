@@ -30,6 +30,13 @@ export class VoterWay {
     return this.#judged.hasHeir;
   }
 
+  /** The wait ends here, because `isOffered` may never be asked again: for example if nothing may overlap any more. */
+  wake(context: NodeContext): void {
+    if (this.lookAt === undefined) return;
+    this.isOffered(context);
+    context.changed();
+  }
+
   /** Whether the voter is heard, cannot work, and runs nothing exclusive. */
   isMade(voter: NodeId, context: NodeContext): boolean {
     const seen = peerView(context, voter);
