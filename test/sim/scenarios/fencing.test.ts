@@ -203,6 +203,10 @@ describe('fencing', () => {
     const isOut = (): boolean => letIn() === undefined;
     expect(cluster.simulation.waitFor(FENCED_MS, isOut, 10)).toBe(true);
     cluster.untilWhole(70_000);
+    // The cluster is whole without that host, which may still wait for its device.
+    const isInOrRuns = (): boolean =>
+      !isOut() || cluster.simulation.world.running(owner.index).length > 0;
+    expect(cluster.simulation.waitFor(FENCED_MS, isInOrRuns, 1)).toBe(true);
     expect(letIn()).toBe(before);
   });
 
