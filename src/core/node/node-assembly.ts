@@ -137,7 +137,13 @@ export class NodeAssembly {
     this.heard = new HeardPeers(self, start.isHeartEmbedded);
     this.links = new OwnLinks(start.addresses, start.linksAt ?? 0);
     const formerJoins = new FormerJoins(this.currentReads, start);
-    this.membership = new OwnMembership(this.links, this.proposals, formerJoins, start);
+    this.membership = new OwnMembership(
+      this.links,
+      this.proposals,
+      formerJoins,
+      this.progress.disk,
+      start,
+    );
     this.heartLink = new HeartLink(disk.floor, disk.detectMaxMs);
     this.deadlines = new HeartDeadlines(this.heartLink);
     this.health = new LogHealth(this.heartLink, this.membership);

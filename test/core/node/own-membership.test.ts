@@ -16,7 +16,9 @@ beforeEach(() => {
   fake.world.join(beta);
   fake.world.apply({ kind: 'add-node', node: alpha, addresses: [], tokenId: undefined });
   proposals = new PendingProposals();
-  membership = new OwnMembership({ addresses: [] }, proposals, noFormerJoins);
+  membership = new OwnMembership({ addresses: [] }, proposals, noFormerJoins, {
+    hasAnswered: true,
+  });
 });
 
 const putDown = { kind: 'put-down' };
@@ -185,7 +187,13 @@ describe('a node of a cluster that is stopped', () => {
     fake.world.apply({ ...stop, until });
     const incarnation = fake.world.incarnation(alpha);
     proposals = new PendingProposals();
-    membership = new OwnMembership({ addresses: [] }, proposals, noFormerJoins, { sawHalt });
+    membership = new OwnMembership(
+      { addresses: [] },
+      proposals,
+      noFormerJoins,
+      { hasAnswered: true },
+      { sawHalt },
+    );
     membership.heartHello(0, fake.context);
     membership.allDown(incarnation, fake.context);
     expect(proposals.has(`join ${incarnation}`)).toBe(joins);

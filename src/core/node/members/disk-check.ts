@@ -20,6 +20,11 @@ export class DiskCheck {
     return this.times.isOverdue || this.#wasTooSlow ? 'disk-hangs' : undefined;
   }
 
+  /** A write has ended since this agent has started, with or without an error. */
+  get hasAnswered(): boolean {
+    return this.times.passedAt !== undefined || this.cause === 'disk-fails';
+  }
+
   /** `isLogWriting`: a write of the log is under way, and serves as the check. */
   tick(isLogWriting: boolean, context: NodeContext): void {
     if (!this.times.isDue(context.now) && this.cause === undefined) return;
@@ -35,6 +40,7 @@ export class DiskCheck {
 
   checked(error: string | undefined, context: NodeContext): void {
     this.#isUnderWay = false;
+    if (!this.hasAnswered) context.changed(); // A join may wait for this.
     if (this.#hasFailed !== (error !== undefined)) {
       context.emit({ kind: 'note', note: { kind: 'disk-check', error } });
     }

@@ -13,6 +13,7 @@ import { featureNodes } from '../feature-node.ts';
 import { mayStop } from '../leader/leave-check.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';
 import type { NodeStart } from '../node-io.ts';
+import type { DiskCheck } from './disk-check.ts';
 import type { FormerJoins } from './former-joins.ts';
 import type { OwnLinks } from './own-links.ts';
 
@@ -51,6 +52,7 @@ export class OwnMembership {
   readonly #proposals: PendingProposals;
   readonly #watchdogMs: number | undefined;
   readonly #formerJoins: Pick<FormerJoins, 'isOnDisk' | 'areApplied'>;
+  readonly #diskCheck: Pick<DiskCheck, 'hasAnswered'>;
   readonly #disk = new DiskReport();
   readonly #factsBasis = new Basis();
   #facts: readonly MemberFact[] = [];
@@ -72,9 +74,11 @@ export class OwnMembership {
     links: Pick<OwnLinks, 'addresses'>,
     proposals: PendingProposals,
     formerJoins: Pick<FormerJoins, 'isOnDisk' | 'areApplied'>,
+    diskCheck: Pick<DiskCheck, 'hasAnswered'>,
     host: Pick<NodeStart, 'watchdogMs' | 'sawHalt'> = {},
   ) {
     this.#formerJoins = formerJoins;
+    this.#diskCheck = diskCheck;
     this.#watchdogMs = host.watchdogMs;
     this.#sawHalt = host.sawHalt ?? false;
     this.#links = links;
@@ -315,6 +319,8 @@ export class OwnMembership {
    */
   #wouldStay(member: MemberStatus, { raft, self, view, now }: NodeContext): boolean {
     if (this.#joinFrom !== undefined && now < this.#joinFrom) return false;
+    // A node that boots with a hanging disk would get no lease, and be fenced after each boot.
+    if (!this.#diskCheck.hasAnswered) return false;
     if (member.evicted !== undefined && view?.progress?.behind !== undefined) return false;
     if (canonicalJson(member.addresses) !== canonicalJson(this.#links.addresses)) return true;
     const { voters } = raft.configurationStatus().configuration;
