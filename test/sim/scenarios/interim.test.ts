@@ -104,8 +104,14 @@ describe('one of two nodes without a witness', () => {
       cluster.run(10_000);
       expect(cluster.ownersOf('web')).toHaveLength(2);
       expect(cluster.ownersOf('db').length).toBeLessThanOrEqual(1);
+      const server = cluster.simulation.world
+        .kernel(hosts.other.index)
+        .things.get(instanceId('web'));
       heal();
       cluster.run(HEALED_LIMIT_MS);
+      expect(cluster.ownersOf('vip')).toHaveLength(1);
+      // A server that ignores the signal is killed within the time to stop.
+      if (server?.stubborn) runServing(cluster, defaultOptions.selfStopMs);
       expect(cluster.ownersOf('web')).toHaveLength(1);
       cluster.untilWhole(10_000);
     }
@@ -234,7 +240,7 @@ describe('the screens of the node that continues alone', () => {
     expect(text).toContain('bravo continues alone and runs vip and web');
     expect(text).toContain('holdfast quorum recover --lost alpha');
     expect(text).not.toContain('has stopped');
-    expect(text).toMatch(/^alpha +silent .* unknown +-$/m);
+    expect(text).toMatch(/^alpha +silent .* unknown for 3 s +-$/m);
     expect(text).toMatch(/^bravo \(here\) .* vip web +-$/m);
     expect(text).toMatch(/^ {2}web +running +bravo /m);
     expect(text).toMatch(/^db +unknown +alpha /m);
