@@ -83,6 +83,8 @@ export type RaftInput<Data extends SnapshotData = string> =
    * as usual. The follower leaves elections to others as long as it can.
    */
   | { readonly kind: 'patience'; readonly ms: number }
+  /** A check of the disk fails or hangs: when the heart loses the leader, the other voters campaign first. */
+  | { readonly kind: 'disk-in-doubt'; readonly on: boolean }
   /**
    * The voters are this far apart, in ms: they campaign one after the other, and `rank` of them come before this one.
    * With a round trip of 0, chance alone keeps them apart.

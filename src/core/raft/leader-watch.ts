@@ -23,6 +23,8 @@ export class LeaderWatch {
   #campaignAt: Instant;
   /** How much longer than others this node waits for a leader, in ms. */
   patienceMs = 0;
+  /** This node could probably not write its own vote, and its pre-vote would only make the others wait. */
+  isDiskInDoubt = false;
   /** The leader sends only rare heartbeats, because another node passes the log on. */
   #isFed = false;
   /** The leader has announced that its next heartbeat may come this much later, in ms. */
@@ -32,6 +34,8 @@ export class LeaderWatch {
   #roundTripMs = 0;
   /** When this node began to wait for its turn, if it does. */
   #queuedAt: Instant | undefined;
+  /** Where the last random delay of near voters was in its range, from 0 to 1. */
+  #chance = 0;
 
   constructor(settings: RaftSettings, prng: Prng, campaignAt: Instant) {
     this.#settings = settings;
@@ -138,7 +142,7 @@ export class LeaderWatch {
   leaderSilent(now: Instant): void {
     if (this.#isSilent) return;
     this.#isSilent = true;
-    if (this.patienceMs === 0) this.hurry(now);
+    if (this.patienceMs === 0 && !this.isDiskInDoubt) this.hurry(now);
     else this.#leaveToOthers(now);
   }
 
@@ -155,9 +159,14 @@ export class LeaderWatch {
     this.#arm(now);
   }
 
-  /** Another node is about to be elected: leaves it the time. */
+  /**
+   * Another node is about to be elected: leaves it the time. All voters do so at the same moment, so their delays must
+   * differ, or they split the vote if that node fails.
+   */
   giveWay(now: Instant): void {
-    const waitMs = this.#settings.electionMinMs / 4 + ROUND_TRIPS_TO_LEAD * this.#roundTripMs;
+    const { electionMinMs } = this.#settings;
+    const apartMs = this.#roundTripMs === 0 ? Math.round((this.#chance * electionMinMs) / 10) : 0;
+    const waitMs = electionMinMs / 4 + apartMs + ROUND_TRIPS_TO_LEAD * this.#roundTripMs;
     this.#campaignAt = latest(this.#campaignAt, addMs(now, waitMs + this.#turnMs));
     this.#queuedAt = undefined;
   }
@@ -168,7 +177,11 @@ export class LeaderWatch {
 
   /** With ranks a little chance remains, because two voters may have different lists. */
   #waitMs(leastMs: number, mostMs: number): number {
-    if (this.#roundTripMs === 0) return this.#prng.integer(leastMs, mostMs);
+    if (this.#roundTripMs === 0) {
+      const waitMs = this.#prng.integer(leastMs, mostMs);
+      this.#chance = (waitMs - leastMs) / Math.max(1, mostMs - leastMs);
+      return waitMs;
+    }
     return (
       this.#turnMs +
       this.#prng.integer(leastMs, leastMs + Math.ceil(Math.min(leastMs, this.#roundTripMs) / 2))

@@ -208,6 +208,9 @@ export class Raft<Data extends SnapshotData = string>
         this.#watch.patienceMs = input.ms;
         if (input.ms === 0) this.#reportFeeding();
         return;
+      case 'disk-in-doubt':
+        this.#watch.isDiskInDoubt = input.on;
+        return;
       case 'distance':
         this.#watch.setDistance(input.rank, input.roundTripMs);
         return;

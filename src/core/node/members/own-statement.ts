@@ -59,6 +59,7 @@ export class OwnStatement implements NodePart {
   /** What the last answer said, without the times. */
   #said: string | undefined;
   #behind: BehindCause | undefined;
+  #isDiskInDoubt = false;
   #testimony: Testimony | undefined;
 
   constructor(sources: StatementSources, now: Instant) {
@@ -143,6 +144,7 @@ export class OwnStatement implements NodePart {
 
   advance(context: NodeContext): void {
     const { now } = context;
+    this.#reportDisk(context);
     this.feed.advance(context);
     const { since, resultsSince } = this.#sources.waiting.look(context);
     this.#needsLeader = resultsSince !== undefined && addMs(resultsSince, RESULT_MS) <= now;
@@ -165,6 +167,13 @@ export class OwnStatement implements NodePart {
     this.#said = said;
     const late = isLate ? { reportsLate: true as const } : {};
     context.toHeart({ kind: 'pong', ping: this.#lastPing, progress, ...late });
+  }
+
+  #reportDisk(context: NodeContext): void {
+    const on = this.disk.cause !== undefined;
+    if (on === this.#isDiskInDoubt) return;
+    this.#isDiskInDoubt = on;
+    context.raftStep({ kind: 'disk-in-doubt', on });
   }
 
   #cause(context: NodeContext): BehindCause | undefined {
