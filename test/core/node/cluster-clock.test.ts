@@ -50,7 +50,7 @@ describe('the clock of the cluster', () => {
     clock.advance(around.context);
     expect(around.appended).toEqual([{ kind: 'clock-set', node: alpha, byMs: 2 * DAY_MS }]);
     expect([clock.wallMs(now), clock.stampMs(now)]).toEqual([DAY_MS, 3 * DAY_MS]);
-    clock.applied(entry(101, 2 * DAY_MS));
+    clock.applied(entry(101, 2 * DAY_MS), around.context);
     expect([clock.wallMs(now), clock.stampMs(now)]).toEqual([3 * DAY_MS, 3 * DAY_MS]);
   });
 
@@ -76,15 +76,15 @@ describe('the clock of the cluster', () => {
 
   test('counts a step once, whether the entry or the message of the leader comes first', () => {
     follow(50);
-    clock.applied(entry(50, DAY_MS));
+    clock.applied(entry(50, DAY_MS), around.context);
     expect(clock.wallMs(now)).toBe(0);
-    clock.applied(entry(51, 3 * DAY_MS));
+    clock.applied(entry(51, 3 * DAY_MS), around.context);
     expect(clock.wallMs(now)).toBe(3 * DAY_MS);
   });
 
   test('ignores steps in a log that is read again after a start', () => {
     const fresh = new ClusterClock(DAY_MS);
-    fresh.applied(entry(7, DAY_MS));
+    fresh.applied(entry(7, DAY_MS), around.context);
     expect(fresh.wallMs(now)).toBe(DAY_MS);
   });
 

@@ -106,7 +106,9 @@ export class ClusterClock implements NodePart {
     this.#asOf = raft.configurationStatus().lastIndex;
   }
 
-  applied({ entry, done }: Applied): void {
+  applied({ entry, done }: Applied, { self }: NodeContext): void {
+    // Before its join this node may have known no member to report to.
+    if (done?.command.kind === 'join' && done.command.node === self) this.#sendAt = undefined;
     if (this.#underWay !== undefined && entry.index >= this.#underWay.index) {
       this.#underWay = undefined;
     }
