@@ -24,12 +24,11 @@ export const nodeBugs: readonly Bug[] = [
   {
     name: 'vote-twice',
     rule: 'Raft',
-    what: 'a voter grants every vote that it is asked for',
-    seedsMax: 200,
-    firstSeed: 383,
-    nodes: 7,
-    kinds: ['heavy loss'],
-    node: () => (input, step) => [...step(input), ...extraVotes(input)],
+    what: 'a voter grants every vote and pre-vote that it is asked for',
+    seedsMax: 20,
+    nodes: 3,
+    kinds: ['pair cut', 'one way cut'],
+    node: () => (input, step) => [...extraVotes(input), ...step(input)],
   },
   {
     name: 'forget-to-sync',
@@ -225,8 +224,9 @@ export const nodeBugs: readonly Bug[] = [
 function extraVotes(input: NodeInput): readonly NodeEffect[] {
   if (input.kind !== 'message' || input.message.kind !== 'raft') return [];
   const { message } = input.message;
-  if (message.kind !== 'vote') return [];
-  const reply: RaftMessage = { kind: 'vote-reply', term: message.term, granted: true };
+  if (message.kind !== 'vote' && message.kind !== 'pre-vote') return [];
+  const kind = message.kind === 'vote' ? 'vote-reply' : 'pre-vote-reply';
+  const reply: RaftMessage = { kind, term: message.term, granted: true };
   return [{ kind: 'send', to: input.from, message: { kind: 'raft', message: reply } }];
 }
 
