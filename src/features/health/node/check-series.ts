@@ -15,12 +15,14 @@ const EAGER_MS = 3000;
 
 type Timing = Pick<HealthCheck, 'everyMs' | 'timeoutMs' | 'fall'>;
 
-/** What a series of checks shows. `since` is the beginning of the first check with that result. */
+/**
+ * What a series of checks shows. `since` is the beginning of the first check with that result. `slow`: a check has timed out on a
+ * saturated host, and the longer ones are not over.
+ */
 export type Seen = {
   readonly since: Instant;
   readonly text: string;
-} & /** `slow`: a check has timed out on a saturated host, and the longer ones are not over. */
-(
+} & (
   | { readonly kind: 'passing' | 'blind' | 'slow' }
   | { readonly kind: 'failing'; readonly cause: FailureCause; readonly isVague: boolean }
 );
