@@ -12,6 +12,7 @@ export const grayBugs: readonly Bug[] = [
     rule: 'R20',
     what: 'a node that is behind keeps its lease, however long a failure waits',
     ...gray,
+    firstSeed: 8,
     methods: () => [replaceMethod(Evictions, 'advance', () => undefined)],
   },
   {
@@ -19,6 +20,7 @@ export const grayBugs: readonly Bug[] = [
     rule: 'R20',
     what: 'voters continue to grant to an evicted node',
     ...gray,
+    firstSeed: 8,
     methods: () => [
       replaceMethod(Voter, 'setApplied', (setApplied, [index, members]) =>
         setApplied(
@@ -46,6 +48,7 @@ export const grayBugs: readonly Bug[] = [
     rule: 'R20',
     what: 'the leader takes over from a node that it evicts, without promises and without a wait',
     ...gray,
+    firstSeed: 7,
     methods: () => [
       replaceMethod(Evictions, 'advance', (advance, [context]) =>
         advance({
@@ -67,6 +70,7 @@ export const grayBugs: readonly Bug[] = [
     rule: 'R20',
     what: 'one of two voters never fences a peer that it hears',
     ...gray,
+    firstSeed: 2,
     nodes: 2,
     protection: 'pair',
     profile: 'loss',

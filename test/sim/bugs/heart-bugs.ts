@@ -37,6 +37,7 @@ export const heartBugs: readonly Bug[] = [
     rule: 'R2',
     what: 'a heart ends in a restart without asking for a lease that outlasts it',
     seedsMax: 40,
+    firstSeed: 5,
     profile: 'calm',
     heart: () => (input, step) =>
       input.kind === 'hand-over' ? [{ kind: 'may-end', leaseMs: 5000 }] : step(input),
@@ -46,7 +47,7 @@ export const heartBugs: readonly Bug[] = [
     rule: 'R8',
     what: 'a voter that has just started counts the time before its start as silence',
     seedsMax: 200,
-    firstSeed: 48,
+    firstSeed: 64,
     nodes: 3,
     kinds: ['flapping', 'heart killed elsewhere at a round'],
     machines: (machines) => ({
@@ -59,6 +60,7 @@ export const heartBugs: readonly Bug[] = [
     rule: 'R12',
     what: 'resources that continue without a lease also outlive their incarnation',
     seedsMax: 8,
+    firstSeed: 2,
     kinds: ['isolated', 'bad devices'],
     protection: 'lease',
     nodes: 5,
@@ -86,6 +88,7 @@ export const heartBugs: readonly Bug[] = [
     rule: 'R10',
     what: 'processes that ignore SIGTERM are never killed, and the host is not reset',
     seedsMax: 20,
+    firstSeed: 5,
     kinds: ['isolated'],
     heart: () => (input, step) =>
       step(input)
@@ -112,6 +115,7 @@ export const heartBugs: readonly Bug[] = [
     rule: 'P3',
     what: 'heartbeats of the second link are ignored',
     seedsMax: 20,
+    firstSeed: 4,
     profile: 'calm',
     heart: () => (input, step) =>
       input.kind === 'packet' && input.link === 'net1' ? [] : step(input),

@@ -15,6 +15,7 @@ export const lastingBugs: readonly Bug[] = [
     rule: 'crash loop',
     what: 'the first message of each agent begins a new grace',
     ...loops,
+    firstSeed: 3,
     methods: () => [replaceMethod(CrashLoop, 'isOn', () => false)],
   },
   {

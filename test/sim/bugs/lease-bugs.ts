@@ -12,7 +12,7 @@ export const leaseBugs: readonly Bug[] = [
     rule: 'R4',
     what: 'a voter continues to ack an incarnation after its promise not to',
     seedsMax: 300,
-    firstSeed: 66,
+    firstSeed: 77,
     nodes: 3,
     kinds: ['flapping', 'pair cut'],
     methods: () => [neverRefuse('promised')],
@@ -22,6 +22,7 @@ export const leaseBugs: readonly Bug[] = [
     rule: 'R2',
     what: 'the lease counts from the receipt of the ack, not from the sending of the heartbeat',
     seedsMax: 25,
+    firstSeed: 3,
     kinds: ['late, then cut'],
     methods: () => [
       replaceMethod(Lease, 'acked', (acked, [from, incarnation, sequence, sentAt, grantMs]) =>
@@ -109,7 +110,7 @@ export const leaseBugs: readonly Bug[] = [
     rule: 'R15',
     what: 'a voter reports that it has finished with a set while older grants run',
     seedsMax: 300,
-    firstSeed: 53,
+    firstSeed: 72,
     nodes: 6,
     kinds: ['voters change', 'flapping', 'partition', 'late packets'],
     methods: () => [

@@ -16,6 +16,7 @@ export const lossBugs: readonly Bug[] = [
     rule: 'R6',
     what: 'the promise of one voter counts as one of a majority',
     seedsMax: 8,
+    firstSeed: 2,
     kinds: ['one way cut'],
     methods: () => [changeRounds(countForAll)],
   },
@@ -52,6 +53,7 @@ export const lossBugs: readonly Bug[] = [
     rule: 'R7',
     what: 'exclusive resources start elsewhere as if they might overlap',
     seedsMax: 20,
+    firstSeed: 2,
     kinds: ['isolated'],
     methods: () => [
       replaceMethod(ClusterState, 'apply', (apply, [command, index]) =>
@@ -77,6 +79,7 @@ export const lossBugs: readonly Bug[] = [
     rule: 'R7',
     what: 'the resources of a lost node start elsewhere immediately, without waiting for S',
     seedsMax: 20,
+    firstSeed: 2,
     kinds: ['isolated'],
     methods: () => [hurryTakeover(() => true)],
   },

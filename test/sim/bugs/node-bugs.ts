@@ -77,6 +77,7 @@ export const nodeBugs: readonly Bug[] = [
     rule: 'P2',
     what: 'a node takes the readable part of a damaged log for the whole log',
     seedsMax: 8,
+    firstSeed: 3,
     nodes: 3,
     kinds: ['flipped bit after a power cut'],
     methods: () => [replaceMethod(LogFiles, 'replacement', (_replacement, [readable]) => readable)],
@@ -122,6 +123,7 @@ export const nodeBugs: readonly Bug[] = [
     rule: 'R12',
     what: 'a node joins again while resources of its former incarnation still stop',
     seedsMax: 80,
+    firstSeed: 3,
     kinds: ['healed as the lease ends'],
     node: () => {
       let incarnation = 0;
@@ -172,6 +174,7 @@ export const nodeBugs: readonly Bug[] = [
     rule: 'P3',
     what: 'a restarted agent begins a new incarnation although its heart kept the old one',
     seedsMax: 20,
+    firstSeed: 2,
     profile: 'calm',
     node: () => (input, step) => {
       if (input.kind !== 'heart' || input.message.kind !== 'hello') return step(input);
@@ -183,6 +186,7 @@ export const nodeBugs: readonly Bug[] = [
     rule: 'P4',
     what: 'once a stop of an instance was requested, no answer about it arrives any more',
     seedsMax: 30,
+    firstSeed: 3,
     node: () => {
       const deafTo = new Set<InstanceId>();
       const unheard = new Set<number>();
@@ -204,6 +208,7 @@ export const nodeBugs: readonly Bug[] = [
     rule: 'linearizable reads',
     what: 'a node answers from its own state as if it were current, without asking the leader',
     seedsMax: 60,
+    firstSeed: 4,
     methods: () => [replaceMethod(CurrentReads, 'ask', (_ask, [respond]) => respond(true))],
   },
   {

@@ -76,7 +76,7 @@ export const screenBugs: readonly Bug[] = [
   {
     ...twoNodes,
     name: 'why-from-a-cache',
-    firstSeed: 3,
+    firstSeed: 4,
     what: 'the reason of a placement is computed once for each resource',
     kinds: ['power-off'],
     methods: () => [cacheAnswers('why', Number.POSITIVE_INFINITY)],
@@ -135,7 +135,7 @@ export const screenBugs: readonly Bug[] = [
   {
     ...common,
     name: 'downtime-from-the-decision',
-    firstSeed: 2,
+    firstSeed: 5,
     what: 'a downtime counts from the loss of its node, not from the last heartbeat',
     nodes: 3,
     protection: 'none',
@@ -154,7 +154,7 @@ export const screenBugs: readonly Bug[] = [
   {
     ...common,
     name: 'downtime-invented',
-    firstSeed: 6,
+    firstSeed: 7,
     what: 'a downtime begins half a minute before its node was lost',
     nodes: 3,
     protection: 'none',

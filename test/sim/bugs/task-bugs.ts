@@ -25,6 +25,7 @@ export const taskBugs: readonly Bug[] = [
     rule: 'R7',
     what: 'the next run begins as soon as the node of the last one is lost, before that must have stopped it',
     seedsMax: 60,
+    firstSeed: 2,
     hasTasks: true,
     kinds: ['isolated', 'isolated and stuck'],
     methods: () => [
@@ -51,7 +52,7 @@ export const taskBugs: readonly Bug[] = [
     name: 'killed-part-is-done',
     rule: 'P2',
     what: 'a part of a run whose processes were killed counts as done',
-    firstSeed: 28,
+    firstSeed: 42,
     seedsMax: 40,
     hasTasks: true,
     kinds: ['isolated'],
@@ -66,6 +67,7 @@ export const taskBugs: readonly Bug[] = [
     rule: 'P2',
     what: 'a new leader begins with the present time, and forgets what was due during the election',
     seedsMax: 60,
+    firstSeed: 2,
     hasTasks: true,
     kinds: ['all power-off', 'two power-offs'],
     node: () => (input, step) => {
