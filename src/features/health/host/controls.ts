@@ -2,7 +2,7 @@
 
 import { isIPv6 } from 'node:net';
 import { availableParallelism } from 'node:os';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import type { Endpoint, Finding, Question } from '../../../model/health/question.ts';
 import { ask } from '../../../runtime/checks/ask.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
@@ -17,6 +17,9 @@ const REACTION_MS = 250;
 const PROBES = 3;
 /** A host is saturated with more runnable tasks than this for each processor. */
 const RUNNABLE_MAX = 2;
+/** Many tasks may wake up together on an idle host, so the count must stay high in samples that are this far apart. */
+const SAMPLES = 5;
+const SAMPLE_GAP_MS = 15;
 
 type Failed = Finding & { readonly kind: 'failed' };
 type Controlled = Pick<HealthAnswer, 'finding' | 'isSaturated' | 'isVague'>;
@@ -29,8 +32,7 @@ export async function controlled(
 ): Promise<Controlled> {
   const { cause } = finding;
   // Connections are accepted by the kernel, which needs no turn on a processor.
-  const isSaturated =
-    cause === 'no-answer' && runnableTasks() > RUNNABLE_MAX * availableParallelism();
+  const isSaturated = cause === 'no-answer' && (await staysSaturated());
   // A connection that stands proves the way. DNS has none.
   const isUnconnected =
     ['no-connection', 'refused', 'unreachable'].includes(cause) ||
@@ -45,6 +47,14 @@ export async function controlled(
   const text = await ownFault(probe, to, peer !== undefined);
   if (text !== undefined) return { finding: { kind: 'unasked', cause: 'no-route', text } };
   return { finding, isSaturated, isVague: peer !== undefined && !(await isWayOpen(to.host, peer)) };
+}
+
+async function staysSaturated(): Promise<boolean> {
+  for (let sample = 1; runnableTasks() > RUNNABLE_MAX * availableParallelism(); sample += 1) {
+    if (sample === SAMPLES) return true;
+    await pause(SAMPLE_GAP_MS);
+  }
+  return false;
 }
 
 /** How the firewall of this node keeps the question or the answer back. Undefined: nothing is found. */
