@@ -1,4 +1,11 @@
 import type { KnownCase } from './truth/wrong-screens.ts';
 
 /** `npm run sim` counts these wrong screens apart from the failures (docs/dev/simulator.md#known-cases). */
-export const knownCases: readonly KnownCase[] = [];
+export const knownCases: readonly KnownCase[] = [
+  {
+    seed: 260526721,
+    profile: 'night',
+    says: 'but pg does not run on charlie',
+    cause: 'an agent that has restarted after a boot takes a copy without a probe for running',
+  },
+];
