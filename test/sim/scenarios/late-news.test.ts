@@ -297,7 +297,8 @@ describe('a node whose agent works again after many restarts', () => {
     cluster.run(1000);
     expect(isKnownOn(witness)).toBe(false);
     expect(cluster.simulation.waitFor(30_000, () => isKnownOn(leader), 100)).toBe(true);
-    cluster.run(300);
+    // The heart of the witness has the testimony now, but may keep it until its next view, which is due within a second.
+    cluster.run(1300);
     expect(isKnownOn(witness)).toBe(true);
   });
 });
