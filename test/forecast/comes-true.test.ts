@@ -76,8 +76,10 @@ test.each(cases)('$name, without the hosts $hosts', ({ shape, hosts }) => {
   const cluster = new Cluster(shape).start();
   const { after } = forecastOf(cluster, hosts);
   for (const host of hosts) cluster.host(host).powerOff();
-  // A fence device would switch them on again.
+  // A fence device switches them on again, maybe before the last start has ended. They are to stay away.
   cluster.simulation.waitFor(25_000, () => hosts.some((at) => cluster.host(at).powered), 10);
+  for (const host of hosts) if (cluster.host(host).powered) cluster.host(host).powerOff();
+  cluster.run(1000);
   const expected = Object.entries(after).flatMap(([instance, places]) =>
     places.map(({ node, role }) => `${instance} ${role} on ${node}`),
   );
