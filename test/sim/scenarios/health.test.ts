@@ -401,7 +401,11 @@ describe('the brake', () => {
     everywhere({ hasErrors: true });
     cluster.run(15_000);
     port(other).faults = {};
-    cluster.run(600);
+    const isReported = (): boolean =>
+      statusOf(cluster, other).checks?.[0]?.sightings.some((it) => it.result === 'passed') === true;
+    expect(cluster.simulation.waitFor(1000, isReported, 10)).toBe(true);
+    // The owner waits two rounds of 500 ms, and may need one of them for its next check.
+    cluster.run(400);
     everywhere({});
     cluster.run(5000);
     expect(front.starts('vip')).toEqual([]);
