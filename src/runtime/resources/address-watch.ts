@@ -125,7 +125,7 @@ export class AddressWatch {
 
   #take(event: KernelEvent): void {
     if (event.kind === 'missed') {
-      this.#options.onCarrier();
+      this.#options.onNetwork();
       void this.#restoreMissing([...this.#watched.values()]);
       return;
     }

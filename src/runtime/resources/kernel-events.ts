@@ -22,8 +22,8 @@ export type KernelEvent =
 /** Without lines that pass, nothing else would end it after a crash of the agent. */
 const endsWithParent: readonly string[] = ['--pdeathsig', 'KILL'];
 const restartMs = 100;
-/** After its start: it hears everything by then. */
-const settledMs = 100;
+/** `ip` does not say when it has begun to listen, and on a busy host that is late: the state is checked at these times after its start. */
+const checksMs: readonly number[] = [100, 1000, 5000];
 
 /**
  * Runs its arguments, and drops the lines about floating addresses that only repeat an earlier one: each renewal would wake the
@@ -91,7 +91,9 @@ export class KernelEvents {
     child.stderr?.on('data', () => this.#missed());
     this.#prefixes.clear();
     this.#names.clear();
-    setTimeout(() => this.#on({ kind: 'missed' }), settledMs).unref();
+    for (const ms of checksMs) {
+      setTimeout(() => this.#closed || this.#on({ kind: 'missed' }), ms).unref();
+    }
     child.once('error', () => this.#ended());
     child.once('close', () => this.#ended());
   }
