@@ -30,9 +30,9 @@ it('shows a dead service as unknown until its node can report, and doctor finds 
   await active.execOrThrow(['nft', firewall]);
   await active.execOrThrow(['pkill', '-KILL', 'nginx']);
   await expect.poll(() => holdfast(leader, 'status')).toMatch(/ web +unknown /);
-  expect(await holdfast(leader, 'status')).toMatch(
-    new RegExp(`the reports of ${active.name} do not reach|${active.name} is behind`),
-  );
+  await expect
+    .poll(() => holdfast(leader, 'status'))
+    .toMatch(new RegExp(`the reports of ${active.name} do not reach|${active.name} is behind`));
   expect(await holdfast(leader, 'why', 'web')).toContain('has no current reports from there');
   const findings = await holdfast(leader, 'doctor');
   expect(findings).toMatch(
