@@ -8,4 +8,10 @@ export const knownCases: readonly KnownCase[] = [
     says: 'but pg does not run on charlie',
     cause: 'an agent that has restarted after a boot takes a copy without a probe for running',
   },
+  {
+    seed: 260526783,
+    profile: 'night',
+    says: 'but pg does not run on alpha',
+    cause: 'an agent that has restarted after a boot takes a copy without a probe for running',
+  },
 ];
