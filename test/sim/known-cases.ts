@@ -14,4 +14,10 @@ export const knownCases: readonly KnownCase[] = [
     says: 'but pg does not run on alpha',
     cause: 'an agent that has restarted after a boot takes a copy without a probe for running',
   },
+  {
+    seed: 1642016,
+    profile: 'night',
+    says: 'but cache runs on charlie',
+    cause: 'just after a new join, a node omits a copy that has outlived its membership',
+  },
 ];
