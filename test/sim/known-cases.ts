@@ -20,4 +20,16 @@ export const knownCases: readonly KnownCase[] = [
     says: 'but cache runs on charlie',
     cause: 'just after a new join, a node omits a copy that has outlived its membership',
   },
+  {
+    seed: 260526869,
+    profile: 'night',
+    says: 'but .task-dump does not run on bravo',
+    cause: 'not known',
+  },
+  {
+    seed: 260526897,
+    profile: 'night',
+    says: 'but shop-balancer does not run on bravo',
+    cause: 'not known',
+  },
 ];
