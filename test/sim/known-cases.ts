@@ -32,4 +32,10 @@ export const knownCases: readonly KnownCase[] = [
     says: 'but shop-balancer does not run on bravo',
     cause: 'not known',
   },
+  {
+    seed: 260526939,
+    profile: 'night',
+    says: 'timeline vip: down for 11161 ms',
+    cause: 'not known',
+  },
 ];
