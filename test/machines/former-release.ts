@@ -25,6 +25,7 @@ const releases: readonly string[] = [
   '4adcda0e',
   '6d952ebb',
   '816e21c3',
+  '5ab42cbb',
 ];
 
 /** What nodes run before an upgrade: the commits or tags in `HOLDFAST_UPGRADE_FROM`, with commas, or else all releases above. */
