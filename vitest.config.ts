@@ -10,7 +10,11 @@ if (major < 24) {
 }
 
 /** Tests of pure code. */
-const pure = ['test/{core,model,forecast,sim,calendar,import}/**/*.test.ts'];
+const pure = [
+  'test/{core,model,forecast,sim,import}/**/*.test.ts',
+  'test/features/*/{core,tree,calendar,model,node,config}/**/*.test.ts',
+  'test/features/*/{config,model}.test.ts',
+];
 /** Lets `npm test` end and name a test file that hangs. */
 const progress = 'test/progress-note.ts';
 const unit = {

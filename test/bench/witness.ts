@@ -11,10 +11,10 @@ import { nodeId } from '../../src/model/ids.ts';
 import { WriteCheck } from '../../src/runtime/disk/write-check.ts';
 import { floatingIp, TestCluster, webConfig } from '../e2e/cluster.ts';
 import { createWitnessedPair, startWitness } from '../e2e/witnessed-pair.ts';
+import { createLoopbackCluster, directoriesIn } from '../features/witness/loopback-cluster.ts';
 import { Lab } from '../lab/lab.ts';
 import { gapAfter } from '../lab/observation.ts';
 import { projectRoot } from '../lab/project.ts';
-import { createLoopbackCluster, directoriesIn } from '../witness/loopback-cluster.ts';
 import { measurement } from './measurement.ts';
 import { type BenchOptions, eachAge } from './options.ts';
 

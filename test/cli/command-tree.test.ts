@@ -17,7 +17,7 @@ type Trial =
 
 const service = 'the coordination service is a process of its own: test/e2e/coordination.test.ts';
 const discovery =
-  'the discovery service is a process of its own: test/cli/register-service.test.ts';
+  'the discovery service is a process of its own: test/features/services/cli/register-service.test.ts';
 const ssh = 'servers over SSH: test/machines';
 const ownFiles = 'files of this node: test/e2e, test/provision';
 
@@ -37,11 +37,11 @@ const trials: Readonly<Record<string, Trial>> = {
   run: { elsewhere: 'commands on hosts: test/cli/run.test.ts' },
   'task list': { reads: [] },
   'task history': { reads: ['report'] },
-  'task run': { elsewhere: 'a run ends by itself: test/cli/tasks.test.ts' },
+  'task run': { elsewhere: 'a run ends by itself: test/features/tasks/cli/tasks.test.ts' },
   'task resume': { elsewhere: 'as above' },
   'task skip': { elsewhere: 'as above' },
   'task stop': { elsewhere: 'as above' },
-  'import crontab': { elsewhere: 'needs no cluster: test/import/crontab.test.ts' },
+  'import crontab': { elsewhere: 'needs no cluster: test/features/tasks/import/crontab.test.ts' },
   check: { reads: [] },
   apply: { sets: ['-f', 'more.yaml'] },
   simulate: { reads: ['--fail=bravo'] },
@@ -179,7 +179,9 @@ const trials: Readonly<Record<string, Trial>> = {
   'arbiter token': { elsewhere: 'as above' },
   'arbiter remove': { elsewhere: 'as above' },
   'witness add': { elsewhere: ssh },
-  'witness join': { elsewhere: 'a witness has no cluster: test/cli/witness.test.ts' },
+  'witness join': {
+    elsewhere: 'a witness has no cluster: test/features/witness/cli/witness.test.ts',
+  },
   'witness leave': { elsewhere: 'as above' },
   'witness list': { elsewhere: 'as above' },
   'witness run': { elsewhere: 'as above' },

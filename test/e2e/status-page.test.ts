@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { pageHeaders, pageText } from '../../src/features/services/process/page/render-page.ts';
-import { Browser } from '../discovery/page/browser.ts';
-import { type SamplePage, samplePages } from '../discovery/page/sample-pages.ts';
+import { Browser } from '../features/services/process/page/browser.ts';
+import { type SamplePage, samplePages } from '../features/services/process/page/sample-pages.ts';
 import { projectRoot } from '../lab/project.ts';
 
 /** To look at after a change of the page. */

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { browserPackages, prepare } from '../../build/prepare.ts';
 import { colourPaint as paint } from '../../src/screen/paint.ts';
-import { Browser } from '../discovery/page/browser.ts';
+import { Browser } from '../features/services/process/page/browser.ts';
 import type { Host } from '../lab/host.ts';
 import {
   floatingIp,

@@ -1,6 +1,11 @@
 import { startDns } from '../../../src/features/services/process/dns/dns-service.ts';
 import { nodeId } from '../../../src/model/ids.ts';
-import { catalogOf, instance, node, TestView } from '../../discovery/support/catalog.ts';
+import {
+  catalogOf,
+  instance,
+  node,
+  TestView,
+} from '../../features/services/process/support/catalog.ts';
 
 /*
  * dns-server.ts PORT: the DNS part of the discovery service alone, with ten instances of `web`. Answers each message of its parent

@@ -1,8 +1,8 @@
 import { readStat } from '../../../src/features/coordination/client/tree-client.ts';
 import { op } from '../../../src/features/coordination/tree/operations.ts';
 import { textOf, WireReader } from '../../../src/features/coordination/tree/wire.ts';
-import type { Request } from '../../core/tree/requests.ts';
-import type { Answer } from '../../core/tree/test-server.ts';
+import type { Request } from '../../features/coordination/tree/requests.ts';
+import type { Answer } from '../../features/coordination/tree/test-server.ts';
 
 /** Names a session by its id, which is different on each server. */
 export type SessionName = (id: bigint) => string;

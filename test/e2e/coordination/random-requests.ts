@@ -17,7 +17,7 @@ import {
   setAcl,
   setData,
   setWatches,
-} from '../../core/tree/requests.ts';
+} from '../../features/coordination/tree/requests.ts';
 
 /** Watches of one client. ZooKeeper 3.8 keeps only the last kind on a path, so that a client has one kind. */
 export type WatchKind = 'none' | 'once' | 'persistent' | 'recursive';

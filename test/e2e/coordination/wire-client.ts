@@ -6,8 +6,8 @@ import {
   WireReader,
   WireWriter,
 } from '../../../src/features/coordination/tree/wire.ts';
-import type { Request } from '../../core/tree/requests.ts';
-import type { Answer } from '../../core/tree/test-server.ts';
+import type { Request } from '../../features/coordination/tree/requests.ts';
+import type { Answer } from '../../features/coordination/tree/test-server.ts';
 
 const special: ReadonlyMap<number, number> = new Map([
   [op.ping, -2],

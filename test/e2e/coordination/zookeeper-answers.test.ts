@@ -6,8 +6,12 @@ import {
 } from '../../../src/features/coordination/tree/identities.ts';
 import { code, op } from '../../../src/features/coordination/tree/operations.ts';
 import { WireReader } from '../../../src/features/coordination/tree/wire.ts';
-import type { Request } from '../../core/tree/requests.ts';
-import { type Answer, type TestClient, TestServer } from '../../core/tree/test-server.ts';
+import type { Request } from '../../features/coordination/tree/requests.ts';
+import {
+  type Answer,
+  type TestClient,
+  TestServer,
+} from '../../features/coordination/tree/test-server.ts';
 import { answerText } from './answer-text.ts';
 import { RandomRequests, type WatchKind } from './random-requests.ts';
 import { WireClient } from './wire-client.ts';

@@ -4,8 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { RunningService } from '../../coordination/support/running-service.ts';
-import { base64, EtcdClient, type EtcdNode, startNode } from '../../discovery/etcd/etcd-client.ts';
+import { RunningService } from '../../features/coordination/process/support/running-service.ts';
+import {
+  base64,
+  EtcdClient,
+  type EtcdNode,
+  startNode,
+} from '../../features/services/process/etcd/etcd-client.ts';
 import { freePorts } from '../../free-ports.ts';
 
 let directory: string;

@@ -1,0 +1,121 @@
+import { describe, expect, it } from 'vitest';
+import type { Listening } from '../../../src/features/exposed/host/listening.ts';
+import { healthLine } from '../../../src/features/exposed/model/health-line.ts';
+import { watchedServers } from '../../../src/features/exposed/model/watched-servers.ts';
+import type { ExposedPort } from '../../../src/features/exposed/model.ts';
+import type { Service } from '../../../src/features/exposed/node/services.ts';
+import { FarPort } from '../../../src/features/exposed/port/far-port.ts';
+import { OwnPorts } from '../../../src/features/exposed/port/own-ports.ts';
+import { nodeId, resourceId } from '../../../src/model/ids.ts';
+import { configOf } from '../../cli/support/status-fixture.ts';
+
+const address = '192.0.2.10';
+const site = (web = '', more = ''): string => `cluster: shop
+resources:
+  ip: { agent: address, with: { ip: "${address}/24 192.0.2.11/24" } }
+  web: { agent: "systemd:nginx"${web} }
+  db: { agent: "systemd:mariadb" }
+  far: { agent: "systemd:cron" }
+groups:
+  site: { members: [ip, web] }
+rules:
+  - together: { dependent: db, with: ip }
+${more}`;
+const [alpha, beta, gamma] = [nodeId('alpha'), nodeId('beta'), nodeId('gamma')];
+const web = resourceId('web');
+const server = watchedServers(configOf(site())).get(web) ?? expect.fail('web is not watched');
+const service: Service = {
+  server,
+  holder: alpha,
+  addresses: [address],
+  run: 7,
+  observers: [beta, gamma],
+};
+const known: ExposedPort = { address, port: 80, server: web, wasOpen: true, faults: [] };
+
+describe('the watched resources', () => {
+  it.each([
+    [site(), ['web', 'db']],
+    [site(', health: http'), ['db']],
+    [site(', health: off'), ['db']],
+    [site('', 'options: { watch-ports: false }'), []],
+  ])('are those that are placed with an address and have no health (%#)', (text, ids) => {
+    expect([...watchedServers(configOf(text)).keys()]).toEqual(ids);
+  });
+
+  it.each([
+    [address, 80, '80'],
+    ['192.0.2.11', 443, '192.0.2.11:443'],
+    [address, 3306, 'mariadb-admin ping || mysqladmin ping'],
+  ])('get a line for %s port %i that the configuration accepts', (at, port, line) => {
+    expect(healthLine({ address: at, port }, server)).toBe(line);
+    expect(watchedServers(configOf(site(`, health: "${line}"`))).has(web)).toBe(false);
+  });
+});
+
+describe('the holder', () => {
+  const socket = (port: number, waiting = 0, holder = 'nginx.service'): Listening => {
+    return { host: '0.0.0.0', port, holder, waiting };
+  };
+  /** The news after one list a second. */
+  function newsOf(lists: readonly (readonly Listening[])[]): readonly object[] {
+    const own = new OwnPorts(alpha, 0);
+    return lists.map((list, at) => own.listed(service, list, [known], at * 1000)).at(-1) ?? [];
+  }
+  const queues = (...lengths: number[]) => lengths.map((waiting) => [socket(80, waiting)]);
+
+  it('learns a port of the unit that it has seen twice, and none of another program', () => {
+    const list = [socket(80), socket(22, 0, 'ssh.service')];
+    expect(newsOf([list])).toMatchObject([{ kind: 'fine' }]);
+    expect(newsOf([list, list])[0]).toEqual({
+      kind: 'listens',
+      server: web,
+      places: [{ address, port: 80 }],
+    });
+  });
+
+  it('warns of a queue that never shrinks, and not of a busy one', () => {
+    expect(newsOf(queues(1, 1, 2, 2, 2, 9)).at(-1)).toMatchObject({ cause: 'not-accepting' });
+    expect(newsOf(queues(1, 1, 3, 2, 2, 9, 9)).at(-1)).toMatchObject({ kind: 'listens' });
+  });
+
+  it('warns of a server that has closed all its ports, and forgets one port of two', () => {
+    expect(newsOf(Array(6).fill([]))).toMatchObject([{ cause: 'not-listening' }]);
+    expect(newsOf([[socket(443)], [socket(443)]])).toMatchObject([{ places: [{ port: 443 }] }]);
+  });
+});
+
+describe('another node', () => {
+  /** In five minutes with the same reaction. */
+  function course(self: typeof beta, port: ExposedPort, reaction: 'open' | 'dropped' | 'unknown') {
+    const far = new FarPort(self);
+    const result = { asked: 0, firstFaultMs: Infinity };
+    for (let nowMs = 0; nowMs < 300_000; nowMs += 1000) {
+      if (!far.isDue(port, service, nowMs)) continue;
+      far.asked(nowMs);
+      result.asked += 1;
+      const isFault = far.reacted(reaction, port, service, nowMs).some((it) => it.kind === 'fault');
+      if (isFault) result.firstFaultMs = Math.min(result.firstFaultMs, nowMs);
+    }
+    return result;
+  }
+  const database = { ...known, port: 5432 };
+
+  it('asks a database once a minute, and only if it is the first observer', () => {
+    expect(course(beta, database, 'open').asked).toBe(5);
+    expect(course(gamma, database, 'open').asked).toBe(0);
+  });
+
+  it('gives a port up that was never open, without a warning', () => {
+    for (const reaction of ['dropped', 'unknown'] as const) {
+      const closed = { ...database, wasOpen: false };
+      expect(course(beta, closed, reaction)).toEqual({ asked: 3, firstFaultMs: Infinity });
+    }
+  });
+
+  it('reports a fault that lasts, and confirms that of another node immediately', () => {
+    expect(course(beta, database, 'dropped').firstFaultMs).toBe(6000);
+    const faults = [{ node: beta, run: 7, cause: 'dropped' } as const];
+    expect(course(gamma, { ...database, faults }, 'dropped').firstFaultMs).toBe(0);
+  });
+});
