@@ -34,6 +34,7 @@ const startsProcesses: readonly string[] = [
   'src/features/patch/cli/this-host.ts',
   'src/heart/agent-process.ts',
   'src/heart/host-reset.ts',
+  'src/heart/reset-note-file.ts',
   'src/heart/service-manager.ts',
   'src/host/commands/host-command.ts',
   'src/host/journal/systemd-lines.ts',

@@ -6,6 +6,7 @@ import type { NodeDirectories } from '../model/node-directories.ts';
 import type { ChannelToAgent, DiskMessage } from './channel-messages.ts';
 import type { DiskWatch } from './disk-watch.ts';
 import type { WatchdogBond } from './node-watchdog.ts';
+import type { ResetRecord } from './reset-record.ts';
 
 /** What fencing over a shared disk needs of the running heart. */
 export interface DiskHeart {
@@ -16,6 +17,7 @@ export interface DiskHeart {
 export interface DiskLinkOptions {
   readonly directories: NodeDirectories;
   readonly resetHost: (reason: string) => void;
+  readonly resets?: Pick<ResetRecord, 'diskIs'> | undefined;
 }
 
 /** Connects the heart with `DiskWatch`, which is loaded only on a node that a disk can fence, or that fences with one (D7). */

@@ -48,7 +48,6 @@ export class DiskWatch {
   readonly #grantedUntil = new Map<NodeId, Instant>();
   /** Leases from before this instant are unknown: of an earlier heart, or of another set of voters. */
   #knownSince: Instant;
-  #isResetting = false;
   #hasNote: boolean;
   /** What waits for room for the first note. */
   #unsaved: DiskMemory | undefined;
@@ -70,6 +69,7 @@ export class DiskWatch {
     }
     const setting = parseWatchdog(process.env[watchdogVariable]);
     if (typeof setting !== 'object') return;
+    if (note !== undefined) this.#noteDisk(note.memory);
     const { leaseUntil } = options;
     const watchdogMs = setting.timeoutMs;
     this.#guard = new DiskGuard({ memory: note?.memory, watchdogMs, leaseUntil, now });
@@ -119,14 +119,18 @@ export class DiskWatch {
   #perform(effect: DiskGuardEffect): void {
     if (effect.kind === 'remember') {
       this.#store(effect.memory);
+      this.#noteDisk(effect.memory);
       this.#disks.keepOnly(effect.memory.watched?.place.disks ?? []);
     } else if (effect.kind === 'reset-host') {
-      if (!this.#isResetting) journal('error', `heart: resetting this host: ${effect.reason}`);
-      this.#isResetting = true;
       this.#options.resetHost(effect.reason);
     } else {
       void this.#access(effect).then((answer) => this.#driver?.feed(answer));
     }
+  }
+
+  #noteDisk({ watched, isBound }: DiskMemory): void {
+    const disk = watched && { device: watched.place.device, incarnation: watched.incarnation };
+    this.#options.resets?.diskIs(isBound ? disk : undefined);
   }
 
   /** D1: no record without a note, or the next heart would break what the record promises. */

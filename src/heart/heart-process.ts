@@ -28,11 +28,13 @@ import { exitConfig } from './exit-config.ts';
 import { FormerAgent } from './former-agent.ts';
 import { HeartMemoryFile } from './heart-memory.ts';
 import { heartNoteText } from './heart-note-text.ts';
+import { LateStops } from './late-stops.ts';
 import { NetworkMemory } from './network-memory.ts';
 import type { NodeWatchdog } from './node-watchdog.ts';
 import { OutageNotices } from './outage-notices.ts';
 import { PacketBatches } from './packet-batches.ts';
 import { inRealTime } from './real-time.ts';
+import type { ResetRecord } from './reset-record.ts';
 import { takeRestartMark } from './restart-mark.ts';
 import { endRun, raiseRun } from './run-number.ts';
 
@@ -63,6 +65,8 @@ export interface HeartProcessOptions {
   readonly disk: DiskLink;
   /** Resets this host immediately if not everything could be stopped. */
   readonly resetHost: (reason: string) => void;
+  /** Explains a reset to the next boot. */
+  readonly resets: ResetRecord;
 }
 
 /** The heart's machine with its real ports. */
@@ -74,6 +78,7 @@ export class HeartProcess {
   readonly #formerAgent: FormerAgent;
   readonly #deferredWrites = new DeferredWrites();
   readonly #outages: OutageNotices;
+  readonly #stops: LateStops;
   readonly #gate;
   // Renewals and removals cannot wait for a turn on a busy processor.
   readonly #addresses = new Addresses(new IpBatch(inRealTime(['ip'])));
@@ -108,6 +113,7 @@ export class HeartProcess {
     this.#memory = new HeartMemoryFile(directories.run);
     this.#network = new NetworkMemory(directories.run, node.clusterId);
     this.#formerAgent = new FormerAgent(directories.run);
+    this.#stops = new LateStops(options.resets);
     this.#gate = openGates(directories.run);
     this.#outages = new OutageNotices(directories.run, () =>
       this.#driver.feed({ kind: 'outage-ahead' }),
@@ -182,6 +188,7 @@ export class HeartProcess {
       return;
     }
     this.#isStopping = true;
+    this.#stops.because('holdfast was being stopped');
     this.#driver.feed({ kind: 'stop' });
   }
 
@@ -377,9 +384,9 @@ export class HeartProcess {
         return this.#outages.answer();
       case 'reset-host':
         this.#resets = true;
-        journal('error', `heart: resetting this host: ${effect.reason}`);
-        return this.#options.resetHost(effect.reason);
+        return this.#options.resetHost(this.#stops.reason(effect.reason));
       case 'note': {
+        this.#stops.noted(effect.note);
         const line = heartNoteText(effect.note, this.#gateOpen);
         if (effect.note.kind === 'agent-down' && this.#isUseless) return; // It ends, and says so.
         if (line !== undefined) journal(line.urgency, `heart: ${line.text}`);
@@ -403,8 +410,10 @@ export class HeartProcess {
         ...spared.flatMap(processesBelow).map(describeProcess),
         ...standing.map(({ address }) => `address ${address}`),
       ];
+      this.#stops.progress(gate, left);
       this.#driver.feed({ kind: 'put-down-progress', gate, left });
     };
+    this.#stops.signalled(gate, signal);
     // This is asked again and again until all is down: on a busy machine one removal is waited for, not joined by more.
     if (addresses.length > 0 && !this.#isRemoving) {
       this.#isRemoving = true;

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { journal } from '../runtime/journal.ts';
+import type { ResetRecord } from './reset-record.ts';
 
 /** Says how this host is reset immediately; the unit file sets it. */
 export const resetVariable = 'HOLDFAST_RESET';
@@ -12,14 +13,22 @@ export const resetVariable = 'HOLDFAST_RESET';
  */
 export class HostReset {
   readonly #setting: string | undefined;
+  readonly #record: Pick<ResetRecord, 'resets' | 'cannotReset'>;
   #command: ChildProcess | undefined;
+  #isAnnounced = false;
 
-  constructor(setting: string | undefined) {
+  constructor(setting: string | undefined, record: Pick<ResetRecord, 'resets' | 'cannotReset'>) {
     this.#setting = setting;
+    this.#record = record;
   }
 
-  /** Asked again for as long as the host lives. */
+  /** Asked again for as long as the host lives. `reason` follows `alpha reset itself: `. */
   reset(reason: string): void {
+    if (!this.#isAnnounced) {
+      this.#isAnnounced = true;
+      this.#record.resets(reason);
+      journal('error', `heart: resetting this host: ${reason}`);
+    }
     try {
       if (this.#setting === undefined) throw new Error(`${resetVariable} is not set`);
       if (this.#setting.startsWith('[')) this.#run(JSON.parse(this.#setting) as string[]);
@@ -27,6 +36,7 @@ export class HostReset {
     } catch (error) {
       const words = error instanceof Error ? error.message : String(error);
       journal('error', `heart: cannot reset this host (${reason}): ${words}`);
+      this.#record.cannotReset();
     }
   }
 
@@ -34,8 +44,9 @@ export class HostReset {
   #run([program = '', ...args]: readonly string[]): void {
     if (this.#command !== undefined) return;
     const command = spawn(program, args, { stdio: 'ignore', detached: true });
-    const over = (): void => {
+    const over = (end: Error | number | null): void => {
       this.#command = undefined;
+      if (end !== 0 && end !== null) this.#record.cannotReset();
     };
     command.once('error', over);
     command.once('exit', over);

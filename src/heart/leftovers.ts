@@ -9,6 +9,8 @@ import { openGates } from '../runtime/gate/open-gates.ts';
 import { journal } from '../runtime/journal.ts';
 import { Clock } from '../runtime/time/clock.ts';
 import { HeartMemoryFile } from './heart-memory.ts';
+import { LateStops } from './late-stops.ts';
+import type { ResetRecord } from './reset-record.ts';
 
 /** Between two looks how far a put-down has come. */
 const askMs = 25;
@@ -23,10 +25,12 @@ const askMs = 25;
 export class Leftovers {
   readonly #runDirectory: string;
   readonly #resetHost: (reason: string) => void;
+  readonly #stops: LateStops;
   readonly #clock = new Clock();
   #areDown = false;
 
-  constructor(runDirectory: string, resetHost: (reason: string) => void) {
+  constructor(runDirectory: string, resetHost: (reason: string) => void, resets: ResetRecord) {
+    this.#stops = new LateStops(resets);
     this.#runDirectory = runDirectory;
     this.#resetHost = resetHost;
   }
@@ -39,6 +43,7 @@ export class Leftovers {
     const leaseUntil = runsUntil(memory) ?? now;
     if (!isLast && now < leaseUntil) return;
     journal('warning', 'heart: stopping all resources: no process holds the lease');
+    this.#stops.because('holdfast could not start again');
     await this.#putDown(memory, leaseUntil);
     this.#areDown = true;
   }
@@ -60,9 +65,12 @@ export class Leftovers {
     ];
     while (gate.incarnation !== undefined) {
       for (const action of actions) {
-        if (action.kind === 'reset') this.#resetHost(action.reason);
+        if (action.kind === 'reset') this.#resetHost(this.#stops.reason(action.reason));
         if (action.kind !== 'put-down') continue;
-        gate.progress(incarnation, this.#signal(memory, action.signal), this.#clock.now());
+        const left = this.#signal(memory, action.signal);
+        this.#stops.signalled(incarnation, action.signal);
+        this.#stops.progress(incarnation, left);
+        gate.progress(incarnation, left, this.#clock.now());
       }
       await pause(askMs);
       actions = gate.check(this.#clock.now(), leaseUntil, selfStopMs);

@@ -10,9 +10,12 @@ import { DiskLink } from './disk-link.ts';
 import { exitConfig } from './exit-config.ts';
 import { HeartProcess } from './heart-process.ts';
 import { HostReset, resetVariable } from './host-reset.ts';
+import { kernelLogVariable, logInKernel } from './kernel-log.ts';
 import { Leftovers } from './leftovers.ts';
 import { NodeWatchdog } from './node-watchdog.ts';
 import { becomeRealTime, inOrdinaryTime } from './real-time.ts';
+import { ResetNoteFile } from './reset-note-file.ts';
+import { ResetRecord } from './reset-record.ts';
 import { nextRun } from './run-number.ts';
 import { ServiceManager } from './service-manager.ts';
 import { holdAlone } from './sole-heart.ts';
@@ -33,13 +36,17 @@ async function main(): Promise<void> {
   mkdirSync(directories.run, { recursive: true, mode: 0o755 });
   keepJournal(directories.run, 'heart');
   await holdAlone(directories.run);
-  const hostReset = new HostReset(process.env[resetVariable]);
-  const leftovers = new Leftovers(directories.run, (reason) => hostReset.reset(reason));
-  const disk = new DiskLink({ directories, resetHost: (reason) => hostReset.reset(reason) });
+  const resets = new ResetRecord(new ResetNoteFile(directories.state), (line) =>
+    logInKernel(process.env[kernelLogVariable], line),
+  );
+  const hostReset = new HostReset(process.env[resetVariable], resets);
+  const resetHost = (reason: string): void => hostReset.reset(reason);
+  const leftovers = new Leftovers(directories.run, resetHost, resets);
+  const disk = new DiskLink({ directories, resetHost, resets });
   await disk.resume();
-  const watchdog = new NodeWatchdog(directories.run, disk);
+  const watchdog = new NodeWatchdog(directories.run, disk, resets);
   try {
-    await begin(directories, hostReset, leftovers, watchdog, disk);
+    await begin(directories, hostReset, resets, leftovers, watchdog, disk);
   } catch (error) {
     const isLast = exitCodeOf(error) === exitConfig;
     await leftovers.end(isLast);
@@ -51,6 +58,7 @@ async function main(): Promise<void> {
 async function begin(
   directories: NodeDirectories,
   hostReset: HostReset,
+  resets: ResetRecord,
   leftovers: Leftovers,
   watchdog: NodeWatchdog,
   disk: DiskLink,
@@ -70,6 +78,7 @@ async function begin(
     },
     onStopped: () => manager.end(),
     resetHost: (reason) => hostReset.reset(reason),
+    resets,
     watchdog,
     disk,
   });

@@ -3,12 +3,15 @@ import { join } from 'node:path';
 import { parseWatchdog } from '../model/watchdog.ts';
 import { journal } from '../runtime/journal.ts';
 import { Watchdog, WatchdogError } from '../runtime/watchdog/watchdog.ts';
+import type { ResetRecord } from './reset-record.ts';
 
 /** What fencing over a shared disk has promised to other nodes about the watchdog. */
 export interface WatchdogBond {
   mayFeed(): boolean;
   mayDisarm(): boolean;
 }
+
+type WatchdogRecord = Pick<ResetRecord, 'watchdogIs' | 'watchdogFed'>;
 
 const noBond: WatchdogBond = { mayFeed: () => true, mayDisarm: () => true };
 
@@ -20,11 +23,13 @@ const noBond: WatchdogBond = { mayFeed: () => true, mayDisarm: () => true };
 export class NodeWatchdog {
   readonly #note: string;
   readonly #bond: WatchdogBond;
+  readonly #record: WatchdogRecord | undefined;
   #open: Watchdog | undefined;
   /** The setting of a device that is armed at the first feed that is permitted. */
   #waiting: string | undefined;
 
-  constructor(runDirectory: string, bond: WatchdogBond = noBond) {
+  constructor(runDirectory: string, bond: WatchdogBond = noBond, record?: WatchdogRecord) {
+    this.#record = record;
     this.#bond = bond;
     this.#note = join(runDirectory, 'watchdog');
   }
@@ -43,11 +48,15 @@ export class NodeWatchdog {
     this.#open = setting === undefined ? undefined : Watchdog.open(setting);
     if (this.#noted() !== setting?.device) this.#letGoNoted();
     if (setting !== undefined) this.#write(setting.device);
+    this.#record?.watchdogIs(setting);
   }
 
   feed(): void {
     if (this.#waiting !== undefined) this.arm(this.#waiting);
-    else if (this.#bond.mayFeed()) this.#open?.feed();
+    else if (this.#bond.mayFeed()) {
+      this.#open?.feed();
+      this.#record?.watchdogFed();
+    }
   }
 
   /** See `Watchdog.leave`. */
@@ -57,7 +66,10 @@ export class NodeWatchdog {
     try {
       watchdog?.leave(leaseMs);
     } catch (error) {
-      if (this.#bond.mayDisarm()) throw error;
+      if (this.#bond.mayDisarm()) {
+        this.#record?.watchdogIs(undefined);
+        throw error;
+      }
       watchdog?.countAgain();
       const words = error instanceof Error ? error.message : String(error);
       journal(
@@ -75,6 +87,7 @@ export class NodeWatchdog {
         'heart: the watchdog resets this host unless holdfast starts again: the cluster does not know that its resources have stopped, and relies on the fence disk',
       );
     }
+    this.#record?.watchdogIs(undefined);
     if (this.#open === undefined) return this.#letGoNoted();
     this.#open.disarm();
     this.#open = undefined;

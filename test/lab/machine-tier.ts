@@ -20,9 +20,10 @@ const pollMs = 20;
 const shutdownName = 'systemd-shutdow';
 const path = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** What resets the host instead of the machine, or of nothing where the kernel has no /proc/sysrq-trigger. */
+/** A reset and its reason must reach neither the kernel of the machine nor its log. */
 const resetDropIn = `[Service]
 Environment='HOLDFAST_RESET=["/bin/sh","-c","echo b > /run/lab/sysrq"]'
+Environment=HOLDFAST_KERNEL_LOG=/run/lab/kmsg
 `;
 
 /**

@@ -69,6 +69,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/heart/former-agent.ts': 2,
   'src/heart/heart-memory.ts': 9,
   'src/heart/host-reset.ts': 3,
+  'src/heart/kernel-log.ts': 3,
   'src/heart/main.ts': 1,
   'src/heart/network-memory.ts': 3,
   'src/heart/node-watchdog.ts': 4,

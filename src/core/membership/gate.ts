@@ -134,7 +134,7 @@ export class Gate {
       resetAt = latest(addMs(now, resetAgainMs), addMs(latest(leaseUntil, now), selfStopMs));
       if (now >= leaseUntil) {
         this.#failed = true;
-        actions.push({ kind: 'reset', reason: describe(state) });
+        actions.push({ kind: 'reset', reason: notStoppedText(state.left) });
       }
     }
     this.#state = { ...state, resetAt, askAt: askAgain(now, state.killAt) };
@@ -175,11 +175,8 @@ function askAgain(now: Instant, killAt: Instant): Instant {
 /** The rest is only counted: a node may have hundreds of addresses. */
 const namedMax = 5;
 
-function describe(closing: Closing): string {
-  const { left } = closing;
-  const more =
-    left === undefined || left.length <= namedMax ? '' : ` and ${left.length - namedMax} more`;
-  const what =
-    left === undefined ? 'no report' : `still there: ${left.slice(0, namedMax).join(', ')}${more}`;
-  return `incarnation ${closing.incarnation} could not be stopped in time (${what})`;
+/** `left`: the processes and addresses that are still there; undefined: there was no report. */
+export function notStoppedText(left: readonly string[] = ['its resources']): string {
+  const more = left.length <= namedMax ? '' : ` and ${left.length - namedMax} more`;
+  return `${left.slice(0, namedMax).join(', ')}${more} did not stop in time`;
 }

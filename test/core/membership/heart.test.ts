@@ -301,7 +301,7 @@ describe('Heart: lease and gate', () => {
     expect(kill?.at).toBeCloseTo(endedAt + 250, 0);
     const [reset] = effects(host, 'reset-host');
     expect(reset?.at).toBeCloseTo(endedAt + 500, 0);
-    expect(reset?.effect.reason).toContain('incarnation 1');
+    expect(reset?.effect.reason).toContain('did not stop in time');
     // After a failed put-down nothing keeps the watchdog quiet.
     expect(effects(host, 'feed-watchdog').filter(({ at }) => at > endedAt)).toEqual([]);
   });
