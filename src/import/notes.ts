@@ -16,11 +16,15 @@ export interface Note {
   readonly also?: readonly number[];
   /** The file with these lines, where the original has several. */
   readonly file?: string;
+  /** The result does not work like the original until the user has decided or done something. */
+  readonly needsDecision?: true | undefined;
 }
 
 /** Something with a line of its own in the original. */
 interface Lined {
   readonly line: number;
+  /** Undefined: the file that is imported. */
+  readonly file?: string | undefined;
 }
 
 /** `line 4`, `lines 4, 9`, `alpha.conf, line 4`; undefined without a line. */
@@ -55,7 +59,7 @@ export class Notes {
 
   /** Notes about a place of the new configuration, which comes from this element. */
   at(element: Lined | undefined, ...path: readonly string[]): Place {
-    return new Place(this, path, element?.line);
+    return new Place(this, path, element);
   }
 }
 
@@ -63,21 +67,21 @@ export class Notes {
 export class Place {
   readonly path: readonly string[];
   readonly #notes: Notes;
-  readonly #line: number | undefined;
+  readonly #origin: Lined | undefined;
 
-  constructor(notes: Notes, path: readonly string[], line: number | undefined) {
+  constructor(notes: Notes, path: readonly string[], origin: Lined | undefined) {
     this.path = path;
     this.#notes = notes;
-    this.#line = line;
+    this.#origin = origin;
   }
 
   /** The same place, for a part with its own line. */
   from(part: Lined | undefined): Place {
-    return this.line(part?.line);
+    return part === undefined ? this : new Place(this.#notes, this.path, part);
   }
 
   line(line: number | undefined): Place {
-    return line === undefined ? this : new Place(this.#notes, this.path, line);
+    return line === undefined ? this : new Place(this.#notes, this.path, { line });
   }
 
   adapted(text: string): void {
@@ -88,6 +92,11 @@ export class Place {
     this.#add('left-out', text);
   }
 
+  /** A note that the summary shows first and in full. */
+  decide(text: string, kind: 'adapted' | 'left-out' = 'adapted'): void {
+    this.#add(kind, text, { needsDecision: true });
+  }
+
   /** Takes over the description of an element and the comments beside it. */
   describe({ attributes, comments = [] }: Described): void {
     const texts = [...comments, attributes.description ?? ''];
@@ -96,7 +105,9 @@ export class Place {
     }
   }
 
-  #add(kind: NoteKind, text: string): void {
-    this.#notes.add({ path: this.path, kind, text, line: this.#line });
+  #add(kind: NoteKind, text: string, more: Pick<Note, 'needsDecision'> = {}): void {
+    const { line, file } = this.#origin ?? {};
+    const place = file === undefined ? { line } : { line, file };
+    this.#notes.add({ path: this.path, kind, text, ...place, ...more });
   }
 }
