@@ -284,6 +284,8 @@ export interface OrderRule {
   readonly symmetrical: boolean;
   readonly firstAction?: RuleAction;
   readonly thenAction?: RuleAction;
+  /** False, only in a rule that is not symmetrical: if both stop anyway, `then` stops first. Since feature level 15. */
+  readonly restart?: false | undefined;
   /** Any: one copy of the first is enough. */
   readonly require?: 'all' | 'any';
 }

@@ -1,5 +1,6 @@
 import { type ClusterConfig, INFINITY_SCORE, type ResourceConfig, type Rule } from './config.ts';
 import type { ResourceId } from './ids.ts';
+import { isIndependent, neededMembers } from './independent-members.ts';
 import { ruleSentence } from './rule-text.ts';
 import { addressesOf, isWarm, serversOf } from './warm-standby.ts';
 
@@ -22,15 +23,16 @@ export function relationsOf({ resources, rules }: Configured): readonly Relation
   return [...resources.flatMap(groupRelations), ...rules.flatMap(ruleRelations)];
 }
 
-/** Each member follows the one before it; the addresses of a warm standby come last. */
+/** Each member follows the one that it needs; the addresses of a warm standby come last. */
 function groupRelations(resource: ResourceConfig): readonly Relation[] {
   if (resource.kind === 'clone') return groupRelations(resource.of);
   if (resource.kind !== 'group') return [];
   const members = isWarm(resource)
     ? [...serversOf(resource), ...addressesOf(resource)]
     : resource.members;
-  return members.slice(1).flatMap(({ id: dependent }, i) => {
-    const primary = members[i]?.id;
+  const needed = neededMembers(members, (member) => isIndependent(member, resource));
+  return members.flatMap(({ id: dependent }, i) => {
+    const primary = needed[i]?.id;
     if (primary === undefined) return [];
     const text = `${dependent} starts after ${primary}, on the same node (group ${resource.id})`;
     return [{ dependent, primary, kind: 'needs', text, rule: undefined }];

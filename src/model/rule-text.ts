@@ -120,6 +120,9 @@ function orderSentence(rule: OrderRule): string {
   const { first, then } = rule;
   if (rule.strength === 'serialize') return `${first} and ${then} never start at the same time`;
   const any = rule.require === 'any' ? 'one copy of ' : '';
+  if (rule.restart === false) {
+    return `${any}${first} starts before ${then}; ${then} keeps running without ${first}, and stops first if both stop`;
+  }
   if (firstAction === 'start' && thenAction === 'start') {
     const back = rule.symmetrical ? `; ${then} stops before ${first}` : '';
     return `${any}${first} starts before ${then}${back}${togetherText(rule)}`;

@@ -192,6 +192,7 @@ class RuleOrder extends RuleCommand {
     optional: switchFlag('only if both start or stop anyway'),
     serialize: switchFlag('any order, but never at the same time'),
     'start-only': switchFlag('do not order the stops'),
+    'no-restart': switchFlag('the second keeps running while the first restarts or is stopped'),
     require: option({
       description: 'of a clone: wait for all copies, or for one',
       options: ['all', 'any'] as const,
@@ -207,6 +208,7 @@ class RuleOrder extends RuleCommand {
       optional: flags.optional || undefined,
       serialize: flags.serialize || undefined,
       symmetrical: flags['start-only'] ? false : undefined,
+      restart: flags['no-restart'] ? false : undefined,
       require: flags.require,
       id: flags.id,
     });

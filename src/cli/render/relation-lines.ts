@@ -83,8 +83,12 @@ function insideLinks(
   const resource = resourceById({ resources }, id);
   if (direction === 'dependents') {
     const parts = resource === undefined ? [] : partsOf(resource);
-    // The others of a group hang on the first.
-    return parts.slice(0, 1).map((other) => ({ other, texts: [`a part of ${id}`] }));
+    // The other members of a group hang on the one that they need.
+    const inner =
+      resource?.kind === 'group' ? relationsOf({ resources: [resource], rules: [] }) : [];
+    return parts
+      .filter((part) => !inner.some(({ dependent }) => dependent === part))
+      .map((other) => ({ other, texts: [`a part of ${id}`] }));
   }
   const whole = holderOf(id, resources);
   return whole === undefined ? [] : [{ other: whole, texts: [`${id} is a part of ${whole}`] }];

@@ -1,8 +1,9 @@
 import type { OrderRule, ResourceSetConfig, Rule } from '../../model/config.ts';
 import type { ResourceId } from '../../model/ids.ts';
+import { neededMembers } from '../../model/independent-members.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { Situation } from './situation.ts';
-import type { Instance, Part, Unit } from './units.ts';
+import type { Instance, Part, Span, Unit } from './units.ts';
 
 /** A dependency: `then` needs `first`. Rules that only order actions if both exist are left to the policy. */
 export interface Link {
@@ -83,11 +84,24 @@ export function firstsOf(link: Link, then: Instance, node: number): readonly Ins
   }
 }
 
+/** For each part of a unit the one that it needs, if any. */
+export function neededParts({ parts }: Unit): readonly (Part | undefined)[] {
+  return neededMembers(parts, ({ settings }) => settings.independent === true);
+}
+
+/** Whether an order between these counts. Within a unit the order of its parts is sufficient, unless some are independent. */
+export function canBeOrdered(first: Span, then: Span): boolean {
+  if (first.unit !== then.unit) return true;
+  const areMembers = first.from === first.to && then.from === then.to;
+  return areMembers && first.unit.parts.some(({ settings }) => settings.independent === true);
+}
+
 function groupLinks(unit: Unit): readonly Link[] {
   const group = unit.group;
   if (group === undefined) return [];
+  const needed = neededParts(unit);
   return unit.parts.flatMap((then): readonly Link[] => {
-    const first = unit.parts[then.position - 1];
+    const first = needed[then.position];
     if (first === undefined) return [];
     const reason: Reason = {
       rule: 'group',
@@ -99,20 +113,26 @@ function groupLinks(unit: Unit): readonly Link[] {
   });
 }
 
-/**
- * A group has started with its last member, and starts with its first. Within a unit the order of its parts is
- * sufficient.
- */
+/** A group has started with the members that no other needs, and starts with those that need no other. */
 function ruleLink(situation: Situation, rule: Order): readonly Link[] {
   const before = situation.spans.get(rule.first);
   const after = situation.spans.get(rule.then);
-  const first = before?.unit.parts[before.to];
-  const then = after?.unit.parts[after.from];
-  if (before === undefined || after === undefined || before.unit === after.unit) return [];
-  if (first === undefined || then === undefined) return [];
+  if (before === undefined || after === undefined || !canBeOrdered(before, after)) return [];
+  const firsts = partsIn(before).filter(
+    (it) => it.position === before.to || it.settings.independent,
+  );
+  const needed = neededParts(after.unit);
+  const thens = partsIn(after).filter((it) => it.position === after.from || !needed[it.position]);
   const { symmetrical } = rule;
   const reason = orderReason(rule);
-  return [{ first, then, symmetrical, scope: scopeOf(before.unit, after.unit), reason }];
+  const scope = scopeOf(before.unit, after.unit);
+  return firsts.flatMap((first) =>
+    thens.map((then) => ({ first, then, symmetrical, scope, reason })),
+  );
+}
+
+function partsIn({ unit, from, to }: Span): readonly Part[] {
+  return unit.parts.slice(from, to + 1);
 }
 
 function orderReason(rule: Order): Reason {

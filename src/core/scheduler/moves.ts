@@ -2,6 +2,7 @@ import type { InstanceId } from '../../model/ids.ts';
 import type { Contribution, Snapshot, Wish } from '../../model/plan.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { InstanceStatus } from '../../model/status.ts';
+import { isLeftOut, leadOf } from './group-leads.ts';
 import { placesOf } from './places.ts';
 import type { Decision, PolicyPlacement } from './policy/decision.ts';
 import { INFINITE } from './policy/scores.ts';
@@ -51,8 +52,9 @@ export function judgeMoves(
 
 function hindrance(situation: Situation, unit: Unit, node: number): Reason | undefined {
   if (unit.clone !== undefined) return { rule: 'runs-everywhere', resource: unit.id };
+  const lead = leadOf(situation, unit);
   for (const part of unit.parts) {
-    const own = part.frozen ?? (part.position === 0 ? part.intended : undefined);
+    const own = part.frozen ?? (part === lead ? part.intended : undefined);
     if (own !== undefined) return own;
   }
   return situation.nodes[node]?.refusal;
@@ -70,10 +72,12 @@ function whyNotStaying(
   );
   if (runsThere) return undefined;
   const now = ask(snapshot, [move]);
-  const goesElsewhere = placementsOf(move, now).find(({ node }) => node !== move.wish.to);
+  const goesElsewhere = placementsOf(situation, move, now).find(
+    ({ node }) => node !== move.wish.to,
+  );
   if (goesElsewhere !== undefined) return barOf(move, now, goesElsewhere);
   const then = ask(asIfDone(snapshot, situation, now), []);
-  for (const placement of placementsOf(move, then)) {
+  for (const placement of placementsOf(situation, move, then)) {
     if (placement.node === move.wish.to) continue;
     const reason =
       barOf(move, then, placement) ?? leavingRule(placement) ?? ruleAgainst(move, then, placement);
@@ -82,8 +86,14 @@ function whyNotStaying(
   return undefined;
 }
 
-function placementsOf({ unit }: GrantedMove, { placements }: Decision): readonly PolicyPlacement[] {
-  const primitives = new Set<string>(unit.parts.map(({ primitive }) => primitive.id));
+function placementsOf(
+  situation: Situation,
+  { unit }: GrantedMove,
+  { placements }: Decision,
+): readonly PolicyPlacement[] {
+  const lead = leadOf(situation, unit);
+  const moving = unit.parts.filter((part) => part === lead || !isLeftOut(situation, part));
+  const primitives = new Set<string>(moving.map(({ primitive }) => primitive.id));
   return placements.filter(({ resource }) => primitives.has(resource));
 }
 

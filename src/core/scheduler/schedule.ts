@@ -165,7 +165,9 @@ function judgeMove(
   }
   const refused = considered.answer.moves.find((move) => move.wish.id === wish.id);
   if (refused?.kind === 'refused') return hopeless(wish, refused.reason);
-  const first = instances[0];
+  const counts = (instance: Instance): boolean =>
+    wanted.includes(instance) || !partOf(situation, instance).settings.independent;
+  const first = instances.find(counts) ?? instances[0];
   const verdict = first && verdicts[first.index];
   if (verdict === undefined || verdict.reason.rule === 'waits-for-probe') return undefined;
   if (verdict.node === to) return undefined;

@@ -17,6 +17,7 @@ import { complete } from '../settings/setting.ts';
 import { writesSharedData } from '../shared-data.ts';
 import { parseShallow, tooDeepText } from '../yaml-depth.ts';
 import { refuseHealth } from './check-health.ts';
+import { checkIndependent } from './check-independent.ts';
 import { checkLeaseLost, sectionOf } from './check-lease-lost.ts';
 import { checkWarmStandby } from './check-warm-standby.ts';
 import type { ConfigProblem } from './config-problem.ts';
@@ -201,6 +202,7 @@ function readWhole(
   const defaults = readDefaults(top.defaults, root);
   const { resources, names, templates } = readResources(top, defaults, root);
   checkWarmStandby(resources, root);
+  checkIndependent(resources, defaults, root);
   const fencing = readFencing(top.fencing, root);
   const tags = readTags(top.tags, names, root);
   const rules = readRules(top.rules, names, resources, root);

@@ -59,6 +59,9 @@ export function readOrder(body: unknown, place: Place, names: ResourceNames): Ru
   const symmetrical = fields.symmetrical ?? strength !== 'serialize';
   const shared = { strength, symmetrical };
   if (!checkSides(body, ['first', 'then'], place)) return undefined;
+  for (const key of ['sets', 'optional', 'serialize', 'symmetrical'] as const) {
+    if (fields[key] !== undefined) refuseRestart(fields, `\`${key}\``, place);
+  }
   if (fields.sets !== undefined) {
     if (fields.require !== undefined) {
       place.in('require').addKey('belongs in the sets');
@@ -71,6 +74,9 @@ export function readOrder(body: unknown, place: Place, names: ResourceNames): Ru
   const first = readActionPart(fields.first, place.in('first'), names);
   const then = readActionPart(fields.then, place.in('then'), names);
   checkDifferent(first.resource, then.resource, place.in('then'));
+  if ([first, then].some(({ word = 'start' }) => word !== 'start')) {
+    refuseRestart(fields, 'an action other than start', place);
+  }
   const words = ['order', first.word, first.resource, then.word, then.resource];
   return {
     kind: 'order',
@@ -78,6 +84,7 @@ export function readOrder(body: unknown, place: Place, names: ResourceNames): Ru
     first: first.resource,
     then: then.resource,
     ...shared,
+    ...(fields.restart === false ? { symmetrical: false, restart: false } : {}),
     ...(first.word === undefined ? {} : { firstAction: first.word }),
     // A name alone is a start, whatever is said of the other.
     ...(then.word === undefined && first.word === undefined
@@ -85,6 +92,15 @@ export function readOrder(body: unknown, place: Place, names: ResourceNames): Ru
       : { thenAction: then.word ?? 'start' }),
     ...(fields.require === undefined ? {} : { require: fields.require }),
   };
+}
+
+function refuseRestart(
+  { restart }: FieldsOf<typeof ruleShapes.order>,
+  other: string,
+  place: Place,
+): void {
+  if (restart === undefined) return;
+  place.in('restart').addKey(`\`restart\` cannot be combined with ${other}`);
 }
 
 function readStrength(

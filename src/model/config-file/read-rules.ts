@@ -1,4 +1,5 @@
 import type { OrderRule, ResourceConfig, Rule } from '../config.ts';
+import { isIndependent } from '../independent-members.ts';
 import { partsOf } from '../resource-settings.ts';
 import { describe, isRecord, reportUnknownKey } from './fields.ts';
 import type { Place } from './findings.ts';
@@ -122,7 +123,9 @@ function addParts(resource: ResourceConfig, sequence: Sequence): void {
   for (const part of partsOf(resource)) {
     follow(sequence, last, `begin ${part.id}`);
     addParts(part, sequence);
-    last = `end ${part.id}`;
+    if (resource.kind === 'group' && isIndependent(part, resource)) {
+      follow(sequence, `end ${part.id}`, `end ${id}`);
+    } else last = `end ${part.id}`;
   }
   follow(sequence, last, `end ${id}`);
 }

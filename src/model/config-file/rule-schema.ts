@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { RoleWord, RuleAction } from '../config.ts';
-import { flag, name, role, SCORE_MAX, type ShapeOf, when } from './shape-parts.ts';
+import { flag, name, role, SCORE_MAX, type ShapeOf, since, when } from './shape-parts.ts';
 
 export interface AttributeScore {
   readonly attribute: string;
@@ -62,6 +62,7 @@ export interface OrderFields {
   readonly optional: boolean;
   readonly serialize: boolean;
   readonly symmetrical: boolean;
+  readonly restart: boolean;
   readonly require: 'all' | 'any';
   readonly id: string;
 }
@@ -126,6 +127,10 @@ export const ruleShapes: RuleShapes = {
     optional: flag('only when both start or stop anyway'),
     serialize: flag('in any order, and never at the same time'),
     symmetrical: flag('false: stopping has no order'),
+    restart: z.boolean().meta({
+      description: 'false: the second keeps running while the first restarts or is stopped',
+      ...since(15),
+    }),
     require: requireShape,
     id: ruleId,
   },

@@ -121,7 +121,9 @@ function orderBody(rule: OrderRule | OrderSetsRule): Plain {
       ...(isPair ? {} : { sets: rule.sets.map(setBody) }),
       ...unless('optional', rule.strength === 'optional', false),
       ...unless('serialize', rule.strength === 'serialize', false),
-      ...unless('symmetrical', rule.symmetrical, rule.strength !== 'serialize'),
+      ...(isPair && rule.restart === false
+        ? { restart: false }
+        : unless('symmetrical', rule.symmetrical, rule.strength !== 'serialize')),
       ...(isPair ? unless('require', rule.require, undefined) : {}),
       ...unless('id', rule.id, madeId(['order', ...words])),
     },

@@ -52,6 +52,14 @@ export const resourceSettings = {
     pacemaker: 'critical',
     means: '`false`: its failures do not move the resources that are placed with it',
   },
+  independent: {
+    type: 'flag',
+    default: false,
+    omitted: true,
+    since: 15,
+    means:
+      '`true`: the later members of its group do not wait for it, and keep running while it restarts or is stopped ([more](#independent-members))',
+  },
   needs: {
     choice: ['nothing', 'quorum', 'fencing', 'unfencing'],
     pacemaker: 'requires',

@@ -29,7 +29,7 @@ import { World } from './world.ts';
  *   lose|down|leave|join|leaving|stay alpha
  *   behind alpha, caught-up alpha          the leader's mark; its cause is the disk
  *   option maintenance|opt-in|no-maintenance, option stickiness 0, option shutdown-lock 60
- *   primitive web [address] [restarts=1] [never-forgets] [stickiness=5] [priority=1] [stopped] [unmanaged] [maintenance] [on-fail=stop]
+ *   primitive web [address] [restarts=1] [never-forgets] [stickiness=5] [priority=1] [stopped] [unmanaged] [maintenance] [independent] [on-fail=stop]
  *   group site ip web [stopped …]          of primitives given before
  *   clone proxies proxy [max=2] [per-node=2] [together] [unique] [promotable] [keep-promoted] [replace-after=60]     of a primitive or group given before
  *   set web stopped …            changes the meta of a resource; `set web` alone takes that back
@@ -37,7 +37,7 @@ import { World } from './world.ts';
  *   delete web
  *   prefer ID web alpha SCORE    location; SCORE may be inf or -inf
  *   with ID web ip SCORE [NAME]  colocation: web with ip, or on a node with the same value of an attribute
- *   order ID ip web [optional] [one-way]
+ *   order ID ip web [optional] [one-way] [no-restart]
  *   drop ID                      removes a rule
  *   outside web alpha            it runs there, and nobody told the cluster
  *   capacity alpha memory=4 …    what a node has; `uses web memory=2` what a resource takes; `option placement utilization`
@@ -372,6 +372,7 @@ export class Script {
       then,
       strength: words.includes('optional') ? 'optional' : 'mandatory',
       symmetrical: !words.includes('one-way'),
+      ...(words.includes('no-restart') ? { symmetrical: false, restart: false } : {}),
     });
   }
 
@@ -506,6 +507,7 @@ function metaOf(words: readonly string[]): MetaConfig {
     ...(words.includes('unmanaged') ? { managed: false } : {}),
     ...(words.includes('maintenance') ? { maintenance: true } : {}),
     ...(words.includes('migrate') ? { migrate: true } : {}),
+    ...(words.includes('independent') ? { independent: true } : {}),
     priority: number('priority'),
     stickiness: number('stickiness'),
     restarts: number('restarts'),

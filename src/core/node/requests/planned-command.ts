@@ -235,15 +235,12 @@ function otherNode(resource: ResourceId, context: NodeContext): NodeId | undefin
     config === undefined
       ? undefined
       : (warmGroupOf(config, resource) ?? resourceById(config, resource));
-  const first =
-    found?.kind === 'group'
-      ? placedMembers(found)[0]?.id
-      : found?.kind === 'primitive'
-        ? found.id
-        : undefined;
-  const assignment = planNow(context)?.plan.assignments.find(
-    (item) => item.instance === String(first),
-  );
+  const members =
+    found?.kind === 'group' ? placedMembers(found) : found?.kind === 'primitive' ? [found] : [];
+  const all = planNow(context)?.plan.assignments ?? [];
+  const own = members.flatMap(({ id }) => all.find((item) => item.instance === String(id)) ?? []);
+  // The first member may be an independent one that is stopped.
+  const assignment = own.find(({ node }) => node !== undefined) ?? own[0];
   const input = snapshotNow(context);
   if (assignment === undefined || input === undefined) return undefined;
   const placement = explainPlacement(input, assignment.resource).find(

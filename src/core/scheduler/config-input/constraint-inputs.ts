@@ -77,7 +77,7 @@ function constraintInput(rule: Rule, groups: Groups, nowMs: number): readonly Co
         },
       ];
     case 'order':
-      return [orderInput(rule, groups)];
+      return [rule, ...stopOrderOf(rule)].map((order) => orderInput(order, groups));
     case 'order-sets':
       return [
         {
@@ -170,6 +170,13 @@ function colocationInput(rule: ColocationRule, groups: Groups): readonly Constra
 
 function role(word: ColocationRule['dependentRole']): Pick<ResourceSetConfig, 'role'> {
   return word === undefined ? {} : { role: word };
+}
+
+/** An order with `restart: false` forces no stop. Stops that happen anyway have the reverse order. */
+function stopOrderOf({ id, first, then, restart }: OrderRule): readonly OrderRule[] {
+  if (restart !== false) return [];
+  const manner = { strength: 'optional', symmetrical: false, firstAction: 'stop' } as const;
+  return [{ kind: 'order', id, first: then, then: first, thenAction: 'stop', ...manner }];
 }
 
 function orderInput(rule: OrderRule, groups: Groups): ConstraintInput {

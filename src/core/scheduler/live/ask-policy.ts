@@ -6,6 +6,8 @@ import { devicesToUnfence } from '../../../model/unfencing.ts';
 import { type ConfigInput, configInput } from '../config-input/config-input.ts';
 import type { DesiredCopies } from '../desired-copies.ts';
 import { isUp, localAt } from '../facts.ts';
+import { withLeadsFirst } from '../group-leads.ts';
+import { canBeOrdered } from '../links.ts';
 import { judgeMoves, type MoveVerdict } from '../moves.ts';
 import { currentPlaces, placesOf } from '../places.ts';
 import { decide } from '../policy/decide.ts';
@@ -64,7 +66,8 @@ export function askPolicy(
   const askOnce = (now: Snapshot, seen: Situation, wanted: Wanted): Asked => {
     const names = new Names(seen);
     const input = inputFor(now, seen, config.input, names, wanted);
-    return { names, decision: decide({ ...input, bans: [...input.bans, ...copies.bans] }) };
+    const bans = [...input.bans, ...copies.bans];
+    return { names, decision: decide(withLeadsFirst(seen, { ...input, bans })) };
   };
   const unpromotable = unpromotableCopies(
     snapshot,
@@ -194,7 +197,7 @@ function isOptional(constraint: ConstraintInput): boolean {
   return constraint.kind === 'order' && constraint.strength === 'optional';
 }
 
-/** A rule between parts of one unit has no effect: the order of the parts decides. */
+/** A rule between parts of one unit has no effect: the order of the parts decides, if they have one. */
 function isWithinOne({ spans }: Situation, constraint: ConstraintInput): boolean {
   const [a, b] =
     constraint.kind === 'order'
@@ -203,8 +206,9 @@ function isWithinOne({ spans }: Situation, constraint: ConstraintInput): boolean
         ? [constraint.dependent, constraint.primary]
         : [];
   if (a === undefined || b === undefined) return false;
-  const unit = spans.get(a.resource as never)?.unit;
-  return unit !== undefined && unit === spans.get(b.resource as never)?.unit;
+  const [one, other] = [a, b].map(({ resource }) => spans.get(resource as never));
+  if (one === undefined || other === undefined) return false;
+  return constraint.kind === 'order' ? !canBeOrdered(one, other) : one.unit === other.unit;
 }
 
 /**

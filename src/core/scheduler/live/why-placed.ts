@@ -2,6 +2,8 @@ import type { NodeId } from '../../../model/ids.ts';
 import type { Reason } from '../../../model/reason.ts';
 import { placeKey } from '../desired-copies.ts';
 import { mayRun } from '../facts.ts';
+import { leadOf } from '../group-leads.ts';
+import { neededParts } from '../links.ts';
 import { currentPlaces } from '../places.ts';
 import type { PolicyPlacement } from '../policy/decision.ts';
 import { INFINITE } from '../policy/scores.ts';
@@ -68,8 +70,11 @@ export class WhyPlaced {
     const before = this.#memberBefore(unit, instance);
     const first = before && this.#answer.placements[before.index];
     if (before !== undefined && first !== undefined && unit.group !== undefined) {
-      if (first.node === undefined)
-        return groupReason(this.#situation, unit.group, before, instance);
+      if (first.node === undefined) {
+        return this.#situation.parts[before.part]?.settings.independent
+          ? this.nowhere(unit, before)
+          : groupReason(this.#situation, unit.group, before, instance);
+      }
       const bar = this.#barOn(placement, first.node);
       if (bar !== undefined) return bar;
     }
@@ -104,9 +109,12 @@ export class WhyPlaced {
     return reason ?? { rule: 'clone-limit', resource: unit.id, max };
   }
 
+  /** The member whose node it follows. */
   #memberBefore(unit: Unit, { part, copy }: Instance): Instance | undefined {
     const position = this.#situation.parts[part]?.position ?? 0;
-    return unit.parts[position - 1]?.instances[copy];
+    const lead = leadOf(this.#situation, unit);
+    if (lead?.position === position) return undefined;
+    return (neededParts(unit)[position] ?? lead)?.instances[copy];
   }
 
   #barAt(placement: PolicyPlacement, node: number): Reason | undefined {

@@ -14,10 +14,13 @@ export function laterColocations(board: Board, first: Resource): readonly Coloca
   if (group?.kind !== 'group' || group.children[0] !== first) return [];
   const found: Colocation[] = [];
   for (const member of group.children.slice(1)) {
-    if (!member.settings.isCritical && first.runningOn.length > 0) break;
+    const hasNoSay =
+      (!member.settings.isCritical && first.runningOn.length > 0) ||
+      board.nextRoleOf(member) === roles.stopped ||
+      !board.mayRunAnywhere(board.rowOf(member));
+    if (hasNoSay && member.meta.independent === true) continue;
     // The members after a stopped one do not run either.
-    if (board.nextRoleOf(member) === roles.stopped) break;
-    if (!board.mayRunAnywhere(board.rowOf(member))) break;
+    if (hasNoSay) break;
     for (const colocation of board.colocations.own(member, 'thisWith')) {
       if (Math.abs(colocation.score) < INFINITE) continue;
       if (!follows(board, colocation.primary, topOf(group), new Set())) found.push(colocation);

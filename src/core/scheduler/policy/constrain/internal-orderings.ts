@@ -1,4 +1,5 @@
 import { nodeId, resourceId } from '../../../../model/ids.ts';
+import { neededMembers } from '../../../../model/independent-members.ts';
 import type { Reason } from '../../../../model/reason.ts';
 import type { Node, Resource } from '../read/cluster.ts';
 import { cloneIn, isPromotable, numberOfInstance } from '../read/tree.ts';
@@ -122,16 +123,18 @@ function addForGroup(draft: DraftConstraints, group: Resource): void {
   orderTasks(draft, group, 'stopped', group, 'start', ordered);
   orderTasks(draft, group, 'start', group, 'started', blocksThen);
   const promotes = isPromotable(group);
-  let previous: Resource | undefined;
+  const needed = neededMembers(group.children, ({ meta }) => meta.independent === true);
   let lastActive: Resource | undefined;
-  for (const member of group.children) {
+  for (const [index, member] of group.children.entries()) {
     addInternal(draft, member);
-    if (previous !== undefined) {
+    const previous = needed[index];
+    const primary = previous ?? group.children[0];
+    if (primary !== undefined && primary !== member) {
       addColocation(draft, {
         id: `group:${group.id}`,
         score: INFINITE,
         dependent: member,
-        primary: previous,
+        primary,
         isInfluential: member.settings.isCritical,
       });
     }
@@ -141,9 +144,8 @@ function addForGroup(draft: DraftConstraints, group: Resource): void {
       if (leavesGap && lastActive !== undefined) {
         orderTasks(draft, member, 'stop', lastActive, 'stop', ordered);
       }
-      lastActive = member;
+      if (member.meta.independent !== true) lastActive = member;
     }
-    previous = member;
   }
 }
 
