@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { JournalLine, JournalPage, JournalQuery } from '../../api/host-questions.ts';
+import { containerLogPath, readContainerLog } from '../../features/containers/host/log-file.ts';
 import { namesOneOf } from '../../model/names-in-text.ts';
-import { containerLogPath, readContainerLog } from '../../runtime/containers/log-file.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
 import { journalKeepers, keptJournalPath, oldJournalPath } from '../../runtime/kept-journal.ts';
 import type { JournalScope } from './journal-scope.ts';

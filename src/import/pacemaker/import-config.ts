@@ -1,5 +1,9 @@
 import { isFalse } from '../../core/scheduler/policy/texts.ts';
 import {
+  atContainer,
+  withContainers,
+} from '../../features/containers/import/bundles-to-containers.ts';
+import {
   type ClusterConfig,
   type DefaultsConfig,
   FOREVER_MS,
@@ -13,7 +17,6 @@ import { isName, type ResourceId, resourceId } from '../../model/ids.ts';
 import type { Imported } from '../import-text.ts';
 import { Names } from '../names.ts';
 import { type Note, Notes, type Place } from '../notes.ts';
-import { atContainer, withContainers } from './bundles-to-containers.ts';
 import { childNamed, childrenNamed, type Element, indexById, STRAY_TEXT } from './element.ts';
 import { featureImports } from './feature-import.ts';
 import { withFenceDelays } from './fence-delays.ts';

@@ -1,14 +1,14 @@
 import { didYouMean } from '../../base/nearest-word.ts';
-import { readAddressList } from '../address-list.ts';
-import type { AgentSpec } from '../agent-spec.ts';
-import type { ClusterConfig, ResourceConfig } from '../config.ts';
 import {
   CONTAINER_LEVEL,
   containerKeys,
   readContainer,
   secretPrefix,
   variablePrefix,
-} from '../container.ts';
+} from '../../features/containers/model/container.ts';
+import { readAddressList } from '../address-list.ts';
+import type { AgentSpec } from '../agent-spec.ts';
+import type { ClusterConfig, ResourceConfig } from '../config.ts';
 import { allPrimitives, primitivesOf } from '../resources.ts';
 import type { Place } from './findings.ts';
 import type { LateProblem } from './problem-at.ts';

@@ -1,7 +1,7 @@
 import { unreachable } from '../../base/assert.ts';
+import { readContainer } from '../../features/containers/model/container.ts';
 import { agentName } from '../agent-spec.ts';
 import type { PrimitiveConfig } from '../config.ts';
-import { readContainer } from '../container.ts';
 import type { ResourceId } from '../ids.ts';
 import { unitName } from '../unit-name.ts';
 import { splitWords } from '../words.ts';

@@ -102,7 +102,7 @@ async function troubleOf(
       return await (await import('./drbd-trouble.ts')).drbdTrouble(what, need.file);
     case 'image':
     case 'container-dns': {
-      const { containerTrouble } = await import('../containers/host-trouble.ts');
+      const { containerTrouble } = await import('../../features/containers/host/host-trouble.ts');
       return await containerTrouble(need, installHint);
     }
     default:

@@ -1,10 +1,10 @@
+import { pullPolicies } from '../../features/containers/model/container.ts';
 import type {
   AgentActionAdvice,
   AgentMetadata,
   AgentParameter,
 } from '../../model/agent-metadata.ts';
 import type { AgentSpec } from '../../model/agent-spec.ts';
-import { pullPolicies } from '../../model/container.ts';
 
 function parameter(
   name: string,

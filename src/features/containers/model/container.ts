@@ -1,7 +1,7 @@
-import { isName } from './ids.ts';
-import { isAddress } from './ip-address.ts';
-import { SECRET_SCHEME, secretOfParameter } from './secret-names.ts';
-import { splitWords } from './words.ts';
+import { isName } from '../../../model/ids.ts';
+import { isAddress } from '../../../model/ip-address.ts';
+import { SECRET_SCHEME, secretOfParameter } from '../../../model/secret-names.ts';
+import { splitWords } from '../../../model/words.ts';
 
 /** The feature level from which nodes know the agent `container`. */
 export const CONTAINER_LEVEL = 12;

@@ -1,4 +1,4 @@
-import { DEPTH_MAX, grownText, type TextBudget } from '../limits.ts';
+import { DEPTH_MAX, grownText, type TextBudget } from '../../../../import/limits.ts';
 import { ComposeMistake } from './mistake.ts';
 
 /** Where a text is, and the values of its variables. */

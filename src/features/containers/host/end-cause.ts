@@ -1,15 +1,15 @@
 import { join } from 'node:path';
-import type { InstanceId } from '../../model/ids.ts';
-import { readText } from '../gate/proc.ts';
-import { pause } from '../resources/command.ts';
+import type { InstanceId } from '../../../model/ids.ts';
+import { readText } from '../../../runtime/gate/proc.ts';
+import { pause } from '../../../runtime/resources/command.ts';
 import {
   causeInJournal,
   causeLine,
   causeOfDeath,
   lastWordsMs,
   sinceArgument,
-} from '../resources/last-words.ts';
-import { journalName } from '../resources/service-command.ts';
+} from '../../../runtime/resources/last-words.ts';
+import { journalName } from '../../../runtime/resources/service-command.ts';
 import type { ContainerRecord } from './container-files.ts';
 import { containerLogPath, readContainerLog } from './log-file.ts';
 

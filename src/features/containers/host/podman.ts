@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import type { ProgramEnd } from '../../base/program-end.ts';
-import type { InstanceId } from '../../model/ids.ts';
-import { linesOf } from '../resources/command.ts';
-import { servicePath } from '../resources/service-command.ts';
-import { runProgram } from '../run-program.ts';
+import type { ProgramEnd } from '../../../base/program-end.ts';
+import type { InstanceId } from '../../../model/ids.ts';
+import { linesOf } from '../../../runtime/resources/command.ts';
+import { servicePath } from '../../../runtime/resources/service-command.ts';
+import { runProgram } from '../../../runtime/run-program.ts';
 
 /** podman finds the logins of registries in the home directory. */
 export const podmanEnvironment: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
+import type { Names } from '../../../../import/names.ts';
+import type { Place } from '../../../../import/notes.ts';
+import { quotedWord } from '../../../../import/quoted-word.ts';
 import { isImageName } from '../../model/container.ts';
-import type { Names } from '../names.ts';
-import type { Place } from '../notes.ts';
-import { quotedWord } from '../quoted-word.ts';
 import type { Project } from './project.ts';
 import { type Variables, variableParameters } from './read-environment.ts';
 import { readHealth, readStop } from './read-health.ts';

@@ -1,22 +1,31 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
-import { type ContainerSpec, isNamedNetwork, readContainer } from '../../model/container.ts';
-import { gateOf } from '../../model/gate-number.ts';
-import { type InstanceId, instanceId } from '../../model/ids.ts';
-import type { Operation, OperationResult } from '../../model/operation.ts';
-import { Redactor } from '../../model/redactor.ts';
-import { secretOfParameter } from '../../model/secret-names.ts';
-import { type CheckAround, type CheckLimits, instanceProblem } from '../checks/instance-check.ts';
-import { killGroup } from '../gate/control-group.ts';
-import type { Cell } from '../gate/gate.ts';
-import { isAlive } from '../gate/proc.ts';
-import { journal } from '../journal.ts';
-import { pause, runCommand } from '../resources/command.ts';
-import { type ReadyCheck, readReady } from '../resources/process-parameters.ts';
-import { programTrouble } from '../resources/program-trouble.ts';
-import { commandResult, gateShut, ocf, result } from '../resources/result.ts';
-import { servicePath } from '../resources/service-command.ts';
-import { missingSecretText, storedBytes, storedSecret, storedSecrets } from '../stored-secrets.ts';
-import { UserPaths } from '../user-paths/user-paths.ts';
+import { gateOf } from '../../../model/gate-number.ts';
+import { type InstanceId, instanceId } from '../../../model/ids.ts';
+import type { Operation, OperationResult } from '../../../model/operation.ts';
+import { Redactor } from '../../../model/redactor.ts';
+import { secretOfParameter } from '../../../model/secret-names.ts';
+import {
+  type CheckAround,
+  type CheckLimits,
+  instanceProblem,
+} from '../../../runtime/checks/instance-check.ts';
+import { killGroup } from '../../../runtime/gate/control-group.ts';
+import type { Cell } from '../../../runtime/gate/gate.ts';
+import { isAlive } from '../../../runtime/gate/proc.ts';
+import { journal } from '../../../runtime/journal.ts';
+import { pause, runCommand } from '../../../runtime/resources/command.ts';
+import { type ReadyCheck, readReady } from '../../../runtime/resources/process-parameters.ts';
+import { programTrouble } from '../../../runtime/resources/program-trouble.ts';
+import { commandResult, gateShut, ocf, result } from '../../../runtime/resources/result.ts';
+import { servicePath } from '../../../runtime/resources/service-command.ts';
+import {
+  missingSecretText,
+  storedBytes,
+  storedSecret,
+  storedSecrets,
+} from '../../../runtime/stored-secrets.ts';
+import { UserPaths } from '../../../runtime/user-paths/user-paths.ts';
+import { type ContainerSpec, isNamedNetwork, readContainer } from '../model/container.ts';
 import { ContainerFiles, type ContainerRecord } from './container-files.ts';
 import { causeInOutput, type ExitPlace, exitCodeOf, exitText, KILLED_CODE } from './end-cause.ts';
 import { isRunning, watchEnd } from './end-watch.ts';

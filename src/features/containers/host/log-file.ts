@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { readText } from '../gate/proc.ts';
+import { readText } from '../../../runtime/gate/proc.ts';
 
 export interface ContainerLine {
   readonly atMs: number;

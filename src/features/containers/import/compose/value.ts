@@ -9,9 +9,9 @@ import {
   LineCounter,
   visit,
 } from 'yaml';
-import { switchWord } from '../../model/config-file/switch-words.ts';
-import { parseShallow, tooDeepText, YAML_DEPTH_MAX } from '../../model/yaml-depth.ts';
-import type { Place } from '../notes.ts';
+import type { Place } from '../../../../import/notes.ts';
+import { switchWord } from '../../../../model/config-file/switch-words.ts';
+import { parseShallow, tooDeepText, YAML_DEPTH_MAX } from '../../../../model/yaml-depth.ts';
 import { ComposeMistake } from './mistake.ts';
 
 type Content = string | undefined | readonly Value[] | Map<string, Value>;

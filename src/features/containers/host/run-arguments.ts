@@ -1,8 +1,8 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ContainerSpec, isNamedNetwork } from '../../model/container.ts';
-import { type InstanceId, primitiveOf } from '../../model/ids.ts';
-import { journalName } from '../resources/service-command.ts';
+import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
+import { journalName } from '../../../runtime/resources/service-command.ts';
+import { type ContainerSpec, isNamedNetwork } from '../model/container.ts';
 import type { ContainerFiles } from './container-files.ts';
 import { containerName, podmanEnvironment } from './podman.ts';
 

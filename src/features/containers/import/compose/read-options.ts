@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { Place } from '../notes.ts';
+import type { Place } from '../../../../import/notes.ts';
 import type { Project } from './project.ts';
 import type { Value } from './value.ts';
 

@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
+import type { Names } from '../../../../import/names.ts';
+import type { Place } from '../../../../import/notes.ts';
+import { quotedWord } from '../../../../import/quoted-word.ts';
 import { isVolume, secretPrefix } from '../../model/container.ts';
-import type { Names } from '../names.ts';
-import type { Place } from '../notes.ts';
-import { quotedWord } from '../quoted-word.ts';
 import { definitionOf, type Project, sourceOf } from './project.ts';
 import type { Value } from './value.ts';
 

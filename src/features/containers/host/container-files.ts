@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { InstanceId } from '../../model/ids.ts';
-import { processStat, readText } from '../gate/proc.ts';
+import type { InstanceId } from '../../../model/ids.ts';
+import { processStat, readText } from '../../../runtime/gate/proc.ts';
 
 export interface KnownProcess {
   readonly pid: number;

@@ -1,12 +1,12 @@
-import { agentName } from '../../model/agent-spec.ts';
-import type { BundleConfig, PrimitiveConfig } from '../../model/config.ts';
-import { isVolume, optionRefusal, readPort } from '../../model/container.ts';
-import { isName } from '../../model/ids.ts';
-import { isIpv4 } from '../../model/ip-address.ts';
-import { isSecretName, SECRET_MASK } from '../../model/mask-secrets.ts';
-import { splitWords } from '../../model/words.ts';
-import type { Place } from '../notes.ts';
-import { quotedWord } from '../quoted-word.ts';
+import type { Place } from '../../../import/notes.ts';
+import { quotedWord } from '../../../import/quoted-word.ts';
+import { agentName } from '../../../model/agent-spec.ts';
+import type { BundleConfig, PrimitiveConfig } from '../../../model/config.ts';
+import { isName } from '../../../model/ids.ts';
+import { isIpv4 } from '../../../model/ip-address.ts';
+import { isSecretName, SECRET_MASK } from '../../../model/mask-secrets.ts';
+import { splitWords } from '../../../model/words.ts';
+import { isVolume, optionRefusal, readPort } from '../model/container.ts';
 
 type Texts = Readonly<Record<string, string>>;
 

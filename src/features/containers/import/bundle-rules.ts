@@ -1,6 +1,12 @@
-import type { ColocationRule, OrderRule, RoleWord, Rule, RuleAction } from '../../model/config.ts';
-import type { ResourceId } from '../../model/ids.ts';
-import type { Place } from '../notes.ts';
+import type { Place } from '../../../import/notes.ts';
+import type {
+  ColocationRule,
+  OrderRule,
+  RoleWord,
+  Rule,
+  RuleAction,
+} from '../../../model/config.ts';
+import type { ResourceId } from '../../../model/ids.ts';
 
 /** What a bundle has become. */
 export interface FormerBundle {

@@ -3,19 +3,16 @@ import { dirname, join, resolve } from 'node:path';
 import { string } from '@oclif/core/args';
 import { string as stringFlag } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
-import type {
-  ComposeWithSecrets,
-  ImportedCompose,
-} from '../../../import/compose/import-compose.ts';
+import { ClusterCommand } from '../../../cli/cluster-command.ts';
+import { readBytes, readInput } from '../../../cli/config-input.ts';
+import { commandFeatures } from '../../../cli/feature-commands.ts';
+import { switchFlag } from '../../../cli/flags.ts';
+import { noteLines } from '../../../cli/import-notes.ts';
+import { UserError } from '../../../cli/user-error.ts';
 import { isAddress } from '../../../model/ip-address.ts';
 import { passwordOf } from '../../../model/password-of.ts';
 import { counted } from '../../../model/reason-text.ts';
-import { ClusterCommand } from '../../cluster-command.ts';
-import { readBytes, readInput } from '../../config-input.ts';
-import { commandFeatures } from '../../feature-commands.ts';
-import { switchFlag } from '../../flags.ts';
-import { noteLines } from '../../import-notes.ts';
-import { UserError } from '../../user-error.ts';
+import type { ComposeWithSecrets, ImportedCompose } from '../import/compose/import-compose.ts';
 
 /** The configuration that comes from a larger file would be too long. */
 const FILE_BYTES_MAX = 1_000_000;
@@ -67,8 +64,8 @@ export default class ImportCompose extends ClusterCommand {
       variablesFile === undefined ? undefined : readInput(variablesFile, FILE_BYTES_MAX);
     const readFile = (path: string): string | undefined =>
       existsSync(path) ? readInput(path, FILE_BYTES_MAX).text : undefined;
-    const { importCompose } = await import('../../../import/compose/import-compose.ts');
-    const { ComposeMistake } = await import('../../../import/compose/mistake.ts');
+    const { importCompose } = await import('../import/compose/import-compose.ts');
+    const { ComposeMistake } = await import('../import/compose/mistake.ts');
     try {
       const storesSecrets = flags['store-secrets'];
       const { secrets, ...result } = importCompose({

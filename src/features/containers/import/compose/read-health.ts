@@ -1,6 +1,6 @@
-import { durationText } from '../../model/duration.ts';
-import type { Place } from '../notes.ts';
-import { quotedWord } from '../quoted-word.ts';
+import type { Place } from '../../../../import/notes.ts';
+import { quotedWord } from '../../../../import/quoted-word.ts';
+import { durationText } from '../../../../model/duration.ts';
 import type { Value } from './value.ts';
 
 export interface Health {

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
-import { makeGroup, processesBelow, writeControl } from '../gate/control-group.ts';
-import type { Cell, Gate } from '../gate/gate.ts';
-import { readText } from '../gate/proc.ts';
+import { makeGroup, processesBelow, writeControl } from '../../../runtime/gate/control-group.ts';
+import type { Cell, Gate } from '../../../runtime/gate/gate.ts';
+import { readText } from '../../../runtime/gate/proc.ts';
 import { podman, podmanError } from './podman.ts';
 
 /** Creates the networks of podman that containers name. A network stays, because it costs nothing without containers. */
@@ -35,7 +35,7 @@ async function create(name: string): Promise<string | undefined> {
 export function releaseNameServer(gate: Gate, cell: Cell): void {
   const shared = gate.sharedGroup(cell.instance);
   if (shared === undefined || cell.eventsFile === undefined) return;
-  const beside = join(shared, '../..', 'container-dns');
+  const beside = join(shared, '../../..', 'container-dns');
   // Only podman's own helpers are in `runtime`, no process of the container.
   for (const pid of processesBelow(join(dirname(cell.eventsFile), 'runtime'))) {
     if (readText(`/proc/${pid}/comm`) !== 'aardvark-dns\n' || !makeGroup(beside)) continue;

@@ -1,7 +1,7 @@
 import { type FSWatcher, watch } from 'node:fs';
 import { join } from 'node:path';
-import { isPopulated } from '../gate/control-group.ts';
-import { isAlive } from '../gate/proc.ts';
+import { isPopulated } from '../../../runtime/gate/control-group.ts';
+import { isAlive } from '../../../runtime/gate/proc.ts';
 import type { ContainerRecord } from './container-files.ts';
 
 /** The kernel drops its report if the control group is removed immediately, as at the end of the lease. */

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
-import { isTextKey } from '../../model/config-file/texts.ts';
+import { FILE_CHARS_MIN, grownText } from '../../../../import/limits.ts';
+import type { Names } from '../../../../import/names.ts';
+import type { Place } from '../../../../import/notes.ts';
+import { isTextKey } from '../../../../model/config-file/texts.ts';
 import { variablePrefix } from '../../model/container.ts';
-import { FILE_CHARS_MIN, grownText } from '../limits.ts';
-import type { Names } from '../names.ts';
-import type { Place } from '../notes.ts';
 import { ComposeMistake } from './mistake.ts';
 import { isPassword } from './passwords.ts';
 import type { Project } from './project.ts';

@@ -1,5 +1,5 @@
+import type { Place } from '../../../../import/notes.ts';
 import { readPort } from '../../model/container.ts';
-import type { Place } from '../notes.ts';
 import type { Project } from './project.ts';
 import type { Value } from './value.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import type { InstanceId } from '../../model/ids.ts';
-import type { Operation, OperationResult } from '../../model/operation.ts';
-import { journal } from '../journal.ts';
+import type { InstanceId } from '../../../model/ids.ts';
+import type { Operation, OperationResult } from '../../../model/operation.ts';
+import { journal } from '../../../runtime/journal.ts';
 import type { Containers, ContainersOptions } from './containers.ts';
 
 /** Loads the agent `container` only on a node that uses it. */

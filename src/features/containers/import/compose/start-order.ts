@@ -1,4 +1,4 @@
-import type { Place } from '../notes.ts';
+import type { Place } from '../../../../import/notes.ts';
 import type { Value } from './value.ts';
 
 export interface Dependency {

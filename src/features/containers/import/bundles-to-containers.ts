@@ -1,3 +1,5 @@
+import type { Note, Place } from '../../../import/notes.ts';
+import type { Source } from '../../../import/pacemaker/source.ts';
 import {
   type BundleConfig,
   type ClusterConfig,
@@ -5,13 +7,12 @@ import {
   type PrimitiveConfig,
   type ResourceConfig,
   type Rule,
-} from '../../model/config.ts';
-import { operationDefaults, operationTimes } from '../../model/config-file/read-primitives.ts';
-import { type ResourceId, resourceId } from '../../model/ids.ts';
-import { allPrimitives } from '../../model/resources.ts';
-import { cloneSettings, groupSettings } from '../../model/settings/copies.ts';
-import { complete } from '../../model/settings/setting.ts';
-import type { Note, Place } from '../notes.ts';
+} from '../../../model/config.ts';
+import { operationDefaults, operationTimes } from '../../../model/config-file/read-primitives.ts';
+import { type ResourceId, resourceId } from '../../../model/ids.ts';
+import { allPrimitives } from '../../../model/resources.ts';
+import { cloneSettings, groupSettings } from '../../../model/settings/copies.ts';
+import { complete } from '../../../model/settings/setting.ts';
 import {
   addressParameters,
   containerParameters,
@@ -19,7 +20,6 @@ import {
   replicaAddresses,
 } from './bundle-container.ts';
 import { type FormerBundle, rulesForContainers } from './bundle-rules.ts';
-import type { Source } from './source.ts';
 
 interface Converted extends FormerBundle {
   readonly bundle: BundleConfig;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import type { Lack } from '../../model/readiness/lacks.ts';
-import type { Need } from '../../model/readiness/needs.ts';
+import type { Lack } from '../../../model/readiness/lacks.ts';
+import type { Need } from '../../../model/readiness/needs.ts';
 import { hasUnifiedGroups, podman, unifiedGroupsText } from './podman.ts';
 
 /** Where Debian and Red Hat install the DNS servers of podman's two kinds of networks. */

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { TextBudget } from '../limits.ts';
+import type { TextBudget } from '../../../../import/limits.ts';
 import type { KnownPasswords } from './passwords.ts';
 import type { Value } from './value.ts';
 

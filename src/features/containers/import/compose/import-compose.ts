@@ -1,11 +1,11 @@
 import { basename, join } from 'node:path';
 import { stringify } from 'yaml';
-import type { ConfigProblem } from '../../model/config-file/config-problem.ts';
-import { readConfig } from '../../model/config-file/read-config.ts';
-import { importedText } from '../import-text.ts';
-import { TextBudget } from '../limits.ts';
-import { Names } from '../names.ts';
-import { type Note, Notes, type Place } from '../notes.ts';
+import { importedText } from '../../../../import/import-text.ts';
+import { TextBudget } from '../../../../import/limits.ts';
+import { Names } from '../../../../import/names.ts';
+import { type Note, Notes, type Place } from '../../../../import/notes.ts';
+import type { ConfigProblem } from '../../../../model/config-file/config-problem.ts';
+import { readConfig } from '../../../../model/config-file/read-config.ts';
 import { ComposeMistake } from './mistake.ts';
 import { KnownPasswords } from './passwords.ts';
 import { type Project, sourceOf } from './project.ts';
