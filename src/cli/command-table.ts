@@ -36,7 +36,7 @@ const verbs: Readonly<Record<string, string>> = {
   ticket: 'list standby',
   config: 'show history rollback edit check diff schema',
   fence: 'status test history create init set levels delete confirm',
-  import: 'compose keepalived pacemaker',
+  import: 'keepalived pacemaker',
   maintenance: 'on off',
   backup: 'create show restore',
   quorum: 'recover status override',
@@ -50,7 +50,6 @@ const long: ReadonlySet<string> = new Set([
   ...['resource list', 'resource create', 'resource set', 'resource delete', 'resource agents'],
   ...['resource describe', 'resource debug', 'import keepalived', 'import pacemaker'],
   ...['resource reinit', 'resource commands'],
-  ...['import compose'],
   ...['backup create', 'backup show', 'backup restore'],
   ...(verbs.cluster ?? '').split(' ').map((verb) => `cluster ${verb}`),
 ]);
@@ -80,7 +79,12 @@ function withFeatures(general: readonly Entry[]): readonly Entry[] {
     const last = all.findLastIndex(([words]) => words.startsWith(`${noun} `));
     return last < 0 ? undefined : last + 1;
   };
-  for (const { commands, after } of commandFeatures) {
+  for (const { noun, commands, after, isFirstOfNoun } of commandFeatures) {
+    if (isFirstOfNoun) {
+      const first = all.findIndex(([words]) => words.startsWith(`${noun} `));
+      all.splice(first, 0, ...Object.entries(commands));
+      continue;
+    }
     for (const entry of Object.entries(commands)) {
       all.splice(endOf(entry[0].split(' ')[0]) ?? endOf(after?.list) ?? all.length, 0, entry);
     }

@@ -16,6 +16,8 @@ export interface FeatureCommands extends Ranked {
   readonly noun: string;
   /** The feature's commands by their words. */
   readonly commands: Readonly<Record<string, LoadCommand>>;
+  /** Help lists them before the general commands of the noun. */
+  readonly isFirstOfNoun?: true;
   /** Help lists the noun under this subject. */
   readonly subject: HelpSubject;
   /** The nouns after which it stands in the overview and in the list of all commands; by default it is last. */

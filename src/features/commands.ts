@@ -1,6 +1,7 @@
 // The commands of features: one `FeatureCommands` each. A command is loaded only when it runs.
 
 export { featureCommands as alerts } from './alerts/cli.ts';
+export { featureCommands as containers } from './containers/cli.ts';
 export { featureCommands as coordination } from './coordination/cli.ts';
 export { featureCommands as drbd } from './drbd/cli.ts';
 export { featureCommands as farms } from './farms/cli.ts';

@@ -1,3 +1,5 @@
+import type { ResourceKind } from './kinds/kind.ts';
+import { resourceKinds } from './kinds/kinds.ts';
 import { SECRET_MASK } from './mask-secrets.ts';
 import { secretOfParameter } from './secret-names.ts';
 
@@ -8,8 +10,13 @@ function whole(names: string): Declared {
   return Object.fromEntries(names.split(' ').map((name) => [name, true]));
 }
 
-/** A check may be a port, and otherwise is a URL or a command line. */
-const port = /^(?:[\w.-]+:)?\d+$|^image$/;
+function declaredBy({ parameters = [], publicNames = [] }: ResourceKind): Declared {
+  return Object.fromEntries([
+    ...publicNames.map((name) => [name, true]),
+    ...parameters.flatMap((it) => (it.public === undefined ? [] : [[it.name, it.public]])),
+  ]);
+}
+
 const ocfAddress = whole('ip ipv6addr cidr_netmask nic iflabel broadcast');
 const mysql = whole('binary config datadir socket pid log user group node_list replication_port');
 const sapHana = whole('SID InstanceNumber PREFER_SITE_TAKEOVER AUTOMATED_REGISTER');
@@ -20,14 +27,7 @@ const sapHana = whole('SID InstanceNumber PREFER_SITE_TAKEOVER AUTOMATED_REGISTE
  * that a warning depends on must be here.
  */
 const declared: Readonly<Record<string, Declared>> = {
-  address: whole('ip prefix device announce'),
-  process: { ...whole('shell user directory stop-signal limits'), ready: port },
-  container: {
-    ...whole('image pull user workdir ports volumes network aliases fall stop-signal'),
-    health: port,
-  },
-  check: whole('shell user fall rise attribute'),
-  fence: whole('ip ipaddr ipport port plug lanplus method ssl devices aptpl logfile'),
+  ...Object.fromEntries(resourceKinds.map((kind) => [kind.name, declaredBy(kind)])),
   'ocf:heartbeat:anything': whole('binfile user workdir pidfile'),
   'ocf:heartbeat:apache': whole('configfile httpd port'),
   'ocf:heartbeat:docker': whole('image name'),

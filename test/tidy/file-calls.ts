@@ -85,7 +85,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/containers/host/end-cause.ts': 1,
   'src/features/containers/host/end-watch.ts': 1,
   'src/features/containers/host/host-trouble.ts': 1,
-  'src/features/containers/host/lazy-containers.ts': 1,
+  'src/features/containers/runner.ts': 1,
   'src/features/containers/host/log-file.ts': 1,
   'src/features/containers/host/networks.ts': 1,
   'src/features/containers/host/podman.ts': 1,

@@ -239,11 +239,13 @@ export const floors: readonly Floor[] = [
 export const featureLayers: Readonly<Record<string, string>> = {
   model: 'model',
   config: 'model',
+  kind: 'model',
   state: 'sections',
   problems: 'api',
   requests: 'api',
   node: 'core/node',
   host: 'runtime',
+  runner: 'runtime',
   port: 'daemon',
   import: 'import',
   provision: 'provision',
@@ -254,6 +256,8 @@ export const featureLayers: Readonly<Record<string, string>> = {
 export const registryLayers: Readonly<Record<string, string>> = {
   models: 'model',
   configs: 'model',
+  kinds: 'model',
+  runners: 'runtime',
   sections: 'sections',
   problems: 'api',
   requests: 'api',

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import type { JournalLine, JournalPage, JournalQuery } from '../../api/host-questions.ts';
-import { containerLogPath, readContainerLog } from '../../features/containers/host/log-file.ts';
 import { namesOneOf } from '../../model/names-in-text.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
 import { journalKeepers, keptJournalPath, oldJournalPath } from '../../runtime/kept-journal.ts';
+import { featureRunners } from '../../runtime/resources/runner.ts';
 import type { JournalScope } from './journal-scope.ts';
 import { readSystemdLines } from './systemd-lines.ts';
 
@@ -32,7 +32,7 @@ export async function readKeptLines(
     const own = keptLines(runDirectory).filter(
       ({ text }) => names === undefined || namesOneOf(text, names),
     );
-    const all = [...own, ...containerLines(runDirectory, identifiers)];
+    const all = [...own, ...(await resourceLines(runDirectory, identifiers))];
     const page = pageOf(
       all.toSorted((a, b) => a.atMs - b.atMs),
       query,
@@ -69,16 +69,23 @@ function keptLines(runDirectory: string): readonly JournalLine[] {
     .flatMap((path) => [...linesOf(oldJournalPath(path)), ...linesOf(path)]);
 }
 
-/** With the priorities that conmon gives them in a journal. */
-function containerLines(
+/** The output that runners have kept, with the priorities that it would have in a journal. */
+async function resourceLines(
   runDirectory: string,
   identifiers: readonly string[],
-): readonly JournalLine[] {
-  return identifiers.flatMap((source) =>
-    readContainerLog(containerLogPath(runDirectory, source.replace(/^holdfast\//, ''))).map(
-      ({ atMs, isError, text }) => ({ atMs, priority: isError ? 3 : 6, source, text }),
-    ),
+): Promise<readonly JournalLine[]> {
+  const lines = identifiers.flatMap((source) =>
+    featureRunners.map(async (runner) => {
+      const kept = await runner.keptLines?.(runDirectory, source.replace(/^holdfast\//, ''));
+      return (kept ?? []).map(({ atMs, isError, text }) => ({
+        atMs,
+        priority: isError ? 3 : 6,
+        source,
+        text,
+      }));
+    }),
   );
+  return (await Promise.all(lines)).flat();
 }
 
 function linesOf(path: string): readonly JournalLine[] {

@@ -1,9 +1,5 @@
 import { isFalse } from '../../core/scheduler/policy/texts.ts';
 import {
-  atContainer,
-  withContainers,
-} from '../../features/containers/import/bundles-to-containers.ts';
-import {
   type ClusterConfig,
   type DefaultsConfig,
   FOREVER_MS,
@@ -103,7 +99,7 @@ export function importConfig(cib: Element, nowS: number, use: ImportUse): Import
   });
   noteAccess(section('acls'), source);
   const ofFeatures = featureImports.map((feature) =>
-    feature.read(section(feature.section), source),
+    feature.read?.(section(feature.section ?? ''), source),
   );
   const whole: ClusterConfig = {
     name: clusterName(texts['cluster-name'], names),
@@ -120,9 +116,17 @@ export function importConfig(cib: Element, nowS: number, use: ImportUse): Import
   if (use !== 'cluster') return { config: whole, notes: notes.list() };
   const fenced = withFencing(whole, { ...source, topology: section('fencing-topology'), texts });
   const delayed = withFenceDelays(withTwoNodes(fenced, texts, source), whole, sets, source);
-  const config = withContainers(delayed, source);
+  const config = featureImports.reduce(
+    (it, feature) => feature.convert?.(it, source) ?? it,
+    delayed,
+  );
   noteSimulated(config, source);
-  return { config, notes: notes.list().map((note) => atContainer(atDevice(note, config), config)) };
+  const placed = (note: Note): Note =>
+    featureImports.reduce(
+      (it, feature) => feature.placeNote?.(it, config) ?? it,
+      atDevice(note, config),
+    );
+  return { config, notes: notes.list().map(placed) };
 }
 
 function atDevice(note: Note, { fencing }: ClusterConfig): Note {

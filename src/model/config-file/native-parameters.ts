@@ -1,115 +1,50 @@
 import { didYouMean } from '../../base/nearest-word.ts';
-import {
-  CONTAINER_LEVEL,
-  containerKeys,
-  readContainer,
-  secretPrefix,
-  variablePrefix,
-} from '../../features/containers/model/container.ts';
-import { readAddressList } from '../address-list.ts';
 import type { AgentSpec } from '../agent-spec.ts';
 import type { ClusterConfig, ResourceConfig } from '../config.ts';
+import { kindOf } from '../kinds/kinds.ts';
+import { type KindParameter, prefixOf, type Texts } from '../kinds/parameters.ts';
 import { allPrimitives, primitivesOf } from '../resources.ts';
 import type { Place } from './findings.ts';
 import type { LateProblem } from './problem-at.ts';
 import { shown } from './shown.ts';
 import { switchWord } from './switch-words.ts';
 
-/** Parameters of the agents that are part of holdfast, so that mistakes are found before a start fails. */
-export const nativeParameters: Readonly<
-  Record<
-    'address' | 'check' | 'container' | 'process',
-    {
-      /** The required parameters, with an example of each. */
-      readonly required: Readonly<Record<string, string>>;
-      readonly known: readonly string[];
-      /** Each name that begins with one of these is known, too. */
-      readonly prefixes?: readonly string[];
-    }
-  >
-> = {
-  address: { required: { ip: '192.0.2.10/24' }, known: ['ip', 'prefix', 'device', 'announce'] },
-  check: {
-    required: { command: 'killall -0 haproxy' },
-    known: ['command', 'shell', 'user', 'rise', 'fall', 'attribute'],
-  },
-  container: {
-    required: { image: 'docker.io/library/nginx:1.27' },
-    known: containerKeys,
-    prefixes: [variablePrefix, secretPrefix],
-  },
-  process: {
-    required: { command: "nginx -g 'daemon off;'" },
-    known: [
-      'command',
-      'user',
-      'directory',
-      'environment',
-      'ready',
-      'stop-signal',
-      'shell',
-      'limits',
-    ],
-  },
-};
-
-/** Parameters that the first release did not have: the feature level from which every node knows each. */
-export const parameterLevels: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  // These agents are new, and cannot do without this parameter.
-  check: { command: 6 },
-  container: { image: CONTAINER_LEVEL },
-};
-
-type Native = Extract<AgentSpec, { readonly kind: keyof typeof nativeParameters }>;
-
-/** The parameters of monitoring plugins are not checked: released versions accepted any. */
-function isNative(agent: AgentSpec): agent is Native {
-  return agent.kind === 'check' ? agent.program === '' : agent.kind in nativeParameters;
+/** The parameters that the configuration checks, so that mistakes are found before a start fails. */
+function checkedParameters(agent: AgentSpec): readonly KindParameter[] | undefined {
+  const kind = kindOf(agent);
+  return kind.takesAnyParameters?.(agent) ? undefined : kind.parameters;
 }
 
 /** Checks the parameters of a native agent. Only the agents themselves know those of others. */
-export function checkNativeParameters(
-  agent: AgentSpec,
-  parameters: Readonly<Record<string, string>>,
-  place: Place,
-): void {
-  if (!isNative(agent)) return;
-  const { required, known, prefixes = [] } = nativeParameters[agent.kind];
+export function checkNativeParameters(agent: AgentSpec, parameters: Texts, place: Place): void {
+  const declared = checkedParameters(agent);
+  if (declared === undefined) return;
+  const kind = kindOf(agent);
+  const prefixes = declared.flatMap((parameter) => prefixOf(parameter) ?? []);
+  const known =
+    kind.hintNames ?? declared.filter((it) => prefixOf(it) === undefined).map(({ name }) => name);
   for (const key of Object.keys(parameters)) {
-    if (known.includes(key) || prefixes.some((prefix) => key.startsWith(prefix))) continue;
+    const isKnown = declared.some(({ name }) => name === key);
+    if (isKnown || prefixes.some((prefix) => key.startsWith(prefix))) continue;
     const all = [...known, ...prefixes.map((prefix) => `${prefix}NAME`)];
     const usual = didYouMean(key, known) ?? `it has: ${all.join(', ')}`;
     const hint =
       key === 'health' ? 'write `health` beside `with`; `resource create` has --health' : usual;
-    place.in('with', key).addKey(`${agent.kind} has no parameter '${shown(key)}'`, hint);
+    place.in('with', key).addKey(`${kind.name} has no parameter '${shown(key)}'`, hint);
   }
-  for (const key of Object.keys(required)) {
-    if (!Object.hasOwn(parameters, key)) {
-      place.addKey(`${agent.kind} needs the parameter '${key}' in 'with'`);
+  for (const { name, requiredLike } of declared) {
+    if (requiredLike !== undefined && !Object.hasOwn(parameters, name)) {
+      place.addKey(`${kind.name} needs the parameter '${name}' in 'with'`);
     }
   }
-  if (agent.kind === 'container') {
-    for (const { key, message, hint } of readContainer(parameters).problems) {
-      place.in('with', key).add(shown(message, 200), hint);
+  for (const { key, message, hint } of kind.problems?.(parameters) ?? []) {
+    place.in('with', key).add(message, hint);
+  }
+  for (const { name, isSwitch } of declared) {
+    const value = parameters[name];
+    if (isSwitch && value !== undefined && value !== 'yes' && value !== 'no') {
+      place.in('with', name).add(`must be yes or no, not '${shown(value)}'`);
     }
-    return;
-  }
-  const ip = parameters.ip;
-  const list = agent.kind === 'address' && ip !== undefined ? readAddressList(ip) : undefined;
-  if (typeof list === 'string') {
-    const isOne = ip !== undefined && !/[\s,-]/.test(ip);
-    place
-      .in('with', 'ip')
-      .add(
-        isOne ? `'${shown(ip)}' is not an IP address` : shown(list),
-        isOne
-          ? 'such as 192.0.2.10/24 or 2001:db8::10/64'
-          : 'several with commas, ranges such as 192.0.2.10-192.0.2.59/24',
-      );
-  }
-  const { shell } = parameters;
-  if (agent.kind !== 'address' && shell !== undefined && shell !== 'yes' && shell !== 'no') {
-    place.in('with', 'shell').add(`must be yes or no, not '${shown(shell)}'`);
   }
 }
 
@@ -128,26 +63,26 @@ export function emptyParameters(
 }
 
 function emptyOnes(config: ClusterConfig): readonly LateProblem[] {
-  return allPrimitives(config).flatMap(({ id, agent, parameters }) => {
-    if (!isNative(agent)) return [];
-    return Object.entries(nativeParameters[agent.kind].required)
-      .filter(([key]) => parameters[key]?.trim() === '')
-      .map(([key, example]) => ({
-        path: ['resources', id, 'with', key],
+  return allPrimitives(config).flatMap(({ id, agent, parameters }) =>
+    (checkedParameters(agent) ?? [])
+      .filter(
+        ({ name, requiredLike }) => requiredLike !== undefined && parameters[name]?.trim() === '',
+      )
+      .map(({ name, requiredLike }) => ({
+        path: ['resources', id, 'with', name],
         message: 'must not be empty',
-        hint: `such as ${key}: ${example}`,
-      }));
-  });
+        hint: `such as ${name}: ${requiredLike}`,
+      })),
+  );
 }
 
 /** Parameters of a native agent in their normal form: `shell: true` becomes `yes`. */
-export function normalParameters(
-  agent: AgentSpec,
-  parameters: Readonly<Record<string, string>>,
-): Readonly<Record<string, string>> {
-  const hasShell = isNative(agent) && agent.kind !== 'address';
-  const truth = hasShell ? switchWord(parameters.shell ?? '') : undefined;
-  return truth === undefined ? parameters : { ...parameters, shell: truth ? 'yes' : 'no' };
+export function normalParameters(agent: AgentSpec, parameters: Texts): Texts {
+  const switches = (checkedParameters(agent) ?? []).flatMap(({ name, isSwitch }) => {
+    const truth = isSwitch ? switchWord(parameters[name] ?? '') : undefined;
+    return truth === undefined ? [] : [[name, truth ? 'yes' : 'no'] as const];
+  });
+  return switches.length === 0 ? parameters : { ...parameters, ...Object.fromEntries(switches) };
 }
 
 /** Refuses fence devices in the list of resources, with their right place. */

@@ -1,10 +1,10 @@
 import { parseDocument } from 'yaml';
+import { kindNamed } from '../kinds/kinds.ts';
 import { FEATURE_LEVEL } from '../version.ts';
 import { featureConfigs, type NewerValue } from './feature-config.ts';
 import { entriesOf, fieldOf } from './fields.ts';
 import type { Path } from './findings.ts';
 import { configJsonSchema } from './json-schema.ts';
-import { parameterLevels } from './native-parameters.ts';
 import type { LateProblem } from './problem-at.ts';
 import { LEVEL_KEYWORD } from './shape-parts.ts';
 
@@ -86,9 +86,11 @@ function parameterNeeds(file: unknown): readonly NewerValue[] {
     entriesOf(fieldOf(file, section)).flatMap(([id, resource]) => {
       const template = fieldOf(fieldOf(file, 'templates'), String(fieldOf(resource, 'template')));
       const agent = fieldOf(resource, 'agent') ?? fieldOf(template, 'agent');
-      return Object.entries(parameterLevels[String(agent)] ?? {})
-        .filter(([key]) => fieldOf(fieldOf(resource, 'with'), key) !== undefined)
-        .map(([key, level]) => ({ path: [section, id, 'with', key], level }));
+      return (kindNamed(String(agent))?.parameters ?? []).flatMap(({ name, level }) =>
+        level === undefined || fieldOf(fieldOf(resource, 'with'), name) === undefined
+          ? []
+          : [{ path: [section, id, 'with', name], level }],
+      );
     }),
   );
 }

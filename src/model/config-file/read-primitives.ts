@@ -14,6 +14,7 @@ import {
   type VariantConfig,
 } from '../config.ts';
 import { isName, nodeId, resourceId } from '../ids.ts';
+import { nativeAgents } from '../kinds/kinds.ts';
 import { operationTimeoutMs } from '../resource-settings.ts';
 import { guestSettings, monitorSettings, operationSettings } from '../settings/operations.ts';
 import { complete } from '../settings/setting.ts';
@@ -22,7 +23,7 @@ import { readSettings } from './declared-settings.ts';
 import { describe, type FieldsOf, isRecord, readFields } from './fields.ts';
 import type { Place } from './findings.ts';
 import { requiredKeys } from './known-keys.ts';
-import { checkNativeParameters, nativeParameters, normalParameters } from './native-parameters.ts';
+import { checkNativeParameters, normalParameters } from './native-parameters.ts';
 import { readCondition } from './read-condition.ts';
 import { readMeta } from './read-meta.ts';
 import {
@@ -162,7 +163,7 @@ function readAgent(text: string | undefined, place: Place): AgentSpec | undefine
   const agent = parseAgent(text);
   if (agent !== undefined) return agent;
   const hint =
-    didYouMean(text, Object.keys(nativeParameters)) ??
+    didYouMean(text, nativeAgents) ??
     'ocf:PROVIDER:TYPE, systemd:UNIT, lsb:SCRIPT, address, process, container or check';
   place.add(`'${shown(text)}' is not an agent`, hint);
   return undefined;

@@ -1,11 +1,11 @@
 import type { AgentSpec } from '../../model/agent-spec.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import { interruptedDpkg } from '../../model/package-manager/apt.ts';
 import { onAnyHost } from '../../model/package-manager/managers.ts';
 import { needsOf } from '../../model/readiness/needs.ts';
 import { packageOf } from '../../model/readiness/packages.ts';
 import { quoted } from '../../model/shell-words.ts';
-import { unitName } from '../../model/unit-name.ts';
 import { neighbourPrograms } from '../../runtime/resources/announcements.ts';
 
 export interface ProbeQuestion {
@@ -77,34 +77,10 @@ export function probeScript(question: ProbeQuestion): string {
 }
 
 function agentCheck(agent: AgentSpec): readonly string[] {
-  const needs = (test: string, what: string): readonly string[] => [
-    `${test} || say missing ${quoted(what)}`,
-  ];
-  switch (agent.kind) {
-    case 'ocf': {
-      const file = `/usr/lib/ocf/resource.d/${agent.provider}/${agent.type}`;
-      return needs(`[ -x ${quoted(file)} ]`, `ocf:${agent.provider}:${agent.type}`);
-    }
-    case 'systemd': {
-      const unit = unitName(agent.unit);
-      return needs(`systemctl cat ${quoted(unit)} >/dev/null 2>&1`, `systemd:${agent.unit}`);
-    }
-    case 'lsb':
-      return needs(`[ -x ${quoted(`/etc/init.d/${agent.script}`)} ]`, `lsb:${agent.script}`);
-    case 'check':
-      if (agent.program === '') return [];
-      return needs(
-        `[ -x ${quoted(`/usr/lib/nagios/plugins/${agent.program}`)} ] || [ -x ${quoted(`/usr/lib64/nagios/plugins/${agent.program}`)} ] || command -v ${quoted(agent.program)} >/dev/null`,
-        `check:${agent.program}`,
-      );
-    case 'fence':
-      return needs(`command -v ${quoted(agent.type)} >/dev/null`, agent.type);
-    case 'container':
-      return needs('command -v podman >/dev/null', 'podman');
-    case 'process':
-    case 'address':
-      return [];
-  }
+  const installed = kindOf(agent).installed?.(agent);
+  return installed === undefined
+    ? []
+    : [`${installed.test} || say missing ${quoted(installed.what)}`];
 }
 
 const script = `say() { printf '%s\\n' "$*"; }

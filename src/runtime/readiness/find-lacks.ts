@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { unreachable } from '../../base/assert.ts';
 import { parseAgent } from '../../model/agent-spec.ts';
 import { instanceId, type ResourceId } from '../../model/ids.ts';
+import { resourceKinds } from '../../model/kinds/kinds.ts';
 import { localManager } from '../../model/package-manager/managers.ts';
 import type { Lack } from '../../model/readiness/lacks.ts';
 import type { Need } from '../../model/readiness/needs.ts';
@@ -12,6 +12,7 @@ import { type Device, findDevice } from '../gate/devices.ts';
 import { readAddressParameters } from '../resources/address-parameters.ts';
 import { type AgentPlaces, agentPlaces } from '../resources/find-agents.ts';
 import { programTrouble } from '../resources/program-trouble.ts';
+import { featureRunners } from '../resources/runner.ts';
 import { servicePath } from '../resources/service-command.ts';
 import { UserPaths } from '../user-paths/user-paths.ts';
 import { isConflict, type Listener, portOf } from './listeners.ts';
@@ -100,13 +101,10 @@ async function troubleOf(
       return portTrouble(need, listeners);
     case 'drbd-handlers':
       return await (await import('./drbd-trouble.ts')).drbdTrouble(what, need.file);
-    case 'image':
-    case 'container-dns': {
-      const { containerTrouble } = await import('../../features/containers/host/host-trouble.ts');
-      return await containerTrouble(need, installHint);
+    default: {
+      const owner = resourceKinds.find(({ needKinds }) => needKinds?.includes(kind));
+      return await featureRunners.find((it) => it.kind === owner?.name)?.lack?.(need, installHint);
     }
-    default:
-      return unreachable(kind);
   }
 }
 

@@ -1,11 +1,10 @@
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { unreachable } from '../../base/assert.ts';
 import type { ConnectionFacts, ConnectionNeeds } from '../../core/node/node-io.ts';
-import { LazyContainers } from '../../features/containers/host/lazy-containers.ts';
 import type { AgentMetadata } from '../../model/agent-metadata.ts';
 import type { AgentSpec } from '../../model/agent-spec.ts';
 import type { InstanceId } from '../../model/ids.ts';
+import { declaredMetadata } from '../../model/kinds/kinds.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { Device } from '../gate/devices.ts';
 import type { Cell, Gate } from '../gate/gate.ts';
@@ -13,11 +12,11 @@ import { journal } from '../journal.ts';
 import { HangingPathError, UserPaths } from '../user-paths/user-paths.ts';
 import { AddressAgent, type HeartAddresses } from './address-agent.ts';
 import { AgentLog, withProgramError } from './agent-log.ts';
-import { builtInMetadata } from './built-in-metadata.ts';
 import { type CheckOptions, Checks } from './check.ts';
 import { pause, tidyOutput } from './command.ts';
 import type { AgentPlaces } from './find-agents.ts';
 import { KnownServices } from './known-services.ts';
+import { LateRunner } from './late-runner.ts';
 import { Launcher } from './launcher.ts';
 import { type LifeEvent, LifeWatch } from './life-watch.ts';
 import { LsbAgents } from './lsb.ts';
@@ -26,6 +25,7 @@ import { startByAgent } from './ocf-start.ts';
 import { OperationLog, type OperationTrace } from './operation-log.ts';
 import { Processes } from './processes.ts';
 import { ocf, result } from './result.ts';
+import { featureRunners } from './runner.ts';
 import { type GatedUnit, SystemdUnits } from './systemd.ts';
 
 /** Something happened to a resource on this node without an order. */
@@ -68,7 +68,7 @@ export class Resources {
   readonly #ocf: OcfAgents;
   readonly #lsb: LsbAgents;
   readonly #processes: Processes;
-  readonly #containers: LazyContainers;
+  readonly #late: ReadonlyMap<string, LateRunner>;
   readonly #checks: Checks;
   readonly #addresses: AddressAgent;
   readonly #systemd: SystemdUnits;
@@ -107,11 +107,10 @@ export class Resources {
     });
     const recordDirectory = join(runDirectory, 'resources');
     this.#processes = new Processes({ gate, launcher, recordDirectory, outputDirectory });
-    this.#containers = new LazyContainers({
-      ...{ gate, launcher, node, runDirectory, outputDirectory },
-      recordDirectory: join(runDirectory, 'containers'),
-      onExited: (instance, detail) => onEvent({ kind: 'exited', instance, detail }),
-    });
+    const onExited = (instance: InstanceId, detail: string): void =>
+      onEvent({ kind: 'exited', instance, detail });
+    const around = { gate, launcher, node, runDirectory, outputDirectory, onExited };
+    this.#late = new Map(featureRunners.map((it) => [it.kind, new LateRunner(it, around)]));
     this.#addresses = new AddressAgent({
       node,
       launcher,
@@ -125,7 +124,7 @@ export class Resources {
     });
     this.#systemd = new SystemdUnits({
       gate,
-      onExited: (instance, detail) => onEvent({ kind: 'exited', instance, detail }),
+      onExited,
       onAppeared: (unit) => onEvent({ kind: 'unit-appeared', unit }),
       permitDirectory: join(runDirectory, 'units'),
       ...found,
@@ -202,7 +201,12 @@ export class Resources {
   async #watch(operation: Operation): Promise<void> {
     const { instance, agent } = operation;
     // These report the end of their instances by themselves.
-    if (agent.kind === 'address' || agent.kind === 'systemd' || agent.kind === 'container') return;
+    if (
+      agent.kind === 'address' ||
+      agent.kind === 'systemd' ||
+      this.#late.get(agent.kind)?.reportsEnds
+    )
+      return;
     const main = await this.#mainProcess(operation);
     const cells = this.#gate.cellsOf(instance).filter((cell) => cell.name.startsWith('start-'));
     const isInside = cells.some((cell) => cell.processes().length > 0);
@@ -225,7 +229,7 @@ export class Resources {
 
   unwatch(instance: InstanceId): void {
     this.#life.unwatch(instance);
-    this.#containers.unwatch(instance);
+    for (const runner of this.#late.values()) runner.unwatch(instance);
   }
 
   /** Reports from now on whether this host has the connections that floating addresses need. */
@@ -257,7 +261,7 @@ export class Resources {
   async metadata(agent: AgentSpec): Promise<AgentMetadata | OperationResult> {
     return agent.kind === 'ocf'
       ? await this.#ocf.metadata(agent)
-      : (builtInMetadata(agent) ?? result('done', ocf.error, 'unknown agent'));
+      : (declaredMetadata(agent) ?? result('done', ocf.error, 'unknown agent'));
   }
 
   /**
@@ -279,7 +283,7 @@ export class Resources {
   close(): void {
     for (const abort of this.#underWay.values()) abort.abort();
     this.#life.close();
-    this.#containers.close();
+    for (const runner of this.#late.values()) runner.close();
     this.#addresses.close();
     this.#systemd.close();
     this.#launcher.close();
@@ -344,8 +348,6 @@ export class Resources {
         return this.#checks.perform(operation, agent.program, signal);
       case 'process':
         return this.#processes.perform(operation, signal);
-      case 'container':
-        return this.#containers.perform(operation, signal);
       case 'address':
         return this.#addresses.perform(operation, signal);
       case 'systemd':
@@ -359,7 +361,10 @@ export class Resources {
           ),
         );
       default:
-        return unreachable(agent);
+        return (
+          this.#late.get(agent.kind)?.perform(operation, signal) ??
+          Promise.reject(new Error('unknown agent'))
+        );
     }
   }
 

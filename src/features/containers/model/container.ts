@@ -6,12 +6,6 @@ import { splitWords } from '../../../model/words.ts';
 /** The feature level from which nodes know the agent `container`. */
 export const CONTAINER_LEVEL = 12;
 
-/** The parameters of the agent `container`, beside those with a prefix. */
-export const containerKeys: readonly string[] = [
-  ...['image', 'pull', 'command', 'entrypoint', 'user', 'workdir', 'ports', 'volumes'],
-  ...['network', 'aliases', 'health', 'fall', 'stop-signal', 'options'],
-];
-
 /** `env.NAME` is a variable, `secret.NAME` the file `/run/secrets/NAME`. */
 export const variablePrefix = 'env.';
 export const secretPrefix = 'secret.';

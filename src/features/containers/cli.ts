@@ -1,0 +1,8 @@
+import type { FeatureCommands } from '../../cli/feature-commands.ts';
+
+export const featureCommands: FeatureCommands = {
+  noun: 'import',
+  commands: { 'import compose': () => import('./cli/import-compose.ts') },
+  isFirstOfNoun: true,
+  subject: 'cluster',
+};

@@ -1,0 +1,31 @@
+import type { AgentSpecs } from '../../model/agent-spec.ts';
+import { shown } from '../../model/config-file/shown.ts';
+import type { ResourceKind } from '../../model/kinds/kind.ts';
+import { readContainer } from './model/container.ts';
+import { containerNeedKinds, containerNeeds } from './model/needs.ts';
+import { containerParameters } from './model/parameters.ts';
+
+declare module '../../model/agent-spec.ts' {
+  interface AgentSpecs {
+    /** An image that holdfast runs with podman. */
+    readonly container: { readonly kind: 'container' };
+  }
+}
+
+export const resourceKind: ResourceKind<AgentSpecs['container']> = {
+  name: 'container',
+  summary: 'Runs the image of a container with podman',
+  parameters: containerParameters,
+  problems: (parameters) =>
+    readContainer(parameters).problems.map((it) => ({ ...it, message: shown(it.message, 200) })),
+  needs: containerNeeds,
+  needKinds: containerNeedKinds,
+  installed: () => ({ test: 'command -v podman >/dev/null', what: 'podman' }),
+  hasLightMonitor: ({ health }) => health === undefined,
+  hasOwnNetwork: ({ network }) => network !== 'host',
+  publishesPorts: ({ ports }) => ports !== undefined,
+  healthHint: (line) =>
+    /\bpodman\b/.test(line)
+      ? undefined
+      : '`with: { health: COMMAND }` runs it inside the container',
+};

@@ -1,0 +1,34 @@
+import type { Texts } from '../../../model/kinds/parameters.ts';
+import type { Wanted } from '../../../model/readiness/needs.ts';
+import { readContainer } from './container.ts';
+
+declare module '../../../model/readiness/needs.ts' {
+  interface NeedKinds {
+    /** The name of the image of a container. */
+    readonly image: true;
+    /** The package with the DNS server by which containers find each other. */
+    readonly 'container-dns': true;
+  }
+  interface Need {
+    /** For an image: a start downloads it if it is missing. */
+    readonly mayPull?: boolean;
+  }
+}
+
+export const containerNeedKinds: readonly Wanted['kind'][] = ['image', 'container-dns'];
+
+export function containerNeeds(parameters: Texts): readonly Wanted[] {
+  const { image, pull, aliases, volumes, ports } = readContainer(parameters).spec;
+  const need = (kind: Wanted['kind'], what: string): Wanted => ({ kind, what });
+  return [
+    need('program', 'podman'),
+    { ...need('image', image), mayPull: pull !== 'never' },
+    ...(aliases.length === 0 ? [] : [need('container-dns', 'aardvark-dns')]),
+    ...volumes
+      .flatMap((volume) => /^\/[^:]*(?=:)/.exec(volume) ?? [])
+      .map((path) => need('file', path)),
+    ...ports
+      .filter(({ protocol, hostPort }) => protocol === 'tcp' && !hostPort.includes('-'))
+      .map(({ address = '0.0.0.0', hostPort }) => need('port', `${address}:${hostPort}`)),
+  ];
+}

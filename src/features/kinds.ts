@@ -1,0 +1,3 @@
+// The kinds of resources that features add: one `ResourceKind` each.
+
+export { resourceKind as containers } from './containers/kind.ts';

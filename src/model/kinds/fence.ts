@@ -1,0 +1,17 @@
+import type { AgentSpecs } from '../agent-spec.ts';
+import { quoted } from '../shell-words.ts';
+import type { ResourceKind } from './kind.ts';
+
+export const fence: ResourceKind<AgentSpecs['fence']> = {
+  name: 'fence',
+  naming: {
+    // Fence agents of cluster-glue have a family before their name: `external/ipmi`.
+    read: ([type = '', ...rest]) =>
+      rest.length === 0 && /^[\w.-]+(?:\/[\w.-]+)?$/.test(type)
+        ? { kind: 'fence', type }
+        : undefined,
+    parts: ({ type }) => [type],
+  },
+  publicNames: 'ip ipaddr ipport port plug lanplus method ssl devices aptpl logfile'.split(' '),
+  installed: ({ type }) => ({ test: `command -v ${quoted(type)} >/dev/null`, what: type }),
+};

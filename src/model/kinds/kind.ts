@@ -1,0 +1,103 @@
+import type { AgentMetadata } from '../agent-metadata.ts';
+import type { AgentSpec } from '../agent-spec.ts';
+import type { BeyondLease } from '../beyond-lease.ts';
+import type { Wanted } from '../readiness/needs.ts';
+import type { KindParameter, ParameterProblem, Texts } from './parameters.ts';
+
+/**
+ * What holdfast knows about one kind of resource, such as `systemd` or `container`. Code that treats kinds differently
+ * asks this declaration (`kindOf`) and does not compare names. A feature exports it from its `kind.ts`, adds its agent to
+ * `AgentSpecs`, and has a `FeatureRunner` for the work on the host. The agent and `holdfast status` load that file, so it
+ * imports only small modules. An absent field means "no" or "none".
+ */
+export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
+  /** The word after `agent:` in the configuration, up to the first colon. */
+  readonly name: Agent['kind'];
+  /** For names with further parts, such as `systemd:nginx`. */
+  readonly naming?: Naming<Agent>;
+
+  // Parameters and metadata.
+
+  /** The line for `resource describe`. */
+  readonly summary?: string;
+  /** The configuration refuses all others. Absent: only the agent knows its parameters. */
+  readonly parameters?: readonly KindParameter[];
+  /** The names in the hint for an unknown parameter, if their order is not that of `parameters`. */
+  readonly hintNames?: readonly string[];
+  /** Whether the configuration accepts any parameters for this agent, in spite of `parameters`. */
+  takesAnyParameters?(agent: Agent): boolean;
+  /** Parameters that the roles below `operate` may see, for a kind without `parameters`. */
+  readonly publicNames?: readonly string[];
+  /** Mistakes in the values. The configuration is refused if there is one. */
+  problems?(parameters: Texts): readonly ParameterProblem[];
+  /** Replaces the metadata that follow from `name`, `summary` and `parameters`. */
+  metadata?(agent: Agent): AgentMetadata | undefined;
+
+  // Needs.
+
+  /** What a host must have for a start, the most basic need first. */
+  needs?(parameters: Texts, agent: Agent): readonly Wanted[];
+  /** The kinds of needs that it adds to `NeedKinds`. Its runner checks them. */
+  readonly needKinds?: readonly Wanted['kind'][];
+  /** For `cluster create`: a test in sh(1) whether a host can run the agent, and the name of what is missing otherwise. */
+  installed?(agent: Agent): { readonly test: string; readonly what: string } | undefined;
+
+  // The lease.
+
+  /** Why the end of the lease cannot stop it. Undefined: it ends with the processes in the gate, or with its unit. */
+  beyondLease?(parameters: Texts, agent: Agent): BeyondLease | undefined;
+  /** The kernel removes it when the lease ends, also on a frozen host. */
+  readonly expiresInKernel?: true;
+  /** Whether it is known to write data that only one node at a time may write. */
+  writesSharedData?(parameters: Texts, agent: Agent): boolean;
+
+  // Operations.
+
+  /** Its operations take a moment and start no process, so they wait for no turn. */
+  readonly isInstant?: true;
+  /** It can be promoted and demoted. */
+  readonly hasRoles?: true;
+  /** Its start may set attributes of the node. */
+  readonly setsAttributesAtStart?: true;
+  /** Whether a monitor runs without starting a program. */
+  hasLightMonitor?(parameters: Texts): boolean;
+
+  // What it is on its host.
+
+  /** The systemd unit that runs it, as the configuration names it. */
+  unit?(agent: Agent): string;
+  /** Its unit or init script. Only one resource may have each, and no parameter reaches them. */
+  service?(agent: Agent): string;
+  /** The word by which a command line can name it. By default that is the program of its parameter `command`. */
+  word?(agent: Agent): string;
+  /** The command line that it keeps running. */
+  command?(parameters: Texts): string | undefined;
+  /** The directory on which it mounts a file system, with a final slash. */
+  mountPoint?(parameters: Texts, agent: Agent): string | undefined;
+  /** It only checks something else, and serves no client. */
+  readonly onlyChecks?: true;
+  /** The attribute of its node to which it reports `ok` or `failed`. */
+  attribute?(parameters: Texts): string | undefined;
+  /** The floating addresses that the heart sets for it, as `readAddressList` reads them. */
+  floatingIps?(parameters: Texts): string;
+  /** Whether it has a network namespace of its own, so that the sockets of the host only reserve its ports. */
+  hasOwnNetwork?(parameters: Texts): boolean;
+  /** Whether NAT takes connections from ports of the host to it. */
+  publishesPorts?(parameters: Texts): boolean;
+  /** Advice for a command in the setting `health`, which runs on the node; undefined: the command is fine. */
+  healthHint?(line: string): string | undefined;
+  /** The agent as Pacemaker names it in a CIB; absent: Pacemaker does not have it. */
+  inPacemaker?(agent: Agent): Texts;
+}
+
+export interface Naming<Agent extends AgentSpec> {
+  /** The agent with these parts after the name of the kind; undefined: they are invalid. */
+  read(parts: readonly string[]): Agent | undefined;
+  parts(agent: Agent): readonly string[];
+}
+
+/** The parts of a name if there are exactly `count`, none of them empty or a path; otherwise none. */
+export function plainParts(parts: readonly string[], count: number): readonly string[] {
+  const isPlain = parts.every((part) => part !== '' && !part.includes('/'));
+  return isPlain && parts.length === count ? parts : [];
+}

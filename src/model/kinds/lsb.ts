@@ -1,0 +1,27 @@
+import type { AgentSpecs } from '../agent-spec.ts';
+import { quoted } from '../shell-words.ts';
+import { databaseServices } from './database-services.ts';
+import { plainParts, type ResourceKind } from './kind.ts';
+import { builtInMetadata } from './parameters.ts';
+
+export const lsb: ResourceKind<AgentSpecs['lsb']> = {
+  name: 'lsb',
+  naming: {
+    read(parts) {
+      // An init script may be in any directory if its absolute path is given.
+      const isPath = /^(?:\/[\w-][\w.-]*)+$/.test(parts.join(':'));
+      const [script] = isPath ? parts : plainParts(parts, 1);
+      return script === undefined ? undefined : { kind: 'lsb', script };
+    },
+    parts: ({ script }) => [script],
+  },
+  metadata: ({ script }) => builtInMetadata({ name: script, version: '', summary: 'init script' }),
+  needs: (_, { script }) => [{ kind: 'agent', what: `lsb:${script}` }],
+  installed: ({ script }) => ({
+    test: `[ -x ${quoted(`/etc/init.d/${script}`)} ]`,
+    what: `lsb:${script}`,
+  }),
+  writesSharedData: (_, { script }) => databaseServices.includes(script),
+  service: ({ script }) => script,
+  inPacemaker: ({ script }) => ({ class: 'lsb', type: script }),
+};

@@ -1,0 +1,37 @@
+import type { AgentSpecs } from '../agent-spec.ts';
+import { quoted } from '../shell-words.ts';
+import { unitName } from '../unit-name.ts';
+import { databaseServices } from './database-services.ts';
+import { plainParts, type ResourceKind } from './kind.ts';
+import { builtInMetadata } from './parameters.ts';
+
+export const systemd: ResourceKind<AgentSpecs['systemd']> = {
+  name: 'systemd',
+  naming: {
+    read(parts) {
+      const [unit] = plainParts(parts, 1);
+      return unit === undefined ? undefined : { kind: 'systemd', unit };
+    },
+    parts: ({ unit }) => [unit],
+  },
+  metadata: ({ unit }) => builtInMetadata({ name: unit, version: '', summary: 'systemd unit' }),
+  needs: (_, { unit }) => [{ kind: 'unit', what: unitName(unit) }],
+  installed: ({ unit }) => ({
+    test: `systemctl cat ${quoted(unitName(unit))} >/dev/null 2>&1`,
+    what: `systemd:${unit}`,
+  }),
+  // `postgresql@15-main.service` is an instance of the unit `postgresql`.
+  writesSharedData: (_, { unit }) => databaseServices.includes(shortName(unit).replace(/@.*$/, '')),
+  unit: ({ unit }) => unit,
+  service: ({ unit }) => unitName(unit),
+  word: ({ unit }) => shortName(unit),
+  mountPoint: (_, { unit }) =>
+    unit.endsWith('.mount')
+      ? `/${unit.slice(0, -'.mount'.length).replaceAll('-', '/').replaceAll('\\x2d', '-')}/`
+      : undefined,
+  inPacemaker: ({ unit }) => ({ class: 'systemd', type: unit }),
+};
+
+function shortName(unit: string): string {
+  return unit.replace(/\.service$/, '');
+}
