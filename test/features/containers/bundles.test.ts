@@ -8,7 +8,7 @@ import { policyInput } from '../../../src/import/pacemaker/read-cib.ts';
 import { configRemarks } from '../../../src/model/config-file/config-remarks.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { allPrimitives } from '../../../src/model/resources.ts';
-import { type CibParts, cibText, dummy, imported } from './support.ts';
+import { type CibParts, cibText, dummy, imported } from '../../import/pacemaker/support.ts';
 
 const addresses = `<network ip-range-start="192.0.2.254" host-interface="eth0" host-netmask="255.255.0.0">
   <port-mapping id="p" port="80" internal-port="8080"/></network>`;

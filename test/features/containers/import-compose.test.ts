@@ -2,11 +2,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { configRemarks } from '../../src/model/config-file/config-remarks.ts';
-import { readConfig } from '../../src/model/config-file/read-config.ts';
-import { type CommandEnd, runCommand } from './support/run-command.ts';
+import { configRemarks } from '../../../src/model/config-file/config-remarks.ts';
+import { readConfig } from '../../../src/model/config-file/read-config.ts';
+import { type CommandEnd, runCommand } from '../../cli/support/run-command.ts';
 
-const shop = join(import.meta.dirname, '../import/compose/testdata/shop');
+const shop = join(import.meta.dirname, 'compose/testdata/shop');
 const file = join(shop, 'compose.yaml');
 
 function run(...args: readonly string[]): Promise<CommandEnd> {

@@ -2,14 +2,14 @@ import { describe, expect, test } from 'vitest';
 import {
   type ComposeInput,
   importCompose,
-} from '../../../src/features/containers/import/compose/import-compose.ts';
+} from '../../../../src/features/containers/import/compose/import-compose.ts';
 import {
   interpolate,
   readVariables,
-} from '../../../src/features/containers/import/compose/variables.ts';
-import { TextBudget } from '../../../src/import/limits.ts';
-import { readConfig } from '../../../src/model/config-file/read-config.ts';
-import { allPrimitives } from '../../../src/model/resources.ts';
+} from '../../../../src/features/containers/import/compose/variables.ts';
+import { TextBudget } from '../../../../src/import/limits.ts';
+import { readConfig } from '../../../../src/model/config-file/read-config.ts';
+import { allPrimitives } from '../../../../src/model/resources.ts';
 
 const dollar = '$';
 
