@@ -134,6 +134,7 @@ export class Agent {
           }
         }
         this.#driver.feed({ kind: 'heart', message });
+        if (message.kind === 'view') this.#ports.viewed(message.view);
         if (message.kind === 'ping') shareWakeUp();
         if (message.kind === 'gate') {
           this.#openIncarnation = message.open ? message.incarnation : undefined;
@@ -184,6 +185,7 @@ export class Agent {
         state: () => this.#machine.state,
         voters: () => this.#voters(),
         feed: (answer) => this.#driver.feed(answer),
+        announceAddresses: (forMs) => this.#resources.announceAddresses(forMs),
         send: (to, message) => this.#peerGate.send(to, message),
         ask: (request) => this.#ask(request),
       },

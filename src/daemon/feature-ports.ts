@@ -1,6 +1,7 @@
 import type { Topic } from '../api/declared/declaration.ts';
 import type { ApiResponse } from '../api/requests.ts';
 import { inRankOrder } from '../base/ranked.ts';
+import type { HeartView } from '../core/membership/heart-protocol.ts';
 import * as features from '../features/ports.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { Operation, OperationResult } from '../model/operation.ts';
@@ -39,6 +40,10 @@ export class FeaturePorts {
   changed(topic: Topic): void {
     if (this.#isPaused()) this.#missed.add(topic);
     else for (const port of this.#ports) port.changed?.(topic);
+  }
+
+  viewed(view: HeartView): void {
+    for (const port of this.#ports) port.viewed?.(view);
   }
 
   /** `begin` is called before this returns, unless a port has something to prepare. */

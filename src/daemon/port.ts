@@ -1,6 +1,7 @@
 import type { Topic } from '../api/declared/declaration.ts';
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { Ranked } from '../base/ranked.ts';
+import type { HeartView } from '../core/membership/heart-protocol.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
@@ -26,6 +27,8 @@ export interface Port<Call = unknown> extends Partial<CalledPort<Call>> {
   look?(): void;
   /** The applied state has changed. */
   changed?(topic: Topic): void;
+  /** The heart has reported which peers it hears. */
+  viewed?(view: HeartView): void;
   /** An operation of a resource waits for this promise, which must not reject; undefined: it begins immediately. */
   prepare?(operation: Operation): Promise<void> | undefined;
   /** An operation of a resource has ended, and the machine has its result. */
@@ -61,6 +64,8 @@ export interface PortAround {
   readonly feed: (answer: PortAnswer) => void;
   /** False without a stream to that node. Programs below feature level 14 ignore the message. */
   readonly send: (to: NodeId, message: PortMessage) => boolean;
+  /** Announces the floating addresses of this node immediately, and repeats that for a time. */
+  readonly announceAddresses: (forMs: number) => void;
   /** Makes a request as a client of this node would. */
   readonly ask: (request: ApiRequest) => Promise<ApiResponse>;
 }

@@ -1,6 +1,7 @@
 // The I/O of features in the agent: one `FeaturePort` each.
 
 export { featurePort as alerts } from './alerts/port.ts';
+export { featurePort as announce } from './announce/port.ts';
 export { featurePort as coordination } from './coordination/port.ts';
 export { featurePort as exposed } from './exposed/port.ts';
 export { featurePort as farms } from './farms/port.ts';

@@ -25,7 +25,7 @@ export interface AddressAnswer {
 
 /**
  * The floating IP addresses that this heart holds. Each has a short lifetime in the kernel, which is renewed only
- * while its gate is open. So the addresses expire by themselves if the whole host freezes.
+ * while its gate is open. So the addresses expire by themselves if all processes of the host freeze.
  */
 export class AddressTable {
   #held: readonly HeldAddress[];

@@ -16,6 +16,7 @@ import {
   readAnnounce,
 } from './address-parameters.ts';
 import { AddressWatch } from './address-watch.ts';
+import { AnnouncementRounds } from './announcement-rounds.ts';
 import { Announcements } from './announcements.ts';
 import { pause } from './command.ts';
 import { ConflictWatch } from './conflict-watch.ts';
@@ -68,6 +69,7 @@ export class AddressAgent {
   readonly #holders: HolderCheck;
   readonly #watch: AddressWatch;
   readonly #announcements: Announcements;
+  readonly #rounds = new AnnouncementRounds(() => this.#announcements.remind(this.#watch.present));
   readonly #conflicts: ConflictWatch;
   readonly #connections: ConnectionWatch;
   /** Announcements that come again and again, by instance. */
@@ -146,12 +148,18 @@ export class AddressAgent {
     this.#connections.follow(needs);
   }
 
+  /** Announces the addresses of this host for a time, in which a former owner may answer for them. */
+  announceFor(forMs: number): void {
+    if (this.#watch.present.length > 0) this.#rounds.ask(forMs);
+  }
+
   devices(): Promise<readonly Device[]> {
     return this.#devices.look();
   }
 
   close(): void {
     this.#watch.close();
+    this.#rounds.close();
     this.#announcements.close();
     this.#conflicts.close();
     this.#connections.close();

@@ -76,6 +76,11 @@ export class AddressWatch {
     return [...this.#watched.values()].map(({ held }) => held);
   }
 
+  /** Without those that wait for the host's own address. */
+  get present(): readonly HeldAddress[] {
+    return [...this.#watched.values()].flatMap(({ held, waiting }) => (waiting ? [] : [held]));
+  }
+
   isFollowing(instance: InstanceId): boolean {
     return this.held.some((held) => held.instance === instance);
   }

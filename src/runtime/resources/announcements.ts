@@ -16,12 +16,16 @@ const repeatsMs = [150, 1_000, 5_000] as const;
 const toleratedMs = 900;
 
 const processesMax = 8;
+/** Reminders leave the other processes to addresses that have just moved. */
+const remindingMax = processesMax / 2;
 
 /** Addresses that one process announces: the two arping(8) of each live for a second after their packet, asleep. */
 const batchMax = 64;
 
 interface Announcement extends HeldAddress {
   readonly kind: 'arp' | 'advertisement';
+  /** One of many rounds, so `send_ua` need not repeat it. */
+  readonly isReminder: boolean;
 }
 
 /** Where the resource-agents package has it. */
@@ -86,7 +90,16 @@ export class Announcements {
   announceOnce(held: readonly HeldAddress[]): void {
     for (const item of held) {
       if (!this.#together.has(keyOf(item))) this.#together.set(keyOf(item), held);
-      this.#queue.push({ ...item, kind: isIPv6(item.address) ? 'advertisement' : 'arp' });
+      this.#queue.push(announcementOf(item, false));
+    }
+    this.#runNext();
+  }
+
+  /** Announces once, after everything else that waits. An address that waits already is not queued again. */
+  remind(held: readonly HeldAddress[]): void {
+    const waiting = new Set(this.#queue.map(keyOf));
+    for (const item of held) {
+      if (!waiting.has(keyOf(item))) this.#queue.push(announcementOf(item, true));
     }
     this.#runNext();
   }
@@ -119,8 +132,8 @@ export class Announcements {
   /** All that one process can announce at a time: hundreds of addresses must not become hundreds of spawns. */
   #runNext(): void {
     while (this.#running < processesMax && !this.#isClosed) {
-      const [first] = this.#queue;
-      if (first === undefined) return;
+      const first = this.#queue.find(({ isReminder }) => !isReminder) ?? this.#queue[0];
+      if (first === undefined || (first.isReminder && this.#running >= remindingMax)) return;
       const batch = this.#queue.filter((item) => isAlike(item, first)).slice(0, batchMax);
       const sent = new Set(batch);
       this.#queue = this.#queue.filter((item) => !sent.has(item));
@@ -179,8 +192,13 @@ function keyOf({ instance, address }: HeldAddress): string {
   return `${instance} ${address}`;
 }
 
+function announcementOf(held: HeldAddress, isReminder: boolean): Announcement {
+  return { ...held, kind: isIPv6(held.address) ? 'advertisement' : 'arp', isReminder };
+}
+
 function isAlike(a: Announcement, b: Announcement): boolean {
-  return a.kind === b.kind && a.device === b.device && a.prefix === b.prefix;
+  const isSameKind = a.kind === b.kind && a.isReminder === b.isReminder;
+  return isSameKind && a.device === b.device && a.prefix === b.prefix;
 }
 
 /** Fails if one of the announcements fails. */
@@ -198,21 +216,23 @@ announce() {
 }
 ${announceAll}`;
 
-const announceByAdvertisement = `program=$1 prefix=$2 device=$3; shift 3
+const announceByAdvertisement = `program=$1 flags=$2 prefix=$3 device=$4; shift 4
 [ -x "$program" ] || exit ${notFound}
-announce() { "$program" "$1" "$prefix" "$device" & pids="$pids $!"; }
+announce() { "$program" $flags "$1" "$prefix" "$device" & pids="$pids $!"; }
 ${announceAll}`;
 
 /** One shell that announces all addresses simultaneously. */
 function commandFor(
-  { kind, prefix, device }: Announcement,
+  { kind, prefix, device, isReminder }: Announcement,
   addresses: readonly string[],
 ): readonly string[] {
   if (kind !== 'advertisement') {
     return ['sh', '-c', announceByArp, 'announce', device, ...addresses];
   }
   const program = neighbourPrograms.find((path) => existsSync(path)) ?? '';
-  const head = [announceByAdvertisement, 'announce', program, String(prefix), device];
+  // By default it sends five packets, and lives for five seconds.
+  const flags = isReminder ? '-c 1 -i 1' : '';
+  const head = [announceByAdvertisement, 'announce', program, flags, String(prefix), device];
   return ['sh', '-c', ...head, ...addresses];
 }
 

@@ -237,6 +237,10 @@ export class Resources {
     this.#addresses.followConnections(needs);
   }
 
+  announceAddresses(forMs: number): void {
+    this.#addresses.announceFor(forMs);
+  }
+
   devices(): Promise<readonly Device[]> {
     return this.#addresses.devices();
   }
