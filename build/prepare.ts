@@ -15,6 +15,7 @@ export type DebianPackage =
   | 'busybox-static'
   | 'chromium'
   | 'cmake'
+  | 'cpio'
   | 'createrepo-c'
   | 'cron'
   | 'conntrack'
@@ -82,6 +83,7 @@ export type DebianPackage =
   | 'qemu-system-x86'
   | 'python3-pika'
   | 'qemu-user'
+  | 'qemu-utils'
   | 'rabbitmq-server'
   | 'redis-server'
   | 'resource-agents'
@@ -95,7 +97,9 @@ export type DebianPackage =
   | 'udhcpd'
   | 'unbound'
   | 'util-linux'
+  | 'xz-utils'
   | 'zookeeper'
+  | 'zstd'
   | 'zypper';
 
 /**
@@ -114,6 +118,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'busybox-static': ['/usr/share/doc/busybox-static'],
   chromium: ['chromium'],
   cmake: ['cmake'],
+  cpio: ['cpio'],
   'createrepo-c': ['createrepo_c'],
   cron: ['cron'],
   conntrack: ['conntrack'],
@@ -181,6 +186,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'qemu-system-x86': ['qemu-system-x86_64'],
   'python3-pika': ['/usr/lib/python3/dist-packages/pika/connection.py'],
   'qemu-user': ['qemu-aarch64'],
+  'qemu-utils': ['qemu-img'],
   'rabbitmq-server': ['rabbitmqctl'],
   'redis-server': ['redis-server', 'redis-cli'],
   'resource-agents': ['/usr/lib/ocf/resource.d/heartbeat/Dummy'],
@@ -194,7 +200,9 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   udhcpd: ['udhcpd'],
   unbound: ['unbound'],
   'util-linux': ['unshare', 'nsenter', 'setpriv', 'chrt', 'mount'],
+  'xz-utils': ['xz'],
   zookeeper: ['/usr/share/java/zookeeper.jar'],
+  zstd: ['zstd'],
   zypper: ['zypper'],
 };
 
@@ -237,6 +245,22 @@ export const machinePackages: readonly DebianPackage[] = [
   'lintian',
   'openssh-client',
   'systemd-container',
+];
+
+/** For hosts of the lab with a kernel of their own, and the tests on them. */
+export const kernelPackages: readonly DebianPackage[] = [
+  ...demoPackages,
+  ...packagePackages,
+  'cpio',
+  'debootstrap',
+  'e2fsprogs',
+  'gcc',
+  'libc6-dev',
+  'openssh-client',
+  'qemu-system-x86',
+  'qemu-utils',
+  'xz-utils',
+  'zstd',
 ];
 
 /** The services of examples/, which run in the lab; the agent of file systems calls modprobe. */
@@ -491,6 +515,7 @@ const choices: Readonly<Record<string, readonly DebianPackage[]>> = {
   models: modelPackages,
   package: packagePackages,
   machines: machinePackages,
+  kernels: kernelPackages,
   all: [...testPackages, ...machinePackages, ...modelPackages],
 };
 

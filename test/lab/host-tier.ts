@@ -4,6 +4,8 @@ import type { StartedPart } from './namespaces.ts';
 export interface MachineCommand {
   readonly argv: string[];
   readonly env: NodeJS.ProcessEnv;
+  /** Signals a command that is no process of the machine. */
+  readonly signal?: ((signal: NodeJS.Signals) => void) | undefined;
 }
 
 /** How the hosts of one kind are made, booted and entered. All else is the same for all. */

@@ -14,6 +14,8 @@ import {
   runOrThrow,
 } from './command.ts';
 import type { HostTier } from './host-tier.ts';
+import { Kernel } from './kernel.ts';
+import { KernelTier } from './kernel-tier.ts';
 import { LabError } from './lab-error.ts';
 import { MachineTier } from './machine-tier.ts';
 import { NamespaceTier } from './namespace-tier.ts';
@@ -22,7 +24,7 @@ import { childrenOf, isAlive, labProcess, labProcesses, signalQuietly } from './
 import { type LabPlan, stationAddress, stationAddress6, stationMac } from './topology.ts';
 import type { SupervisorReply, SupervisorRequest, Unit, UnitStatus } from './unit.ts';
 
-export type HostState = 'on' | 'off' | 'frozen';
+export type HostState = 'on' | 'off' | 'frozen' | 'paused';
 
 /** A command that runs on a host. Its pid is the machine's, not the host's. */
 export interface HostProcess {
@@ -69,7 +71,17 @@ export class Host {
     this.#directory = join(lab.context.directory, 'hosts', name);
     const options = { ...lab, host: name, directory: this.#directory };
     const image = lab.context.images?.[name] ?? lab.context.image;
-    this.#tier = image === undefined ? new NamespaceTier(options) : new MachineTier(options, image);
+    const { kernels } = lab.plan;
+    if (image === undefined) this.#tier = new NamespaceTier(options);
+    else if (kernels === undefined) this.#tier = new MachineTier(options, image);
+    else this.#tier = new KernelTier(options, image, kernels);
+  }
+
+  /** Its emulated machine. Throws LabError for a host without a kernel of its own. */
+  get kernel(): Kernel {
+    const { kernels } = this.#plan;
+    if (kernels !== undefined) return new Kernel(this, this.#directory, kernels);
+    throw new LabError(`${this.name} has no kernel of its own: make the lab with --kernels`);
   }
 
   /** The IPv4 address on a path, e.g. `10.77.0.1`. */
@@ -103,6 +115,7 @@ export class Host {
     const { pid } = this;
     const status = pid === undefined ? undefined : statusOf(pid);
     if (status === undefined) return 'off';
+    if (this.#tier instanceof KernelTier) return this.#tier.state();
     return /^State:\s+T/m.test(status) ? 'frozen' : 'on';
   }
 
@@ -125,14 +138,15 @@ export class Host {
 
   /** Runs a command to its end. Throws LabError while the host is off or frozen, never for an exit code. */
   async exec(argv: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
+    const { env, ...others } = options;
+    const command = this.#tier.command(this.#pidOrThrow(), argv, env ?? {});
     const onTimeout = (pid: number): void => {
+      command.signal?.('SIGKILL');
       const inner = childrenOf(pid);
       for (const child of inner) signalQuietly(child, 'SIGKILL');
       // Who waits for it outside may have stopped with it, and shall see its end.
       signalQuietly(pid, inner.length === 0 ? 'SIGKILL' : 'SIGCONT');
     };
-    const { env, ...others } = options;
-    const command = this.#tier.command(this.#pidOrThrow(), argv, env ?? {});
     return run(command.argv, { onTimeout, ...others, env: command.env });
   }
 
@@ -154,7 +168,8 @@ export class Host {
     const [file = '', ...args] = command.argv;
     const child = spawn(file, args, { env: command.env, stdio: options.stdio ?? 'pipe' });
     const kill = (signal: NodeJS.Signals = 'SIGTERM'): void => {
-      if (child.pid === undefined) return;
+      command.signal?.(signal);
+      if (child.pid === undefined || command.signal !== undefined) return;
       const inner = childrenOf(child.pid);
       for (const pid of inner.length === 0 ? [child.pid] : inner) signalQuietly(pid, signal);
     };
@@ -210,8 +225,8 @@ export class Host {
     await this.execOrThrow(['kill', `-${signal.slice(3)}`, String(mainPid)]);
   }
 
-  /** Boots the host. Resolves when its addresses are there and its supervisor answers. */
-  async powerOn(): Promise<void> {
+  /** Boots the host. Resolves when its addresses are there and its supervisor answers, unless `waits` is false. */
+  async powerOn(options: { readonly waits?: boolean } = {}): Promise<void> {
     if (this.pid !== undefined) throw new LabError(`${this.name} is on already`);
     await this.#tier.prepareDisk();
     const part = this.#tier.start();
@@ -225,6 +240,11 @@ export class Host {
     } finally {
       part.release();
     }
+    if (options.waits !== false) await this.whenUsable();
+  }
+
+  /** Resolves when a host that boots takes commands. */
+  async whenUsable(): Promise<void> {
     await this.#tier.whenUsable();
   }
 
@@ -258,6 +278,7 @@ export class Host {
   /** Stops all processes of the host with SIGSTOP, at one instant. Its kernel lives on: addresses stay, ARP answers. */
   async freeze(): Promise<void> {
     const pid = this.#pidOrThrow();
+    if (this.#tier instanceof KernelTier) return this.#tier.freeze();
     await this.#signalAll(pid, 'STOP');
     signalQuietly(pid, 'SIGSTOP');
     while (this.state === 'on') await pause(1); // A sleeper is woken to be stopped.
@@ -267,6 +288,7 @@ export class Host {
   async thaw(): Promise<void> {
     const { pid, state } = this;
     if (pid === undefined || state !== 'frozen') throw new LabError(`${this.name} is not frozen`);
+    if (this.#tier instanceof KernelTier) return this.#tier.thaw();
     signalQuietly(pid, 'SIGCONT');
     await this.#signalAll(pid, 'CONT');
     // What waits on the machine for a command of `exec` has stopped in sympathy.
@@ -297,7 +319,7 @@ export class Host {
   #pidOrThrow(): number {
     const { pid, state } = this;
     if (pid === undefined) throw new LabError(`${this.name} is off`);
-    if (state === 'frozen') throw new LabError(`${this.name} is frozen`);
+    if (state !== 'on') throw new LabError(`${this.name} is ${state}`);
     return pid;
   }
 

@@ -6,6 +6,9 @@ import { type CommandOptions, type CommandResult, run } from './command.ts';
 import { type Faults, healed, isHealthy, noFaults, withCut, withLoss } from './faults.ts';
 import { underLock } from './file-lock.ts';
 import { Host } from './host.ts';
+import { kernelImage } from './kernel-image.ts';
+import { checkedKernelPlan, checkKvm, type KernelOptions } from './kernel-plan.ts';
+import { makeKernelSystem } from './kernel-system.ts';
 import { LabError, LabUsageError } from './lab-error.ts';
 import {
   contextOf,
@@ -53,6 +56,8 @@ export interface LabOptions {
   readonly owned?: boolean;
   /** True: hosts are machines with a disk of their own, booted by systemd. Default: false. */
   readonly machines?: boolean;
+  /** Makes the hosts machines that qemu emulates, each with a kernel of its own. */
+  readonly kernels?: KernelOptions | undefined;
   /** Debian packages that the machines have beside the usual ones. */
   readonly packages?: readonly string[];
   /** Debian release of the machines. Default: bookworm. */
@@ -76,7 +81,7 @@ export interface LabSummary {
 }
 
 /**
- * A lab: hosts on this machine, in namespaces or booted by systemd, joined by a switch with one bridge per path. Nothing of it is
+ * A lab: hosts on this machine, in namespaces, booted by systemd or emulated, joined by a switch with one bridge per path. Nothing of it is
  * pinned anywhere: it consists of processes, a state directory and a control group, so whatever happens to its
  * maker, `Lab.down(name)` and the next `Lab.up` of the same name find and remove all of it.
  */
@@ -108,20 +113,8 @@ export class Lab {
    * Throws LabUsageError for wrong options, LabError where the machine cannot do it (nothing is left then).
    */
   static async up(options: LabOptions): Promise<Lab> {
-    const { hosts = 3, links = 2, mtu = 1500 } = options;
-    const names = typeof hosts === 'number' ? defaultHostNames(hosts) : hosts;
-    const { release = 'bookworm', network = 'lab' } = options;
-    const plan = checkedPlan({ name: options.name, hosts: names, links, mtu, network });
-    const isMachines = options.machines === true;
-    if (!isMachines && network !== 'lab')
-      throw new LabUsageError('only machines have a network of their own');
-    await checkRequirements(isMachines);
-    const image = isMachines
-      ? await machineImage(options.say ?? (() => {}), {
-          release,
-          packages: [...networkPackages[network], ...(options.packages ?? [])],
-        })
-      : undefined;
+    const plan = planOf(options);
+    const image = await imageOf(plan, options);
     const images: Record<string, string> = {};
     for (const [host, system] of Object.entries(options.systems ?? {})) {
       images[host] = await machineImage(options.say ?? (() => {}), system);
@@ -131,7 +124,11 @@ export class Lab {
     const record = createRecord(plan, owner, image, images);
     try {
       const context = contextOf(record);
-      if (isMachines) await makeSshKey(context.directory);
+      if (image !== undefined) await makeSshKey(context.directory);
+      if (image !== undefined && plan.kernels !== undefined) {
+        const system = { plan, kernels: plan.kernels, image, deb: options.kernels?.deb };
+        await makeKernelSystem(context.directory, system);
+      }
       const switchPid = await startStation(context, 'switch', undefined);
       const lab = new Lab(plan, context, switchPid);
       await lab.#wiring.createBridges();
@@ -211,6 +208,11 @@ export class Lab {
   /** The state directory of the lab on the machine; a bench may put its records there. */
   get directory(): string {
     return this.#context.directory;
+  }
+
+  /** How many times slower than real time the clocks of its hosts run. */
+  get slow(): number {
+    return this.plan.kernels?.slow ?? 1;
   }
 
   /** Whether hosts have control groups. Without root they have none. */
@@ -335,6 +337,11 @@ export class Lab {
     await this.#changeFaults((faults) => ({ ...faults, delay }));
   }
 
+  /** Makes one network of two paths, so that their two cards of a host can be the ports of a bond. */
+  async joinLinks(one: number, other: number): Promise<void> {
+    await this.#wiring.joinBridges(checkedLink(this.plan, one), checkedLink(this.plan, other));
+  }
+
   /** Undoes cuts and loss of one cable, of all cables of a host, or (no arguments) every fault of the network. */
   async heal(host?: string, link?: number): Promise<void> {
     if (host !== undefined) this.host(host);
@@ -379,6 +386,37 @@ export class Lab {
     );
     await this.#wiring.connect(new Map(await Promise.all(started)));
   }
+}
+
+/** Throws LabUsageError for wrong options. */
+function planOf(options: LabOptions): LabPlan {
+  const { name, hosts = 3, links = 2, mtu = 1500, network = 'lab', kernels } = options;
+  const names = typeof hosts === 'number' ? defaultHostNames(hosts) : hosts;
+  const plan = checkedPlan({ name, hosts: names, links, mtu, network });
+  if (options.machines !== true && network !== 'lab') {
+    throw new LabUsageError('only machines have a network of their own');
+  }
+  if (kernels === undefined) return plan;
+  if (options.machines === true || options.systems !== undefined) {
+    throw new LabUsageError('a lab has machines or hosts with kernels, not both');
+  }
+  if (kernels.deb !== undefined && !existsSync(kernels.deb)) {
+    throw new LabUsageError(`${kernels.deb}: no such package`);
+  }
+  return { ...plan, kernels: checkedKernelPlan(plan, kernels) };
+}
+
+/** The system from which the hosts boot, if they do. Throws LabError where this machine cannot have such hosts. */
+async function imageOf(plan: LabPlan, options: LabOptions): Promise<string | undefined> {
+  const { release = 'bookworm', network = 'lab', say = () => {} } = options;
+  const packages = [...networkPackages[network], ...(options.packages ?? [])];
+  if (plan.kernels !== undefined) {
+    await checkRequirements('kernels');
+    if (plan.kernels.kvm) checkKvm();
+    return kernelImage(say, { release, packages });
+  }
+  await checkRequirements(options.machines === true ? 'machines' : 'hosts');
+  return options.machines === true ? machineImage(say, { release, packages }) : undefined;
 }
 
 /** Waits for all, then throws the first error, so that nothing is still under way when it is thrown. */

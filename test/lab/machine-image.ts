@@ -68,15 +68,21 @@ export async function machineImage(
     return join(cacheDirectory(), `machine-${release}-${recipe.digest('hex').slice(0, 8)}`);
   };
   const base = image([finish]);
-  await makeOnce(base, say, (fresh) => bootstrap(fresh, release));
+  await makeOnce(base, say, async (fresh) => {
+    await bootstrap(fresh, release);
+    await inSystem(fresh, finish);
+  });
   if (additions.length === 0) return base;
   const extended = image([finish, additions]);
-  await makeOnce(extended, say, (fresh) => extend(base, fresh, additions));
+  await makeOnce(extended, say, async (fresh) => {
+    await extend(base, fresh, additions);
+    await inSystem(fresh, finish);
+  });
   return extended;
 }
 
 /** Makes a directory unless it is there; several labs may want the same one simultaneously. */
-async function makeOnce(
+export async function makeOnce(
   image: string,
   say: (line: string) => void,
   make: (fresh: string) => Promise<void>,
@@ -93,7 +99,6 @@ async function makeOnce(
     rmSync(fresh, { recursive: true, force: true });
     try {
       await make(fresh);
-      await inSystem(fresh, finish);
     } catch (error) {
       rmSync(fresh, { recursive: true, force: true });
       throw error;
@@ -104,7 +109,14 @@ async function makeOnce(
 }
 
 /** What an interrupted build has mounted and started ends with it. */
-const apart = ['unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'] as const;
+export const apart: readonly string[] = [
+  'unshare',
+  '--mount',
+  '--pid',
+  '--fork',
+  '--kill-child',
+  '--mount-proc',
+];
 
 async function bootstrap(fresh: string, release: DebianRelease): Promise<void> {
   const mirror = debianMirror();
@@ -137,7 +149,8 @@ rm /started /usr/sbin/policy-rc.d
 
 /** Runs a script in a system, which has its own /proc meanwhile: the scripts of packages such as PostgreSQL need it. */
 async function inSystem(root: string, script: string): Promise<void> {
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive', LC_ALL: 'C' };
+  // Hosts with a kernel boot with an initrd of the lab.
+  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive', LC_ALL: 'C', INITRD: 'No' };
   await runOrThrow([...apart, `--root=${root}`, '/bin/sh', '-c', script], {
     env,
     timeoutMs: buildTimeoutMs,

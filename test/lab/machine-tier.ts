@@ -123,15 +123,7 @@ export class MachineTier implements HostTier {
     const { host, context } = this.#options;
     // It kills all there is and waits for its end: whoever asks again and again would keep it for twenty seconds.
     if (commandName(pid) === shutdownName) throw new LabError(`${host} is shutting down`);
-    const inner: NodeJS.ProcessEnv = {
-      PATH: path,
-      HOME: '/root',
-      LANG: 'C.UTF-8',
-      TERM: process.env.TERM ?? 'dumb',
-      ...env,
-    };
-    const assignments = Object.entries(inner).map(([key, value]) => `${key}=${value ?? ''}`);
-    const command = ['env', '-i', '-C', '/', ...assignments, ...argv];
+    const command = [...rootEnvironment(env), ...argv];
     const kinds = ['net', 'mount', 'pid', 'uts', 'ipc', 'cgroup'] as const;
     return {
       argv: entering(context, pid, kinds, command),
@@ -166,6 +158,19 @@ export class MachineTier implements HostTier {
       (process) => process.part === `host:${host}` && process.isInit,
     )?.pid;
   }
+}
+
+/** The words before a command that give it the environment of root on a Debian host, and `env`. */
+export function rootEnvironment(env: NodeJS.ProcessEnv): string[] {
+  const inner: NodeJS.ProcessEnv = {
+    PATH: path,
+    HOME: '/root',
+    LANG: 'C.UTF-8',
+    TERM: process.env.TERM ?? 'dumb',
+    ...env,
+  };
+  const assignments = Object.entries(inner).map(([key, value]) => `${key}=${value ?? ''}`);
+  return ['env', '-i', '-C', '/', ...assignments];
 }
 
 /** On the machine: what all hosts have as /run/lab/shared, as if from a file server. */

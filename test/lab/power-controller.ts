@@ -1,10 +1,10 @@
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Host } from './host.ts';
 import type { Lab } from './lab.ts';
-import { projectRoot } from './project.ts';
+import { labFile } from './project.ts';
 
 /**
  * How the power of a host behaves. works: as it should. lies: says that it has done it and that the power is off, and
@@ -53,13 +53,10 @@ export class PowerController {
 
   /** Puts the agent and its password where the configuration of `devices` names them. */
   static async install(host: Host): Promise<void> {
-    const source = join(projectRoot, 'test/lab/fence_lab.pl');
-    await host.execOrThrow(['install', '-D', '-m', '0755', source, agentPath]);
-    await host.execOrThrow([
-      '/bin/sh',
-      '-c',
-      `umask 077; printf '%s\\n' '${password}' > ${secretPath}`,
-    ]);
+    const script = `mkdir -p ${dirname(agentPath)}; cat > ${agentPath}; chmod 0755 ${agentPath}
+      umask 077; printf '%s\\n' '${password}' > ${secretPath}`;
+    const input = readFileSync(labFile('fence_lab.pl'), 'utf8');
+    await host.execOrThrow(['/bin/sh', '-ec', script], { input });
   }
 
   /** `devices:` of a configuration: one for each host. */
@@ -158,7 +155,8 @@ export class PowerController {
       if (to === 'off' && host.state !== 'off') await host.powerOff();
       if (to !== 'on' || host.state !== 'off') return;
       await pause(bootMs);
-      await host.powerOn();
+      // A device does not wait for a kernel to boot.
+      await host.powerOn({ waits: this.#lab.plan.kernels === undefined });
     });
   }
 

@@ -21,10 +21,29 @@ const machinePackageOf: Readonly<Record<string, string>> = {
   'systemd-nspawn': 'systemd-container',
 };
 
+/** What hosts with a kernel of their own need. */
+const kernelPackageOf: Readonly<Record<string, string>> = {
+  debootstrap: 'debootstrap',
+  ssh: 'openssh-client',
+  'qemu-system-x86_64': 'qemu-system-x86',
+  'qemu-img': 'qemu-utils',
+  'mkfs.ext4': 'e2fsprogs',
+  cpio: 'cpio',
+  gcc: 'gcc',
+  xz: 'xz-utils',
+  zstd: 'zstd',
+};
+
+const packagesOfKind = { hosts: {}, machines: machinePackageOf, kernels: kernelPackageOf } as const;
+
 /** Throws LabError with one line if a program is missing or the kernel lets a normal user make no namespaces. */
-export async function checkRequirements(forMachines: boolean = false): Promise<void> {
-  if (forMachines && process.getuid?.() !== 0) throw new LabError('machines need root');
-  const needed = forMachines ? { ...packageOf, ...machinePackageOf } : packageOf;
+export async function checkRequirements(
+  kind: 'hosts' | 'machines' | 'kernels' = 'hosts',
+): Promise<void> {
+  if (kind !== 'hosts' && process.getuid?.() !== 0) throw new LabError(`${kind} need root`);
+  if (kind === 'kernels' && process.arch !== 'x64')
+    throw new LabError('kernels need an amd64 machine');
+  const needed = { ...packageOf, ...packagesOfKind[kind] };
   const missing = Object.entries(needed).filter(([program]) => !isInstalled(program));
   if (missing.length > 0) {
     const programs = missing.map(([program]) => program).join(', ');

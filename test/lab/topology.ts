@@ -1,3 +1,4 @@
+import type { KernelPlan } from './kernel-plan.ts';
 import { LabUsageError } from './lab-error.ts';
 import type { MachineNetwork } from './machine-network.ts';
 
@@ -10,6 +11,8 @@ export interface LabPlan {
   readonly mtu: number;
   /** Who gives machines their addresses. Default: the lab. */
   readonly network?: MachineNetwork;
+  /** Only where the hosts have kernels of their own. */
+  readonly kernels?: KernelPlan | undefined;
 }
 
 /** Which half of the traffic of a cable: `in` is what the host would receive, `out` what it sends. */

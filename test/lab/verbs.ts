@@ -1,8 +1,14 @@
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
-import { demoPackages, machinePackages, prepareAsRoot } from '../../build/prepare.ts';
+import {
+  demoPackages,
+  kernelPackages,
+  machinePackages,
+  prepareAsRoot,
+} from '../../build/prepare.ts';
 import { startBurners } from './burners.ts';
 import { exitCodeOf } from './command.ts';
 import type { Host } from './host.ts';
+import { type KernelDisk, type KernelOptions, watchdogDevices } from './kernel-plan.ts';
 import { Lab } from './lab.ts';
 import { LabUsageError } from './lab-error.ts';
 import { debianReleases } from './machine-image.ts';
@@ -67,15 +73,25 @@ class Input {
 
 const text = { type: 'string' } as const;
 const flag = { type: 'boolean' } as const;
+const kernelFlags = { slow: text, kvm: flag, watchdog: text, disks: text, install: text } as const;
+
+const hostKinds = ['hosts', 'machines', 'kernels'] as const;
+const packagesOfKind = {
+  hosts: demoPackages,
+  machines: machinePackages,
+  kernels: kernelPackages,
+} as const;
 
 const verbs: Readonly<Record<string, Verb>> = {
   up: {
     usage:
-      'up [NAME] [--hosts 3|a,b,c | --machines 3|a,b,c] [--links 2] [--mtu 1500] [--release bookworm|trixie] [--network lab|ifupdown|dhcp|networkd|network-manager] [--packages a,b]',
-    help: 'make a lab (demo), with all hosts on; machines are booted by systemd and have disks of their own',
+      'up [NAME] [--hosts 3|a,b,c | --machines 3|a,b,c | --kernels 3|a,b,c] [--links 2] [--mtu 1500] [--release bookworm|trixie] [--network lab|ifupdown|dhcp|networkd|network-manager] [--packages a,b] [--slow 4 | --kvm] [--watchdog i6300esb|tco|softdog] [--disks NAME:MIB[:shared],…] [--install FILE.deb]',
+    help: 'make a lab (demo), with all hosts on; machines are booted by systemd and have disks of their own; kernels are machines in qemu, and only they take the last five options',
     options: {
       ...{ hosts: text, machines: text, links: text, mtu: text },
       ...{ release: text, network: text, packages: text },
+      kernels: text,
+      ...kernelFlags,
     },
     run: up,
   },
@@ -107,6 +123,12 @@ const verbs: Readonly<Record<string, Verb>> = {
   poweron: hostVerb('poweron', 'boot a host that is off', (host) => host.powerOn()),
   freeze: hostVerb('freeze', 'stop all processes of a host', (host) => host.freeze()),
   thaw: hostVerb('thaw', 'let a frozen host go on', (host) => host.thaw()),
+  pause: hostVerb(
+    'pause',
+    'stop a host with its kernel and its clocks, as a hypervisor does',
+    (host) => host.kernel.pause(),
+  ),
+  resume: hostVerb('resume', 'let a paused host go on', (host) => host.kernel.resume()),
   cut: {
     usage: 'cut NAME HOST LINK [--direction both|in|out]',
     help: 'cut a cable, wholly or in one direction (seen from the host)',
@@ -199,19 +221,25 @@ function hostVerb(name: string, help: string, act: (host: Host) => Promise<void>
 
 async function up(input: Input): Promise<number> {
   input.expect(0, 1);
-  const machines = input.text('machines');
-  if (machines !== undefined && input.text('hosts') !== undefined) {
-    throw new LabUsageError('--hosts and --machines: want one of them');
-  }
-  const wanted = machines ?? input.text('hosts') ?? '3';
+  const kinds = hostKinds.filter((it) => input.text(it) !== undefined);
+  if (kinds.length > 1) throw new LabUsageError(`--${kinds.join(' and --')}: want one of them`);
+  const [kind = 'hosts'] = kinds;
+  const wanted = input.text(kind) ?? '3';
   const hosts = /^\d+$/.test(wanted) ? Number(wanted) : wanted.split(',');
   const links = input.number('links') ?? 2;
   const mtu = input.number('mtu') ?? 1500;
   const name = input.word(0) || 'demo';
-  const isMachines = machines !== undefined;
-  await prepareAsRoot({ packages: isMachines ? machinePackages : demoPackages, say: print });
+  const misplaced = Object.keys(kernelFlags).find(
+    (it) => input.flag(it) || input.text(it) !== undefined,
+  );
+  if (kind !== 'kernels' && misplaced !== undefined) {
+    throw new LabUsageError(`--${misplaced}: only with --kernels`);
+  }
+  const kernels = kind === 'kernels' ? kernelOptions(input) : undefined;
+  await prepareAsRoot({ packages: packagesOfKind[kind], say: print });
   const lab = await Lab.up({
-    ...{ name, hosts, links, mtu, machines: isMachines, say: print },
+    ...{ name, hosts, links, mtu, machines: kind === 'machines', say: print },
+    kernels,
     release: oneOf(debianReleases, input.text('release') ?? 'bookworm', '--release'),
     network: oneOf(machineNetworks, input.text('network') ?? 'lab', '--network'),
     packages: input.text('packages')?.split(',') ?? [],
@@ -221,6 +249,22 @@ async function up(input: Input): Promise<number> {
     print(`${host.name.padEnd(12)} ${addresses.join('  ')}`);
   }
   return 0;
+}
+
+function kernelOptions(input: Input): KernelOptions {
+  return {
+    slow: input.number('slow'),
+    kvm: input.flag('kvm'),
+    watchdog: oneOf(watchdogDevices, input.text('watchdog') ?? 'none', '--watchdog'),
+    disks: input.text('disks')?.split(',').map(diskOf),
+    deb: input.text('install'),
+  };
+}
+
+function diskOf(word: string): KernelDisk {
+  const [, name, size, shared] = /^([^:]+):(\d+)(:shared)?$/.exec(word) ?? [];
+  if (name !== undefined) return { name, sizeMb: Number(size), shared: shared !== undefined };
+  throw new LabUsageError(`--disks ${word}: want NAME:MIB or NAME:MIB:shared`);
 }
 
 async function down(input: Input): Promise<number> {

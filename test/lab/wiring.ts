@@ -46,6 +46,17 @@ export class Wiring {
     await this.#ip(this.#switchPid, lines);
   }
 
+  /** Lays a cable between the bridges of two paths. */
+  async joinBridges(one: number, other: number): Promise<void> {
+    const [there, back] = [`trunk${one}${other}`, `trunk${other}${one}`];
+    const { mtu } = this.#plan;
+    await this.#ip(this.#switchPid, [
+      `link add ${there} mtu ${mtu} type veth peer name ${back} mtu ${mtu}`,
+      `link set ${there} master ${bridgeName(one)} up`,
+      `link set ${back} master ${bridgeName(other)} up`,
+    ]);
+  }
+
   /** Lays the cables of stations and gives them their addresses, which exist when this resolves. */
   async connect(stations: ReadonlyMap<string, number>): Promise<void> {
     const lines: string[] = [];
@@ -133,8 +144,9 @@ export class Wiring {
   }
 
   async #address(station: string, pid: number): Promise<void> {
-    const isManagedInside = (this.#plan.network ?? 'lab') !== 'lab' && !outsiders.includes(station);
-    if (isManagedInside) return;
+    const { network = 'lab', kernels } = this.#plan;
+    const isManagedInside = network !== 'lab' || kernels !== undefined;
+    if (isManagedInside && !outsiders.includes(station)) return;
     const lines = ['link set lo up'];
     for (const link of linkNumbers(this.#plan)) {
       const device = `net${link}`;
