@@ -52,6 +52,8 @@ const others: Readonly<Record<string, string>> = {
   'no primary': 'copies of a promotable clone run, and none of them is promoted.',
   managed: 'the cluster may start, stop and move it.',
   unmanaged: 'the cluster only monitors it. To end it: holdfast resource manage NAME.',
+  finished:
+    'it has done its work and has ended, as a container with `finish` may. It counts as started.',
   degraded: 'it runs, and its agent reports a problem.',
   quorate: 'this node follows a leader that a majority of the voters follows.',
   quorum: 'a majority of the voters. Without it nothing is started or changed.',

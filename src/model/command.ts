@@ -301,6 +301,14 @@ export type Command = (
       readonly assignment: number;
       readonly reason: string | undefined;
     }
+  /** A started instance has done its work, and has ended without a failure. Since feature level 15. */
+  | {
+      readonly kind: 'finished';
+      readonly node: NodeId;
+      readonly incarnation: number;
+      readonly instance: InstanceId;
+      readonly assignment: number;
+    }
   /** A running copy does not meet its conditions, or meets them again (`unfit` undefined). Since feature level 8. */
   | {
       readonly kind: 'fitness';

@@ -393,6 +393,13 @@ function running(
   const [assignment] = own;
   const single = own.filter(({ instance }) => isExclusive(instance));
   const found = arrivalAt(input, single, 'started');
+  const hasFinished = input.facts.instances.some(
+    (item) => item.instance === name && item.node === node && item.finishedMs !== undefined,
+  );
+  if (hasFinished) {
+    const text = `${name} has finished on ${node}, and runs again after a move, a change or a restart`;
+    return explained('running', reason, text, undefined);
+  }
   const fact = `${name} runs on ${node}${found?.since ?? ''}`;
   if (reason.rule === 'stickiness') {
     const cause = found && arrivalCause(found.arrival);

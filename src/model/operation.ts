@@ -70,6 +70,8 @@ export interface OperationResult {
   readonly durationMs: number;
   /** For what began or reloaded a resource: the parameters that its agent takes over without a restart, if any. */
   readonly reloadable?: readonly string[];
+  /** For a monitor: the resource has done its work and has ended, as its parameters allow. It counts as started. */
+  readonly isFinished?: true | undefined;
   /** Why a stop had to be forced: what the first try answered. */
   readonly forced?: string;
 }

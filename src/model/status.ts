@@ -155,6 +155,8 @@ export interface InstanceStatus {
   readonly lastStop?: { readonly order: number; readonly reason: Reason };
   /** The instance runs, and its agent reports a problem (OCF 190, 191): the message. Reported, but not recovered. */
   readonly degraded?: { readonly reason: string; readonly sinceMs: number } | undefined;
+  /** When it was found to have finished its work; it counts as started until its stop. Since feature level 15. */
+  readonly finishedMs?: number | undefined;
   /** The instance runs, and does not meet its conditions (`fit`). Undefined: it is fit, or has no conditions. */
   readonly unfit?: Unfit | undefined;
   /** A probe was requested; the instance stays owned by this node until its result. */

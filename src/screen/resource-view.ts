@@ -39,6 +39,8 @@ export interface ResourceView {
   readonly lacksPrimary?: true;
   /** With `lacksPrimary`: it may still be promoted on a lost node. */
   readonly isPrimaryLost?: true;
+  /** With the state `running`: it has done its work and has ended. For rules and counts it still runs. */
+  readonly isFinished?: true | undefined;
   /** Wall clock, ms since 1970; undefined where it has no single answer. */
   readonly sinceMs: number | undefined;
   readonly stoppedByWish: boolean;
@@ -155,7 +157,12 @@ function primitiveView(
     promoted: sortedTexts(
       new Set(started.filter(({ role }) => role === 'promoted').map(({ node }) => node)),
     ),
-    sinceMs: newestOf(state === 'stopped' ? times : started.map(({ sinceMs }) => sinceMs)),
+    ...(state === 'running' && started.every(({ finishedMs }) => finishedMs !== undefined)
+      ? { isFinished: true }
+      : {}),
+    sinceMs: newestOf(
+      state === 'stopped' ? times : started.map(({ finishedMs, sinceMs }) => finishedMs ?? sinceMs),
+    ),
     ...held,
   };
 }
@@ -228,6 +235,9 @@ function holderView(
       parts.every(({ runningOn }) => runningOn.includes(node)),
     ),
     promoted: sortedTexts(new Set(parts.flatMap(({ promoted }) => promoted))),
+    ...(state === 'running' && parts.every(({ isFinished }) => isFinished)
+      ? { isFinished: true }
+      : {}),
     sinceMs: undefined,
     ...held,
   };
@@ -260,6 +270,7 @@ function warmView(
 export function stateText(view: ResourceView): string {
   const { state, stoppedByWish, lacksPrimary, isPrimaryLost } = view;
   if (state === 'running' && lacksPrimary) return isPrimaryLost ? 'primary lost' : 'no primary';
+  if (view.isFinished) return 'finished';
   return state === 'stopped' && stoppedByWish ? 'stopped (on request)' : state;
 }
 

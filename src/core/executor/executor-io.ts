@@ -78,6 +78,8 @@ export interface OwnedInstance {
   readonly assignment: number;
   /** The log already contains that it is degraded. */
   readonly isDegraded: boolean;
+  /** The log already contains that it has finished. */
+  readonly isFinished?: boolean | undefined;
   /** The log already has its failure, so it is not reported again. */
   readonly failed: boolean;
 }
@@ -155,6 +157,8 @@ export type ExecutorEffect =
       readonly assignment: number;
       readonly reason: string | undefined;
     }
+  /** The instance has done its work, and has ended without a failure. */
+  | { readonly kind: 'finished'; readonly instance: InstanceId; readonly assignment: number }
   /** The instance runs on this node although the cluster has not started it here. */
   | { readonly kind: 'found'; readonly instance: InstanceId }
   | {

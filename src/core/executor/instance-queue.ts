@@ -48,7 +48,7 @@ const DEMOTED: readonly number[] = [0, 7, 190];
 const beginnings: readonly string[] = ['start', 'promote', 'migrate-from'];
 
 /** The assignment and role that a monitor checks, and the monitor. */
-interface Checked extends Pick<OwnedInstance, 'assignment' | 'role'> {
+interface Checked extends Pick<OwnedInstance, 'assignment' | 'role' | 'isFinished'> {
   readonly monitor: MonitorConfig;
 }
 
@@ -447,7 +447,10 @@ export class InstanceQueue {
     if (checked === undefined || result.status === 'cancelled') return [];
     if (isHealthy(checked.role, result)) {
       this.#checks.worked(now);
-      return this.#complain(checked, complaintOf(result));
+      const complaints = this.#complain(checked, complaintOf(result));
+      if (result.isFinished !== true || checked.isFinished === true) return complaints;
+      const { assignment } = checked;
+      return [...complaints, { kind: 'finished', instance: this.#instance, assignment }];
     }
     const reason = checkReason(checked.role, result);
     const { workedAt } = this.#checks;

@@ -31,7 +31,16 @@ import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } fr
 import { fitness } from './fitness.ts';
 import { halt } from './halt.ts';
 import { health } from './health.ts';
-import { degraded, failure, found, order, restored, result, unprobedCopies } from './instances.ts';
+import {
+  degraded,
+  failure,
+  finished,
+  found,
+  order,
+  restored,
+  result,
+  unprobedCopies,
+} from './instances.ts';
 import { assertInvariants } from './invariants.ts';
 import type { MemberMarks } from './member-table.ts';
 import {
@@ -422,6 +431,8 @@ export class ClusterState {
         return found(state, command);
       case 'degraded':
         return degraded(state, command);
+      case 'finished':
+        return finished(state, command);
       case 'fitness':
         return fitness(state, command);
       case 'health':

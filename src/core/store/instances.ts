@@ -224,6 +224,18 @@ export function degraded(state: State, command: Of<'degraded'>): Outcome {
   return applied;
 }
 
+/** A started instance has done its work. Its next start or stop forgets that. */
+export function finished(state: State, command: Of<'finished'>): Outcome {
+  const { instance, node, incarnation, assignment, atMs } = command;
+  const status = state.instances.get(instanceKey(instance, node));
+  const isMember = state.members.get(node)?.incarnation === incarnation;
+  if (!isMember || status?.assignment !== assignment || status.finishedMs !== undefined) {
+    return unchanged;
+  }
+  setInstance(state, { ...status, finishedMs: atMs });
+  return applied;
+}
+
 /** Number of recent events that are searched for a report: it is repeated until it is in the history. */
 const REPORTS_LOOKED_AT = 100;
 

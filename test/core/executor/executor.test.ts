@@ -689,6 +689,13 @@ describe('what this node owns', () => {
     ]);
   });
 
+  it('that has finished says so, and has not failed', () => {
+    const first = begun(give({ owned: [[web, 1]] }));
+    expect(done(first, { ...result(0), isFinished: true })).toEqual([
+      { kind: 'finished', instance: web, assignment: 1 },
+    ]);
+  });
+
   it('is checked in time though the configuration changes more often than that', () => {
     done(begun(give({ owned: [[web, 5]] })), result(0));
     const dueAt = executor.deadline();

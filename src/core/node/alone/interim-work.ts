@@ -371,6 +371,8 @@ export class InterimWork implements NodePart {
         return this.#reports.answer(effect, assumed);
       case 'degraded':
         return this.#reports.degraded(effect, interim.incarnation, assumed);
+      case 'finished':
+        return this.#reports.finished(effect, interim.incarnation, assumed);
       case 'failure': {
         const dated = this.#host.found(effect, assumed);
         return this.#reports.failure(dated, interim.incarnation, assumed);

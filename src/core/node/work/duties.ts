@@ -61,7 +61,8 @@ export function dutiesOf(
     // over yet.
     if (status.arrivingFrom !== undefined || status.migratedTo !== undefined) return [];
     const isDegraded = status.degraded !== undefined;
-    return [{ instance, work: found, role, assignment, isDegraded, failed: failed !== undefined }];
+    const known = { isDegraded, isFinished: status.finishedMs !== undefined };
+    return [{ instance, work: found, role, assignment, ...known, failed: failed !== undefined }];
   });
   const absent = state.level < FOUND_LEVEL ? [] : absentFrom(own, work);
   const notices = noticesFor(state, self, owned);

@@ -155,6 +155,8 @@ export class OwnWork implements NodePart {
         return this.#reports.notified(effect, context);
       case 'degraded':
         return this.#reports.degraded(effect, this.#membership.incarnation, context);
+      case 'finished':
+        return this.#reports.finished(effect, this.#membership.incarnation, context);
       case 'found':
         return this.#reports.found(effect.instance, this.#membership.incarnation, context);
       case 'failure':

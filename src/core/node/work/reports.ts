@@ -148,6 +148,23 @@ export class Reports {
     );
   }
 
+  /** A started instance has done its work. */
+  finished(
+    { instance, assignment }: ExecutorEffect & { readonly kind: 'finished' },
+    incarnation: number,
+    { self: node, wallMs: atMs, now }: NodeContext,
+  ): void {
+    this.#proposals.add(
+      `finished ${instance} ${assignment}`,
+      { kind: 'finished', node, incarnation, instance, assignment, atMs },
+      (state) => {
+        const status = state.instance(instance, node);
+        return status?.assignment !== assignment || status.finishedMs !== undefined;
+      },
+      now,
+    );
+  }
+
   /** A running copy does not meet its conditions, or meets them again. */
   fitness(
     { instance, assignment, unfit }: FitNews,
