@@ -12,6 +12,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/build/hung-tests.test.ts',
   'test/cli/apply-add.test.ts',
   'test/cli/apply-again.test.ts',
+  'test/cli/apply-part.test.ts',
   'test/cli/apply.test.ts',
   'test/cli/automation.test.ts',
   'test/cli/command-tree.test.ts',

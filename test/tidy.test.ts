@@ -321,6 +321,18 @@ describe('words', () => {
     expect(found).toEqual([]);
   });
 
+  test('the tests of a feature are in a folder of its name', () => {
+    const featuresIn = (top: string) =>
+      new Set(
+        sources.flatMap(
+          ({ path }) => path.split(`${top}/features/`)[1]?.match(/^[^/]+(?=\/)/) ?? [],
+        ),
+      );
+    expect([...featuresIn('test').difference(featuresIn('src'))]).toEqual([]);
+    const folders = new Set(sources.map(({ path }) => /^test\/([^/]+)\//.exec(path)?.[1]));
+    expect([...featuresIn('src')].filter((name) => folders.has(name))).toEqual([]);
+  });
+
   test('no test is skipped, focused or expected to fail', () => {
     const tests = sources.filter(({ path }) => path.startsWith('test/'));
     const pattern = /\b(?:it|test|describe)\.(?:skip|only|todo|fails|skipIf|runIf)\b|\bxit\(/;

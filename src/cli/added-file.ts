@@ -1,39 +1,61 @@
 import { canonicalJson } from '../base/canonical-json.ts';
-import type { ClusterConfig } from '../model/config.ts';
 import { canBeAdded, withAdded } from '../model/config-file/add-config.ts';
 import type { ConfigProblem } from '../model/config-file/config-problem.ts';
 import { plainFile, withoutSettings } from '../model/config-file/kept-settings.ts';
+import { claimProblems } from '../model/config-file/named-parts/claims.ts';
+import { problemsAt } from '../model/config-file/problem-at.ts';
 import { readConfig } from '../model/config-file/read-config.ts';
 import { generatedText } from './change.ts';
 import { refusedText } from './checked-text.ts';
-import { invalidConfig } from './config-input.ts';
+import { type InputText, invalidConfig, type ValidFile, validFile } from './config-input.ts';
 import type { Target } from './keep-settings.ts';
 import { settingsOfCommands } from './setting-origins.ts';
 import { UserError } from './user-error.ts';
 
-/**
- * The whole file for `apply --add`: the configuration of the cluster with the parts of another file. The settings that
- * commands have made are left out. `apply` adds them again, and so they do not become settings of a file.
- */
-export async function withAddedFile(
-  { history, present, status }: Target,
-  { name, text: written }: { readonly name: string; readonly text: string },
-): Promise<{ readonly text: string; readonly config: ClusterConfig }> {
-  const alone = readConfig(written, name);
-  const problems = alone.kind === 'valid' ? [] : alone.problems;
-  if (problems.length > 0 && !canBeAdded(written)) throw invalidConfig(name, problems);
-  const before = present.source ?? (await generatedText(present.config));
-  const made = await settingsOfCommands(history, plainFile(before), status.wallMs);
-  const own = withoutSettings(before, made);
+/** The whole file for `apply --add`: the configuration of the cluster with the things of another file. */
+export async function withAddedFile(target: Target, input: InputText): Promise<ValidFile> {
+  const { name, text: written } = input;
+  if (!canBeAdded(written)) await validFile(input);
+  const own = await textOfFiles(target);
   checkDefaults(name, plainFile(own).defaults, plainFile(written).defaults);
+  checkClaims(own, input, true);
   const text = withAdded(own, written);
   const read = readConfig(text);
   if (read.kind === 'valid') return { text, config: read.config };
-  const placed = problems.filter((problem) =>
-    read.problems.some((other) => isSameProblem(problem, other)),
-  );
+  const placed = ownProblems(input, read.problems);
   if (placed.length > 0) throw invalidConfig(name, placed);
   throw refusedText(read.problems, `${name} cannot be added`);
+}
+
+/**
+ * The configuration of the cluster without the settings that commands have made. `apply` adds them again, and so they do not
+ * become settings of a file.
+ */
+export async function textOfFiles({ history, present, status }: Target): Promise<string> {
+  const text = present.source ?? (await generatedText(present.config));
+  return withoutSettings(text, await settingsOfCommands(history, plainFile(text), status.wallMs));
+}
+
+/** Refuses a file that has things of other parts. */
+export function checkClaims(
+  whole: string,
+  { name, text, part }: InputText & { readonly part?: string },
+  isAdding: boolean,
+): void {
+  const claimed = claimProblems(whole, { text, part, isAdding });
+  if (claimed.length > 0) throw invalidConfig(name, problemsAt(text, claimed, name));
+}
+
+/** Those problems of a whole configuration that one of its files also has alone, with their lines in that file. */
+export function ownProblems(
+  { name, text }: InputText,
+  ofWhole: readonly ConfigProblem[],
+): readonly ConfigProblem[] {
+  const alone = readConfig(text, name);
+  return (alone.kind === 'valid' ? [] : alone.problems).flatMap((problem) => {
+    const same = ofWhole.find((other) => isSameProblem(problem, other));
+    return same === undefined ? [] : [{ ...problem, hint: same.hint }];
+  });
 }
 
 /** Defaults hold for all resources, and their order matters, so those of two files cannot be merged. */

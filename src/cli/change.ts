@@ -56,7 +56,7 @@ export async function changeConfig(
   for (let attempt = 1; ; attempt += 1) {
     const { isCurrent, version, config, source } = await client.config();
     const text = source ?? (await generatedText(config));
-    const edited = edit(text, config);
+    const edited = await withOwners(text, edit(text, config), config);
     const isSame = edited === text;
     // Where the text may be old the cluster has to say so.
     if (isSame && isCurrent) return finish(client, { changed: false }, options);
@@ -70,6 +70,19 @@ export async function changeConfig(
       await new Promise((resolve) => setTimeout(resolve, Math.random() * STEP_MS));
     }
   }
+}
+
+/** An edited text in which the parts of the configuration do not name what the edit has deleted. */
+async function withOwners(
+  before: string,
+  edited: string,
+  { parts }: ClusterConfig,
+): Promise<string> {
+  if (parts === undefined || edited === before) return edited;
+  const { withoutGoneThings } = await import(
+    '../model/config-file/named-parts/edit-named-parts.ts'
+  );
+  return withoutGoneThings(before, edited);
 }
 
 /** A new text of the configuration. */

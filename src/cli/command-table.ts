@@ -34,7 +34,7 @@ const verbs: Readonly<Record<string, string>> = {
   attribute: 'list',
   rule: 'list prefer avoid never only together apart order add delete',
   ticket: 'list standby',
-  config: 'show history rollback edit check diff schema',
+  config: 'show history rollback edit check diff schema parts delete-part',
   fence: 'status test history create init set levels delete confirm',
   import: 'keepalived pacemaker',
   maintenance: 'on off',
@@ -49,7 +49,7 @@ const long: ReadonlySet<string> = new Set([
   ...['node add', 'node replace', 'attribute list', 'config edit', 'config check'],
   ...['resource list', 'resource create', 'resource set', 'resource delete', 'resource agents'],
   ...['resource describe', 'resource debug', 'import keepalived', 'import pacemaker'],
-  ...['resource reinit', 'resource commands'],
+  ...['resource reinit', 'resource commands', 'config parts', 'config delete-part'],
   ...['backup create', 'backup show', 'backup restore'],
   ...(verbs.cluster ?? '').split(' ').map((verb) => `cluster ${verb}`),
 ]);

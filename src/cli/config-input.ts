@@ -10,30 +10,48 @@ import { UserError } from './user-error.ts';
 const INPUT_BYTES_MAX = 4_000_000;
 const PIECE_BYTES = 65_536;
 
+/** A text and what it is called. */
+export interface InputText {
+  readonly name: string;
+  readonly text: string;
+}
+
+export interface ValidFile {
+  readonly text: string;
+  readonly config: ClusterConfig;
+}
+
 /**
  * Reads a configuration file; `-` is standard input. Throws with every problem in it. What depends on the cluster is for
  * `refuseLateProblems`.
  */
-export async function readConfigFile(
-  file: string,
-): Promise<{ readonly text: string; readonly config: ClusterConfig }> {
-  const { name, text } = readInput(file);
+export function readConfigFile(file: string): Promise<ValidFile> {
+  return validFile(readInput(file));
+}
+
+/** The file of a part stands for a cluster that has only this part. */
+export async function validFile({ name, text }: InputText): Promise<ValidFile> {
   const { readConfig } = await import('../model/config-file/read-config.ts');
   const read = readConfig(text, name);
-  if (read.kind === 'valid') return { text, config: read.config };
-  throw invalidConfig(name, read.problems);
+  if (read.kind === 'invalid') throw invalidConfig(name, read.problems);
+  const { config, part } = read;
+  if (part === undefined) return { text, config };
+  const { withPart } = await import('../model/config-file/named-parts/edit-named-parts.ts');
+  const empty = `cluster: ${JSON.stringify(config.name)}\n`;
+  return validFile({ name, text: withPart(empty, { part, text }) });
 }
 
-export function invalidConfig(name: string, problems: readonly ConfigProblem[]): ClusterError {
+export function invalidConfig(
+  name: string,
+  problems: readonly ConfigProblem[],
+  hint?: string,
+): ClusterError {
   const message = `${name} has ${problems.length === 1 ? 'a problem' : `${problems.length} problems`}`;
-  return new ClusterError('invalid-config', message, undefined, { problems });
+  return new ClusterError('invalid-config', message, hint, { problems });
 }
 
-/** A text and what it is called; `-` is standard input. */
-export function readInput(
-  file: string,
-  bytesMax?: number,
-): { readonly name: string; readonly text: string } {
+/** `-` is standard input. */
+export function readInput(file: string, bytesMax?: number): InputText {
   const { name, bytes } = readBytes(file, bytesMax);
   return { name, text: decodeText(bytes, name) };
 }

@@ -38,13 +38,13 @@ export interface KeptText {
 
 /**
  * Temporary settings and those that decide what the cluster survives outlive a file that does not mention them, if
- * commands have made them. What an earlier file had set ends where the new one no longer has it. `isExact`: only shared
- * witnesses keep their role. Throws if the file is valid only without these settings.
+ * commands have made them. What an earlier file had set ends where the new one no longer has it. `ends` selects those that
+ * end nevertheless, as with `--exact`; shared witnesses always keep their role. Throws if the file is valid only without these settings.
  */
 export async function withKeptSettings(
   target: Target,
   written: string,
-  isExact = false,
+  ends: (setting: KeptSetting) => boolean = () => false,
 ): Promise<KeptText> {
   const { history, present, status } = target;
   const before = present.source ?? (await generatedText(present.config));
@@ -54,7 +54,7 @@ export async function withKeptSettings(
     roles.every((role) => role.id !== id),
   );
   const mentioned = made.filter((setting) => mentions(file, setting));
-  const open = isExact ? [] : made.flatMap((setting) => passedDown(setting, old, file));
+  const open = made.filter((it) => !ends(it)).flatMap((setting) => passedDown(setting, old, file));
   const own = openIn(file, open);
   const settings = [...roles.filter((role) => !mentions(file, role)), ...own];
   // A shared witness gets its role with its admission, which leaves the text as it is.

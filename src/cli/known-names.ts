@@ -33,6 +33,10 @@ export function checkChangeable(config: ClusterConfig, resource: string): void {
   throw new UserError('unsafe', `${resource} belongs to the ${kind} ${name}`, hint);
 }
 
+export function checkPartName({ parts = {} }: ClusterConfig, part: string): void {
+  checkKnown('part', part, Object.keys(parts));
+}
+
 /** Refuses an unknown name, with the most similar known one. */
 export function checkKnown(what: string, name: string, known: readonly string[]): void {
   if (known.includes(name)) return;

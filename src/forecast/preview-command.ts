@@ -2,6 +2,7 @@ import { moveRefusal } from '../core/scheduler/move-refusal.ts';
 import { ClusterState } from '../core/store/cluster-state.ts';
 import { unprovenRemoval } from '../core/store/unproven-removal.ts';
 import type { Command } from '../model/command.ts';
+import type { ClusterConfig } from '../model/config.ts';
 import { instanceId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import type { SavedState } from '../model/saved-state.ts';
 import { DryRun, type Unstamped } from './dry-run.ts';
@@ -9,6 +10,11 @@ import { type Forecast, forecast } from './forecast.ts';
 import { type InstancePlaces, placesOf } from './instance-places.ts';
 import { apply, noQuestion, type Question } from './question.ts';
 import { QuestionError } from './question-error.ts';
+
+/** Undefined: that cluster had no configuration yet. */
+export function savedConfig(saved: SavedState): ClusterConfig | undefined {
+  return ClusterState.fromImage(saved.image).config;
+}
 
 /** Whether a command of the log changes anything. Throws a `QuestionError` with the words in which the cluster would refuse it. */
 export function wouldChange(saved: SavedState, command: Unstamped<Command>): boolean {

@@ -32,7 +32,12 @@ export interface ClusterConfig {
   readonly fencing?: FencingConfig | undefined;
   /** The rules that place tasks; `rules` has all others. */
   readonly taskRules?: readonly Rule[];
+  /** The parts that were applied from files of their own, by name. */
+  readonly parts?: Readonly<Record<string, PartConfig>>;
 }
+
+/** What belongs to a part: the names in each section of the file, the ids of `rules`, and whole `sections`. */
+export type PartConfig = Readonly<Record<string, readonly string[]>>;
 
 export type ClusterOptions = Omit<Complete<typeof clusterSettings>, 'profile'>;
 export type PlacementStrategy = ClusterOptions['placement'];

@@ -47,6 +47,14 @@ test('--add keeps the rest with its comments, can be repeated, and replaces thin
   expect(plainFile(await shown()).rules).toHaveLength(2);
 });
 
+test('--add replaces a rule whose score has changed, and a number that is written differently', async () => {
+  const db = (version: string) => shop.replace('user: ann', `user: ${version}`);
+  await apply(db('1.1'), '--add');
+  expect((await apply(db('1.10'), '--add')).out).toContain('1 changed (db)');
+  await apply('rules: [prefer: { resource: web, node: alpha, score: 7 }]', '--add');
+  expect(plainFile(await shown()).rules).toMatchObject([{ prefer: { score: 7 } }, { order: {} }]);
+});
+
 test('settings of commands stay with --add, and also with the next file', async () => {
   await apply(shop, '--add');
   await served.run('node', 'standby', 'charlie');

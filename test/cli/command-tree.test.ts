@@ -124,6 +124,8 @@ const trials: Readonly<Record<string, Trial>> = {
   'config edit': { elsewhere: 'an editor: test/cli/commands.test.ts' },
   'config check': { elsewhere: 'needs no cluster: test/cli/commands.test.ts' },
   'config diff': { reads: ['more.yaml'], exitCode: 1 },
+  'config parts': { reads: [] },
+  'config delete-part': { elsewhere: 'needs a part: test/cli/apply-part.test.ts' },
   'config schema': { elsewhere: 'needs no cluster: test/cli/commands.test.ts' },
   'service list': { reads: [] },
   'service maintenance': { sets: ['site', '--reason=disk'] },

@@ -1,19 +1,20 @@
 import { integer as integerArg, string } from '@oclif/core/args';
-import { integer, option } from '@oclif/core/flags';
+import { integer, option, string as stringFlag } from '@oclif/core/flags';
 import { otherExitCodes } from '../../api/exit-codes.ts';
-import type { ConfigAnswer } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { type ConfigRevision, ROLLBACK } from '../../model/config-revision.ts';
 import { diffLines, unifiedLines } from '../../model/line-diff.ts';
 import { utcText } from '../../model/utc-time.ts';
 import { safeJson, safeText } from '../../screen/safe-text.ts';
+import type { WholeFile } from '../applied-file.ts';
 import { changeConfig, generatedText } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { checkedText, refusedText } from '../checked-text.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
-import { readConfigFile } from '../config-input.ts';
+import { readInput } from '../config-input.ts';
 import { linesFlag } from '../flags.ts';
+import { checkPartName } from '../known-names.ts';
 import { risksOf } from '../planned-survival.ts';
 import { UserError } from '../user-error.ts';
 
@@ -40,6 +41,7 @@ class ConfigShow extends ClusterCommand {
     'config show',
     'config show --output cmd',
     'config show --revision 41',
+    'config show --part shop',
   ];
   static override flags = {
     output: option({
@@ -49,11 +51,17 @@ class ConfigShow extends ClusterCommand {
       default: 'text',
     })(),
     revision: integer({ description: 'former revision, as shown by `config history`', min: 1 }),
+    part: stringFlag({ description: 'only this part, as a file for `apply`', helpValue: 'NAME' }),
   };
 
   async run(): Promise<ShowResult> {
     const { flags } = await this.parse(ConfigShow);
-    const { version, config, text } = await this.#configuration(flags.revision);
+    if (flags.part !== undefined && flags.output !== 'text') {
+      throw new UserError('bad-request', `--part and --output ${flags.output} cannot be combined`);
+    }
+    const { version, config, text: whole } = await this.#configuration(flags.revision);
+    if (flags.part !== undefined) checkPartName(config, flags.part);
+    const text = await onlyPart(whole, flags.part);
     if (flags.output === 'json') this.log(safeJson({ version: 1, config }, 2));
     else if (flags.output === 'cmd') {
       const { commandLines } = await import('../render/command-lines.ts');
@@ -125,9 +133,11 @@ class ConfigDiff extends ClusterCommand {
 
   async run(): Promise<DiffResult> {
     const { args } = await this.parse(ConfigDiff);
-    const { text } = await readConfigFile(args.file);
-    const present = await this.client.config();
-    const now = present.source ?? (await generatedText(present.config));
+    const input = await (await import('../applied-file.ts')).appliedFile(readInput(args.file));
+    const [present, status] = [await this.client.config(), await this.client.status()];
+    const whole = await input.wholeIn({ history: this.client, present, status });
+    const now = await onlyPart(present.source ?? (await generatedText(present.config)), input.part);
+    const text = await onlyPart(whole.text, input.part);
     const changes = diffLines(now.split('\n'), text.split('\n'));
     const lines = now === text ? [] : unifiedLines(changes, 3);
     if (lines.length === 0) this.log('no difference');
@@ -135,16 +145,14 @@ class ConfigDiff extends ClusterCommand {
       for (const line of lines) this.log(this.#painted(safeText(line)));
       process.exitCode = otherExitCodes.differs;
     }
-    const kept = lines.length === 0 ? [] : await this.#kept(present, text);
+    const kept = lines.length === 0 ? [] : await this.#kept(whole);
     for (const line of kept) this.logToStderr(safeText(`apply would keep: ${line}`));
     return { same: lines.length === 0, lines, kept };
   }
 
-  async #kept(present: ConfigAnswer, text: string): Promise<readonly string[]> {
-    const { withKeptSettings } = await import('../keep-settings.ts');
-    const target = { history: this.client, present, status: await this.client.status() };
+  async #kept(whole: WholeFile): Promise<readonly string[]> {
     try {
-      return (await withKeptSettings(target, text)).settings.map((setting) => setting.text);
+      return (await whole.kept()).settings.filter(whole.concerns).map((setting) => setting.text);
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
       this.logToStderr(safeText(`apply would refuse it: ${error.message}`));
@@ -190,6 +198,13 @@ class ConfigRollback extends ChangeCommand {
     const before = `the configuration already equals revision ${args.revision}`;
     return this.report(result, `restored revision ${args.revision} of the configuration`, before);
   }
+}
+
+/** The text of one part of a configuration; without a part, all of it. */
+async function onlyPart(text: string, part: string | undefined): Promise<string> {
+  if (part === undefined) return text;
+  const { textOfPart } = await import('../../model/config-file/named-parts/edit-named-parts.ts');
+  return textOfPart(text, part);
 }
 
 export const commands: Readonly<Record<string, CommandClass>> = {

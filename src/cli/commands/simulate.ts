@@ -8,8 +8,9 @@ import { counted } from '../../model/reason-text.ts';
 import type { SavedState } from '../../model/saved-state.ts';
 import { utcText } from '../../model/utc-time.ts';
 import { safeText } from '../../screen/safe-text.ts';
+import { generatedText } from '../change.ts';
 import { ClusterCommand } from '../cluster-command.ts';
-import { readConfigFile } from '../config-input.ts';
+import { readInput, validFile } from '../config-input.ts';
 import { switchFlag } from '../flags.ts';
 import type { KeptText } from '../keep-settings.ts';
 import { lacksWith } from '../lacks-with.ts';
@@ -126,7 +127,7 @@ export default class Simulate extends ClusterCommand {
     const saved = await this.#state(file);
     if (save === '-') throw new UserError('bad-request', '--save needs a file name');
     if (save !== undefined) writePrivate(save, await exportText(saved));
-    const wanted = await this.#wanted(flags);
+    const wanted = await this.#wanted(flags, saved);
     const question = readQuestion(flags, saved.wallMs, wanted?.config);
     const { forecast } = await import('../../forecast/forecast.ts');
     const planned = trusting(file, () => forecast(saved, question));
@@ -156,13 +157,24 @@ export default class Simulate extends ClusterCommand {
   }
 
   /** The configuration to simulate. A saved state has no revisions, so it does not show who has changed what. */
-  async #wanted({ file, exact, state }: SimulateFlags): Promise<AppliedConfig | undefined> {
+  async #wanted(
+    { file, exact, state }: SimulateFlags,
+    saved: SavedState,
+  ): Promise<AppliedConfig | undefined> {
     if (file === undefined) {
       if (exact) throw new UserError('bad-request', '--exact needs -f FILE');
       return undefined;
     }
     if (state === undefined) return appliedConfig(this.client, file, exact);
-    return { config: (await readConfigFile(file)).config, kept: [] };
+    const input = readInput(file);
+    const { configWithPart, partInput } = await import('../part-file.ts');
+    const part = partInput(input);
+    if (part === undefined) return { config: (await validFile(input)).config, kept: [] };
+    const { savedConfig } = await import('../../forecast/preview-command.ts');
+    const config = trusting(state, () => savedConfig(saved));
+    const whole =
+      config === undefined ? `cluster: "${saved.cluster}"\n` : await generatedText(config);
+    return { config: configWithPart(whole, part), kept: [] };
   }
 
   #say(saved: SavedState, flags: SimulateFlags, found: Forecast): void {
@@ -218,15 +230,17 @@ async function appliedConfig(
   file: string,
   isExact: boolean,
 ): Promise<AppliedConfig> {
-  const { withKeptSettings } = await import('../keep-settings.ts');
-  const written = await readConfigFile(file);
+  const { appliedFile } = await import('../applied-file.ts');
+  const input = await appliedFile(readInput(file), { exact: isExact });
   const [present, status] = [await client.config(), await client.status()];
-  const kept = await withKeptSettings({ history: client, present, status }, written.text, isExact);
-  const config = kept.config ?? written.config;
-  if (seesAll()) return { config, kept: kept.settings };
+  const whole = await input.wholeIn({ history: client, present, status });
+  const kept = await whole.kept();
+  const config = kept.config ?? whole.config;
+  const own = kept.settings.filter(whole.concerns);
+  if (seesAll()) return { config, kept: own };
   // The state has masks for this role. Otherwise each resource with a private parameter would seem changed.
   const { maskedAs } = await import('../../api/masked-answer.ts');
-  return { config: maskedAs(config), kept: kept.settings };
+  return { config: maskedAs(config), kept: own };
 }
 
 function seesAll(): boolean {

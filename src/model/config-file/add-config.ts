@@ -1,4 +1,5 @@
 import {
+  type Document,
   isMap,
   isNode,
   isScalar,
@@ -10,10 +11,11 @@ import {
 } from 'yaml';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { parseShallow } from '../yaml-depth.ts';
-import { resourceSections, writtenId } from './edit-config.ts';
+import { resourceSections } from './edit-config.ts';
 import { editText } from './edit-text.ts';
 import { featureKeys } from './feature-config.ts';
 import { CONFIG_TEXT_MAX } from './read-config.ts';
+import { ruleIdOf } from './read-rules.ts';
 
 /** The places of the maps whose entries are named things. */
 const namedPlaces: ReadonlySet<string> = new Set([
@@ -40,9 +42,11 @@ export function canBeAdded(text: string): boolean {
 export function withAdded(text: string, addedText: string): string {
   const added = parseDocument(addedText, { logLevel: 'error' });
   added.delete('cluster');
-  return editText(text, ({ contents }) => {
-    if (isMap(contents) && isMap(added.contents)) addMap(contents, added.contents, []);
-  });
+  return editText(text, (document) => addDocument(document, added));
+}
+
+export function addDocument({ contents }: Document, added: Document): void {
+  if (isMap(contents) && isMap(added.contents)) addMap(contents, added.contents, []);
 }
 
 function addMap(target: YAMLMap, added: YAMLMap, place: readonly string[]): void {
@@ -52,7 +56,7 @@ function addMap(target: YAMLMap, added: YAMLMap, place: readonly string[]): void
     const at = target.items.findIndex((item) => String(item.key) === key);
     const [old, value] = [target.items[at]?.value, pair.value];
     const isEmpty = !isNode(value) || (isScalar(value) && value.value === null);
-    if (at >= 0 && (isSame(old, value) || isEmpty)) continue;
+    if (at >= 0 && (isSameNode(old, value) || isEmpty)) continue;
     if (isMap(old) && isMap(value) && !isNamed) addMap(old, value, [...place, key]);
     else if (isSeq(old) && isSeq(value) && key === 'rules') addRules(old, value);
     else {
@@ -67,14 +71,31 @@ function addMap(target: YAMLMap, added: YAMLMap, place: readonly string[]): void
 }
 
 function addRules(target: YAMLSeq, added: YAMLSeq): void {
+  const idOf = (rule: unknown): string | undefined => ruleIdOf(isNode(rule) ? rule.toJSON() : rule);
+  const ids = target.items.map(idOf);
   for (const rule of added.items) {
-    if (target.items.some((item) => isSame(item, rule))) continue;
-    const id = writtenId(rule);
-    const at = id === undefined ? -1 : target.items.findIndex((item) => writtenId(item) === id);
-    target.items[at < 0 ? target.items.length : at] = rule;
+    const id = idOf(rule);
+    const at = id === undefined ? -1 : ids.indexOf(id);
+    if (at < 0) {
+      target.items.push(rule);
+      continue;
+    }
+    // A second rule of the file with this id is appended, so that the reader reports it.
+    ids[at] = undefined;
+    if (!isSameNode(target.items[at], rule)) target.items[at] = rule;
   }
 }
 
-function isSame(a: unknown, b: unknown): boolean {
-  return isNode(a) && isNode(b) && canonicalJson(a.toJSON()) === canonicalJson(b.toJSON());
+/** Whether two parts of files say the same. Parameters are passed on as they are written, so `1.1` is not `1.10`. */
+export function isSameNode(a: unknown, b: unknown): boolean {
+  return isNode(a) && isNode(b) && canonicalJson(asWritten(a)) === canonicalJson(asWritten(b));
+}
+
+function asWritten(node: unknown): unknown {
+  if (isSeq(node)) return node.items.map(asWritten);
+  if (isMap(node)) {
+    return Object.fromEntries(node.items.map(({ key, value }) => [String(key), asWritten(value)]));
+  }
+  if (!isScalar(node)) return null;
+  return [typeof node.value, node.source ?? String(node.value)];
 }

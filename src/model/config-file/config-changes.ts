@@ -1,8 +1,9 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { ClusterConfig, Rule } from '../config.ts';
 import { allRules } from '../rule-names.ts';
-import { madeNames, namedKeys, serviceKeys } from './feature-config.ts';
+import { madeNames, serviceKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
+import { namedSections } from './named-parts/things.ts';
 import type { Plain } from './plain.ts';
 import { configSections } from './write-config.ts';
 
@@ -17,17 +18,6 @@ export interface ConfigChanges {
   readonly changed: readonly ConfigPart[];
   readonly removed: readonly ConfigPart[];
 }
-
-/** Sections of the file in which every name is a thing of its own. */
-const namedSections: readonly (readonly [section: string, kind: string])[] = [
-  ['resources', 'resource'],
-  ['groups', 'group'],
-  ['clones', 'clone'],
-  ['bundles', 'bundle'],
-  ['templates', 'template'],
-  ['tags', 'tag'],
-  ...namedKeys.map(({ key, each }) => [key, each] as const),
-];
 
 /** Compares the meaning of two configurations, without comments and the order of the text. */
 export function configChanges(before: ClusterConfig, after: ClusterConfig): ConfigChanges {
@@ -65,6 +55,7 @@ function partsOf(config: ClusterConfig): Parts {
     ...allRules(config)
       .filter(({ id }) => !made.has(id))
       .map((rule: Rule) => [{ kind: 'rule', name: rule.id }, rule] as const),
+    ...named('part', recordAt(sections, 'parts')),
     ...named('fence device', isRecord(devices) ? devices : {}),
     ...named('node settings', recordAt(sections, 'nodes')),
     ...named('option', recordAt(sections, 'options')),

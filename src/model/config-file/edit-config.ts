@@ -305,7 +305,7 @@ export function withoutRules(text: string): string {
   });
 }
 
-export function writtenId(item: unknown): unknown {
+function writtenId(item: unknown): unknown {
   const rule: unknown = isMap(item) ? item.toJSON() : undefined;
   const body: unknown = Object.values(rule ?? {})[0];
   return isRecord(body) ? body.id : undefined;

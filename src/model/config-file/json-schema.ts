@@ -5,6 +5,8 @@ import { shapeOf } from './declared-settings.ts';
 import { type FeatureKey, featureKeys } from './feature-config.ts';
 import { fenceDeviceShape, fencingShape } from './fencing-schema.ts';
 import { requiredKeys } from './known-keys.ts';
+import { partShape } from './named-parts/read-parts.ts';
+import { PARTS_LEVEL } from './named-parts/things.ts';
 import {
   bundleShape,
   cloneShape,
@@ -80,7 +82,11 @@ export function configJsonSchema(): unknown {
   });
   const whole = z
     .strictObject({
-      cluster: z.string().meta({ description: 'name of the cluster' }),
+      cluster: z.string().meta({ description: 'name of the cluster' }).optional(),
+      part: z
+        .string()
+        .meta({ description: 'name of the part that this file has', ...since(PARTS_LEVEL) })
+        .optional(),
       options: strict(shapeOf(clusterSettings)).optional(),
       nodes: z.record(z.string(), strict(shapeOf(nodeSettings))).optional(),
       resources: mapOf({ ...primitiveShape, ...operations, variants }, []),
@@ -96,7 +102,12 @@ export function configJsonSchema(): unknown {
         devices: z.record(z.string(), strict(fenceDeviceShape, ['nodes'])),
       }).optional(),
       ...Object.fromEntries(featureKeys.map((key) => [key.key, featureSchema(key)])),
+      parts: mapOf(partShape, []).meta(since(PARTS_LEVEL)),
     })
-    .meta({ title: 'holdfast configuration' });
+    .meta({
+      title: 'holdfast configuration',
+      if: { required: ['part'] },
+      else: { required: ['cluster'] },
+    });
   return z.toJSONSchema(whole, { io: 'input', reused: 'inline' });
 }

@@ -26,6 +26,7 @@ import { featureConfigs, featureKeys } from './feature-config.ts';
 import { describe, readFields, readMap, reportUnknownKey } from './fields.ts';
 import { Findings, inTextOrder, Place } from './findings.ts';
 import { type ForeignFormat, foreignFormat } from './foreign-format.ts';
+import { readPartName, readParts } from './named-parts/read-parts.ts';
 import { checkFenceAgents } from './native-parameters.ts';
 import { pastedBreaks, withoutBreaks } from './pasted-text.ts';
 import type { Plain } from './plain.ts';
@@ -45,7 +46,12 @@ import { nameWords, readNamed } from './texts.ts';
 export const CONFIG_TEXT_MAX = 1_000_000;
 
 export type ReadConfig =
-  | { readonly kind: 'valid'; readonly config: ClusterConfig }
+  | {
+      readonly kind: 'valid';
+      readonly config: ClusterConfig;
+      /** The file has only this part of a cluster's configuration; `config` is the part alone. */
+      readonly part?: string;
+    }
   | { readonly kind: 'invalid'; readonly problems: readonly ConfigProblem[] };
 
 /**
@@ -94,7 +100,10 @@ export function readConfig(
   const isOdd = reportOddYaml(document, findings);
   const isFatal = isOdd || document.errors.length > 0;
   const config = isFatal ? undefined : readWhole(document, { use, defaults }, new Place(findings));
-  if (config !== undefined && findings.empty) return { kind: 'valid', config };
+  if (config !== undefined && findings.empty) {
+    const part = document.get('part');
+    return typeof part === 'string' ? { kind: 'valid', config, part } : { kind: 'valid', config };
+  }
   const problems = findings.list();
   const breaks = pastedBreaks(text);
   if (breaks.length === 0) return { kind: 'invalid', problems };
@@ -173,6 +182,8 @@ const topKeys: readonly string[] = [
   'rules',
   'fencing',
   ...featureKeys.map(({ key }) => key),
+  'part',
+  'parts',
 ];
 
 function readWhole(
@@ -197,7 +208,9 @@ function readWhole(
     if (!topKeys.includes(key)) reportUnknownKey(root.in(key), topKeys);
   }
   const { top, expansions } = expanded(written, root);
-  const name = readClusterName(top.cluster, root);
+  const part = readPartName(written, root);
+  const name =
+    part !== undefined && top.cluster === undefined ? part : readClusterName(top.cluster, root);
   const nodes = readNodes(top.nodes, root);
   const defaults = readDefaults(top.defaults, root);
   const { resources, names, templates } = readResources(top, defaults, root);
@@ -233,6 +246,7 @@ function readWhole(
     ...(defaults === undefined ? {} : { defaults }),
     ...(fencing === undefined ? {} : { fencing }),
     ...ofFeatures,
+    ...readParts(written, root),
   };
   for (const feature of featureConfigs) feature.check?.(config, root);
   return config;

@@ -46,6 +46,11 @@ export function readSource(text: string, present: PresentCluster): ReadSource {
  */
 export function readForCluster(text: string, present: PresentCluster): ReadConfig {
   const read = readConfig(text);
+  if (read.kind === 'valid' && read.part !== undefined) {
+    const message = 'a part cannot replace the whole configuration';
+    const problem = { path: ['part'], message, hint: 'holdfast apply FILE' };
+    return { kind: 'invalid', problems: problemsAt(text, [problem]) };
+  }
   const tooNew = read.kind === 'valid' ? newerSettings(text, present) : [];
   if (tooNew.length > 0) return { kind: 'invalid', problems: problemsAt(text, tooNew) };
   const isAffected = read.kind === 'valid' && read.config.options.twoNode;

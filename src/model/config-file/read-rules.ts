@@ -1,8 +1,9 @@
+import { Document, LineCounter } from 'yaml';
 import type { OrderRule, ResourceConfig, Rule } from '../config.ts';
 import { isIndependent } from '../independent-members.ts';
 import { partsOf } from '../resource-settings.ts';
 import { describe, isRecord, reportUnknownKey } from './fields.ts';
-import type { Place } from './findings.ts';
+import { Findings, Place } from './findings.ts';
 import { readColocation, readOrder, readTicket } from './read-link-rules.ts';
 import { readOnlyRule, readPlaceRule } from './read-place-rules.ts';
 import type { ResourceNames } from './read-resources.ts';
@@ -40,6 +41,12 @@ export function readRules(
   checkDuplicates(read);
   checkOrders(read, resources);
   return read.map(({ rule }) => rule);
+}
+
+/** The id of one entry of `rules:`, whether its resources exist or not; undefined: it is too wrong to have one. */
+export function ruleIdOf(value: unknown): string | undefined {
+  const unread = new Findings(new Document(), new LineCounter(), undefined);
+  return readRule(value, new Place(unread), new Map())?.id;
 }
 
 function readRule(value: unknown, place: Place, names: ResourceNames): Rule | undefined {

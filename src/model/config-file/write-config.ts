@@ -87,6 +87,7 @@ export function configSections(config: ClusterConfig): Plain {
     ...(rules.length === 0 ? {} : { rules: rules.map(ruleBody) }),
     ...some('fencing', fencingBody(config.fencing)),
     ...Object.assign({}, ...featureConfigs.map((feature) => feature.write?.(config))),
+    ...some('parts', config.parts ?? {}),
   };
 }
 

@@ -63,6 +63,13 @@ test('a setting that an earlier release has accepted does not prevent other chan
   expect(refused('options: { accept-outage: true, reach: 192.0.2.1 }', 4, before)).toHaveLength(1);
 });
 
+test('a cluster stores only whole texts, and parts from level 15', () => {
+  expect(refused('part: shop', 15)).toEqual([
+    'part: a part cannot replace the whole configuration',
+  ]);
+  expect(refused('parts: {}', 14)).toEqual([expect.stringContaining('needs feature level 15')]);
+});
+
 test('every key and word that the first release did not have says from which level it is known', () => {
   const list = join(import.meta.dirname, '../../compatibility/testdata/config-keys.txt');
   const first = new Set(readFileSync(list, 'utf8').trim().split('\n'));

@@ -135,7 +135,8 @@ describe('reading a configuration', () => {
 
   test('the JSON Schema names every section and refuses unknown keys', () => {
     expect(configJsonSchema()).toMatchObject({
-      required: ['cluster'],
+      if: { required: ['part'] },
+      else: { required: ['cluster'] },
       additionalProperties: false,
       properties: {
         options: { properties: { profile: { enum: ['default', 'fast'] } } },

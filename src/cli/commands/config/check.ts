@@ -1,5 +1,6 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
+import { ClusterError } from '../../../client/cluster-error.ts';
 import { type ConfigProblem, problemText } from '../../../model/config-file/config-problem.ts';
 import { checkSentence } from '../../../model/health/check-sentence.ts';
 import { healthChecks } from '../../../model/health/health-checks.ts';
@@ -8,7 +9,7 @@ import { allRules } from '../../../model/rule-names.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { survivalLines } from '../../../screen/survival-lines.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
-import { readConfigFile } from '../../config-input.ts';
+import { type InputText, invalidConfig, readInput } from '../../config-input.ts';
 import { resourceNames } from '../../known-names.ts';
 import { type FileSurvival, survivalOfFile } from '../../planned-survival.ts';
 import { type RuleView, ruleViews } from '../../render/rule-lines.ts';
@@ -33,8 +34,12 @@ export default class ConfigCheck extends ClusterCommand {
 
   async run(): Promise<CheckResult> {
     const { args } = await this.parse(ConfigCheck);
-    const file = await readConfigFile(args.file);
-    const { config } = file;
+    const input = readInput(args.file);
+    const { readConfig } = await import('../../../model/config-file/read-config.ts');
+    const read = readConfig(input.text, input.name);
+    if (read.kind === 'invalid') return this.#inCluster(input, read.problems);
+    const { config, part } = read;
+    const file = { text: input.text, config };
     const { presentCluster, refuseLateProblems } = await import('../../late-problems.ts');
     const present = await presentCluster(config);
     await refuseLateProblems(args.file, file, present);
@@ -46,9 +51,8 @@ export default class ConfigCheck extends ClusterCommand {
       stuckRulesIn(config, present?.status),
     );
     const resources = resourceNames(config.resources).length;
-    this.log(
-      `${args.file}: cluster ${config.name} is valid (${counted(resources, 'resource', 'resources')})`,
-    );
+    const what = part === undefined ? `cluster ${config.name}` : `part ${part}`;
+    this.log(`${args.file}: ${what} is valid (${counted(resources, 'resource', 'resources')})`);
     const rules = ruleViews(allRules(config));
     for (const { id, text } of rules) this.log(`  ${id}: ${text}`);
     for (const check of healthChecks(config)) {
@@ -57,7 +61,7 @@ export default class ConfigCheck extends ClusterCommand {
     for (const remark of remarks) {
       this.log(this.paint('warn', safeText(`! ${problemText(remark)}`)));
     }
-    const survival = survivalOfFile(config, present);
+    const survival = part === undefined ? survivalOfFile(config, present) : undefined;
     if (survival !== undefined) this.#say(survival);
     return {
       valid: true,
@@ -66,6 +70,29 @@ export default class ConfigCheck extends ClusterCommand {
       remarks,
       ...(survival === undefined ? {} : { survival }),
     };
+  }
+
+  /** A part may name things of other parts, which only the cluster knows. */
+  async #inCluster(input: InputText, problems: readonly ConfigProblem[]): Promise<CheckResult> {
+    const { partInput, withPartFile } = await import('../../part-file.ts');
+    const part = partInput(input);
+    if (part === undefined) throw invalidConfig(input.name, problems);
+    const [present, status] = await Promise.all([this.client.config(), this.client.status()]).catch(
+      (error: unknown) => {
+        if (!(error instanceof ClusterError)) throw error;
+        const hint = 'if it needs things of other parts, check it on a node of the cluster';
+        throw invalidConfig(input.name, problems, hint);
+      },
+    );
+    const { config } = await withPartFile({ history: this.client, present, status }, part);
+    const { refuseLateProblems } = await import('../../late-problems.ts');
+    const cluster = { members: status.facts.members, config: present.config };
+    await refuseLateProblems(input.name, { text: input.text, config }, cluster);
+    const own = Object.values(config.parts?.[part.part] ?? {}).flat();
+    const resources = resourceNames(config.resources).filter((id) => own.includes(id)).length;
+    const rules = ruleViews(allRules(config).filter(({ id }) => own.includes(id)));
+    this.log(`${input.name}: part ${part.part} is valid in cluster ${config.name}`);
+    return { valid: true, resources, rules, remarks: [] };
   }
 
   #say(survival: FileSurvival): void {
