@@ -33,7 +33,7 @@ const config: ViteUserConfig = defineConfig({
           ...unit,
           name: 'unit',
           include: ['test/**/*.test.ts'],
-          exclude: [...pure, 'test/{lab,e2e,packaging,machines}/**'],
+          exclude: [...pure, 'test/{lab,e2e,packaging,machines,kernels}/**'],
         },
       },
       {
@@ -68,6 +68,18 @@ const config: ViteUserConfig = defineConfig({
           testTimeout: 600_000,
           // The system that machines boot from is made once.
           hookTimeout: 900_000,
+        },
+      },
+      {
+        test: {
+          name: 'kernels',
+          include: ['test/kernels/**/*.test.ts'],
+          fileParallelism: false,
+          globalSetup: ['test/kernels/current-package.ts'],
+          setupFiles: [progress, 'test/e2e/tell-failures.ts'],
+          // The tests bound each wait themselves, in the time of the guests.
+          testTimeout: 3_600_000,
+          hookTimeout: 1_800_000,
         },
       },
     ],

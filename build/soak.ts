@@ -15,6 +15,7 @@ import {
   fileAndQueuePackages,
   hookPackages,
   importPackages,
+  kernelPackages,
   libvirtAndDrbdPackages,
   machinePackages,
   modelPackages,
@@ -173,6 +174,15 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
         minutesMax: 120,
       }),
       packages: machinePackages,
+    },
+    {
+      ...vitestPart({
+        name: 'kernels',
+        project: 'kernels',
+        report: reportOf('kernels'),
+        minutesMax: 120,
+      }),
+      packages: kernelPackages,
     },
     {
       name: 'chaos',

@@ -95,7 +95,7 @@ export function unitFiles(): {
   readonly quick: readonly string[];
   readonly slow: readonly string[];
 } {
-  const exclude = ['test/{lab,e2e,packaging,machines}/**'];
+  const exclude = ['test/{lab,e2e,packaging,machines,kernels}/**'];
   const all = globSync('test/**/*.test.ts', { cwd: root, exclude }).toSorted();
   const slow = new Set(globSync(slowUnitPatterns, { cwd: root }));
   return { quick: all.filter((it) => !slow.has(it)), slow: all.filter((it) => slow.has(it)) };

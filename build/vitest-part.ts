@@ -9,7 +9,7 @@ const root: string = join(import.meta.dirname, '..');
 /** Test files of one project of vitest. */
 export interface TestFiles {
   readonly name: string;
-  readonly project: 'unit' | 'lab' | 'machines';
+  readonly project: 'unit' | 'lab' | 'machines' | 'kernels';
   /** Where the results are written for machines to read. */
   readonly report: string;
   /** Paths, or parts of them. Default: all. */

@@ -17,17 +17,26 @@ const width = 140;
  */
 export async function accountOf(lab: Lab): Promise<string> {
   const on = lab.hosts.filter((host) => host.state === 'on');
-  const answers = await Promise.all(on.map((host) => clusterLines(host)));
+  const answers = await Promise.all(on.map((host) => clusterLines(host, patienceMs * lab.slow)));
   const lines = [
     `lab ${lab.name}: ${lab.hosts.map(({ name, state }) => `${name} ${state}`).join(', ')}`,
     machineLine(),
     ...(answers.find((said) => said.length > 0) ?? []),
   ];
   for (const host of lab.hosts) {
-    const said = host.unitLog('holdfast').trimEnd().split('\n').slice(-logLinesMax);
+    const said = (await logOf(lab, host)).trimEnd().split('\n').slice(-logLinesMax);
     lines.push(...said.filter((line) => line !== '').map((line) => `${host.name}: ${line}`));
   }
   return lines.join('\n');
+}
+
+async function logOf(lab: Lab, host: Host): Promise<string> {
+  if (lab.plan.kernels === undefined) return host.unitLog('holdfast');
+  const journal = ['journalctl', '--unit=holdfast', `--lines=${logLinesMax}`, '--output=cat'];
+  const said = await host
+    .exec(journal, { timeoutMs: patienceMs * lab.slow })
+    .catch(() => undefined);
+  return `${host.kernel.console()}${said?.stdout ?? ''}`;
 }
 
 function machineLine(): string {
@@ -45,10 +54,10 @@ function words(path: string): string {
   }
 }
 
-async function clusterLines(host: Host): Promise<readonly string[]> {
-  const status = await ask(host, '/v1/status');
+async function clusterLines(host: Host, timeoutMs: number): Promise<readonly string[]> {
+  const status = await ask(host, '/v1/status', timeoutMs);
   if (status?.kind !== 'status') return [];
-  const history = await ask(host, '/v1/events?after=0&limit=1000');
+  const history = await ask(host, '/v1/events?after=0&limit=1000', timeoutMs);
   const events = history?.kind === 'events' ? history.events.slice(-eventsMax) : [];
   return [
     ...statusScreen(status.status, { width, paint: plainPaint }).split('\n'),
@@ -57,11 +66,11 @@ async function clusterLines(host: Host): Promise<readonly string[]> {
   ];
 }
 
-async function ask(host: Host, path: string): Promise<ApiResponse | undefined> {
+async function ask(host: Host, path: string, timeoutMs: number): Promise<ApiResponse | undefined> {
   const socket = '/run/holdfast/agent.sock';
   const argv = ['curl', '-s', '--unix-socket', socket, `http://agent${path}`];
   try {
-    const { stdout } = await host.exec(argv, { timeoutMs: patienceMs });
+    const { stdout } = await host.exec(argv, { timeoutMs });
     return JSON.parse(stdout) as ApiResponse;
   } catch {
     return undefined;

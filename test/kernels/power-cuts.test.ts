@@ -1,0 +1,110 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { Host } from '../lab/host.ts';
+import { KernelCluster, slowOptions } from './kernel-cluster.ts';
+
+const unsynced = '/var/unsynced';
+/** Of each kind, before the power is cut. */
+const writesMin = 5;
+
+let cluster: KernelCluster;
+
+/** One kind of change that is made again and again, each time with the next number. */
+interface Change {
+  readonly name: string;
+  write(host: Host, number: number): Promise<unknown>;
+  /** The number that the host has now. */
+  read(host: Host): Promise<number>;
+}
+
+const attribute: Change = {
+  name: 'attribute',
+  write: (host, number) =>
+    cluster
+      .client(host)
+      .ask('set-attribute', { name: 'count', value: `n${number}`, scope: 'kept' }),
+  read: async (host) =>
+    Number(/\bn(\d+)/.exec(await cluster.holdfast(host, 'attribute', 'list'))?.[1]),
+};
+
+const configuration: Change = {
+  name: 'configuration',
+  write: (host, number) => {
+    const job = `{ agent: process, with: { command: sleep ${number} }, stopped: true }`;
+    return cluster.apply(
+      `cluster: kernels\noptions:\n${slowOptions}resources:\n  job: ${job}\n`,
+      host,
+    );
+  },
+  read: async (host) =>
+    Number(/sleep (\d+)/.exec((await cluster.client(host).config()).source ?? '')?.[1]),
+};
+
+/** The control: it shows that the cut does lose data. */
+const line: Change = {
+  name: 'unsynced line',
+  write: (host, number) => host.execOrThrow(['sh', '-c', `echo ${number} >>${unsynced}`]),
+  read: async (host) => {
+    const { stdout } = await host.exec(['cat', unsynced]);
+    return Number(stdout.match(/\d+/g)?.at(-1) ?? 0);
+  },
+};
+
+/** Makes changes until one fails. */
+class Writer {
+  readonly change: Change;
+  readonly ended: Promise<unknown>;
+  /** The highest number that was confirmed. */
+  confirmed: number;
+
+  constructor(change: Change, host: Host, after: number) {
+    this.change = change;
+    this.confirmed = after;
+    this.ended = this.#write(host).catch((error: unknown) => error);
+  }
+
+  async #write(host: Host): Promise<never> {
+    for (; ; this.confirmed++) await this.change.write(host, this.confirmed + 1);
+  }
+}
+
+/** Cuts the power of all nodes simultaneously during writes, and boots `returning`. */
+async function cutDuringWrites(base: number, returning: readonly Host[]): Promise<void> {
+  const writers = [attribute, configuration, line].map(
+    (it) => new Writer(it, cluster.running, base),
+  );
+  const isBusy = (): boolean => writers.every(({ confirmed }) => confirmed >= base + writesMin);
+  const failure = Promise.race(writers.map(({ ended }) => ended));
+  expect(await Promise.race([failure, cluster.until('all write', isBusy)])).toBeUndefined();
+  await Promise.all(cluster.nodes.map((host) => host.powerOff()));
+  await Promise.all(writers.map(({ ended }) => ended));
+  await Promise.all(returning.map((host) => host.powerOn()));
+  for (const host of returning) {
+    await cluster.until(`${host.name} is up to date`, async () => {
+      return (await cluster.client(host).config()).isCurrent;
+    });
+  }
+  for (const { change, confirmed } of writers) {
+    if (change === line) continue;
+    for (const host of returning) {
+      const found = await change.read(host);
+      console.log(
+        `${change.name}: ${confirmed - base} confirmed, ${host.name} has ${found - base}`,
+      );
+      // The write that was under way may have been made.
+      expect([confirmed, confirmed + 1], `${change.name} on ${host.name}`).toContain(found);
+    }
+  }
+  const control = writers.find(({ change }) => change === line);
+  expect(await line.read(cluster.running)).toBeLessThan(control?.confirmed ?? 0);
+}
+
+describe('a power cut during writes', () => {
+  beforeAll(async () => {
+    cluster = await KernelCluster.up({ name: `kernels-${process.pid % 10_000}`, hosts: 1 });
+  });
+  afterAll(() => cluster?.down());
+
+  it.each([1, 2])('loses unsynced data, and no confirmed change (%i)', async (round) => {
+    await cutDuringWrites(round * 1000, cluster.nodes);
+  });
+});
