@@ -28,6 +28,8 @@ export interface KernelClusterOptions
   readonly kernels?: KernelOptions | undefined;
   /** The hosts that become nodes. Default: all. */
   readonly nodes?: readonly string[] | undefined;
+  /** Nodes without a vote; the configurations of the test must keep that role. Not the first node. */
+  readonly learners?: readonly string[] | undefined;
   /** The paths that the cluster uses. Default: the first two. */
   readonly clusterLinks?: readonly number[] | undefined;
   /** Runs for each host after its boot, before holdfast starts. */
@@ -38,23 +40,25 @@ export interface KernelClusterOptions
 export class KernelCluster {
   readonly lab: Lab;
   readonly nodes: readonly Host[];
+  readonly #learners: readonly string[];
 
-  /** `nodes`: their names. */
-  constructor(lab: Lab, nodes: readonly string[] = lab.plan.hosts) {
+  constructor(lab: Lab, options: Pick<KernelClusterOptions, 'nodes' | 'learners'> = {}) {
+    const { nodes = lab.plan.hosts, learners = [] } = options;
     this.lab = lab;
+    this.#learners = learners;
     this.nodes = nodes.map((name) => lab.host(name));
   }
 
   /** `HOLDFAST_LAB_SLOW` replaces the factor of the clocks, for a slow or busy machine. */
   static async up(options: KernelClusterOptions): Promise<KernelCluster> {
-    const { nodes, clusterLinks, prepare, ...labOptions } = options;
+    const { nodes, learners, clusterLinks, prepare, ...labOptions } = options;
     const deb = await currentPackage();
     const { HOLDFAST_LAB_SLOW: factor } = process.env;
     const slow = factor === undefined ? options.kernels?.slow : Number(factor);
     const kernels = { ...options.kernels, deb, slow };
     const lab = await Lab.up({ ...labOptions, kernels, owned: true, say: console.error });
     try {
-      const cluster = new KernelCluster(lab, nodes);
+      const cluster = new KernelCluster(lab, { nodes, learners });
       await runOrThrow(['dpkg-deb', '--extract', deb, join(lab.directory, 'package')]);
       await Promise.all(lab.hosts.map((host) => prepare?.(host, lab)));
       await cluster.#form(clusterLinks ?? [0, 1].slice(0, lab.plan.links));
@@ -80,7 +84,8 @@ export class KernelCluster {
     };
     await enter(first, 'init', 'kernels');
     await this.until('the first node has joined', () => this.#haveJoined(first, [first]));
-    await this.apply(`cluster: kernels\noptions:\n${slowOptions}`, first);
+    const roles = this.#learners.map((name) => `${name}: { role: learner }`).join(', ');
+    await this.apply(`cluster: kernels\nnodes: { ${roles} }\noptions:\n${slowOptions}`, first);
     const joins = others.map(async (host) => {
       const text = await this.holdfast(first, 'cluster', 'token', '--json');
       await enter(host, 'join', (JSON.parse(text) as { readonly token: string }).token);
@@ -146,7 +151,8 @@ export class KernelCluster {
   async #haveJoined(asked: Host, hosts: readonly Host[]): Promise<boolean> {
     const { facts, raft } = await this.status(asked);
     const joined = facts.members.filter(({ presence }) => presence === 'joined');
-    return joined.length === hosts.length && (hosts.length < 3 || raft.voters.length >= 3);
+    const mayVote = hosts.filter(({ name }) => !this.#learners.includes(name));
+    return joined.length === hosts.length && (mayVote.length < 3 || raft.voters.length >= 3);
   }
 
   /** All have joined, no operation is under way, and no problem is critical. */

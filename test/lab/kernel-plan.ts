@@ -84,7 +84,7 @@ function checkDisks(disks: readonly KernelDisk[]): void {
       throw new LabUsageError(`disk ${name} of ${sizeMb} MiB: want a whole number from 1`);
     }
   }
-  if (new Set(disks.map(({ name }) => name)).size !== disks.length) {
+  if (new Set(['root', ...disks.map(({ name }) => name)]).size <= disks.length) {
     throw new LabUsageError('two disks with one name');
   }
 }
