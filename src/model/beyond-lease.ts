@@ -9,15 +9,13 @@ export interface BeyondLease {
   readonly instead?: string;
 }
 
-/** No control group of a resource has the controller `pids`, and podman sets a limit by default. */
-const splitOptions = 'run_opts: --cgroups=split --pids-limit=-1';
 const docker: BeyondLease = {
   why: 'the Docker daemon runs the container',
   instead: 'the agent container',
 };
 const podman: BeyondLease = {
   why: 'podman runs the container in a control group of its own',
-  instead: splitOptions,
+  instead: 'run_opts: --cgroups=split',
 };
 const address: BeyondLease = { why: 'the kernel keeps the address', instead: 'the agent address' };
 const volume: BeyondLease = { why: 'the kernel keeps the volume active' };

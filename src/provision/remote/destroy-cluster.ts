@@ -49,7 +49,7 @@ for file in /run/systemd/system/*.d/50-holdfast.conf; do
   [ ! -e "$file" ] || systemctl stop "$unit" || exit 1
 done
 for signal in TERM 0 0 0 0 0 0 0 0 0 KILL 0 0 0; do
-  left=$(grep -slE ':/system\\.slice/holdfast\\.service(/|$)' /proc/[0-9]*/cgroup | cut -d/ -f3)
+  left=$(grep -slE ':/system\\.slice/holdfast(\\.service|-containers\\.scope)(/|$)' /proc/[0-9]*/cgroup | cut -d/ -f3)
   [ -n "$left" ] || exit 0
   kill -$signal $left 2>/dev/null
   sleep 1

@@ -1,4 +1,5 @@
-import { basename, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { assert } from '../../base/assert.ts';
 import type { GateNumber } from '../../model/gate-number.ts';
 import { type InstanceId, instanceId } from '../../model/ids.ts';
@@ -42,12 +43,19 @@ const lookAgainMs = 200;
  * launcher is inside. From then on processes only come by fork, and `cgroup.kill` is atomic against
  * fork. The gate counts as down only when its own directory could be removed.
  *
+ * Cells of containers lie in a second tree, `SCOPE/holdfast/GATE/INSTANCE/CELL` (ADR 118). The agent makes its groups, so it
+ * cannot be shut. There a launcher enters its cell and then checks that the gate is open, and the heart shuts the gate and then
+ * kills the cells: each launcher either sees that the gate is shut or is killed.
+ *
  * A process can be moved out of its group by another program (logind, a container engine). So whatever descends from an
  * operation is looked for in all of the host, and ends with the gate as well.
  */
 export class ControlGroupGate implements Gate {
   readonly kind = 'control-groups';
+  readonly containerScope: string | undefined;
   readonly #root: string;
+  /** `#root`, then the root in the scope. */
+  readonly #roots: readonly string[];
   readonly #descendants: Descendants;
   /** The last searches for escaped processes, of gates that are being stopped. */
   readonly #looks = new Map<
@@ -55,8 +63,10 @@ export class ControlGroupGate implements Gate {
     { readonly signal: PutDownSignal; readonly atMs: number }
   >();
 
-  constructor(root: string, descendants: Descendants) {
+  constructor(root: string, descendants: Descendants, containerScope?: string) {
+    this.containerScope = containerScope;
     this.#root = root;
+    this.#roots = containerScope === undefined ? [root] : [root, join(containerScope, 'holdfast')];
     this.#descendants = descendants;
     assert(makeGroup(join(root, sharedName)), `cannot create control groups in ${root}`);
   }
@@ -77,11 +87,11 @@ export class ControlGroupGate implements Gate {
     signal: PutDownSignal,
     controlGroups: readonly string[],
   ): readonly string[] {
-    const directory = this.#directory(gate);
-    writeControl(directory, 'cgroup.max.descendants', '0');
-    removeEmptyBelow(directory);
+    const directories = this.#directories(gate);
+    writeControl(this.#directory(gate), 'cgroup.max.descendants', '0');
+    for (const directory of directories) removeEmptyBelow(directory);
     if (signal === 'kill') {
-      killGroup(directory);
+      for (const directory of directories) killGroup(directory);
       for (const group of controlGroups) {
         // Processes that systemd still puts into it after this moment stand still until the next pass kills them. Our
         // own are used again, and late processes there are no danger (`sharedGroup`).
@@ -89,7 +99,7 @@ export class ControlGroupGate implements Gate {
         killGroup(group);
       }
     } else {
-      for (const group of [directory, ...controlGroups]) {
+      for (const group of [...directories, ...controlGroups]) {
         for (const pid of processesBelow(group)) putDownProcess(pid, signal);
       }
     }
@@ -121,12 +131,13 @@ export class ControlGroupGate implements Gate {
   }
 
   #leftInGroups(gate: GateNumber, controlGroups: readonly string[]): readonly string[] {
-    const directory = this.#directory(gate);
-    const inside = processesBelow(directory).map(describeProcess);
+    const directories = this.#directories(gate);
+    const inside = directories.flatMap(processesBelow).map(describeProcess);
     const outside = controlGroups.flatMap(processesBelow).map(describeProcess);
-    if (inside.length === 0 && this.#isShut(directory) && !removeEmptyBelow(directory)) {
+    if (inside.length === 0 && this.#isShut(this.#directory(gate))) {
       // A process is just ending.
-      return [`control group ${directory} is not empty yet`, ...outside];
+      const busy = directories.find((directory) => !removeEmptyBelow(directory));
+      if (busy !== undefined) return [`control group ${busy} is not empty yet`, ...outside];
     }
     return [...inside, ...outside];
   }
@@ -141,29 +152,44 @@ export class ControlGroupGate implements Gate {
     const hasUnits = controlGroups.some((group) => !this.#isOwn(group));
     const found = hasUnits ? [...descendants, ...markedBySlack(gate)] : descendants;
     if (found.length === 0) return found;
-    const inside = new Set([this.#directory(gate), ...controlGroups].flatMap(processesBelow));
+    const inside = new Set([...this.#directories(gate), ...controlGroups].flatMap(processesBelow));
     return found.filter((pid) => !inside.has(pid));
   }
 
   gates(): readonly number[] {
-    return childGroups(this.#root)
-      .map((directory) => gateNumberOf(basename(directory)))
-      .filter((gate) => gate !== undefined);
+    const names = new Set(this.#roots.flatMap(childGroups).map((group) => basename(group)));
+    return [...names].map(gateNumberOf).filter((gate) => gate !== undefined);
   }
 
-  makeCell(gate: GateNumber | undefined, instance: InstanceId, name: string): Cell | undefined {
-    const above = join(this.#directory(gate), instance);
+  makeCell(
+    gate: GateNumber | undefined,
+    instance: InstanceId,
+    name: string,
+    isInScope: boolean = false,
+  ): Cell | undefined {
+    const [own = '', inScope = own] = this.#directories(gate);
+    if (isInScope) {
+      const isOpen = gate === undefined || existsSync(this.pathWhileOpen(gate));
+      if (!isOpen || !makeGroup(dirname(inScope)) || !makeGroup(inScope)) return undefined;
+    }
+    const above = join(isInScope ? inScope : own, instance);
     const directory = join(above, name);
     if (!makeGroup(above) || !makeGroup(directory)) return undefined;
-    return new ControlGroupCell(directory, gate, instance, this.#descendants);
+    return this.#cell(directory, gate, instance);
+  }
+
+  #cell(directory: string, gate: GateNumber | undefined, instance: InstanceId): Cell {
+    const openPath = gate === undefined ? undefined : this.pathWhileOpen(gate);
+    const place = { directory, openPath, isInScope: !this.#isOwn(directory) };
+    return new ControlGroupCell(place, gate, instance, this.#descendants);
   }
 
   cellsOf(instance: InstanceId): readonly Cell[] {
     const places: (GateNumber | undefined)[] = [undefined, ...this.gates()];
     return places.flatMap((gate) =>
-      childGroups(join(this.#directory(gate), instance)).map(
-        (directory) => new ControlGroupCell(directory, gate, instance, this.#descendants),
-      ),
+      this.#directories(gate)
+        .flatMap((directory) => childGroups(join(directory, instance)))
+        .map((directory) => this.#cell(directory, gate, instance)),
     );
   }
 
@@ -183,7 +209,7 @@ export class ControlGroupGate implements Gate {
   }
 
   instances(): readonly InstanceId[] {
-    const gates = [join(this.#root, sharedName), ...this.gates().map(this.#directory)];
+    const gates = [undefined, ...this.gates()].flatMap(this.#directories);
     const names = gates.flatMap(childGroups).map((directory) => basename(directory));
     return [...new Set(names)].filter((name) => name !== openName).map(instanceId);
   }
@@ -202,8 +228,21 @@ export class ControlGroupGate implements Gate {
     return most === undefined || most.trim() === '0';
   }
 
-  readonly #directory = (gate: GateNumber | undefined): string =>
-    join(this.#root, gate === undefined ? sharedName : gateName(gate));
+  readonly #directory = (gate: GateNumber | undefined): string => join(this.#root, placeName(gate));
+
+  readonly #directories = (gate: GateNumber | undefined): readonly string[] =>
+    this.#roots.map((root) => join(root, placeName(gate)));
+}
+
+function placeName(gate: GateNumber | undefined): string {
+  return gate === undefined ? sharedName : gateName(gate);
+}
+
+interface CellPlace {
+  readonly directory: string;
+  /** Exists while its gate is open; undefined outside of all gates. */
+  readonly openPath: string | undefined;
+  readonly isInScope: boolean;
 }
 
 class ControlGroupCell implements Cell {
@@ -213,15 +252,18 @@ class ControlGroupCell implements Cell {
   readonly fileName: string;
   readonly eventsFile: string;
   readonly #directory: string;
+  readonly #place: CellPlace;
   readonly #descendants: Descendants;
 
   constructor(
-    directory: string,
+    place: CellPlace,
     gate: GateNumber | undefined,
     instance: InstanceId,
     descendants: Descendants,
   ) {
+    const { directory } = place;
     this.#directory = directory;
+    this.#place = place;
     this.#descendants = descendants;
     this.gate = gate;
     this.instance = instance;
@@ -231,10 +273,11 @@ class ControlGroupCell implements Cell {
   }
 
   enter(argv: readonly string[], isMarked: boolean = true): readonly [string, ...string[]] {
-    const open = this.gate === undefined ? undefined : join(this.#directory, '../..', openName);
+    const { openPath, isInScope } = this.#place;
+    const check = isInScope && openPath !== undefined ? [`[ -d '${openPath}' ] || ${refusal}`] : [];
     const isTraced = isMarked && !startsNothing.test(this.name);
-    const mark = isTraced ? [this.#descendants.mark(this.fileName, open)] : [];
-    const script = [enterLine, ...mark, ordinaryLimits, 'exec "$@"'].join('\n');
+    const mark = isTraced ? [this.#descendants.mark(this.fileName, openPath)] : [];
+    const script = [enterLine, ...check, ...mark, ordinaryLimits, 'exec "$@"'].join('\n');
     return ['/bin/sh', '-c', script, join(this.#directory, 'cgroup.procs'), ...argv];
   }
 
@@ -254,15 +297,16 @@ class ControlGroupCell implements Cell {
 /** Operations that leave nothing behind. A mark for each would fill the log of a host that keeps an audit. */
 const startsNothing = /^(?:monitor|validate-all|meta-data|ready)-/;
 
+const refusal = `{ echo '${gateShutText}' >&2; exit ${gateShutCode}; }`;
 /** `$0` is the file that takes the process in. */
-const enterLine = `echo 0 >"$0" || { echo '${gateShutText}' >&2; exit ${gateShutCode}; }`;
+const enterLine = `echo 0 >"$0" || ${refusal}`;
 
 export function cellFileName(
   gate: GateNumber | undefined,
   instance: InstanceId,
   name: string,
 ): string {
-  return `${gate === undefined ? sharedName : gateName(gate)},${instance},${name}`;
+  return `${placeName(gate)},${instance},${name}`;
 }
 
 /** The processes of an instance that were moved out of its cells. */

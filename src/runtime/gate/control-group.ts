@@ -1,5 +1,5 @@
-import { mkdirSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { readText, signalProcess } from './proc.ts';
 
 /*
@@ -74,6 +74,35 @@ export function removeEmptyBelow(directory: string): boolean {
 export function killGroup(directory: string): void {
   if (writeControl(directory, 'cgroup.kill', '1')) return;
   for (const pid of processesBelow(directory)) signalProcess(pid, 'SIGKILL'); // Before Linux 5.14.
+}
+
+/** The controllers that work in a control group, such as `memory`. */
+export function controllersOf(directory: string): readonly string[] {
+  return readText(join(directory, 'cgroup.controllers'))?.match(/\S+/g) ?? [];
+}
+
+/** Passes the controllers of a group without processes on to its children, one by one: the kernel may refuse some. */
+export function enableControllers(directory: string): void {
+  for (const name of controllersOf(directory)) {
+    writeControl(directory, 'cgroup.subtree_control', `+${name}`);
+  }
+}
+
+/**
+ * Where the scope of systemd with the containers of this node is or will be: beside the system service that has this root.
+ * Undefined where the root is not in such a service.
+ */
+export function containerScopeBeside(root: string): string | undefined {
+  const unit = /^(\/sys\/fs\/cgroup(?:\/[^/]+\.slice)+\/[\w-]+)\.service\/holdfast$/.exec(
+    root,
+  )?.[1];
+  const hasSystemd = existsSync('/run/systemd/system');
+  return unit !== undefined && hasSystemd ? `${unit}-containers.scope` : undefined;
+}
+
+/** The controllers that the cells of containers get. systemd delegates the same to the service and to the scope. */
+export function delegatedControllers(root: string): readonly string[] {
+  return controllersOf(containerScopeBeside(root) === undefined ? root : dirname(root));
 }
 
 /**

@@ -12,6 +12,8 @@ export type PutDownSignal = 'term' | 'kill';
  */
 export interface Gate {
   readonly kind: 'control-groups' | 'marked-processes';
+  /** The control group of the scope in which each gate has a second part, for containers; undefined without systemd. */
+  readonly containerScope: string | undefined;
   /** The control group of an instance outside any gate; undefined without control groups. */
   sharedGroup(instance: InstanceId): string | undefined;
   /** Makes a gate, or opens it again. */
@@ -33,8 +35,14 @@ export interface Gate {
   /**
    * A new place for one operation, inside a gate, or outside of all gates
    * (`undefined`) for resources that may run on many nodes. Undefined where the gate is shut.
+   * @param isInScope in `containerScope`, which must exist
    */
-  makeCell(gate: GateNumber | undefined, instance: InstanceId, name: string): Cell | undefined;
+  makeCell(
+    gate: GateNumber | undefined,
+    instance: InstanceId,
+    name: string,
+    isInScope?: boolean,
+  ): Cell | undefined;
   /** The cells of an instance that are still there, also those of an earlier run of the agent. */
   cellsOf(instance: InstanceId): readonly Cell[];
   /**

@@ -49,6 +49,7 @@ const marksPerGate = 2 ** 21;
  */
 export class MarkerGate implements Gate {
   readonly kind = 'marked-processes';
+  readonly containerScope: undefined;
   readonly #root: string;
 
   /** @param root directory for the gates, in memory and cleared at boot (`/run`) */

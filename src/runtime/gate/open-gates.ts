@@ -1,13 +1,12 @@
 import { join } from 'node:path';
-import { findControlGroupRoot } from './control-group.ts';
+import { containerScopeBeside, findControlGroupRoot } from './control-group.ts';
 import { ControlGroupGate } from './control-group-gate.ts';
 import { Descendants } from './descendants.ts';
 import type { Gate } from './gate.ts';
 import { MarkerGate } from './marker-gate.ts';
 
 /**
- * The best kind of gate that this machine and user allow. The heart calls it first, and hands the
- * root that it found to the agent (`HOLDFAST_CGROUP_ROOT`), so that both use the same.
+ * The best kind of gate that this machine and user allow. Heart and agent are in one control group, so both find the same.
  *
  * @param runDirectory where the node keeps what a reboot clears, `/run/holdfast`
  */
@@ -16,7 +15,7 @@ export function openGates(
   environment: Readonly<Record<string, string | undefined>> = process.env,
 ): Gate {
   const root = findControlGroupRoot(environment);
-  return root === undefined
-    ? new MarkerGate(join(runDirectory, 'gate'))
-    : new ControlGroupGate(root, new Descendants(join(runDirectory, 'operations')));
+  if (root === undefined) return new MarkerGate(join(runDirectory, 'gate'));
+  const descendants = new Descendants(join(runDirectory, 'operations'));
+  return new ControlGroupGate(root, descendants, containerScopeBeside(root));
 }

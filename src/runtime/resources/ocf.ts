@@ -23,6 +23,7 @@ import {
   isSet,
   summaryOf,
 } from '../agent-xml.ts';
+import { makeContainerCell } from '../gate/container-scope.ts';
 import type { Gate } from '../gate/gate.ts';
 import { missingSecretText, storedSecret } from '../stored-secrets.ts';
 import {
@@ -89,11 +90,15 @@ export class OcfAgents {
     if ('status' in secrets) return secrets;
     const { gate, outputDirectory } = this.#options;
     const isEndedInGate = operation.demotable === true && gate.kind !== 'control-groups';
-    const cell = gate.makeCell(
+    const place = [
       isEndedInGate ? operation.incarnation : gateOf(operation),
       operation.instance,
       `${operation.action}-${operation.id}`,
-    );
+    ] as const;
+    const startsContainer = operation.action === 'start' && makesContainers(agent);
+    const cell = startsContainer
+      ? await makeContainerCell(gate, ...place)
+      : gate.makeCell(...place);
     if (cell === undefined) return gateShut();
     // Beside the operation; most often known since the probe, so that no start takes longer for it.
     const reloadable = reportsReloadable(operation) ? this.#reloadable(agent) : undefined;

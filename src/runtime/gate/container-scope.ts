@@ -1,0 +1,124 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import type { Socket } from 'node:net';
+import { basename, dirname, join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { GateNumber } from '../../model/gate-number.ts';
+import type { InstanceId } from '../../model/ids.ts';
+import { heartLevelVariable, nodeLevel } from '../../model/version.ts';
+import { journal } from '../journal.ts';
+import { programPath } from '../run-program.ts';
+import {
+  controllersOf,
+  enableControllers,
+  isPopulated,
+  makeGroup,
+  writeControl,
+} from './control-group.ts';
+import type { Cell, Gate } from './gate.ts';
+
+/** The feature level from which the heart kills the cells in the scope. */
+const SCOPE_LEVEL = 15;
+const holderName = 'holder';
+const scopeMs = 5000;
+const pollMs = 5;
+const [triesMax, againMs] = [3, 100] as const;
+
+/** The process that keeps the scope from ending while it has no container. It ends with this process. */
+let holder: Promise<ChildProcess | undefined> | undefined;
+
+/**
+ * A cell for an operation that starts a container, with all controllers that this host delegates (ADR 118). Undefined where
+ * the gate is shut.
+ */
+export async function makeContainerCell(
+  gate: Gate,
+  number: GateNumber | undefined,
+  instance: InstanceId,
+  name: string,
+): Promise<Cell | undefined> {
+  const isInScope = await holdContainerScope(gate);
+  const cell = gate.makeCell(number, instance, name, isInScope);
+  if (cell?.eventsFile === undefined) return cell;
+  // From the root of the gates down to the instance. The runtime of the container does the same for the cell.
+  for (const up of ['../../../..', '../../..', '../..']) {
+    enableControllers(join(cell.eventsFile, up));
+  }
+  return cell;
+}
+
+/** The controllers that work in a cell. */
+export function controllersIn({ eventsFile }: Cell): readonly string[] {
+  return eventsFile === undefined ? [] : controllersOf(dirname(eventsFile));
+}
+
+/** Has systemd make the scope for containers, unless it exists. False: their cells lie among the others. */
+export async function holdContainerScope({ containerScope }: Gate): Promise<boolean> {
+  const isKnownToHeart = nodeLevel(process.env[heartLevelVariable]) >= SCOPE_LEVEL;
+  if (containerScope === undefined || !isKnownToHeart) return false;
+  const asked = holder;
+  if (isRunning(await asked)) return true;
+  if (holder === asked) holder = startHolder(containerScope);
+  return isRunning(await holder);
+}
+
+/** Tries again because the scope of an earlier agent may just be ending, and then can be neither entered nor made. */
+async function startHolder(scope: string): Promise<ChildProcess | undefined> {
+  const until = performance.now() + scopeMs;
+  for (let tries = 1; ; tries += 1) {
+    const started = await tryHolder(scope, until);
+    if (typeof started !== 'string') return started;
+    if (tries === triesMax || performance.now() > until) {
+      const name = basename(scope);
+      journal('warning', `agent: ${name} cannot be made, so limits cannot be set: ${started}`);
+      return undefined;
+    }
+    await pause(againMs);
+  }
+}
+
+/** @returns the process, or why there is none */
+async function tryHolder(scope: string, until: number): Promise<ChildProcess | string> {
+  // After a restart of the agent the containers have kept the scope.
+  const isNew = !isPopulated(scope);
+  const [program = '', ...args] = [...(isNew ? inNewScope(scope) : []), 'cat'];
+  const env = { PATH: programPath };
+  const child = spawn(program, args, { env, cwd: '/', stdio: ['pipe', 'ignore', 'pipe'] });
+  let trouble = '';
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    trouble += text;
+  });
+  child.on('error', ({ message }) => {
+    trouble = message;
+  });
+  for (const handle of [child, child.stdin as Socket, child.stderr as Socket]) handle.unref();
+  const isAwaited = (): boolean => isNew && isRunning(child) && !isPopulated(scope);
+  while (isAwaited() && performance.now() < until) await pause(pollMs);
+  // A group that passes controllers on can have no process itself.
+  const leaf = join(scope, holderName);
+  if (isRunning(child) && makeGroup(leaf) && writeControl(leaf, 'cgroup.procs', `${child.pid}`)) {
+    enableControllers(scope);
+    return child;
+  }
+  child.kill('SIGKILL');
+  return trouble.trim() || 'systemd does not answer';
+}
+
+function inNewScope(scope: string): readonly string[] {
+  return [
+    'systemd-run',
+    '--scope',
+    '--quiet',
+    '--collect',
+    `--unit=${basename(scope)}`,
+    `--slice=${basename(dirname(scope))}`,
+    '--description=holdfast, containers of this node',
+    '--property=Delegate=yes',
+    '--property=TasksMax=infinity',
+    // At a shutdown the node moves its containers away before systemd ends the scope.
+    `--property=Before=${basename(scope).replace(/-containers\.scope$/, '.service')}`,
+  ];
+}
+
+function isRunning(child: ChildProcess | undefined): boolean {
+  return child?.pid !== undefined && child.exitCode === null && child.signalCode === null;
+}
