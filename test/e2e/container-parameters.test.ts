@@ -145,6 +145,15 @@ describe('the agent container', () => {
     expect(await holdfast(host, ['logs', '--resource', 'deaf'])).toContain('has ignored signal 15');
   });
 
+  it('does not start without a limit that this host cannot set, and says why', async () => {
+    const text = 'the limit memory needs the controller memory';
+    const limited = { network: 'none', memory: '64m' };
+    expect(await failureOf('limited', () => configure({ limited }))).toContain(text);
+    await expect
+      .poll(() => holdfast(host, ['status', '--all']).catch(String))
+      .toContain(`limited could not start on alpha: ${text}`);
+  });
+
   it('names a missing image, and downloads it only as `pull` says', async () => {
     await host.execOrThrow(['sh', '-c', registry]);
     const argv = ['nginx', '-g', 'daemon off;', '-c', '/var/registry/nginx.conf'];

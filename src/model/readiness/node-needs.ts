@@ -74,7 +74,7 @@ function isCertain(
   mounts: readonly string[],
 ): boolean {
   if (kind === 'agent' || kind === 'unit' || kind === 'port') return true;
-  if (kind === 'image' || kind === 'container-dns') return true;
+  if (kind === 'image' || kind === 'container-dns' || kind === 'controller') return true;
   if (kind === 'address') return !isPrepared || device === undefined;
   if (kind === 'program' && (!what.includes('/') || systemPath.test(what))) return true;
   if (isPrepared) return false;

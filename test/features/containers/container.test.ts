@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { readPort } from '../../../src/features/containers/model/container.ts';
+import { readContainer, readPort } from '../../../src/features/containers/model/container.ts';
 import { problemText } from '../../../src/model/config-file/config-problem.ts';
 import { newerSettings } from '../../../src/model/config-file/newer-settings.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
@@ -28,7 +28,13 @@ describe('the parameters of a container', () => {
     ['image: a, secret..: x', 'cannot name a file'],
     ['image: a, options: --cgroup-parent=/x', 'would not end with the lease'],
     ['image: a, options: --init --restart always', 'the cluster restarts'],
-    ['image: a, options: --memory=1g', 'systemd unit'],
+    ['image: a, options: --memory=1g', 'use the parameter memory'],
+    ['image: a, options: --cpu-shares=2', 'systemd unit'],
+    ['image: a, memory: 512', 'must be a size of at least 6m'],
+    ['image: a, memory: 1x', "such as 512m or 1.5g, not '1x'"],
+    ['image: a, cpus: 0', 'must be a number of processors'],
+    ['image: a, cpus: 500m', 'must be a number of processors'],
+    ['image: a, processes: -1', 'must be a whole number from 1'],
     ['image: a, options: init', "'init' is not an option"],
     ['image: a, options: -e A=1 B=2', "'B=2' is not an option"],
     ['image: a, options: --cap-add=NET_ADMIN NET_RAW', "'NET_RAW' is not an option"],
@@ -60,9 +66,21 @@ describe('the parameters of a container', () => {
     expect(readPort(text)?.text).toBe(expected);
   });
 
+  test.each([
+    [{ memory: '512m' }, '--memory=536870912'],
+    [{ memory: '1.5GB' }, '--memory=1610612736'],
+    [{ memory: '64MiB' }, '--memory=67108864'],
+    [{ memory: '8000000' }, '--memory=8000000'],
+    [{ cpus: '.5' }, '--cpus=0.5'],
+    [{ processes: '100' }, '--pids-limit=100'],
+  ])('the limit %o is %s', (limit, option) => {
+    expect(readContainer({ image: 'a', ...limit }).spec.limits).toMatchObject([{ option }]);
+  });
+
   test('need all nodes at the level that knows them', () => {
     expect(newerSettings(file('image: a'), { level: 11 })).toHaveLength(1);
     expect(newerSettings(file('image: a'), { level: 12 })).toEqual([]);
+    expect(newerSettings(file('image: a, memory: 1g, cpus: 1'), { level: 14 })).toHaveLength(2);
   });
 
   test('hide passwords from those who may not know them', () => {

@@ -9,6 +9,11 @@ import {
   type CheckLimits,
   instanceProblem,
 } from '../../../runtime/checks/instance-check.ts';
+import {
+  controllersIn,
+  holdContainerScope,
+  makeContainerCell,
+} from '../../../runtime/gate/container-scope.ts';
 import { killGroup } from '../../../runtime/gate/control-group.ts';
 import type { Cell } from '../../../runtime/gate/gate.ts';
 import { isAlive } from '../../../runtime/gate/proc.ts';
@@ -26,6 +31,7 @@ import {
 } from '../../../runtime/stored-secrets.ts';
 import { UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import { type ContainerSpec, isNamedNetwork, readContainer } from '../model/container.ts';
+import { noControllerText } from '../model/limits.ts';
 import { ContainerFiles, type ContainerRecord } from './container-files.ts';
 import { causeInOutput, type ExitPlace, exitCodeOf, exitText, KILLED_CODE } from './end-cause.ts';
 import { isRunning, watchEnd } from './end-watch.ts';
@@ -34,11 +40,13 @@ import { Networks, releaseNameServer } from './networks.ts';
 import {
   containerName,
   hasUnifiedGroups,
+  ownGroupsText,
   podman,
   podmanEnvironment,
   podmanError,
   unifiedGroupsText,
 } from './podman.ts';
+import { withoutProcessLimit } from './process-limit.ts';
 import { prepareRun, type RunSpec } from './run-arguments.ts';
 
 export interface ContainersOptions extends CheckAround {
@@ -80,6 +88,8 @@ export class Containers {
   /** Takes over the containers of an earlier run of the agent, and removes those that have ended meanwhile. */
   constructor(options: ContainersOptions) {
     this.#options = options;
+    // Now, so that no takeover waits for systemd.
+    void holdContainerScope(options.gate);
     mkdirSync(options.recordDirectory, { recursive: true, mode: 0o700 });
     for (const instance of readdirSync(options.recordDirectory).map(instanceId)) {
       const record = this.#files(instance).record();
@@ -172,8 +182,8 @@ export class Containers {
 
   async #hostTrouble(): Promise<string | undefined> {
     const missing = await programTrouble('podman', { path: servicePath });
-    const hasGroups = this.#options.gate.kind === 'control-groups' && hasUnifiedGroups();
-    return missing ?? (hasGroups ? undefined : unifiedGroupsText);
+    if (!hasUnifiedGroups()) return missing ?? unifiedGroupsText;
+    return missing ?? (this.#options.gate.kind === 'control-groups' ? undefined : ownGroupsText);
   }
 
   /** `podman run`, in a new cell. */
@@ -189,14 +199,26 @@ export class Containers {
     await this.#remove(instance);
     const trouble = isNamedNetwork(spec.network) && (await this.#networks.ensure(spec.network));
     if (trouble) return result('done', ocf.error, trouble);
-    const cell = gate.makeCell(gateOf(operation), instance, `start-${operation.id}`);
+    const cell = await makeContainerCell(
+      gate,
+      gateOf(operation),
+      instance,
+      `start-${operation.id}`,
+    );
     if (cell === undefined) return gateShut();
+    const controllers = controllersIn(cell);
+    const lacking = spec.limits.find(({ controller }) => !controllers.includes(controller));
+    if (lacking !== undefined) {
+      cell.remove();
+      return result('not-installed', ocf.notInstalled, noControllerText(lacking.controller));
+    }
     const files = this.#files(instance);
     files.create();
+    const unlimited = await withoutProcessLimit(controllers, files.directory);
     const logPath = containerLogPath(runDirectory, instance);
     const sinceMs = Date.now();
     const outcome = await runCommand({
-      ...prepareRun({ instance, node, spec, files, logPath }),
+      ...prepareRun({ instance, node, spec, files, logPath, unlimited }),
       ...{ launcher, cell, outputDirectory, signal },
       // A container that inherits a login id cannot run sshd or cron (ADR 40).
       isMarked: false,

@@ -35,7 +35,7 @@ async function create(name: string): Promise<string | undefined> {
 export function releaseNameServer(gate: Gate, cell: Cell): void {
   const shared = gate.sharedGroup(cell.instance);
   if (shared === undefined || cell.eventsFile === undefined) return;
-  const beside = join(shared, '../../..', 'container-dns');
+  const beside = join(shared, '../..', 'container-dns');
   // Only podman's own helpers are in `runtime`, no process of the container.
   for (const pid of processesBelow(join(dirname(cell.eventsFile), 'runtime'))) {
     if (readText(`/proc/${pid}/comm`) !== 'aardvark-dns\n' || !makeGroup(beside)) continue;

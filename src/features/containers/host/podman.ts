@@ -1,14 +1,17 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ProgramEnd } from '../../../base/program-end.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import { linesOf } from '../../../runtime/resources/command.ts';
 import { servicePath } from '../../../runtime/resources/service-command.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 
-/** podman finds the logins of registries in the home directory. */
 export const podmanEnvironment: Readonly<Record<string, string>> = {
   PATH: servicePath,
+  // podman finds the logins of registries there.
   HOME: '/root',
+  // A timer of systemd would run the check of the image outside the gate. `--health-interval` counts only with `--health-cmd`.
+  DISABLE_HC_SYSTEMD: 'true',
 };
 
 /** podman waits for a lock while another one writes an image. */
@@ -20,6 +23,24 @@ export function podman(
   timeoutMs: number = commandMs,
 ): Promise<ProgramEnd> {
   return runProgram(['podman', ...words], { env: podmanEnvironment, timeoutMs });
+}
+
+let version: { readonly changedMs: number; readonly numbers: readonly number[] } | undefined;
+
+/** Compares the version of podman, which is asked again after an update. False if it does not answer. */
+export async function podmanIsAtLeast(major: number, minor: number): Promise<boolean> {
+  const programs = servicePath.split(':').map((directory) => join(directory, 'podman'));
+  const program = programs.find((path) => existsSync(path));
+  const changedMs = program === undefined ? 0 : statSync(program).ctimeMs;
+  if (version?.changedMs !== changedMs) {
+    const numbers = /(\d+)\.(\d+)/
+      .exec((await podman(['--version'])).stdout)
+      ?.slice(1)
+      .map(Number);
+    version = numbers && { changedMs, numbers };
+  }
+  const [hasMajor = 0, hasMinor = 0] = version?.numbers ?? [];
+  return hasMajor === major ? hasMinor >= minor : hasMajor > major;
 }
 
 /** The error in the output of podman, without the warnings before it. */
@@ -42,3 +63,4 @@ export function hasUnifiedGroups(): boolean {
 }
 
 export const unifiedGroupsText = 'containers need control groups of version 2 only';
+export const ownGroupsText = 'containers need control groups, and holdfast cannot make any';

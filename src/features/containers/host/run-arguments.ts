@@ -5,6 +5,7 @@ import { journalName } from '../../../runtime/resources/service-command.ts';
 import { type ContainerSpec, isNamedNetwork } from '../model/container.ts';
 import type { ContainerFiles } from './container-files.ts';
 import { containerName, podmanEnvironment } from './podman.ts';
+import type { RunSettings } from './process-limit.ts';
 
 /** A container with the values of its secrets. */
 export interface RunSpec extends Omit<ContainerSpec, 'secrets'> {
@@ -18,6 +19,8 @@ export interface RunRequest {
   readonly files: ContainerFiles;
   /** The file for its output on a host without a journal. */
   readonly logPath: string;
+  /** Those for a container without a limit of processes. */
+  readonly unlimited: RunSettings;
 }
 
 /** podman reads lines of at most 64 KiB from a file of variables. */
@@ -27,7 +30,7 @@ const lineCharsMax = 16_000;
  * Writes the files that `podman run` needs, and returns its command. No value of a variable or a secret is among the
  * arguments, which every user of the host can read.
  */
-export function prepareRun({ instance, node, spec, files, logPath }: RunRequest): {
+export function prepareRun({ instance, node, spec, files, logPath, unlimited }: RunRequest): {
   readonly argv: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
 } {
@@ -48,14 +51,16 @@ export function prepareRun({ instance, node, spec, files, logPath }: RunRequest)
   const aliases = isNamedNetwork(spec.network) ? [primitiveOf(instance), ...spec.aliases] : [];
   const argv = [
     ...['podman', 'run', '--detach', '--rm', '--replace', '--quiet'],
-    // Both conmon and the container stay below the cell, which has no controller `pids`.
-    ...['--cgroups=split', '--pids-limit=-1'],
+    // Both conmon and the container stay below the cell.
+    '--cgroups=split',
+    // The last value of an option counts.
+    ...unlimited.options,
+    ...spec.limits.map(({ option }) => option),
     ...flag('name', containerName(instance)),
     ...flag('pidfile', files.mainPidPath),
     ...flag('conmon-pidfile', files.conmonPidPath),
     ...logFlags(instance, logPath),
-    // A timer of systemd would run the check of the image outside the gate.
-    spec.health === 'image' ? '--health-interval=disable' : '--no-healthcheck',
+    ...(spec.health === 'image' ? [] : ['--no-healthcheck']),
     ...flag('pull', spec.pull),
     ...flag('env-file', variablesPath),
     ...flag('env', ...inherited.map(([name]) => name)),
@@ -70,7 +75,12 @@ export function prepareRun({ instance, node, spec, files, logPath }: RunRequest)
     ...spec.options,
     ...['--', spec.image, ...spec.command],
   ];
-  return { argv, environment: { ...Object.fromEntries(inherited), ...podmanEnvironment } };
+  const environment = {
+    ...Object.fromEntries(inherited),
+    ...podmanEnvironment,
+    ...unlimited.environment,
+  };
+  return { argv, environment };
 }
 
 function logFlags(instance: InstanceId, logPath: string): readonly string[] {

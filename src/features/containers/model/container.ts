@@ -2,6 +2,7 @@ import { isName } from '../../../model/ids.ts';
 import { isAddress } from '../../../model/ip-address.ts';
 import { SECRET_SCHEME, secretOfParameter } from '../../../model/secret-names.ts';
 import { splitWords } from '../../../model/words.ts';
+import { type Limit, readLimits } from './limits.ts';
 
 /** The feature level from which nodes know the agent `container`. */
 export const CONTAINER_LEVEL = 12;
@@ -40,6 +41,7 @@ export interface ContainerSpec {
   readonly health: string | undefined;
   readonly fall: number;
   readonly stopSignal: string | undefined;
+  readonly limits: readonly Limit[];
   readonly options: readonly string[];
   readonly variables: Texts;
   readonly secrets: Texts;
@@ -48,7 +50,7 @@ export interface ContainerSpec {
 export interface ContainerProblem {
   readonly key: string;
   readonly message: string;
-  readonly hint?: string;
+  readonly hint?: string | undefined;
 }
 
 /** The container is usable only if there are no problems. */
@@ -71,6 +73,8 @@ export function readContainer(parameters: Texts): {
     return port ?? [];
   });
   words('health');
+  const { limits, problems: limitProblems } = readLimits(parameters);
+  problems.push(...limitProblems);
   const spec: ContainerSpec = {
     ...{ image, pull, user, workdir, ports, network, health },
     command: words('command'),
@@ -79,6 +83,7 @@ export function readContainer(parameters: Texts): {
     aliases: words('aliases'),
     fall: /^\d{1,4}$/.test(fall) ? Number(fall) : 0,
     stopSignal: parameters['stop-signal'],
+    limits,
     options: words('options'),
     variables: withPrefix(parameters, variablePrefix),
     secrets: withPrefix(parameters, secretPrefix),
@@ -214,9 +219,12 @@ const refusals: readonly (readonly [RegExp, string])[] = [
     /^(?:-d|--(?:detach|name|rm|replace|pidfile|conmon-pidfile|cidfile|log-driver|log-opt))$/,
     'holdfast sets this option',
   ],
+  [/^(?:-m|--memory)$/, 'use the parameter memory'],
+  [/^--cpus$/, 'use the parameter cpus'],
+  [/^--pids-limit$/, 'use the parameter processes'],
   [
-    /^(?:-[mc]|--(?:memory.*|cpu.*|blkio-.*|device-(?:read|write)-.*|pids-limit|cgroup-conf))$/,
-    'limits of control groups need a systemd unit as the resource',
+    /^(?:-c|--(?:memory.*|cpu.*|blkio-.*|device-(?:read|write)-.*|cgroup-conf))$/,
+    'limits other than memory, cpus and processes need a systemd unit as the resource',
   ],
   [/^--(?:network|net)$/, 'use the parameter network'],
   [/^--pull$/, 'use the parameter pull'],

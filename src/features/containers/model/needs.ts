@@ -8,6 +8,8 @@ declare module '../../../model/readiness/needs.ts' {
     readonly image: true;
     /** The package with the DNS server by which containers find each other. */
     readonly 'container-dns': true;
+    /** A controller of control groups, for a limit. */
+    readonly controller: true;
   }
   interface Need {
     /** For an image: a start downloads it if it is missing. */
@@ -15,15 +17,20 @@ declare module '../../../model/readiness/needs.ts' {
   }
 }
 
-export const containerNeedKinds: readonly Wanted['kind'][] = ['image', 'container-dns'];
+export const containerNeedKinds: readonly Wanted['kind'][] = [
+  'image',
+  'container-dns',
+  'controller',
+];
 
 export function containerNeeds(parameters: Texts): readonly Wanted[] {
-  const { image, pull, aliases, volumes, ports } = readContainer(parameters).spec;
+  const { image, pull, aliases, volumes, ports, limits } = readContainer(parameters).spec;
   const need = (kind: Wanted['kind'], what: string): Wanted => ({ kind, what });
   return [
     need('program', 'podman'),
     { ...need('image', image), mayPull: pull !== 'never' },
     ...(aliases.length === 0 ? [] : [need('container-dns', 'aardvark-dns')]),
+    ...limits.map(({ controller }) => need('controller', controller)),
     ...volumes
       .flatMap((volume) => /^\/[^:]*(?=:)/.exec(volume) ?? [])
       .map((path) => need('file', path)),

@@ -1,5 +1,6 @@
 import { type KindParameter, publicCheck } from '../../../model/kinds/parameters.ts';
 import { CONTAINER_LEVEL, pullPolicies, secretPrefix, variablePrefix } from './container.ts';
+import { LIMITS_LEVEL } from './limits.ts';
 
 /** The parameters of the agent `container`. `readContainer` reads their values. */
 export const containerParameters: readonly KindParameter[] = [
@@ -55,6 +56,20 @@ export const containerParameters: readonly KindParameter[] = [
   {
     name: 'stop-signal',
     summary: 'Signal that stops it, instead of that of the image',
+    public: true,
+  },
+  { name: 'memory', summary: 'Most memory, such as 512m or 2g', level: LIMITS_LEVEL, public: true },
+  {
+    name: 'cpus',
+    summary: 'Most processor time, in processors: 0.5, 2',
+    level: LIMITS_LEVEL,
+    public: true,
+  },
+  {
+    name: 'processes',
+    summary: 'Most processes and threads',
+    type: 'integer',
+    level: LIMITS_LEVEL,
     public: true,
   },
   { name: 'options', summary: 'More options of podman run' },
