@@ -63,6 +63,9 @@ if [ -n "${private-}" ]; then mount -n -t tmpfs -o mode=0755 tmpfs "$private"; f
 (umask 022 && mkdir -p "$LAB_PROJECT")
 mount -n --no-canonicalize --rbind . "$LAB_PROJECT"
 
+# Mounts that a test wants after each power-on.
+if [ -e /etc/lab-mounts ]; then sh /etc/lab-mounts; fi
+
 mount -n -t sysfs sysfs /sys
 mount -n -t proc proc /proc
 # A forced reset resets this host, not the machine: the supervisor reads what is written here.

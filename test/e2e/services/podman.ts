@@ -1,16 +1,17 @@
 import type { Host } from '../../lab/host.ts';
+import { mountChosenPodman, podmanChoice } from './podman-choice.ts';
 
 /** The name of the image of `examples/container`. */
 export const exampleImage = 'docker.io/library/nginx:1.27';
 
 /**
  * Settings that only the lab needs. Its disks are overlays, on which podman cannot make others. Where the machine lacks
- * CAP_SYS_RESOURCE, neither podman's default limits nor crun work: crun raises the limit of locked memory.
+ * CAP_SYS_RESOURCE, neither podman's default limits nor the crun of Debian 12 work: it raises the limit of locked memory.
  */
 const settings = (driver: string): string => `set -eu
 printf '[storage]\\ndriver = "${driver}"\\nrunroot = "/run/containers/storage"\\ngraphroot = "/var/lib/containers/storage"\\n' \\
   >/etc/containers/storage.conf
-printf '[containers]\\ndefault_ulimits = ["nofile=1024:1024", "nproc=4096:4096"]\\n[engine]\\nruntime = "runc"\\n[network]\\nnetwork_backend = "netavark"\\n' \\
+printf '[containers]\\ndefault_ulimits = ["nofile=1024:1024", "nproc=4096:4096"]\\n[engine]\\nruntime = "${podmanChoice().runtime}"\\n[network]\\nnetwork_backend = "netavark"\\n' \\
   >/etc/containers/containers.conf
 rm -f /etc/cni/net.d/87-podman-bridge.conflist
 `;
@@ -34,6 +35,7 @@ hostname >/var/www/site/index.html
  * @param isInMemory images in memory, where podman has its usual driver; they are lost at a power-off
  */
 export async function installPodman(host: Host, isInMemory: boolean = false): Promise<void> {
+  await mountChosenPodman(host);
   const mount = 'mkdir -p /var/lib/containers; mount -t tmpfs tmpfs /var/lib/containers';
   const storage = isInMemory ? `${settings('overlay')}${mount}` : settings('vfs');
   await host.execOrThrow(['sh', '-c', `${storage}${makeImage}`], { timeoutMs: 120_000 });
@@ -51,7 +53,7 @@ export async function containerProcesses(host: Host): Promise<readonly string[]>
 /** Everything on a host that still belongs to a container with port 80. */
 export async function containerRemains(host: Host): Promise<string> {
   const script = `podman ps --all --format '{{.Names}}'; ls /run/netns 2>/dev/null; ss -Hltn 'sport = :80'
-    iptables -t nat -S | grep -e '--dport 80 '; true`;
+    iptables -t nat -S | grep -e '--dport 80 '; nft list table inet netavark 2>/dev/null | sed -n 's/.* dport 80 /--dport 80 /p'; true`;
   return await host.execOrThrow(['sh', '-c', script]);
 }
 
