@@ -15,6 +15,7 @@ import { behindProblems, namedCause } from './behind-problems.ts';
 import { clockProblems } from './clock-problems.ts';
 import { featureStatuses } from './feature-status.ts';
 import { fencingProblems } from './fencing-problems.ts';
+import { resetProblems, weaknessProblems } from './host-problems.ts';
 import { linkProblems, singlePathProblems } from './link-problems.ts';
 import { abstentionProblem, logProblems } from './log-problems.ts';
 import { memberProblems, partialCutText } from './member-problems.ts';
@@ -93,8 +94,10 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...resourceProblems(status),
     ...linkProblems(status),
     ...clockProblems(status),
+    ...resetProblems(status),
     ...modeProblems(status),
     ...protectionProblems(status),
+    ...weaknessProblems(status),
   ];
   return inOrderOfUrgency(found, status);
 }

@@ -10,6 +10,7 @@ import type { OperationResult } from '../model/operation.ts';
 import type { Assignment, FailureBan, Placement, PlannedAction } from '../model/plan.ts';
 import type { DecisionSummary, SavedState } from '../model/saved-state.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
+import type { LastReset } from '../model/self-reset.ts';
 import type { ClusterStatus, MemberAddress } from '../model/status.ts';
 import type { DeclaredRequest } from './declared/declared.ts';
 import type { FencingReport } from './fencing-report.ts';
@@ -349,6 +350,8 @@ export interface StatusReport {
   readonly settled: boolean;
   /** Whether this node's program may end without costing the others their quorum. */
   readonly mayStop: boolean;
+  /** A reset of this host that the log does not have yet. */
+  readonly ownReset?: LastReset | undefined;
   /** Trouble of this node itself, e.g. its disk is full: it votes no more. */
   readonly trouble: readonly string[];
   /** The present time by the clock of the leader, as all times of the facts; ms since 1970. */

@@ -59,6 +59,8 @@ export type CoreProblemCode =
   | 'resource-unmanaged'
   | 'standby'
   | 'node-unsteady'
+  | 'node-reset'
+  | 'host-weaker'
   | 'resource-stopped'
   | 'unit-shared'
   | 'unprotected'

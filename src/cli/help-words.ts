@@ -111,6 +111,8 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
     'a node lacks something that a resource needs: a program, unit, port, path or device.',
   'links-differ': 'a node has other addresses than the configuration.',
   'node-unsteady': 'a node was lost several times and gets no resources for a while.',
+  'node-reset': 'a host has reset itself within the last day.',
+  'host-weaker': 'a host does not allow a protection, such as real-time priority in a container.',
   maintenance: nodes.maintenance,
   'maintenance-late':
     'a maintenance has exceeded its planned time, and failures are still not recovered.',

@@ -1,3 +1,4 @@
+import { resetProblems } from '../api/host-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import { explainNodes, type NodeVerdict } from '../model/explain-nodes.ts';
@@ -34,7 +35,10 @@ export async function explainNode(
   );
   const more = resources.length - RESOURCES_MAX;
   const rest = more > 0 ? [`and ${more} more resources`] : [];
-  return { verdicts, lines: [stateLine(view), ...rows, ...rest] };
+  const resets = resetProblems(status)
+    .filter(({ about }) => about === view.node)
+    .flatMap(({ text, next }) => (next === undefined ? [text] : [text, `  ${next}`]));
+  return { verdicts, lines: [stateLine(view), ...resets, ...rows, ...rest] };
 }
 
 export function verdictText({ possible, chosen, text, command }: NodeVerdict): string {

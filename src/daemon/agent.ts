@@ -48,6 +48,7 @@ import { ControlServer } from './control-server.ts';
 import { CopiedNodes } from './copied-nodes.ts';
 import { FeaturePorts } from './feature-ports.ts';
 import { FenceDevices } from './fence-devices.ts';
+import { FormerBoots } from './former-boots.ts';
 import { GuardUnits } from './guard-units.ts';
 import { clearHalt, markHalt } from './halt-mark.ts';
 import { HeartPort } from './heart-port.ts';
@@ -104,6 +105,7 @@ export class Agent {
   readonly #load: LoadMeter;
   readonly #readiness: ReadinessWatch;
   readonly #writeCheck: WriteCheck;
+  readonly #formerBoots: FormerBoots;
   readonly #machine: NodeMachine;
   readonly #driver: Driver<NodeInput, NodeEffect>;
   readonly #waiting = new Map<number, (response: ApiResponse) => void>();
@@ -269,6 +271,7 @@ export class Agent {
       onTrouble: (reason) => journal('warning', `agent: decisions cannot be recorded: ${reason}`),
     });
     this.#writeCheck = new WriteCheck({ path: writeCheckPath(logDirectory(directories)) });
+    this.#formerBoots = new FormerBoots(directories.state);
     this.#machine = new NodeMachine(
       machineStart({
         node,
@@ -277,6 +280,8 @@ export class Agent {
         disk: log.state,
         now: this.#clock.now(),
         wallOffsetMs: this.#wall.offsetMs,
+        formerBoots: this.#formerBoots.all,
+        gate,
       }),
     );
     this.#driver = new Driver<NodeInput, NodeEffect>(
@@ -496,6 +501,7 @@ export class Agent {
       case 'note': {
         if (effect.note.kind === 'halted') markHalt(this.#options.directories.run);
         if (effect.note.kind === 'member') this.#joined();
+        if (effect.note.kind === 'reset-logged') this.#formerBoots.forget(effect.note.report);
         const line = nodeNoteText(effect.note);
         if (line !== undefined) journal(line.urgency, `agent: ${line.text}`);
         return;

@@ -4,8 +4,10 @@ import { Prng } from '../base/prng.ts';
 import type { DiskState, NodeStart } from '../core/node/node-io.ts';
 import { heartLevelVariable, nodeLevel } from '../model/version.ts';
 import { parseWatchdog, watchdogVariable } from '../model/watchdog.ts';
+import type { Gate } from '../runtime/gate/gate.ts';
 import type { NodeFile } from '../runtime/identity/node-file.ts';
 import { sawHalt } from './halt-mark.ts';
+import { hostWeaknesses } from './host-weaknesses.ts';
 
 export interface MachineStartOptions {
   readonly node: NodeFile;
@@ -14,11 +16,13 @@ export interface MachineStartOptions {
   readonly disk: DiskState;
   readonly now: Instant;
   readonly wallOffsetMs: number;
+  readonly formerBoots: NodeStart['formerBoots'];
+  readonly gate: Gate;
 }
 
 /** The start of the agent's state machine: the node's file, its disk, and facts about this host. */
 export function machineStart(options: MachineStartOptions): NodeStart {
-  const { node, version, runDirectory, disk, now, wallOffsetMs } = options;
+  const { node, version, runDirectory, disk, now, wallOffsetMs, formerBoots, gate } = options;
   return {
     self: node.node,
     version,
@@ -38,6 +42,8 @@ export function machineStart(options: MachineStartOptions): NodeStart {
     firstOperation: Math.floor(now),
     watchdogMs: watchdogMs(),
     sawHalt: sawHalt(runDirectory),
+    formerBoots,
+    weaknesses: hostWeaknesses({ environment: process.env, heartPid: process.ppid, gate }),
   };
 }
 

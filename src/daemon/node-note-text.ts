@@ -24,6 +24,8 @@ export function nodeNoteText(note: NodeNote): Line | undefined {
         urgency: 'notice',
         text: `is a member of the cluster (incarnation ${note.incarnation})`,
       };
+    case 'reset-logged':
+      return undefined;
     case 'halted':
       return {
         urgency: 'notice',

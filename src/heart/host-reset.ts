@@ -1,10 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
+import { resetVariable } from '../model/reset-note.ts';
 import { journal } from '../runtime/journal.ts';
 import type { ResetRecord } from './reset-record.ts';
-
-/** Says how this host is reset immediately; the unit file sets it. */
-export const resetVariable = 'HOLDFAST_RESET';
 
 /**
  * The last resort: resets this host immediately, without a shutdown. The setting is the file to which `b` is written

@@ -3,13 +3,14 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import { nodeDirectories } from '../model/node-directories.ts';
+import { resetVariable } from '../model/reset-note.ts';
 import { watchdogVariable } from '../model/watchdog.ts';
 import { loadNodeFile } from '../runtime/identity/node-file.ts';
 import { journal, keepJournal } from '../runtime/journal.ts';
 import { DiskLink } from './disk-link.ts';
 import { exitConfig } from './exit-config.ts';
 import { HeartProcess } from './heart-process.ts';
-import { HostReset, resetVariable } from './host-reset.ts';
+import { HostReset } from './host-reset.ts';
 import { kernelLogVariable, logInKernel } from './kernel-log.ts';
 import { Leftovers } from './leftovers.ts';
 import { NodeWatchdog } from './node-watchdog.ts';
@@ -36,6 +37,7 @@ async function main(): Promise<void> {
   mkdirSync(directories.run, { recursive: true, mode: 0o755 });
   keepJournal(directories.run, 'heart');
   await holdAlone(directories.run);
+  await becomeRealTime(); // All is loaded, and no watchdog is armed yet.
   const resets = new ResetRecord(new ResetNoteFile(directories.state), (line) =>
     logInKernel(process.env[kernelLogVariable], line),
   );
@@ -83,7 +85,6 @@ async function begin(
     disk,
   });
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => heart.stop());
-  becomeRealTime();
   await heart.start();
   setTimeout(() => manager.ready(), agentPatienceMs).unref();
 }

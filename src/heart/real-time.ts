@@ -1,4 +1,5 @@
 import { setPriority } from 'node:os';
+import { isRealTime } from '../runtime/gate/proc.ts';
 import { journal } from '../runtime/journal.ts';
 import { runProgram } from '../runtime/run-program.ts';
 
@@ -11,9 +12,10 @@ const timeoutMs = 60_000;
  * priority would get to that up to a second later on a busy host. What is not urgent leaves it by `inOrdinaryTime`.
  * Where real time is not allowed, a high priority must do.
  */
-export function becomeRealTime(): void {
+export async function becomeRealTime(): Promise<void> {
   const argv = ['chrt', '--all-tasks', '--rr', '--pid', '1', String(process.pid)];
-  void runProgram(argv, { timeoutMs }).then(({ exitCode }) => {
+  const isUrgent = isRealTime(process.pid) === true; // A restart: only its other threads are left, and the lease does not wait.
+  const done = runProgram(argv, { timeoutMs }).then(({ exitCode }) => {
     if (exitCode === 0) return;
     try {
       setPriority(-20);
@@ -25,6 +27,7 @@ export function becomeRealTime(): void {
       );
     }
   });
+  if (!isUrgent) await done;
 }
 
 /** For a shell: it and the program that replaces it run in real time, where that is allowed and `chrt` is found. */

@@ -6,6 +6,7 @@ import { evictionText } from './eviction.ts';
 import type { FenceCause } from './fencing.ts';
 import { healthEventText } from './health/health-text.ts';
 import { listText, reasonText } from './reason-text.ts';
+import { selfResetText } from './self-reset.ts';
 import { shownFailure, shownText } from './stored-texts.ts';
 
 /** The sentence of an event: the same in `events`, in the log and in tests. */
@@ -66,6 +67,7 @@ export function happeningText(what: Happening): string {
     case 'alone-started':
     case 'alone-stopped':
     case 'alone-failed':
+    case 'node-reset':
     case 'events-dropped':
       return localText(what);
     case 'node-down':
@@ -193,6 +195,8 @@ function localText(what: LocalHappening): string {
       return `stop ${what.instance} on ${node} (without a quorum)`;
     case 'alone-failed':
       return `${failedText(what)} (without a quorum)`;
+    case 'node-reset':
+      return selfResetText(node, what);
     case 'events-dropped':
       return `${what.count} events of ${node} are missing here: it was without a quorum for too long`;
     default:

@@ -5,6 +5,7 @@ import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
 import type { BehindCause } from './progress.ts';
 import type { Reason } from './reason.ts';
+import type { SelfReset } from './self-reset.ts';
 import type { InstanceRole, NoticeType, OrderAction } from './status.ts';
 
 /** One line of the cluster's history. Made from the committed log, so it is the same on every node. */
@@ -75,6 +76,8 @@ export type LocalHappening = { readonly node: NodeId } & (
     }
   | { readonly kind: 'alone-stopped'; readonly instance: InstanceId }
   | ({ readonly kind: 'alone-failed' } & Failed)
+  /** Since feature level 15. */
+  | SelfReset
   /** The node had more to report than it keeps. */
   | { readonly kind: 'events-dropped'; readonly count: number }
 );

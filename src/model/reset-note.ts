@@ -1,3 +1,6 @@
+/** Says how this host is reset immediately; the unit file sets it. */
+export const resetVariable = 'HOLDFAST_RESET';
+
 /**
  * What the heart keeps on the disk about the present boot, so that the next boot can say why this one ended
  * (docs/dev/adr/0116). It is written ahead of a reset, and written again if the reset does not happen.
@@ -15,4 +18,15 @@ export interface ResetNote {
   readonly disk?: { readonly device: string; readonly incarnation: number } | undefined;
   /** The lease has ended. Only noted with `disk`. */
   readonly isCutOff?: boolean | undefined;
+}
+
+/** A boot of this host that did not end with an orderly stop of holdfast. */
+export interface FormerBoot {
+  /** Distinguishes it from the other reports of the node. */
+  readonly report: number;
+  /** The time since the next boot, in ms. */
+  readonly agoMs: number;
+  readonly note: ResetNote;
+  /** The watchdog reports that it has caused the next boot. Many drivers cannot. */
+  readonly isByWatchdog: boolean;
 }

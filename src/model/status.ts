@@ -5,6 +5,7 @@ import type { HealthStatus } from './health/health-status.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
 import type { Reason } from './reason.ts';
+import type { LastReset } from './self-reset.ts';
 
 /** What happened: facts of the committed log, the same on every node. Wall-clock times are for display. */
 export interface ClusterStatus {
@@ -105,6 +106,8 @@ export interface MemberStatus {
   readonly sinceMs: number;
   /** When it was lost recently, oldest first; wall clock. Cleared by a cleanup of the node. */
   readonly lossesMs?: readonly number[];
+  /** Cleared by a cleanup of the node. Since feature level 15. */
+  readonly reset?: LastReset | undefined;
   /** Why its disk takes no writes at present: it does not vote then. */
   readonly diskTrouble?: string | undefined;
   /** It has heartbeats and does not follow the log. It outlasts a join, until the leader has seen the node work. Since feature level 14. */

@@ -5,6 +5,7 @@ import type { Mood } from './paint.ts';
 export const eventMoods: Partial<Readonly<Record<Happening['kind'], Mood>>> = {
   'node-lost': 'bad',
   'node-down': 'bad',
+  'node-reset': 'bad',
   'contact-lost': 'bad',
   'lease-ended': 'bad',
   failed: 'bad',

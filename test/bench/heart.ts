@@ -37,7 +37,7 @@ export async function heartOfVoter(options: BenchOptions): Promise<void> {
     .map((own) => new PlayedWorker(own, voter.own));
   try {
     await voter.start(port);
-    becomeRealTime(); // As the hearts that this process plays.
+    await becomeRealTime(); // As the hearts that this process plays.
     options.progress(`${NODES - 1} workers start`);
     const began = performance.now();
     for (const worker of workers) await worker.start();

@@ -48,6 +48,10 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
     { kind: 'alone-failed', ...local, instance: web, action: 'exit', exitCode: 7, text: 'killed' },
     'web died on alpha: killed (without a quorum)',
   ],
+  'node-reset': [
+    { kind: 'node-reset', ...local, cause: 'fault', reason: 'process 7 (dd) did not stop in time' },
+    'alpha reset itself: process 7 (dd) did not stop in time',
+  ],
   'events-dropped': [
     { kind: 'events-dropped', ...local, count: 12 },
     '12 events of alpha are missing here: it was without a quorum for too long',

@@ -83,6 +83,19 @@ export const ofStatus: readonly RemedyCase[] = [
     proposes: 'holdfast resource cleanup --node charlie',
   },
   {
+    status: 'node-reset',
+    cause: (scene) => {
+      const note = { atMs: 0, reason: 'process 7 (dd) did not stop in time' };
+      const host = scene.host('charlie');
+      host.powerOff();
+      scene.wait(3000);
+      host.examined = { formerBoots: [{ report: 1, agoMs: 0, note, isByWatchdog: false }] };
+      host.powerOn();
+      scene.wait(8000);
+    },
+    proposes: 'holdfast resource cleanup --node charlie',
+  },
+  {
     status: 'resource-unmanaged',
     cause: ['resource unmanage site'],
     proposes: 'holdfast resource manage site',

@@ -44,6 +44,7 @@ export const testedElsewhere: readonly {
     code: 'fence-order',
     proposes: 'on beta: systemctl stop holdfast && systemctl start holdfast',
   },
+  { file: 'test/e2e/restricted-host.test.ts', code: 'host-weaker', proposes: 'HOLDFAST_RESET' },
   { file: 'test/machines/postgresql.test.ts', proposes: 'holdfast resource reinit postgres' },
 ];
 

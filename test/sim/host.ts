@@ -30,7 +30,7 @@ import type { AgentToHeart, HeartToAgent } from '../../src/core/membership/heart
 import { withLease } from '../../src/core/membership/memory-lease.ts';
 import type { Packet } from '../../src/core/membership/packet.ts';
 import type { VoterNote } from '../../src/core/membership/voter.ts';
-import type { DiskWrite, PeerAddress } from '../../src/core/node/node-io.ts';
+import type { DiskWrite, NodeStart, PeerAddress } from '../../src/core/node/node-io.ts';
 import type { PeerMessage } from '../../src/core/node/peer-message.ts';
 import type { FenceRun } from '../../src/model/fencing.ts';
 import { type InstanceId, type LinkId, linkId, type NodeId } from '../../src/model/ids.ts';
@@ -110,6 +110,8 @@ export class Host {
   /** It has left the cluster; only a power-on starts it again. */
   left = false;
   memory: HeartMemory | undefined;
+  /** What its next agent finds out about the host. */
+  examined: Pick<NodeStart, 'formerBoots' | 'weaknesses'> = {};
   #note: VoterNote | undefined;
   #heartRun = 0;
   #agentRuns = 0;
@@ -528,6 +530,7 @@ export class Host {
       wallOffsetMs: this.clock.wallOffsetMs,
       firstOperation: this.#firstOperation,
       watchdogMs: this.#world.watchdogMs,
+      ...this.examined,
     });
     this.#firstOperation += 100_000;
     const surroundings = { queue: this.#world.queue, clock: this.clock, prng: this.#prng };

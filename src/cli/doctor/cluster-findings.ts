@@ -12,13 +12,15 @@ import { siteFindings } from './site-findings.ts';
 const CLOCK_WARNING_MS = 500;
 /** In place of the advice to run this very command. */
 const IF_NO_CAUSE = 'if no other finding names the cause: holdfast link status';
-/** A failover has fewer places to go to, or none, whatever the reason. */
+/** Notes that matter for a failover: it has fewer places to go to, or is less certain. */
 const weakFailover: ReadonlySet<ProblemCode> = new Set([
   'single-node',
   'single-point-of-failure',
   'node-left',
   'node-leaving',
   'quorum-at-risk',
+  'host-weaker',
+  'node-reset',
 ]);
 
 /** Problems that show only when hosts are compared, and those that the cluster itself reports. */

@@ -65,7 +65,7 @@ export function diagnose(examination: Examination): readonly Finding[] {
   const found = [
     ...clusterFindings(examination),
     ...failoverFindings(examination),
-    ...examination.hosts.flatMap(hostFindings),
+    ...examination.hosts.flatMap((host) => hostFindings(host, examination.status)),
     ...settingFindings(examination),
     ...(examination.upgraded ?? []),
   ];

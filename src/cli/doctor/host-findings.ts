@@ -1,6 +1,8 @@
 import type { HostWay } from '../../api/host-check-up.ts';
+import type { StatusReport } from '../../api/requests.ts';
 import { managerNamed } from '../../model/package-manager/managers.ts';
 import { synchronizeClock } from '../../model/time-sync.ts';
+import { weaknessesIn } from '../../model/weaknesses.ts';
 import type { ExaminedHost, Finding } from './finding.ts';
 
 /** Each change of the cluster waits for the disks of a majority of the voters. */
@@ -26,7 +28,7 @@ type Say = (
 ) => Finding;
 
 /** Problems of a single host. */
-export function hostFindings(host: ExaminedHost): readonly Finding[] {
+export function hostFindings(host: ExaminedHost, status?: StatusReport): readonly Finding[] {
   const say: Say = (severity, topic, text, fix) => ({
     severity,
     topic,
@@ -36,7 +38,7 @@ export function hostFindings(host: ExaminedHost): readonly Finding[] {
   });
   return [
     ...diskFindings(host, say),
-    ...processorFindings(host, say),
+    ...processorFindings(host, say, status),
     ...clockFindings(host, say),
     ...unitFindings(host, say),
     ...linkFindings(host, say),
@@ -84,11 +86,17 @@ function diskFindings({ checkUp: { disk } }: ExaminedHost, say: Say): readonly F
   return found;
 }
 
-function processorFindings({ checkUp }: ExaminedHost, say: Say): readonly Finding[] {
+function processorFindings(
+  { node, checkUp }: ExaminedHost,
+  say: Say,
+  status: StatusReport | undefined,
+): readonly Finding[] {
   const { lateMaxMs, isHeartRealTime, load, count } = checkUp.processor;
   const { totalMb, availableMb } = checkUp.memory;
   const found: Finding[] = [];
-  if (isHeartRealTime === false) {
+  // Only a node of an older version does not report this by itself.
+  const { attributes } = status?.facts.members.find((member) => member.node === node) ?? {};
+  if (isHeartRealTime === false && weaknessesIn(attributes).length === 0) {
     const text =
       'heartbeats have no real-time priority: with a high CPU load the node may seem lost';
     const fix = 'allow it (LimitRTPRIO=1; in a container CAP_SYS_NICE), then restart holdfast';

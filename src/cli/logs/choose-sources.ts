@@ -30,6 +30,7 @@ export interface ChosenSources {
 const priorities: Partial<Readonly<Record<Happening['kind'], number>>> = {
   'node-lost': 3,
   'node-down': 4,
+  'node-reset': 3,
   'contact-lost': 3,
   'lease-ended': 3,
   failed: 4,

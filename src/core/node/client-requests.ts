@@ -84,6 +84,7 @@ export class ClientRequests {
       twoNode: pair.report(context),
       interim: interim.report(context),
       own: ownReport(this.#parts, context),
+      ownReset: history.resets.last(context),
       isOutdated: commits.isOutdated(context.now),
       logTroubles: this.#parts.health.troubles(context),
       progress: this.#parts.statements.reports(this.#parts.progress.testimony, context),

@@ -67,7 +67,7 @@ export class NodeAssembly {
   readonly attributes: Attributes = new Attributes(this.proposals);
   readonly connections: Connections = new Connections(this.attributes);
   readonly load: OwnLoad = new OwnLoad(this.attributes);
-  readonly readiness: OwnReadiness = new OwnReadiness(this.attributes);
+  readonly readiness: OwnReadiness;
   readonly requests: Requests;
   readonly progress: OwnStatement;
   readonly statements: PeerStatements = new PeerStatements();
@@ -111,6 +111,7 @@ export class NodeAssembly {
   /** `context`: that of the machine, which is made after its parts. */
   constructor(start: NodeStart, context: () => NodeContext, isLogWriting: () => boolean) {
     const { disk, self, prng, now } = start;
+    this.readiness = new OwnReadiness(this.attributes, start.weaknesses);
     this.clock = new ClusterClock(start.wallOffsetMs);
     this.log = new AppliedLog(disk.snapshot, start.logLimits?.snapshotEvery);
     const firstId = prng.uint32() * FORWARDS_PER_PROCESS;

@@ -10,8 +10,10 @@ import type { PortAnswer, PortCall } from '../../model/port-protocol.ts';
 import type { BehindCause } from '../../model/progress.ts';
 import type { ReachTarget } from '../../model/reach-targets.ts';
 import type { Lack, Listening } from '../../model/readiness/lacks.ts';
+import type { FormerBoot } from '../../model/reset-note.ts';
 import type { KeptDecision } from '../../model/saved-state.ts';
 import type { MemberAddress } from '../../model/status.ts';
+import type { Weakness } from '../../model/weaknesses.ts';
 import type { ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
 import type { AgentToHeart, HeartToAgent, HeldPromise } from '../membership/heart-protocol.ts';
 import type { LossNote } from '../membership/loss.ts';
@@ -190,6 +192,10 @@ export interface NodeStart {
   readonly sawHalt?: boolean;
   /** Timeout of the host's watchdog, in ms; undefined: it has none. */
   readonly watchdogMs?: number | undefined;
+  /** Earlier boots of this host that may have ended with a reset, and that the log does not have. */
+  readonly formerBoots?: readonly FormerBoot[] | undefined;
+  /** Undefined: the host was not examined. */
+  readonly weaknesses?: readonly Weakness[] | undefined;
   /** This program is a shared witness: it cannot run resources. */
   readonly isSharedWitness?: boolean;
   /** The heart runs in this process, as on a witness. It reports each change, but seldom without one. */
@@ -214,6 +220,8 @@ export type NodeNote =
   | { readonly kind: 'member'; readonly incarnation: number }
   /** The node has left because the whole cluster is stopped, and joins again when that ends. */
   | { readonly kind: 'halted' }
+  /** The history has this one of `formerBoots`. */
+  | { readonly kind: 'reset-logged'; readonly report: number }
   /** The node continues without a quorum: the peer is silent, and some resources may overlap. */
   | { readonly kind: 'interim'; readonly peer: NodeId }
   /** The node has learned that it is about to be fenced, and stops its resources. */

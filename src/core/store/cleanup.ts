@@ -32,12 +32,13 @@ export function cleanup(state: State, command: Asked): Outcome {
 
 /**
  * A node that was lost repeatedly may get resources again immediately: the operator who cleans it up has checked it.
+ * That also ends the warning about its reset.
  */
 function forgetLosses(state: State, { resource, node: asked }: Asked): boolean {
   if (resource !== undefined) return false;
   let changed = false;
-  for (const [node, { lossesMs, ...member }] of state.members) {
-    if (lossesMs === undefined || (asked !== undefined && asked !== node)) continue;
+  for (const [node, { lossesMs, reset, ...member }] of state.members) {
+    if ((lossesMs ?? reset) === undefined || (asked !== undefined && asked !== node)) continue;
     state.members.set(node, member);
     changed = true;
   }

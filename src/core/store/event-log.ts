@@ -45,6 +45,9 @@ export function localEvents(
   const news = reports.filter(({ what, report }) => !hasReport(state.events, what.node, report));
   for (const { report, agoMs, follows, what } of news) {
     record(state, atMs - agoMs, { ...what, report }, follows);
+    const member = state.members.get(what.node);
+    if (what.kind !== 'node-reset' || what.cause !== 'fault' || member === undefined) continue;
+    state.members.set(what.node, { ...member, reset: { atMs: atMs - agoMs, reason: what.reason } });
   }
   return news.length === 0 ? unchanged : applied;
 }

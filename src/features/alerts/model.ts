@@ -80,6 +80,7 @@ export function alertKindOf(what: Happening): AlertKind | undefined {
     case 'node-left':
     case 'node-lost':
     case 'node-down':
+    case 'node-reset':
     case 'node-behind':
     case 'node-caught-up':
     case 'went-alone':

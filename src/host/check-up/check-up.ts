@@ -11,6 +11,7 @@ import { networkOf } from '../../model/networks.ts';
 import { architectureOf, localManager } from '../../model/package-manager/managers.ts';
 import type { MemberAddress, MemberStatus } from '../../model/status.ts';
 import type { Device } from '../../runtime/gate/devices.ts';
+import { isRealTime } from '../../runtime/gate/proc.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
 import { lookAtDevices } from '../../runtime/resources/host-devices.ts';
 import { runProgram } from '../../runtime/run-program.ts';
@@ -154,15 +155,6 @@ function memory(): HostCheckUp['memory'] {
 function waitingPercent(): number | undefined {
   const share = /^some .*avg60=([\d.]+)/m.exec(readText('/proc/pressure/cpu') ?? '')?.[1];
   return share === undefined ? undefined : Number(share);
-}
-
-/** SCHED_FIFO or SCHED_RR: the fields of proc(5) behind the name, which may hold anything. */
-function isRealTime(pid: number): boolean | undefined {
-  const fields = readText(`/proc/${pid}/stat`)
-    ?.replace(/^.*\) /, '')
-    .split(' ');
-  const policy = fields?.[38];
-  return policy === undefined ? undefined : policy === '1' || policy === '2';
 }
 
 async function clockState(): Promise<HostCheckUp['clock']> {

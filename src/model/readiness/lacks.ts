@@ -40,7 +40,7 @@ const ATTRIBUTE_MAX_CHARS = 16_000;
 const NAMES_MAX = 6;
 
 /** The value of one of these attributes, without the last items if it would be too long. */
-export function attributeOf(items: readonly (Lack | Listening)[]): string | undefined {
+export function attributeOf(items: readonly object[]): string | undefined {
   let room = ATTRIBUTE_MAX_CHARS;
   const fitting = items
     .map((item) => JSON.stringify(item))
@@ -110,14 +110,16 @@ export function lacksAbout(
   });
 }
 
-function namesText(names: readonly string[]): string {
+/** A list of names, of which the last ones are only counted. */
+export function namesText(names: readonly string[]): string {
   const more = names.length - NAMES_MAX;
   return listText(
     more <= 0 ? names : [...names.slice(0, NAMES_MAX), counted(more, 'other', 'others')],
   );
 }
 
-function itemsIn<Item>(text: string | undefined): readonly Partial<Item>[] {
+/** The objects in an attribute that is a JSON list; none if it is something else. */
+export function itemsIn<Item>(text: string | undefined): readonly Partial<Item>[] {
   if (text === undefined) return [];
   try {
     const value: unknown = JSON.parse(text);

@@ -74,6 +74,15 @@ export function processorWaitMs(pid: number): number | undefined {
   return Number.isNaN(ns) ? undefined : ns / 1e6;
 }
 
+/** SCHED_FIFO or SCHED_RR: the fields of proc(5) behind the name, which may hold anything. */
+export function isRealTime(pid: number): boolean | undefined {
+  const fields = readText(`/proc/${pid}/stat`)
+    ?.replace(/^.*\) /, '')
+    .split(' ');
+  const policy = fields?.[38];
+  return policy === undefined ? undefined : policy === '1' || policy === '2';
+}
+
 /** Whether the process with this id and start time still runs. */
 export function isAlive(pid: number, startTime: number): boolean {
   const stat = processStat(pid);

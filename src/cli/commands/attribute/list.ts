@@ -4,6 +4,7 @@ import type { StatusReport } from '../../../api/requests.ts';
 import { sortedTexts } from '../../../base/order.ts';
 import { lacksIn, listeningIn } from '../../../model/readiness/lacks.ts';
 import { counted } from '../../../model/reason-text.ts';
+import { weaknessesIn } from '../../../model/weaknesses.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { checkKnown, nodeNames } from '../../known-names.ts';
 
@@ -39,10 +40,11 @@ export default class AttributeList extends ClusterCommand {
   }
 }
 
-/** Two attributes contain JSON for the cluster itself; `--json` has them whole. Undefined: the table leaves it out. */
+/** Three attributes contain JSON for the cluster itself; `--json` has them whole. Undefined: the table leaves it out. */
 function shownValue({ name, value }: AttributeView): string | undefined {
   const own = { [name]: value };
   if (listeningIn(own).length > 0) return undefined;
+  if (weaknessesIn(own).length > 0) return 'see holdfast status';
   const lacking = new Set(lacksIn(own).flatMap(({ resources }) => resources));
   return lacking.size === 0
     ? value

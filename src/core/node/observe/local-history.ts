@@ -17,6 +17,7 @@ import type { NodeStart } from '../node-io.ts';
 import type { Applied, NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';
 import { endedWithIncarnation, endedWithLease } from './lease-ends.ts';
+import { OwnResets } from './own-resets.ts';
 import { Survivors } from './survivors.ts';
 import { UnloggedRuns } from './unlogged-runs.ts';
 import { UnreportedEvents } from './unreported-events.ts';
@@ -39,6 +40,7 @@ type EventsAnswer = Extract<ApiResponse, { readonly kind: 'events' }>;
  * Nothing but the history depends on them.
  */
 export class LocalHistory implements NodePart {
+  readonly resets: OwnResets;
   readonly #events: UnreportedEvents;
   readonly #proposals: PendingProposals;
   readonly #heard: Pick<HeardPeers, 'lastHeard'>;
@@ -60,11 +62,12 @@ export class LocalHistory implements NodePart {
   #mayInheritAlone = true;
 
   constructor(
-    { disk, wallOffsetMs, now, isSharedWitness = false }: NodeStart,
+    { disk, wallOffsetMs, now, isSharedWitness = false, formerBoots = [] }: NodeStart,
     proposals: PendingProposals,
     heard: Pick<HeardPeers, 'lastHeard'>,
   ) {
     this.#events = new UnreportedEvents(disk.unreported ?? [], wallOffsetMs, now);
+    this.resets = new OwnResets(formerBoots, now, proposals);
     this.#written = this.#events.all;
     for (const { what } of this.#written) {
       if (what.kind !== 'contact-lost') continue;
@@ -178,6 +181,9 @@ export class LocalHistory implements NodePart {
     const isBack = this.#hasLease && this.#proposeAt === undefined;
     if (isBack && this.#mayInheritAlone) this.#endInheritedAlone(context);
     if (isBack && this.#events.all.length > 0) this.#propose(context);
+    // After the events that led to the reset.
+    if (isBack && this.#incarnation !== 0 && this.#events.all.length === 0)
+      this.resets.propose(context);
     if (this.#events.all === this.#written) return;
     const isSame = this.#events.all.length === 0 && this.#written.length === 0;
     this.#written = this.#events.all;
@@ -219,8 +225,7 @@ export class LocalHistory implements NodePart {
       ...{ atMs: wallMs - agoMs, what, follows },
     });
     const known = state.eventsAfter(0, Number.MAX_SAFE_INTEGER);
-    const local = this.#events
-      .reports(now)
+    const local = [...this.#events.reports(now), ...this.resets.reports(context)]
       .filter(({ what, report }) => !hasReport(known, what.node, report))
       .map(({ agoMs, follows, what, report }) => event(agoMs, follows, { ...what, report }));
     const failures = (this.#hasLease ? [] : this.#failures.others(context)).map(({ what, at }) =>

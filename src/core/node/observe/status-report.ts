@@ -30,7 +30,7 @@ const JOIN_HEARD_MS = 4000;
 
 /** What a node knows beside its applied state. */
 export interface OwnKnowledge
-  extends Pick<StatusReport, 'twoNode' | 'interim' | 'own' | 'progress'> {
+  extends Pick<StatusReport, 'twoNode' | 'interim' | 'own' | 'ownReset' | 'progress'> {
   readonly isOutdated: boolean;
   readonly logTroubles: readonly LogTrouble[];
   readonly peersLateMs: number | undefined;
@@ -48,6 +48,7 @@ export function statusReport(
     twoNode,
     interim,
     own,
+    ownReset,
     progress,
     isOutdated,
     logTroubles,
@@ -101,6 +102,7 @@ export function statusReport(
     ...(twoNode === undefined ? {} : { twoNode }),
     ...(interim === undefined ? {} : { interim }),
     ...(own === undefined ? {} : { own }),
+    ...(ownReset === undefined ? {} : { ownReset }),
     wallMs: context.wallMs,
   };
 }

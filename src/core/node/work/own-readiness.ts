@@ -5,17 +5,20 @@ import {
   lacksAttribute,
   listensAttribute,
 } from '../../../model/readiness/lacks.ts';
+import { type Weakness, weaknessAttribute, weaknessesIn } from '../../../model/weaknesses.ts';
 import type { NodeContext } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 import type { Attributes } from './attributes.ts';
 
-/** Reports what this host lacks, and the ports of its resources, as attributes of the node (model/readiness/lacks.ts). */
+/** Reports what this host lacks, its weaknesses, and the ports of its resources, as attributes of the node (model/readiness/lacks.ts). */
 export class OwnReadiness implements NodePart {
   readonly #attributes: Attributes;
   /** Empty until the host was examined: the report of an earlier run of the agent counts until then. */
   #wanted: readonly (readonly [name: string, value: string | undefined])[] = [];
+  readonly #weaknesses: string | undefined;
 
-  constructor(attributes: Attributes) {
+  constructor(attributes: Attributes, weaknesses: readonly Weakness[] = []) {
+    this.#weaknesses = attributeOf(weaknesses);
     this.#attributes = attributes;
   }
 
@@ -31,5 +34,8 @@ export class OwnReadiness implements NodePart {
     const member = state.member(self);
     if (member?.presence !== 'joined' || member.incarnation !== incarnation) return;
     for (const [name, value] of this.#wanted) this.#attributes.setOwn(name, value, context);
+    // A user's attribute of the same name stays on a host without weaknesses.
+    if (this.#weaknesses !== undefined || weaknessesIn(member.attributes).length > 0)
+      this.#attributes.setOwn(weaknessAttribute, this.#weaknesses, context);
   }
 }

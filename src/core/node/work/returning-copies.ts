@@ -19,6 +19,7 @@ import { lacksAttribute, listensAttribute } from '../../../model/readiness/lacks
 import { allPrimitives, primitiveById, resourceById } from '../../../model/resources.ts';
 import { ruleNames } from '../../../model/rule-names.ts';
 import type { Order } from '../../../model/status.ts';
+import { weaknessAttribute } from '../../../model/weaknesses.ts';
 import type { NodeContext } from '../context.ts';
 
 /** From this feature level on, all nodes read `isOwn` in the answer to a probe. */
@@ -81,7 +82,7 @@ export class ReturningCopies {
 function hasAgentAttributes(config: ClusterConfig, attributes: Attributes): boolean {
   const checks = allPrimitives(config).filter(({ agent }) => agent.kind === 'check');
   const repeated = new Set([
-    ...[lacksAttribute, listensAttribute, ...loadKinds.map(loadAttribute)],
+    ...[lacksAttribute, listensAttribute, weaknessAttribute, ...loadKinds.map(loadAttribute)],
     ...Object.keys(connectionAttributes(missingConnections(attributes))),
     ...checks.map(({ parameters }) => parameters.attribute),
   ]);
