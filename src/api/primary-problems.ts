@@ -1,6 +1,6 @@
+import { notPromotedText } from '../explain/explain.ts';
 import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
-import { notPromotedText } from '../model/explain.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../model/ids.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { Reason } from '../model/reason.ts';

@@ -1,10 +1,10 @@
+import type { Explanation } from '../explain/explain.ts';
 import type { AgentMetadata } from '../model/agent-metadata.ts';
 import type { AuditRecord } from '../model/audit.ts';
 import type { ClusterConfig, DefaultsConfig } from '../model/config.ts';
 import type { ConfigProblem } from '../model/config-file/config-problem.ts';
 import type { ConfigRevision } from '../model/config-revision.ts';
 import type { ClusterEvent } from '../model/event.ts';
-import type { Explanation } from '../model/explain.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from '../model/ids.ts';
 import type { OperationResult } from '../model/operation.ts';
 import type { Assignment, FailureBan, Placement, PlannedAction } from '../model/plan.ts';

@@ -1,11 +1,11 @@
+import { explain, explainInstance } from '../explain/explain.ts';
+import { neededBy } from '../explain/obstacles.ts';
 import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
-import { explain, explainInstance } from '../model/explain.ts';
 import { isPending } from '../model/fencing.ts';
 import { unfitCopies } from '../model/fitness.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { nextStep } from '../model/next-step.ts';
-import { neededBy } from '../model/obstacles.ts';
 import { reinitCommand } from '../model/pgsql-agent.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { Reason, ReasonOf } from '../model/reason.ts';

@@ -1,4 +1,4 @@
-import { type Explanation, explained } from '../model/explain.ts';
+import { type Explanation, explained } from '../explain/explain.ts';
 import { isExclusive, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { listText } from '../model/reason-text.ts';
 import { settingsOf } from '../model/resource-settings.ts';

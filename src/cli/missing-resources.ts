@@ -1,5 +1,5 @@
 import type { StatusReport } from '../api/requests.ts';
-import { neededBy } from '../model/obstacles.ts';
+import { neededBy } from '../explain/obstacles.ts';
 import type { Reason } from '../model/reason.ts';
 import { primitivesOf } from '../model/resources.ts';
 import { partsOf, resourceViews } from '../screen/resource-view.ts';

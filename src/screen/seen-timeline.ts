@@ -3,7 +3,7 @@ import { isOutdated, seenStatus, sightsOf, unseenPlaces } from '../api/seen-stat
 import { isExclusive, primitiveOf } from '../model/ids.ts';
 import { primitiveById } from '../model/resources.ts';
 import { works } from '../model/status.ts';
-import type { TimelineSpan } from '../model/timeline.ts';
+import type { TimelineSpan } from '../timeline/timeline.ts';
 
 /**
  * A timeline whose present is that of the status. Events may be missing, or out of order by the clocks of two leaders: if they

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { StatusReport } from '../../src/api/requests.ts';
 import type { Prng } from '../../src/base/prng.ts';
-import { knownEvents } from '../../src/model/timeline.ts';
+import { knownEvents } from '../../src/timeline/timeline.ts';
 import { floatingIp } from '../e2e/cluster.ts';
 import type { Host } from '../lab/host.ts';
 import { Reality } from '../sim/truth/reality.ts';

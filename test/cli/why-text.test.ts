@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { whyLines } from '../../src/cli/commands/why.ts';
+import { explainNodes } from '../../src/explain/explain-nodes.ts';
 import { INFINITY_SCORE } from '../../src/model/config.ts';
-import { explainNodes } from '../../src/model/explain-nodes.ts';
 import { instanceId, nodeId, resourceId } from '../../src/model/ids.ts';
 import type { Candidate, Placement } from '../../src/model/plan.ts';
 import { primitiveConfig } from '../core/scheduler/script.ts';

@@ -1,6 +1,6 @@
 /** The downtime that `timeline` shows afterwards, against what a client outside has seen. It needs a calm machine. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Downtime } from '../../src/model/timeline.ts';
+import type { Downtime } from '../../src/timeline/timeline.ts';
 import { placeSite, powerOn, untilSteady } from '../bench/bench-cluster.ts';
 import type { Host } from '../lab/host.ts';
 import { gapAfter } from '../lab/observation.ts';

@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
 import type { Finding } from '../../src/cli/doctor/finding.ts';
-import type { Explanation } from '../../src/model/explain.ts';
+import type { Explanation } from '../../src/explain/explain.ts';
 import { runAtTerminal } from '../cli/support/run-command.ts';
 import { commandLinesIn } from './commands-in.ts';
 import { type RemedyCase, Scene } from './scene.ts';

@@ -44,7 +44,11 @@ const deciding: readonly string[] = ['log', 'leader', 'work', 'alone', 'members'
 /** Parts are handed to each other when the machine is assembled, so they know the types of later ones. */
 const nodeFloors: readonly Floor[] = [...deciding, 'core/node/observe'].map((folder, index) => ({
   folder,
-  imports: [...nodeGround, ...deciding.slice(0, index)],
+  imports: [
+    ...nodeGround,
+    ...deciding.slice(0, index),
+    ...(deciding.includes(folder) ? [] : ['timeline', 'explain']),
+  ],
   types: deciding,
   isPure: true,
 }));
@@ -53,6 +57,8 @@ const nodeFloors: readonly Floor[] = [...deciding, 'core/node/observe'].map((fol
 export const floors: readonly Floor[] = [
   { folder: 'base', imports: [], isPure: true },
   { folder: 'model', imports: ['base'], packages: ['yaml', 'zod'], isPure: true },
+  { folder: 'timeline', imports: ground, isPure: true },
+  { folder: 'explain', imports: ground, isPure: true },
   { folder: 'sections', imports: ground, isPure: true },
   ...[
     ...['core/membership', 'core/fencing', 'core/raft', 'core/scheduler', 'core/transition'],
@@ -73,8 +79,8 @@ export const floors: readonly Floor[] = [
     isPure: true,
   },
   { folder: 'core/store', imports: [...ground, 'sections'], isPure: true },
-  { folder: 'api', imports: [...ground, 'sections'], isPure: true },
-  { folder: 'screen', imports: [...ground, 'api'], isPure: true },
+  { folder: 'api', imports: [...ground, 'sections', 'explain'], isPure: true },
+  { folder: 'screen', imports: [...ground, 'api', 'timeline'], isPure: true },
   ...nodeFloors,
   {
     folder: 'core/node',
@@ -139,6 +145,7 @@ export const floors: readonly Floor[] = [
       ...[
         'api',
         'screen',
+        'timeline',
         'features/services/core',
         'features/coordination/tree',
         'client',
@@ -209,6 +216,8 @@ export const floors: readonly Floor[] = [
     folder: 'cli',
     imports: [
       ...ground,
+      'timeline',
+      'explain',
       ...['sections', 'api', 'screen', 'client', 'programs', 'provision/local-types.ts'],
       ...['runtime/service/monitoring-port.ts', 'runtime/service/rare-journal.ts'],
       'runtime/service/recent-uses.ts',

@@ -3,6 +3,10 @@ import type { ArgInput } from '@oclif/core/interfaces';
 import { spanText } from '../../model/duration.ts';
 import { type MeasuredOutage, measuredOutages } from '../../model/health/measured-outages.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
+import { partsOf } from '../../screen/resource-view.ts';
+import { seenTimeline } from '../../screen/seen-timeline.ts';
+import type { Screen } from '../../screen/status-screen.ts';
+import { type Row, tableLines } from '../../screen/table.ts';
 import {
   type Downtime,
   downtimesIn,
@@ -10,11 +14,7 @@ import {
   knownEvents,
   type TimelineSpan,
   timelineOf,
-} from '../../model/timeline.ts';
-import { partsOf } from '../../screen/resource-view.ts';
-import { seenTimeline } from '../../screen/seen-timeline.ts';
-import type { Screen } from '../../screen/status-screen.ts';
-import { type Row, tableLines } from '../../screen/table.ts';
+} from '../../timeline/timeline.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
 

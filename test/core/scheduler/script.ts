@@ -1,3 +1,4 @@
+import { explain } from '../../../src/explain/explain.ts';
 import {
   type CloneConfig,
   type ClusterConfig,
@@ -13,7 +14,6 @@ import {
   type PrimitiveConfig,
   type Rule,
 } from '../../../src/model/config.ts';
-import { explain } from '../../../src/model/explain.ts';
 import { instanceId, type NodeId, nodeId, resourceId } from '../../../src/model/ids.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { reasonText } from '../../../src/model/reason-text.ts';

@@ -9,7 +9,7 @@ import { inOrderOfTime } from '../../../src/model/event-order.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import { primitivesOf } from '../../../src/model/resources.ts';
-import { knownEvents } from '../../../src/model/timeline.ts';
+import { knownEvents } from '../../../src/timeline/timeline.ts';
 import { promotable } from '../all-features.ts';
 import { isTaskRun } from '../features/tasks.ts';
 import type { Host } from '../host.ts';

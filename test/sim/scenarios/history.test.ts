@@ -3,7 +3,7 @@ import type { ClusterEvent } from '../../../src/model/event.ts';
 import { inOrderOfTime } from '../../../src/model/event-order.ts';
 import { eventText } from '../../../src/model/event-text.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
-import { downtimesOf, knownEvents, timelineOf } from '../../../src/model/timeline.ts';
+import { downtimesOf, knownEvents, timelineOf } from '../../../src/timeline/timeline.ts';
 import type { Host } from '../host.ts';
 import { calmPath } from '../network.ts';
 import { Observer } from '../observer.ts';

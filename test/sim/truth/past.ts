@@ -1,6 +1,6 @@
 import type { ClusterEvent } from '../../../src/model/event.ts';
 import { type InstanceId, primitiveOf } from '../../../src/model/ids.ts';
-import { downtimesOf, timelineOf } from '../../../src/model/timeline.ts';
+import { downtimesOf, timelineOf } from '../../../src/timeline/timeline.ts';
 import { ANSWER_AGE_MS } from './reality.ts';
 import { promoted } from './statements.ts';
 

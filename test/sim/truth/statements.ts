@@ -6,13 +6,12 @@
 import { problemsOf } from '../../../src/api/problems.ts';
 import type { StatusReport } from '../../../src/api/requests.ts';
 import { seenStatus } from '../../../src/api/seen-status.ts';
+import type { Explanation } from '../../../src/explain/explain.ts';
 import type { ClusterEvent } from '../../../src/model/event.ts';
-import type { Explanation } from '../../../src/model/explain.ts';
 import { primitiveOf, type ResourceId } from '../../../src/model/ids.ts';
 import { chainTo } from '../../../src/model/resource-settings.ts';
 import { primitivesOf, resourceById } from '../../../src/model/resources.ts';
 import { works } from '../../../src/model/status.ts';
-import { timelineOf } from '../../../src/model/timeline.ts';
 import { warmGroupOf } from '../../../src/model/warm-standby.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
@@ -21,6 +20,7 @@ import { resourceViews } from '../../../src/screen/resource-view.ts';
 import { seenTimeline } from '../../../src/screen/seen-timeline.ts';
 import { headlineOf, nodeTable, resourceTable } from '../../../src/screen/status-screen.ts';
 import type { Row } from '../../../src/screen/table.ts';
+import { timelineOf } from '../../../src/timeline/timeline.ts';
 
 /** Resources are primitives; a copy of a clone counts as its primitive. */
 export type Claim =

@@ -1,6 +1,6 @@
 import type { ClusterEvent } from '../../../src/model/event.ts';
 import type { InstanceId } from '../../../src/model/ids.ts';
-import { timelineOf } from '../../../src/model/timeline.ts';
+import { timelineOf } from '../../../src/timeline/timeline.ts';
 
 /** A time in which an instance ran on a node that had its lease and worked. */
 interface Stint {

@@ -6,7 +6,7 @@ import { isAloneBy } from '../../../model/event-order.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import type { Order } from '../../../model/status.ts';
-import { knownEvents } from '../../../model/timeline.ts';
+import { knownEvents } from '../../../timeline/timeline.ts';
 import type { HeartToAgent, ShutGate } from '../../membership/heart-protocol.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { hasReport } from '../../store/event-log.ts';

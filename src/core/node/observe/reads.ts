@@ -1,6 +1,6 @@
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../api/requests.ts';
 import { isRunAlone, seenExplanation } from '../../../api/seen-explanation.ts';
-import { explain } from '../../../model/explain.ts';
+import { explain } from '../../../explain/explain.ts';
 import { canBeFenced } from '../../../model/fencing.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import { resourceById } from '../../../model/resources.ts';

@@ -1,7 +1,7 @@
 import type { NodeLinks, StatusReport } from '../../../../api/requests.ts';
 import type { ControlClient } from '../../../../client/control-client.ts';
 import { type ClusterEvent, UNREPORTED } from '../../../../model/event.ts';
-import { knownEvents } from '../../../../model/timeline.ts';
+import { knownEvents } from '../../../../timeline/timeline.ts';
 
 /** What the agent of this node knows of the cluster. */
 export interface ClusterAnswer {

@@ -1,6 +1,6 @@
 import type { NodeId, ResourceId } from '../../../../model/ids.ts';
-import { downtimesIn } from '../../../../model/timeline.ts';
-import type { Stretch } from '../../../../model/timeline-track.ts';
+import { downtimesIn } from '../../../../timeline/timeline.ts';
+import type { Stretch } from '../../../../timeline/track.ts';
 
 /** A group, a clone or a single resource, with the stretches of all its primitives. */
 export interface ServicePast {

@@ -1,5 +1,5 @@
-import type { ClusterEvent, Happening, SilentPeer } from './event.ts';
-import type { NodeId } from './ids.ts';
+import type { ClusterEvent, Happening, SilentPeer } from '../model/event.ts';
+import type { NodeId } from '../model/ids.ts';
 
 /** A report that a peer is silent. */
 export interface Silence {

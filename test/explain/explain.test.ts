@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type ExplainInput, explain } from '../../src/model/explain.ts';
+import { type ExplainInput, explain } from '../../src/explain/explain.ts';
 import { instanceId, nodeId, resourceId } from '../../src/model/ids.ts';
 import type { PlannedAction } from '../../src/model/plan.ts';
 import type { Reason } from '../../src/model/reason.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from './ids.ts';
+import type { NodeId } from '../model/ids.ts';
 
 /** A stretch of time in which something was in one place, or nowhere. Wall clock, ms since 1970. */
 export interface Stretch {

@@ -1,5 +1,5 @@
-import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
-import { type End, type Stretch, Track } from './timeline-track.ts';
+import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
+import { type End, type Stretch, Track } from './track.ts';
 
 /** An instance on a node. */
 export interface Place {

@@ -1,18 +1,29 @@
+import type {
+  ClusterConfig,
+  ClusterOptions,
+  DefaultsConfig,
+  ResourceConfig,
+} from '../model/config.ts';
+import type { ClusterEvent } from '../model/event.ts';
+import { unfitCopies } from '../model/fitness.ts';
+import {
+  type InstanceId,
+  isExclusive,
+  type NodeId,
+  primitiveOf,
+  type ResourceId,
+} from '../model/ids.ts';
+import { nextStep } from '../model/next-step.ts';
+import { nextTryText } from '../model/next-try.ts';
+import type { Assignment, Placement, PlannedAction } from '../model/plan.ts';
+import type { Reason } from '../model/reason.ts';
+import { listText, reasonText, refusalsText } from '../model/reason-text.ts';
+import { primitivesOf, resourceById } from '../model/resources.ts';
+import { type ClusterStatus, type InstanceStatus, works } from '../model/status.ts';
+import { isWarm, unboundServers } from '../model/warm-standby.ts';
 import { type Arrival, lastArrival, type StayRole } from './arrival.ts';
 import { arrivalCause, sinceText } from './arrival-text.ts';
-import type { ClusterConfig, ClusterOptions, DefaultsConfig, ResourceConfig } from './config.ts';
-import type { ClusterEvent } from './event.ts';
-import { unfitCopies } from './fitness.ts';
-import { type InstanceId, isExclusive, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
-import { nextStep } from './next-step.ts';
-import { nextTryText } from './next-try.ts';
 import { barsOf, holdsOf, type Obstacle, obstaclesOf } from './obstacles.ts';
-import type { Assignment, Placement, PlannedAction } from './plan.ts';
-import type { Reason } from './reason.ts';
-import { listText, reasonText, refusalsText } from './reason-text.ts';
-import { primitivesOf, resourceById } from './resources.ts';
-import { type ClusterStatus, type InstanceStatus, works } from './status.ts';
-import { isWarm, unboundServers } from './warm-standby.ts';
 
 /** The input for explanations. The status report of the control API contains all of it except the scores. */
 export interface ExplainInput {

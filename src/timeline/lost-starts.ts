@@ -1,7 +1,7 @@
-import type { ClusterEvent, Happening } from './event.ts';
-import { shownFailure } from './stored-texts.ts';
-import type { Place } from './timeline-places.ts';
-import type { Stretch } from './timeline-track.ts';
+import type { ClusterEvent, Happening } from '../model/event.ts';
+import { shownFailure } from '../model/stored-texts.ts';
+import type { Place } from './places.ts';
+import type { Stretch } from './track.ts';
 
 /** The order of a start that has failed, or whose node was lost before it answered. Its program may have run. */
 export interface LostStart extends Place {

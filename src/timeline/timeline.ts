@@ -1,10 +1,10 @@
 import { sortedBy } from '../base/order.ts';
-import type { ClusterEvent } from './event.ts';
-import { inOrderOfTime } from './event-order.ts';
-import type { InstanceId, ResourceId } from './ids.ts';
-import { lostStarts, withLostStart } from './timeline-lost-starts.ts';
-import { TimelineReader } from './timeline-reader.ts';
-import type { Stretch } from './timeline-track.ts';
+import type { ClusterEvent } from '../model/event.ts';
+import { inOrderOfTime } from '../model/event-order.ts';
+import type { InstanceId, ResourceId } from '../model/ids.ts';
+import { lostStarts, withLostStart } from './lost-starts.ts';
+import { TimelineReader } from './reader.ts';
+import type { Stretch } from './track.ts';
 
 /** A stretch of time in which an instance was in one place, or nowhere. */
 export interface TimelineSpan extends Stretch {

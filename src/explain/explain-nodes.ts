@@ -1,12 +1,12 @@
-import { inCauseOrder } from './cause-order.ts';
-import type { ResourceConfig } from './config.ts';
-import type { NodeId, ResourceId } from './ids.ts';
-import { nextStep } from './next-step.ts';
+import { inCauseOrder } from '../model/cause-order.ts';
+import type { ResourceConfig } from '../model/config.ts';
+import type { NodeId, ResourceId } from '../model/ids.ts';
+import { nextStep } from '../model/next-step.ts';
+import type { Placement } from '../model/plan.ts';
+import type { Reason } from '../model/reason.ts';
+import { reasonText } from '../model/reason-text.ts';
+import { chainTo } from '../model/resource-settings.ts';
 import { barsOf } from './obstacles.ts';
-import type { Placement } from './plan.ts';
-import type { Reason } from './reason.ts';
-import { reasonText } from './reason-text.ts';
-import { chainTo } from './resource-settings.ts';
 
 /** Whether a node could run something, and what keeps it from there. */
 export interface NodeVerdict {

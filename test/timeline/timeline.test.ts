@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { type ClusterEvent, type Happening, UNREPORTED } from '../../src/model/event.ts';
 import { instanceId, type NodeId, nodeId, resourceId } from '../../src/model/ids.ts';
-import { downtimesIn, downtimesOf, timelineOf } from '../../src/model/timeline.ts';
+import { downtimesIn, downtimesOf, timelineOf } from '../../src/timeline/timeline.ts';
 
 const [alpha, bravo] = [nodeId('alpha'), nodeId('bravo')];
 const web = instanceId('web');

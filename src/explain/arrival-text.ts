@@ -1,10 +1,10 @@
+import type { Happening } from '../model/event.ts';
+import { instanceId, primitiveOf } from '../model/ids.ts';
+import { behindText } from '../model/progress.ts';
+import type { Reason } from '../model/reason.ts';
+import { reasonText } from '../model/reason-text.ts';
+import { utcText } from '../model/utc-time.ts';
 import type { Arrival, StayEnd } from './arrival.ts';
-import type { Happening } from './event.ts';
-import { instanceId, primitiveOf } from './ids.ts';
-import { behindText } from './progress.ts';
-import type { Reason } from './reason.ts';
-import { reasonText } from './reason-text.ts';
-import { utcText } from './utc-time.ts';
 
 type Ordered = Extract<Happening, { readonly kind: 'ordered' }>;
 

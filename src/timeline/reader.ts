@@ -1,13 +1,13 @@
-import { type ClusterEvent, type Happening, UNREPORTED } from './event.ts';
-import { type InstanceId, isExclusive, type NodeId } from './ids.ts';
-import type { Reason } from './reason.ts';
-import { reasonText } from './reason-text.ts';
-import { shownFailure } from './stored-texts.ts';
-import { lossesAfterOwnCut, mayBeCut } from './timeline-cuts.ts';
-import { type Place, Places, type RunningPlace } from './timeline-places.ts';
-import { SignsOfLife } from './timeline-signs.ts';
-import { SweptOperations } from './timeline-swept.ts';
-import type { End } from './timeline-track.ts';
+import { type ClusterEvent, type Happening, UNREPORTED } from '../model/event.ts';
+import { type InstanceId, isExclusive, type NodeId } from '../model/ids.ts';
+import type { Reason } from '../model/reason.ts';
+import { reasonText } from '../model/reason-text.ts';
+import { shownFailure } from '../model/stored-texts.ts';
+import { lossesAfterOwnCut, mayBeCut } from './cuts.ts';
+import { type Place, Places, type RunningPlace } from './places.ts';
+import { SignsOfLife } from './signs.ts';
+import { SweptOperations } from './swept.ts';
+import type { End } from './track.ts';
 
 type Of<K extends Happening['kind']> = Extract<Happening, { readonly kind: K }>;
 type OfInstance = Extract<Happening, { readonly instance: InstanceId }>;

@@ -1,7 +1,7 @@
-import type { ClusterEvent, Happening } from './event.ts';
-import { inOrderOfTime } from './event-order.ts';
-import { type NodeId, primitiveOf, type ResourceId } from './ids.ts';
-import type { Reason } from './reason.ts';
+import type { ClusterEvent, Happening } from '../model/event.ts';
+import { inOrderOfTime } from '../model/event-order.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
+import type { Reason } from '../model/reason.ts';
 
 type Of<K extends Happening['kind']> = Extract<Happening, { readonly kind: K }>;
 

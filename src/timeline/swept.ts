@@ -1,7 +1,7 @@
-import type { Happening } from './event.ts';
-import { type InstanceId, isExclusive, type NodeId } from './ids.ts';
-import type { Places } from './timeline-places.ts';
-import type { End } from './timeline-track.ts';
+import type { Happening } from '../model/event.ts';
+import { type InstanceId, isExclusive, type NodeId } from '../model/ids.ts';
+import type { Places } from './places.ts';
+import type { End } from './track.ts';
 
 type Of<K extends Happening['kind']> = Extract<Happening, { readonly kind: K }>;
 

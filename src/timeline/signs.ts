@@ -1,5 +1,5 @@
-import type { ClusterEvent, Happening } from './event.ts';
-import { isExclusive, type NodeId } from './ids.ts';
+import type { ClusterEvent, Happening } from '../model/event.ts';
+import { isExclusive, type NodeId } from '../model/ids.ts';
 
 /** A leader declares a dead node lost within this time: twice the default of `detect.max`, and a margin. */
 const NOTICE_MS = 12_000;
