@@ -1,12 +1,12 @@
 import { explain, explainInstance } from '../explain/explain.ts';
 import { neededBy } from '../explain/obstacles.ts';
+import { reinitCommand } from '../features/postgresql/model/pgsql-agent.ts';
 import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { isPending } from '../model/fencing.ts';
 import { unfitCopies } from '../model/fitness.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { nextStep } from '../model/next-step.ts';
-import { reinitCommand } from '../model/pgsql-agent.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { Reason, ReasonOf } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';

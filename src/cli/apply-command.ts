@@ -28,7 +28,7 @@ import {
 } from './change-command.ts';
 import type { InputText } from './config-input.ts';
 import { confirm, isAtTerminal } from './confirm.ts';
-import { drbdWarnings } from './drbd-warnings.ts';
+import { drbdWarnings } from '../features/drbd/cli/warnings.ts';
 import type { KeptText } from './keep-settings.ts';
 import { keptNote } from './kept-note.ts';
 import { parameterWarnings } from './parameter-warnings.ts';

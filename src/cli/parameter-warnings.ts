@@ -1,15 +1,15 @@
 import { canonicalJson } from '../base/canonical-json.ts';
 import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient } from '../client/control-client.ts';
+import { drbdWarnings } from '../features/drbd/cli/warnings.ts';
+import { earlyAddressStops } from '../features/postgresql/config/early-address-stop.ts';
 import { agentName } from '../model/agent-spec.ts';
 import { cloneMeta, cloneShapeOf } from '../model/clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../model/config.ts';
-import { earlyAddressStops } from '../model/config-file/early-address-stop.ts';
 import { fencingDoubt } from '../model/config-file/unproven-fencing.ts';
 import { instanceId, type NodeId } from '../model/ids.ts';
 import { lackLines } from '../model/readiness/lacks.ts';
 import { allPrimitives, primitiveById } from '../model/resources.ts';
-import { drbdWarnings } from './drbd-warnings.ts';
 import { commandFeatures } from './feature-commands.ts';
 import { healthWarnings } from './health-warnings.ts';
 import { lacksWith } from './lacks-with.ts';

@@ -1,5 +1,5 @@
+import type { DrbdChange } from '../features/drbd/model/bans.ts';
 import type { ClusterConfig } from './config.ts';
-import type { DrbdChange } from './drbd.ts';
 import type { LocalHappening } from './event.ts';
 import type { Eviction } from './eviction.ts';
 import type { FenceAction, FenceCause, FenceTry } from './fencing.ts';

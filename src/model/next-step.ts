@@ -1,8 +1,8 @@
+import { reinitCommand } from '../features/postgresql/model/pgsql-agent.ts';
 import { causeKindOf, causeKinds, inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
 import { settingOfRule } from './feature-model.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
-import { reinitCommand } from './pgsql-agent.ts';
 import type { Reason, ReasonOf } from './reason.ts';
 
 export interface NextStep {

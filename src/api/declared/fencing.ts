@@ -1,5 +1,5 @@
+import { drbdChanges } from '../../features/drbd/model/bans.ts';
 import type { Values } from '../../model/arguments/argument.ts';
-import { drbdChanges } from '../../model/drbd.ts';
 import { type NodeId, nodeId } from '../../model/ids.ts';
 
 export const fencingRequests = {

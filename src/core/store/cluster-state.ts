@@ -1,6 +1,7 @@
 import { assert, unreachable } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { sortedEntries, sortedTexts } from '../../base/order.ts';
+import { changeDrbdBan } from '../../features/drbd/store.ts';
 import { type ClusterSecrets, type Command, isForSection } from '../../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import type { ClusterEvent } from '../../model/event.ts';
@@ -25,7 +26,6 @@ import { cleanup, refresh } from './cleanup.ts';
 import { clockSet } from './clock-set.ts';
 import { bootstrap, configure, wish, wishDone } from './configuration.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
-import { changeDrbdBan } from './drbd-bans.ts';
 import { localEvents, record } from './event-log.ts';
 import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } from './fencing.ts';
 import { fitness } from './fitness.ts';

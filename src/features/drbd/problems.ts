@@ -1,7 +1,7 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import { problem } from '../../api/status-problem.ts';
-import { bannedResources } from '../../model/drbd.ts';
 import { listText } from '../../model/reason-text.ts';
+import { bannedResources } from './model/bans.ts';
 
 declare module '../../api/status-problem.ts' {
   interface ProblemCodes {

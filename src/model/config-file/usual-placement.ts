@@ -1,5 +1,5 @@
+import { hasDefinedMemory } from '../../features/libvirt/model/defined-memory.ts';
 import type { ClusterConfig, PlacementStrategy } from '../config.ts';
-import { hasDefinedMemory } from '../defined-memory.ts';
 import { allPrimitives } from '../resources.ts';
 
 /** The default strategy: capacities count as soon as a resource or task uses some. */

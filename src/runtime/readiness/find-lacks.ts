@@ -100,7 +100,10 @@ async function troubleOf(
     case 'port':
       return portTrouble(need, listeners);
     case 'drbd-handlers':
-      return await (await import('./drbd-trouble.ts')).drbdTrouble(what, need.file);
+      return await (await import('../../features/drbd/host/drbd-trouble.ts')).drbdTrouble(
+        what,
+        need.file,
+      );
     default: {
       const owner = resourceKinds.find(({ needKinds }) => needKinds?.includes(kind));
       return await featureRunners.find((it) => it.kind === owner?.name)?.lack?.(need, installHint);

@@ -1,5 +1,9 @@
+import {
+  awaitsPrimaryText,
+  needsReinitText,
+  pgsqlCopy,
+} from '../../features/postgresql/model/pgsql-agent.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
-import { awaitsPrimaryText, needsReinitText, pgsqlCopy } from '../../model/pgsql-agent.ts';
 import { journal } from '../journal.ts';
 import { UserPaths, unlessHanging } from '../user-paths/user-paths.ts';
 import { ocf, result } from './result.ts';
@@ -68,7 +72,7 @@ async function unlockFormerPrimary(
   const paths = new UserPaths(timeoutMs, signal);
   if ((await paths.stat(lockFile).catch(unlessHanging)) === undefined) return false;
   const begun = performance.now();
-  const { compareWithPrimary } = await import('./former-primary.ts');
+  const { compareWithPrimary } = await import('../../features/postgresql/host/former-primary.ts');
   const found = await compareWithPrimary(copy, signal);
   if (found.kind !== 'contained') {
     const text = (found.kind === 'differs' ? needsReinitText : awaitsPrimaryText)(found.why);

@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { nearestWord } from '../../base/nearest-word.ts';
+import { isPgsql, withSafeAdvice } from '../../features/postgresql/model/pgsql-agent.ts';
 import {
   type AgentActionAdvice,
   type AgentMetadata,
@@ -12,7 +13,6 @@ import { gateOf } from '../../model/gate-number.ts';
 import { instanceId, primitiveOf } from '../../model/ids.ts';
 import { missingAgentText } from '../../model/missing-agent.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
-import { isPgsql, withSafeAdvice } from '../../model/pgsql-agent.ts';
 import { Redactor } from '../../model/redactor.ts';
 import { secretOfParameter } from '../../model/secret-names.ts';
 import {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StatusReport } from '../../../src/api/requests.ts';
-import { banIn } from '../../../src/model/drbd.ts';
+import { banIn } from '../../../src/features/drbd/model/bans.ts';
 import type { Host } from '../../lab/host.ts';
 import { PowerController } from '../../lab/power-controller.ts';
 import { follow } from '../../remedies/follow.ts';

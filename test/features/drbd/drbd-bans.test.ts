@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { banIn, type DrbdBan, type DrbdChange } from '../../../src/model/drbd.ts';
+import { banIn, type DrbdBan, type DrbdChange } from '../../../src/features/drbd/model/bans.ts';
 import { type NodeId, nodeId, resourceId } from '../../../src/model/ids.ts';
 import { promotionAttribute } from '../../../src/model/status.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';

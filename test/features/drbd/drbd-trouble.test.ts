@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { troubleInDump } from '../../../src/runtime/readiness/drbd-trouble.ts';
+import { troubleInDump } from '../../../src/features/drbd/host/drbd-trouble.ts';
 
 /** A section as `drbdadm dump all` prints it. */
 function section(name: string, settings: readonly string[]): string {

@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { replaceData } from '../../../src/cli/replace-data.ts';
-import { type PgsqlCopy, pgsqlCopy } from '../../../src/model/pgsql-agent.ts';
-import { compareWithPrimary } from '../../../src/runtime/resources/former-primary.ts';
+import { replaceData } from '../../../src/features/postgresql/cli/replace-data.ts';
+import { compareWithPrimary } from '../../../src/features/postgresql/host/former-primary.ts';
+import { type PgsqlCopy, pgsqlCopy } from '../../../src/features/postgresql/model/pgsql-agent.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 import { programs, Server } from './postgresql-server.ts';
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { PostgresqlLag } from '../../../src/features/fit/host/postgresql-lag.ts';
+import { PostgresqlLag } from '../../../src/features/postgresql/host/postgresql-lag.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 import { Server } from './postgresql-server.ts';
 

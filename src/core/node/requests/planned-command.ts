@@ -1,10 +1,10 @@
 import type { ApiRequest, ApiResponse, SectionChange } from '../../../api/requests.ts';
 import { unreachable } from '../../../base/assert.ts';
+import { DRBD_LEVEL } from '../../../features/drbd/model/bans.ts';
 import { markText } from '../../../model/behind.ts';
 import { AGREED_CLOCK_LEVEL } from '../../../model/command.ts';
 import { type ClusterConfig, INFINITY_SCORE } from '../../../model/config.ts';
 import { KEPT_LEVEL } from '../../../model/config-revision.ts';
-import { DRBD_LEVEL } from '../../../model/drbd.ts';
 import { levelsFor, noFencing } from '../../../model/fencing.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { linkAddressText, sameAddress } from '../../../model/member-links.ts';

@@ -1,3 +1,4 @@
+import { outdatedCopies } from '../../../features/drbd/model.ts';
 import { type MissingConnection, missingConnections } from '../../../model/connections.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
@@ -25,7 +26,6 @@ import {
 } from './behind-nodes.ts';
 import { healthWishes } from './health-wishes.ts';
 import { Names } from './names.ts';
-import { outdatedCopies } from './outdated-copies.ts';
 import { readinessWishes } from './readiness-wishes.ts';
 import { statusPart } from './status-part.ts';
 import { unpromotableCopies } from './unfit-copies.ts';

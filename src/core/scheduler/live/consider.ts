@@ -1,4 +1,4 @@
-import { withDefinedMemory } from '../../../model/defined-memory.ts';
+import { withDefinedMemory } from '../../../features/libvirt/model/defined-memory.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { desiredCopies } from '../desired-copies.ts';

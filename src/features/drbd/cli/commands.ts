@@ -7,8 +7,8 @@ import { confirmOff } from '../../../cli/confirm.ts';
 import { typedFlag, waitFlag } from '../../../cli/flags.ts';
 import { checkKnown, nodeNames } from '../../../cli/known-names.ts';
 import { previewCommand } from '../../../cli/preview.ts';
-import { banIn } from '../../../model/drbd.ts';
 import { nodeId } from '../../../model/ids.ts';
+import { banIn } from '../model/bans.ts';
 import { banPeers, unbanPeers } from './handlers.ts';
 
 /** The writes of the primary are frozen in the meantime, and stay frozen if the handler gives up. */

@@ -3,8 +3,8 @@ import type { ErrorCode } from '../../../api/requests.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
-import { banIn, type DrbdBan } from '../../../model/drbd.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { banIn, type DrbdBan } from '../model/bans.ts';
 import { askDrbd, type DrbdState } from './drbd-state.ts';
 
 const RETRY_MS = 250;

@@ -1,12 +1,12 @@
 import { freemem, totalmem } from 'node:os';
 import { howEnded } from '../../../base/program-end.ts';
-import { dataDirectory } from '../../../model/data-directory.ts';
 import type { InstanceId, NodeId } from '../../../model/ids.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { HangingPathError, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
+import { PostgresqlLag } from '../../postgresql/host/postgresql-lag.ts';
+import { dataDirectory } from '../../postgresql/model/data-directory.ts';
 import type { CheckEnd, FitSample, Space } from '../model/fit-finding.ts';
 import type { FitCheck } from '../model/protocol.ts';
-import { PostgresqlLag } from './postgresql-lag.ts';
 
 /** A longer check counts as a bad one. */
 const CHECK_MS = 5000;

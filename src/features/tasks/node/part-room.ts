@@ -1,10 +1,10 @@
 import type { NodeContext } from '../../../core/node/context.ts';
 import { type Amounts, countsCapacity, timesFitting, withoutUse } from '../../../model/capacity.ts';
-import { withDefinedMemory } from '../../../model/defined-memory.ts';
 import { primitiveOf } from '../../../model/ids.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
 import { primitiveById } from '../../../model/resources.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
+import { withDefinedMemory } from '../../libvirt/model/defined-memory.ts';
 import { type TaskConfig, tasksById } from '../model.ts';
 import { tasks } from '../state.ts';
 

@@ -1,5 +1,5 @@
-import type { Lack } from '../../model/readiness/lacks.ts';
-import { runProgram } from '../run-program.ts';
+import type { Lack } from '../../../model/readiness/lacks.ts';
+import { runProgram } from '../../../runtime/run-program.ts';
 
 type Trouble = Omit<Lack, 'resources'>;
 

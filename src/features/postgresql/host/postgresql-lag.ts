@@ -4,8 +4,8 @@ import { endText } from '../../../base/program-end.ts';
 import { asUser } from '../../../runtime/resources/service-command.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { HangingPathError, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
-import type { ReplicaLag } from '../model/fit-finding.ts';
-import { MissedPrimary } from './missed-primary.ts';
+import { MissedPrimary } from '../../fit/host/missed-primary.ts';
+import type { ReplicaLag } from '../../fit/model/fit-finding.ts';
 
 const TIMEOUT_MS = 5000;
 

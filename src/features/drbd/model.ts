@@ -1,6 +1,6 @@
-import { bannedResources } from '../../../model/drbd.ts';
-import type { Snapshot } from '../../../model/plan.ts';
-import type { PolicyInput } from '../policy/input.ts';
+import type { PolicyInput } from '../../core/scheduler/policy/input.ts';
+import type { Snapshot } from '../../model/plan.ts';
+import { bannedResources } from './model/bans.ts';
 
 /** Copies of DRBD that must not be promoted, because another node has written without them. */
 export function outdatedCopies({

@@ -1,4 +1,4 @@
-import type { PrimitiveConfig } from './config.ts';
+import type { PrimitiveConfig } from '../../../model/config.ts';
 import { REDHAT_DATA } from './pgsql-agent.ts';
 
 /** Parameters with which agents get their data directory: PostgreSQL, MariaDB, file systems, Redis, exports. */

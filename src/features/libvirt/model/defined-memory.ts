@@ -1,9 +1,9 @@
-import { agentName } from './agent-spec.ts';
-import type { ClusterConfig, PrimitiveConfig, ResourceConfig } from './config.ts';
-import type { ResourceId } from './ids.ts';
-import { settingsOf } from './resource-settings.ts';
-import { allPrimitives } from './resources.ts';
-import type { ClusterStatus } from './status.ts';
+import { agentName } from '../../../model/agent-spec.ts';
+import type { ClusterConfig, PrimitiveConfig, ResourceConfig } from '../../../model/config.ts';
+import type { ResourceId } from '../../../model/ids.ts';
+import { settingsOf } from '../../../model/resource-settings.ts';
+import { allPrimitives } from '../../../model/resources.ts';
+import type { ClusterStatus } from '../../../model/status.ts';
 
 type Config = Pick<ClusterConfig, 'resources' | 'defaults'>;
 

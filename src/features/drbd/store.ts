@@ -1,12 +1,12 @@
 import { sortedTexts } from '../../base/order.ts';
+import { entryOf } from '../../core/store/section-entry.ts';
+import type { State } from '../../core/store/state.ts';
 import type { Command } from '../../model/command.ts';
-import { banAttribute, banIn, banText, type DrbdBan, drbdResources } from '../../model/drbd.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { mayStillRun } from '../../model/takeover-needs.ts';
 import { kept } from '../../sections/kept/kept.ts';
-import { entryOf } from './section-entry.ts';
-import type { State } from './state.ts';
+import { banAttribute, banIn, banText, type DrbdBan, drbdResources } from './model/bans.ts';
 
 type Change = Extract<Command, { kind: 'drbd-ban' }>;
 

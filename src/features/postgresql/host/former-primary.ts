@@ -5,10 +5,10 @@
  */
 
 import { join } from 'node:path';
-import { endText, type ProgramEnd } from '../../base/program-end.ts';
-import type { PgsqlCopy } from '../../model/pgsql-agent.ts';
-import { runProgram } from '../run-program.ts';
-import { asUser, lookUpUser } from './service-command.ts';
+import { endText, type ProgramEnd } from '../../../base/program-end.ts';
+import { asUser, lookUpUser } from '../../../runtime/resources/service-command.ts';
+import { runProgram } from '../../../runtime/run-program.ts';
+import type { PgsqlCopy } from '../model/pgsql-agent.ts';
 
 /** `contained`: the primary has everything of the copy. `differs`: that can never be proven. `unknown`: not now. */
 export type Comparison =

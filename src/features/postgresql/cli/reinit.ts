@@ -1,15 +1,15 @@
 import { existsSync } from 'node:fs';
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
+import { ClusterCommand } from '../../../cli/cluster-command.ts';
+import { checkKnown, resourceNames } from '../../../cli/known-names.ts';
+import { UserError } from '../../../cli/user-error.ts';
 import { resourceId } from '../../../model/ids.ts';
-import { pgsqlCopy } from '../../../model/pgsql-agent.ts';
 import { parametersOn } from '../../../model/resource-settings.ts';
 import { allPrimitives, primitivesOf, resourceById } from '../../../model/resources.ts';
 import { safeText } from '../../../screen/safe-text.ts';
-import { ClusterCommand } from '../../cluster-command.ts';
-import { checkKnown, resourceNames } from '../../known-names.ts';
-import { replaceData } from '../../replace-data.ts';
-import { UserError } from '../../user-error.ts';
+import { pgsqlCopy } from '../model/pgsql-agent.ts';
+import { replaceData } from './replace-data.ts';
 
 interface Reinitialized {
   /** Each with the directory in which its former data is kept. */

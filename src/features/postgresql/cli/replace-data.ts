@@ -1,9 +1,9 @@
 import { existsSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { endText, type ProgramEnd } from '../base/program-end.ts';
+import { endText, type ProgramEnd } from '../../../base/program-end.ts';
+import { UserError } from '../../../cli/user-error.ts';
+import { runProgram } from '../../../programs/run-program.ts';
 import type { PgsqlCopy } from '../model/pgsql-agent.ts';
-import { runProgram } from '../programs/run-program.ts';
-import { UserError } from './user-error.ts';
 
 /**
  * Replaces the data of a locked PostgreSQL by a copy of its primary, and removes the lock. The lock keeps the cluster from

@@ -1,8 +1,8 @@
-import { agentName } from './agent-spec.ts';
-import type { ClusterConfig, PrimitiveConfig } from './config.ts';
-import type { NodeId } from './ids.ts';
-import { allPrimitives } from './resources.ts';
-import type { ClusterStatus } from './status.ts';
+import { agentName } from '../../../model/agent-spec.ts';
+import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import { allPrimitives } from '../../../model/resources.ts';
+import type { ClusterStatus } from '../../../model/status.ts';
 
 /** The feature level from which on the handlers of DRBD work. */
 export const DRBD_LEVEL = 12;

@@ -1,8 +1,8 @@
-import type { ClusterConfig, OrderRule, ResourceConfig } from '../config.ts';
-import { pgsqlCopy } from '../pgsql-agent.ts';
-import { chainTo } from '../resource-settings.ts';
-import { allPrimitives } from '../resources.ts';
-import type { LateProblem } from './problem-at.ts';
+import type { ClusterConfig, OrderRule, ResourceConfig } from '../../../model/config.ts';
+import type { LateProblem } from '../../../model/config-file/problem-at.ts';
+import { chainTo } from '../../../model/resource-settings.ts';
+import { allPrimitives } from '../../../model/resources.ts';
+import { pgsqlCopy } from '../model/pgsql-agent.ts';
 
 /**
  * Orders that take the address of a PostgreSQL primary away before its demotion. The replicas are connected to that
