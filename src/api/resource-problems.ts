@@ -1,6 +1,6 @@
 import { explain, explainInstance } from '../explain/explain.ts';
 import { neededBy } from '../explain/obstacles.ts';
-import { reinitCommand } from '../features/postgresql/model/pgsql-agent.ts';
+import { repairCommand } from '../model/agents/known-agents.ts';
 import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { isPending } from '../model/fencing.ts';
@@ -98,7 +98,7 @@ function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProb
   const what =
     failed.action === 'exit' ? `${instance} died` : `the ${failed.action} of ${instance} failed`;
   const text = `${what} on ${node}: ${shownFailure(failed.reason)}`;
-  const next = reinitCommand(failed.reason, resource, node) ?? `holdfast why ${resource}`;
+  const next = repairCommand(failed.reason, resource, node) ?? `holdfast why ${resource}`;
   return [problem('critical', 'resource-failed', instance, text, next)];
 }
 

@@ -28,7 +28,7 @@ import {
 } from './change-command.ts';
 import type { InputText } from './config-input.ts';
 import { confirm, isAtTerminal } from './confirm.ts';
-import { drbdWarnings } from '../features/drbd/cli/warnings.ts';
+import { hostWarnings } from './feature-commands.ts';
 import type { KeptText } from './keep-settings.ts';
 import { keptNote } from './kept-note.ts';
 import { parameterWarnings } from './parameter-warnings.ts';
@@ -98,7 +98,7 @@ export abstract class ApplyCommand extends ChangeCommand {
     }
     this.doubt(ignoredRoles(wanted, status));
     this.doubt(stuckRulesIn(kept.config ?? wanted, status).map(stuckWarning));
-    if (isSame) this.doubt(await drbdWarnings(this.client, wanted));
+    if (isSame) this.doubt(await hostWarnings(this.client, wanted));
     for (const line of whole.takenOver) this.log(safeText(`${input.part} takes over ${line}`));
     const after = isSame ? undefined : kept.config;
     const preview =

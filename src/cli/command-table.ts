@@ -26,7 +26,7 @@ const verbs: Readonly<Record<string, string>> = {
   decision: 'list show export',
   node: 'list standby online maintenance add replace reboot poweroff role attribute set remove',
   resource:
-    'list create set delete start stop restart move ban unban agents commands describe debug cleanup refresh reinit manage unmanage maintenance',
+    'list create set delete start stop restart move ban unban agents commands describe debug cleanup refresh manage unmanage maintenance',
   group: 'create add remove order dissolve',
   clone: 'create dissolve',
   template: 'list create set delete',
@@ -49,7 +49,7 @@ const long: ReadonlySet<string> = new Set([
   ...['node add', 'node replace', 'attribute list', 'config edit', 'config check'],
   ...['resource list', 'resource create', 'resource set', 'resource delete', 'resource agents'],
   ...['resource describe', 'resource debug', 'import keepalived', 'import pacemaker'],
-  ...['resource reinit', 'resource commands', 'config parts', 'config delete-part'],
+  ...['resource commands', 'config parts', 'config delete-part'],
   ...['backup create', 'backup show', 'backup restore'],
   ...(verbs.cluster ?? '').split(' ').map((verb) => `cluster ${verb}`),
 ]);
@@ -79,10 +79,10 @@ function withFeatures(general: readonly Entry[]): readonly Entry[] {
     const last = all.findLastIndex(([words]) => words.startsWith(`${noun} `));
     return last < 0 ? undefined : last + 1;
   };
-  for (const { noun, commands, after, isFirstOfNoun } of commandFeatures) {
-    if (isFirstOfNoun) {
-      const first = all.findIndex(([words]) => words.startsWith(`${noun} `));
-      all.splice(first, 0, ...Object.entries(commands));
+  for (const { commands, after, before } of commandFeatures) {
+    const place = all.findIndex(([words]) => words === before);
+    if (place >= 0) {
+      all.splice(place, 0, ...Object.entries(commands));
       continue;
     }
     for (const entry of Object.entries(commands)) {

@@ -16,8 +16,8 @@ export interface FeatureCommands extends Ranked {
   readonly noun: string;
   /** The feature's commands by their words. */
   readonly commands: Readonly<Record<string, LoadCommand>>;
-  /** Help lists them before the general commands of the noun. */
-  readonly isFirstOfNoun?: true;
+  /** The general command before which help lists them; by default they are the last of their noun. */
+  readonly before?: string;
   /** Help lists the noun under this subject. */
   readonly subject: HelpSubject;
   /** The nouns after which it stands in the overview and in the list of all commands; by default it is last. */
@@ -32,6 +32,8 @@ export interface FeatureCommands extends Ranked {
   why?(client: ControlClient, status: StatusReport, name: string): Promise<FeatureWhy | undefined>;
   /** The feature's doubts about a change of the configuration. */
   doubts?(before: ClusterConfig | undefined, after: ClusterConfig): Promise<FeatureDoubts>;
+  /** Warnings about the hosts for a configuration. `apply` also shows them when nothing changes. */
+  hostWarnings?(client: ControlClient, config: ClusterConfig): Promise<readonly string[]>;
   /** Its settings in a configuration that had another meaning in an older release, for `doctor`. */
   upgradeChanges?(config: ClusterConfig): Promise<readonly UpgradeChange[]>;
   /** What a configuration needs and neither a file nor a backup has, as lines with the remedy. */
@@ -116,3 +118,11 @@ export const commandFeatures: readonly FeatureCommands[] = inRankOrder<FeatureCo
 export const featureData: readonly FeatureData[] = commandFeatures.flatMap(
   ({ data }) => data ?? [],
 );
+
+export async function hostWarnings(
+  client: ControlClient,
+  config: ClusterConfig,
+): Promise<readonly string[]> {
+  const lines = commandFeatures.map((feature) => feature.hostWarnings?.(client, config) ?? []);
+  return (await Promise.all(lines)).flat();
+}

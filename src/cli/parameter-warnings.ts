@@ -1,16 +1,15 @@
 import { canonicalJson } from '../base/canonical-json.ts';
 import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient } from '../client/control-client.ts';
-import { drbdWarnings } from '../features/drbd/cli/warnings.ts';
-import { earlyAddressStops } from '../features/postgresql/config/early-address-stop.ts';
 import { agentName } from '../model/agent-spec.ts';
 import { cloneMeta, cloneShapeOf } from '../model/clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../model/config.ts';
+import { featureHazards } from '../model/config-file/feature-config.ts';
 import { fencingDoubt } from '../model/config-file/unproven-fencing.ts';
 import { instanceId, type NodeId } from '../model/ids.ts';
 import { lackLines } from '../model/readiness/lacks.ts';
 import { allPrimitives, primitiveById } from '../model/resources.ts';
-import { commandFeatures } from './feature-commands.ts';
+import { commandFeatures, hostWarnings } from './feature-commands.ts';
 import { healthWarnings } from './health-warnings.ts';
 import { lacksWith } from './lacks-with.ts';
 import { unstoppableWarnings } from './unstoppable-warnings.ts';
@@ -34,11 +33,11 @@ export async function parameterWarnings(
   const lines = [
     ...unstoppableWarnings(after, new Set(fresh.map(({ id }) => id))),
     ...fencingWarnings(before, after),
-    ...(await drbdWarnings(client, after)),
+    ...(await hostWarnings(client, after)),
     ...ofFeatures.flatMap((found) => found.lines),
     ...(await missingInCluster(client, after)),
     ...(await healthWarnings(client, before, after)),
-    ...earlyAddressStops(after).map(({ message, hint }) => `${message}; ${hint}`),
+    ...featureHazards(after).map(({ message, hint }) => `${message}; ${hint}`),
   ];
   let members: readonly NodeId[] | undefined;
   for (const { id, agent, parameters } of fresh.slice(0, ASKED_MAX)) {

@@ -6,6 +6,7 @@ export { featureCommands as coordination } from './coordination/cli.ts';
 export { featureCommands as drbd } from './drbd/cli.ts';
 export { featureCommands as farms } from './farms/cli.ts';
 export { featureCommands as patch } from './patch/cli.ts';
+export { featureCommands as postgresql } from './postgresql/cli.ts';
 export { featureCommands as rebalance } from './rebalance/cli.ts';
 export { featureCommands as secrets } from './secrets/cli.ts';
 export { featureCommands as services } from './services/cli.ts';

@@ -1,5 +1,8 @@
 // What the configuration of a feature means for the rest: one `FeatureModel` each. Most features need none.
 
 export { featureModel as alerts } from './alerts/model.ts';
+export { featureModel as drbd } from './drbd/model.ts';
 export { featureModel as farms } from './farms/model.ts';
+export { featureModel as libvirt } from './libvirt/model.ts';
+export { featureModel as postgresql } from './postgresql/model.ts';
 export { featureModel as tasks } from './tasks/model.ts';

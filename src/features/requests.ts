@@ -1,6 +1,7 @@
 // Requests of features that their sections cannot answer, declared as in api/declared. Clients load this list without the sections.
 
 export { requests as alerts } from './alerts/requests.ts';
+export { requests as drbd } from './drbd/requests.ts';
 export { requests as secrets } from './secrets/requests.ts';
 export { requests as services } from './services/requests.ts';
 export { requests as tasks } from './tasks/requests.ts';

@@ -1,4 +1,3 @@
-import type { DrbdChange } from '../features/drbd/model/bans.ts';
 import type { ClusterConfig } from './config.ts';
 import type { LocalHappening } from './event.ts';
 import type { Eviction } from './eviction.ts';
@@ -44,8 +43,7 @@ export interface LocalReport {
   readonly what: LocalHappening;
 }
 
-/** What the log holds: each changes the replicated state in the same way on every node. */
-export type Command = (
+type CoreCommand =
   | {
       readonly kind: 'bootstrap';
       readonly clusterId: string;
@@ -227,8 +225,6 @@ export type Command = (
       readonly report: number;
     }
   | { readonly kind: 'fence-check'; readonly by: string }
-  /** Changes which nodes of a DRBD resource may be promoted; from feature level 12 on. */
-  | ({ readonly kind: 'drbd-ban'; readonly by: string } & DrbdChange)
   | {
       readonly kind: 'configure';
       readonly config: ClusterConfig;
@@ -386,13 +382,22 @@ export type Command = (
       readonly items: readonly unknown[];
       readonly isFirst: boolean;
       readonly by: string;
-    }
-) & {
+    };
+
+/** A feature with a `FeatureStore` adds its commands under its name, with `declare module`. */
+export interface LogCommands {
+  readonly core: CoreCommand;
+}
+
+/** What the log holds: each changes the replicated state in the same way on every node. */
+export type Command = LogCommands[keyof LogCommands] & {
   /** Leader's wall clock when it was proposed, for display and windows; ms since 1970. */
   readonly atMs: number;
   /** For a request that a node passed on to the leader: its mark, by which that node knows it again in the log. */
   readonly passedOn?: PassedOn | undefined;
 };
+
+export type FeatureCommand = Exclude<Command, CoreCommand>;
 
 /** Kinds of entries that sections of the state apply (src/sections). */
 export const sectionKinds = [

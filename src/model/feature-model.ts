@@ -1,7 +1,10 @@
 import { inRankOrder, type Ranked } from '../base/ranked.ts';
 import * as registry from '../features/models.ts';
-import type { ClusterConfig } from './config.ts';
-import type { ResourceId } from './ids.ts';
+import type { ClusterConfig, PrimitiveConfig } from './config.ts';
+import type { NodeId, ResourceId } from './ids.ts';
+import type { Snapshot } from './plan.ts';
+import type { Reason } from './reason.ts';
+import type { ClusterStatus } from './status.ts';
 
 /**
  * What the configuration of a feature means for the rest. It is apart from `FeatureConfig`, because the agent and
@@ -20,6 +23,25 @@ export interface FeatureModel extends Ranked {
   secrets?(config: ClusterConfig): readonly FeatureSecrets[];
   /** Whether a text below these keys of an answer is a command line. Read-only roles do not get it. */
   isCommandLine?(keys: readonly string[], text: string): boolean;
+  /** The copies that must not be promoted on their nodes. */
+  unpromotable?(snapshot: Snapshot): readonly Unpromotable[];
+  /** Whether an attribute only describes the present, so that it is not restored from a backup. */
+  isPassingAttribute?(name: string): boolean;
+  /** Whether nodes measure what this resource uses of their capacity. */
+  hasMeasuredUses?(
+    config: Pick<ClusterConfig, 'resources' | 'defaults'>,
+    primitive: PrimitiveConfig,
+  ): boolean;
+  /** The configuration with those amounts in `uses`; the same object as long as they are the same. */
+  withMeasuredUses?(config: ClusterConfig, status: ClusterStatus): ClusterConfig;
+  /** Whether the cluster can ask this resource how far it is behind its primary. */
+  reportsLag?(primitive: PrimitiveConfig): boolean;
+}
+
+export interface Unpromotable {
+  readonly resource: ResourceId;
+  readonly node: NodeId;
+  readonly reason: Reason;
 }
 
 export interface ResourceOwner {
@@ -43,4 +65,12 @@ export const featureModels: readonly FeatureModel[] = inRankOrder<FeatureModel>(
 /** The setting of a feature for which a rule stands; undefined: people wrote the rule. */
 export function settingOfRule(id: string, resource: string): string | undefined {
   return featureModels.flatMap((feature) => feature.settingOfRule?.(id, resource) ?? [])[0];
+}
+
+/** The configuration with what nodes have measured in `uses`; the same object if there is nothing. */
+export function withMeasuredUses(config: ClusterConfig, status: ClusterStatus): ClusterConfig {
+  return featureModels.reduce(
+    (it, feature) => feature.withMeasuredUses?.(it, status) ?? it,
+    config,
+  );
 }

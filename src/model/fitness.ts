@@ -1,5 +1,5 @@
-import { agentName } from './agent-spec.ts';
 import type { PrimitiveConfig, ResourceConfig, Settings } from './config.ts';
+import { featureModels } from './feature-model.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
 import { chainSettings, chainTo } from './resource-settings.ts';
 import { primitivesOf } from './resources.ts';
@@ -46,15 +46,14 @@ function fitResource(config: Configured, resource: ResourceConfig): readonly Fit
     const { fit } = chainSettings(config, chainTo([resource], checked.id));
     return fit === undefined ? [] : [{ resource: resource.id, checked, fit }];
   });
-  const database = all.find(({ fit, checked }) => fit.lag !== undefined && isPostgresql(checked));
+  const database = all.find(({ fit, checked }) => fit.lag !== undefined && reportsLag(checked));
   const first = database ?? all[0];
   return first === undefined ? [] : [first];
 }
 
 /** Whether the cluster can ask it how far it is behind its primary. */
-export function isPostgresql({ agent, parameters }: PrimitiveConfig): boolean {
-  const names = `${agentName(agent)} ${agent.kind === 'process' ? parameters.command : ''}`;
-  return parameters.pgdata !== undefined || /pgsql|postgres/.test(names);
+export function reportsLag(primitive: PrimitiveConfig): boolean {
+  return featureModels.some((feature) => feature.reportsLag?.(primitive));
 }
 
 /** Why a copy is not fit, as a fragment that follows "because". */

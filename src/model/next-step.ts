@@ -1,4 +1,4 @@
-import { reinitCommand } from '../features/postgresql/model/pgsql-agent.ts';
+import { repairCommand } from './agents/known-agents.ts';
 import { causeKindOf, causeKinds, inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
 import { settingOfRule } from './feature-model.ts';
@@ -85,7 +85,7 @@ const steps: Steps = {
 
   // Only the recovery ends this state; a cleanup does not.
   failed: ({ instance, node, text }) =>
-    reinit(primitiveOf(instance), node, text) ?? look(`logs --resource=${primitiveOf(instance)}`),
+    repair(primitiveOf(instance), node, text) ?? look(`logs --resource=${primitiveOf(instance)}`),
   'too-many-failures': ({ resource, node, last }) => afterFailure(resource, node, last?.text),
   'backs-off': ({ resource, node, last }) => afterFailure(resource, node, last?.text),
   blocked: cleanup,
@@ -130,11 +130,11 @@ const steps: Steps = {
 
 /** A cleanup only repeats a start that needs new data. */
 function afterFailure(resource: ResourceId, node: NodeId, text = ''): Step {
-  return reinit(resource, node, text) ?? cleanupNamed({ resource });
+  return repair(resource, node, text) ?? cleanupNamed({ resource });
 }
 
-function reinit(resource: ResourceId, node: NodeId, text: string): Step {
-  const command = reinitCommand(text, resource, node);
+function repair(resource: ResourceId, node: NodeId, text: string): Step {
+  const command = repairCommand(text, resource, node);
   return command === undefined ? undefined : { command, kind: 'fix' };
 }
 

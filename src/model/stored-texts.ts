@@ -1,4 +1,4 @@
-import { withSafeAdvice } from '../features/postgresql/model/pgsql-agent.ts';
+import { withSafeAdvice } from './agents/known-agents.ts';
 
 /**
  * Texts that commands of the log write into the replicated state. Nodes with different versions must write the same, so

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { StatusReport } from '../../src/api/requests.ts';
 import { sortedTexts } from '../../src/base/order.ts';
-import { agentsBeyondLease } from '../../src/model/beyond-lease.ts';
+import { knownAgents } from '../../src/model/agents/known-agents.ts';
 import type { Host } from '../lab/host.ts';
 import { projectRoot } from '../lab/project.ts';
 import { agentBatches, type CataloguedAgent } from '../machines/agent-catalogue.ts';
@@ -154,9 +154,11 @@ function tableOf(trials: readonly Trial[]): string {
   const seen = trials.flatMap(({ agent, outcome }) =>
     outcome === undefined ? [] : [{ agent, outcome }],
   );
-  const known = Object.entries(agentsBeyondLease)
-    .filter(([name]) => name.startsWith(prefix))
-    .map(([name, { why }]) => ({ agent: name.slice(prefix.length), why }))
+  const known = knownAgents
+    .filter(({ name }) => name.startsWith(prefix))
+    .flatMap(({ name, beyondLease }) =>
+      beyondLease === undefined ? [] : [{ agent: name.slice(prefix.length), why: beyondLease.why }],
+    )
     .map(({ agent, why }) => ({
       agent,
       outcome: `needs fencing: ${why} (${seenIn[agent] ?? 'not tried'})`,

@@ -1,4 +1,5 @@
-import type { Topic } from '../../api/declared/declaration.ts';
+import type { RequestOf, Topic } from '../../api/declared/declaration.ts';
+import type { featureRequests } from '../../api/declared/declared.ts';
 import type { ApiResponse, StatusReport } from '../../api/requests.ts';
 import { inRankOrder, type Ranked } from '../../base/ranked.ts';
 import * as features from '../../features/node-parts.ts';
@@ -11,6 +12,7 @@ import type { NodeContext } from './context.ts';
 import type { CurrentReads } from './log/current-reads.ts';
 import type { PendingProposals } from './log/pending-proposals.ts';
 import type { HeartDeadlines } from './members/heart-deadlines.ts';
+import type { Next } from './next-command.ts';
 import type { NodePart } from './node-part.ts';
 import type { Reports } from './work/reports.ts';
 
@@ -27,6 +29,8 @@ export interface FeatureNode extends Ranked {
   givesWork?(command: Command, node: NodeId): boolean;
   /** How long each order for a node waits before it begins, in ms; undefined: none waits. */
   delays?(state: ClusterState, node: NodeId): ((order: Order) => number) | undefined;
+  /** What the leader does about a request of this feature that becomes a command of its `FeatureStore`. */
+  planned?(request: RequestOf<typeof featureRequests>, context: NodeContext): Next | undefined;
   /** The answer of `why` for a name of this feature; undefined for other names. */
   why?(name: ResourceId, snapshot: Snapshot, state: ClusterState): ApiResponse | undefined;
 }

@@ -1,7 +1,6 @@
-import { assert, unreachable } from '../../base/assert.ts';
+import { assert } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { sortedEntries, sortedTexts } from '../../base/order.ts';
-import { changeDrbdBan } from '../../features/drbd/store.ts';
 import { type ClusterSecrets, type Command, isForSection } from '../../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import type { ClusterEvent } from '../../model/event.ts';
@@ -27,6 +26,7 @@ import { clockSet } from './clock-set.ts';
 import { bootstrap, configure, wish, wishDone } from './configuration.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
 import { localEvents, record } from './event-log.ts';
+import { applyOfFeature } from './feature-store.ts';
 import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } from './fencing.ts';
 import { fitness } from './fitness.ts';
 import { halt } from './halt.ts';
@@ -76,7 +76,7 @@ const TIMED_VOTERS_LEVEL = 11;
  * command (`atMs`).
  *
  * - Configuration (what people wrote) and status (what happened: members, instances, orders, failures) are separate.
- * - Each command has a handler in this folder, or in its section. It returns whether the command was applied, changed
+ * - Each command has a handler in this folder, in its section or in its feature. It returns whether the command was applied, changed
  *   nothing or was refused. What must never happen, such as a second owner of an instance (P1), is refused here and not
  *   only by the leader.
  * - `index` moves with every entry, `changed` only with those on which the scheduler may depend.
@@ -411,8 +411,6 @@ export class ClusterState {
         return fenceChecked(state, command);
       case 'fence-check':
         return fenceCheck(state);
-      case 'drbd-ban':
-        return changeDrbdBan(state, command);
       case 'configure':
         return configure(state, command);
       case 'wish':
@@ -448,7 +446,7 @@ export class ClusterState {
       case 'attribute':
         return attribute(state, command);
       default:
-        return unreachable(command);
+        return applyOfFeature(state, command);
     }
   }
 

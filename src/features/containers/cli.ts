@@ -3,6 +3,6 @@ import type { FeatureCommands } from '../../cli/feature-commands.ts';
 export const featureCommands: FeatureCommands = {
   noun: 'import',
   commands: { 'import compose': () => import('./cli/import-compose.ts') },
-  isFirstOfNoun: true,
+  before: 'import keepalived',
   subject: 'cluster',
 };

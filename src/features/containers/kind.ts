@@ -20,7 +20,7 @@ export const resourceKind: ResourceKind<AgentSpecs['container']> = {
     readContainer(parameters).problems.map((it) => ({ ...it, message: shown(it.message, 200) })),
   needs: containerNeeds,
   needKinds: containerNeedKinds,
-  installed: () => ({ test: 'command -v podman >/dev/null', what: 'podman' }),
+  installed: () => ({ what: 'podman', program: 'podman' }),
   hasLightMonitor: ({ health }) => health === undefined,
   hasOwnNetwork: ({ network }) => network !== 'host',
   publishesPorts: ({ ports }) => ports !== undefined,

@@ -9,4 +9,7 @@ export const featureCommands: FeatureCommands = {
     () => import('./cli/commands.ts'),
   ),
   subject: 'nodes',
+  async hostWarnings(client, config) {
+    return await (await import('./cli/warnings.ts')).drbdWarnings(client, config);
+  },
 };

@@ -1,4 +1,5 @@
 import { sortedTexts } from '../../base/order.ts';
+import type { FeatureStore } from '../../core/store/feature-store.ts';
 import { entryOf } from '../../core/store/section-entry.ts';
 import type { State } from '../../core/store/state.ts';
 import type { Command } from '../../model/command.ts';
@@ -10,11 +11,13 @@ import { banAttribute, banIn, banText, type DrbdBan, drbdResources } from './mod
 
 type Change = Extract<Command, { kind: 'drbd-ban' }>;
 
+export const featureStore: FeatureStore<Change> = { kind: 'drbd-ban', apply: changeDrbdBan };
+
 /**
  * Decides in the order of the log, so of two sides that ask only the first may write. `conflict` means that the node has
  * old data, `unsafe` that it may ask again.
  */
-export function changeDrbdBan(state: State, command: Change): Outcome {
+function changeDrbdBan(state: State, command: Change): Outcome {
   const { change, drbd, node } = command;
   const ban = banIn(state.sections.of(kept).get(''), drbd);
   const resources = drbdResources(state.config ?? { resources: [] })

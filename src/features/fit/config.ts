@@ -2,7 +2,7 @@ import type { ResourceConfig } from '../../model/config.ts';
 import { sectionOf } from '../../model/config-file/check-lease-lost.ts';
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import type { Place } from '../../model/config-file/findings.ts';
-import { isPostgresql } from '../../model/fitness.ts';
+import { reportsLag } from '../../model/fitness.ts';
 import { partsOf } from '../../model/resource-settings.ts';
 import { primitivesOf } from '../../model/resources.ts';
 
@@ -25,7 +25,7 @@ function checkFit(resources: readonly ResourceConfig[], root: Place): void {
       if ([lag, diskFree, memoryFree, check].every((condition) => condition === undefined)) {
         place.add('has no condition', 'lag, disk-free, memory-free or check');
       }
-      if (lag !== undefined && !primitivesOf(resource).some(isPostgresql)) {
+      if (lag !== undefined && !primitivesOf(resource).some(reportsLag)) {
         place.in('lag').addKey('works with PostgreSQL only', 'use `check` with a script');
       }
     }

@@ -1,7 +1,10 @@
 import { readAddressList } from '../address-list.ts';
-import { agentName } from '../agent-spec.ts';
+import { type AgentSpec, agentName } from '../agent-spec.ts';
+import type { KnownAgent } from '../agents/known-agent.ts';
+import { knownAgent } from '../agents/known-agents.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../config.ts';
 import type { NodeId } from '../ids.ts';
+import { kindOf } from '../kinds/kinds.ts';
 import { networkOf } from '../networks.ts';
 import { allPrimitives } from '../resources.ts';
 import type { LateProblem } from './problem-at.ts';
@@ -12,13 +15,10 @@ export type NodeAddresses = readonly {
   readonly addresses: readonly { readonly host: string }[];
 }[];
 
-/** The parameters in which agents take a floating address, and its device. */
-const parametersOf: Readonly<Record<string, readonly [address: string, device: string]>> = {
-  address: ['ip', 'device'],
-  'ocf:heartbeat:IPaddr': ['ip', 'nic'],
-  'ocf:heartbeat:IPaddr2': ['ip', 'nic'],
-  'ocf:heartbeat:IPv6addr': ['ipv6addr', 'nic'],
-};
+/** The parameters in which an agent takes a floating address, and its device. */
+function parametersOf(agent: AgentSpec): KnownAgent['address'] {
+  return kindOf(agent).floatingIps ? ['ip', 'device'] : knownAgent(agentName(agent))?.address;
+}
 
 /** An address that a resource moves from node to node. */
 export interface FloatingAddress {
@@ -86,13 +86,13 @@ function ownersOf({ nodes }: ClusterConfig, members: NodeAddresses): ReadonlyMap
 
 /** Whether it puts an address on a network. Behind a load balancer each server has its address on the loopback device. */
 export function isFloatingAddress({ agent, parameters }: PrimitiveConfig): boolean {
-  const [, deviceName] = parametersOf[agentName(agent)] ?? [];
+  const [, deviceName] = parametersOf(agent) ?? [];
   return deviceName !== undefined && parameters[deviceName] !== 'lo';
 }
 
 function floatingOf(primitive: PrimitiveConfig): readonly FloatingAddress[] {
   const { id, agent, parameters } = primitive;
-  const [name] = parametersOf[agentName(agent)] ?? [];
+  const [name] = parametersOf(agent) ?? [];
   if (name === undefined || !isFloatingAddress(primitive)) return [];
   const list = readAddressList(parameters[name] ?? '');
   if (typeof list === 'string') return [];

@@ -1,10 +1,9 @@
 import { LineCounter, parseDocument } from 'yaml';
-import { earlyAddressStops } from '../../features/postgresql/config/early-address-stop.ts';
 import type { ClusterConfig } from '../config.ts';
 import { allPrimitives } from '../resources.ts';
 import type { ConfigProblem } from './config-problem.ts';
 import { droppedMarks } from './dropped-marks.ts';
-import { featureConfigs } from './feature-config.ts';
+import { featureConfigs, featureHazards } from './feature-config.ts';
 import { Findings } from './findings.ts';
 import { healthRemarks } from './health-remarks.ts';
 import { notRunYet } from './not-run-yet.ts';
@@ -29,7 +28,7 @@ export function configRemarks(
     ...notRunYet(config),
     ...unprovenFencing(config),
     ...unwatchedRoutes(config),
-    ...earlyAddressStops(config),
+    ...featureHazards(config),
     ...healthRemarks(config),
     ...more,
   ];

@@ -5,6 +5,7 @@ import type { ClusterConfig, ResourceConfig, Rule } from '../config.ts';
 import type { Settings } from '../settings/setting.ts';
 import type { Findings, Path, Place } from './findings.ts';
 import type { Plain } from './plain.ts';
+import type { LateProblem } from './problem-at.ts';
 import type { ConfigUse } from './read-config.ts';
 import type { ResourceNames } from './read-resources.ts';
 import type { Shape } from './shape-parts.ts';
@@ -25,6 +26,8 @@ export interface FeatureConfig extends Ranked {
   expand?(file: Plain, root: Place): Expanded;
   /** Reports what is valid, but probably not meant. */
   remark?(config: ClusterConfig, findings: Findings): void;
+  /** Like `remark`, for what every command that changes the configuration must also warn of. */
+  hazards?(config: ClusterConfig): readonly LateProblem[];
   /** The values in a file that came with a later feature level than their keys. */
   newerValues?(file: unknown): readonly NewerValue[];
   /** The time zones that it names; each node must know them. */
@@ -122,4 +125,8 @@ export function madeNames(config: ClusterConfig): ReadonlyMap<string, string> {
       [...(consistsOf?.names(config) ?? [])].map((name) => [name, each] as const),
     ),
   );
+}
+
+export function featureHazards(config: ClusterConfig): readonly LateProblem[] {
+  return featureConfigs.flatMap((feature) => feature.hazards?.(config) ?? []);
 }

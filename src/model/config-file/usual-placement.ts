@@ -1,5 +1,5 @@
-import { hasDefinedMemory } from '../../features/libvirt/model/defined-memory.ts';
 import type { ClusterConfig, PlacementStrategy } from '../config.ts';
+import { featureModels } from '../feature-model.ts';
 import { allPrimitives } from '../resources.ts';
 
 /** The default strategy: capacities count as soon as a resource or task uses some. */
@@ -8,6 +8,8 @@ export function usualPlacement(
 ): PlacementStrategy {
   const users = [...allPrimitives(config), ...(config.tasks ?? [])];
   const countsCapacity = users.some(({ uses }) => Object.keys(uses ?? {}).length > 0);
-  const hasMachines = allPrimitives(config).some((item) => hasDefinedMemory(config, item));
-  return countsCapacity || hasMachines ? 'utilization' : 'default';
+  const isMeasured = allPrimitives(config).some((item) =>
+    featureModels.some((feature) => feature.hasMeasuredUses?.(config, item)),
+  );
+  return countsCapacity || isMeasured ? 'utilization' : 'default';
 }

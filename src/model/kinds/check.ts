@@ -1,5 +1,4 @@
 import type { AgentSpecs } from '../agent-spec.ts';
-import { quoted } from '../shell-words.ts';
 import { plainParts, type ResourceKind } from './kind.ts';
 import {
   builtInMetadata,
@@ -68,12 +67,8 @@ export const check: ResourceKind<AgentSpecs['check']> = {
   needs: (parameters, { program }) =>
     program === '' ? wanted('program', programOf(parameters)) : wanted('agent', `check:${program}`),
   installed({ program }) {
-    if (program === '') return undefined;
-    const tests = ['lib', 'lib64'].map(
-      (lib) => `[ -x ${quoted(`/usr/${lib}/nagios/plugins/${program}`)} ]`,
-    );
-    const test = [...tests, `command -v ${quoted(program)} >/dev/null`].join(' || ');
-    return { test, what: `check:${program}` };
+    const files = ['lib', 'lib64'].map((lib) => `/usr/${lib}/nagios/plugins/${program}`);
+    return program === '' ? undefined : { what: `check:${program}`, files, program };
   },
   onlyChecks: true,
   attribute: ({ attribute }) => attribute,

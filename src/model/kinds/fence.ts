@@ -1,5 +1,4 @@
 import type { AgentSpecs } from '../agent-spec.ts';
-import { quoted } from '../shell-words.ts';
 import type { ResourceKind } from './kind.ts';
 
 export const fence: ResourceKind<AgentSpecs['fence']> = {
@@ -12,6 +11,18 @@ export const fence: ResourceKind<AgentSpecs['fence']> = {
         : undefined,
     parts: ({ type }) => [type],
   },
-  publicNames: 'ip ipaddr ipport port plug lanplus method ssl devices aptpl logfile'.split(' '),
-  installed: ({ type }) => ({ test: `command -v ${quoted(type)} >/dev/null`, what: type }),
+  publicNames: [
+    'ip',
+    'ipaddr',
+    'ipport',
+    'port',
+    'plug',
+    'lanplus',
+    'method',
+    'ssl',
+    'devices',
+    'aptpl',
+    'logfile',
+  ],
+  installed: ({ type }) => ({ what: type, program: type }),
 };

@@ -39,8 +39,8 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
   needs?(parameters: Texts, agent: Agent): readonly Wanted[];
   /** The kinds of needs that it adds to `NeedKinds`. Its runner checks them. */
   readonly needKinds?: readonly Wanted['kind'][];
-  /** For `cluster create`: a test in sh(1) whether a host can run the agent, and the name of what is missing otherwise. */
-  installed?(agent: Agent): { readonly test: string; readonly what: string } | undefined;
+  /** How `cluster create` finds the agent on a host that does not have holdfast yet. */
+  installed?(agent: Agent): Installed | undefined;
 
   // The lease.
 
@@ -88,6 +88,17 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
   healthHint?(line: string): string | undefined;
   /** The agent as Pacemaker names it in a CIB; absent: Pacemaker does not have it. */
   inPacemaker?(agent: Agent): Texts;
+}
+
+/** One of `files`, `program` and `unit` is enough. */
+export interface Installed {
+  /** The name under which it is reported as missing. */
+  readonly what: string;
+  /** Executable files. */
+  readonly files?: readonly string[];
+  /** A program in `PATH`. */
+  readonly program?: string;
+  readonly unit?: string;
 }
 
 export interface Naming<Agent extends AgentSpec> {

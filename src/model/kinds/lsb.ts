@@ -1,5 +1,4 @@
 import type { AgentSpecs } from '../agent-spec.ts';
-import { quoted } from '../shell-words.ts';
 import { databaseServices } from './database-services.ts';
 import { plainParts, type ResourceKind } from './kind.ts';
 import { builtInMetadata } from './parameters.ts';
@@ -17,10 +16,7 @@ export const lsb: ResourceKind<AgentSpecs['lsb']> = {
   },
   metadata: ({ script }) => builtInMetadata({ name: script, version: '', summary: 'init script' }),
   needs: (_, { script }) => [{ kind: 'agent', what: `lsb:${script}` }],
-  installed: ({ script }) => ({
-    test: `[ -x ${quoted(`/etc/init.d/${script}`)} ]`,
-    what: `lsb:${script}`,
-  }),
+  installed: ({ script }) => ({ what: `lsb:${script}`, files: [`/etc/init.d/${script}`] }),
   writesSharedData: (_, { script }) => databaseServices.includes(script),
   service: ({ script }) => script,
   inPacemaker: ({ script }) => ({ class: 'lsb', type: script }),

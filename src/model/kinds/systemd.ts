@@ -1,5 +1,4 @@
 import type { AgentSpecs } from '../agent-spec.ts';
-import { quoted } from '../shell-words.ts';
 import { unitName } from '../unit-name.ts';
 import { databaseServices } from './database-services.ts';
 import { plainParts, type ResourceKind } from './kind.ts';
@@ -16,10 +15,7 @@ export const systemd: ResourceKind<AgentSpecs['systemd']> = {
   },
   metadata: ({ unit }) => builtInMetadata({ name: unit, version: '', summary: 'systemd unit' }),
   needs: (_, { unit }) => [{ kind: 'unit', what: unitName(unit) }],
-  installed: ({ unit }) => ({
-    test: `systemctl cat ${quoted(unitName(unit))} >/dev/null 2>&1`,
-    what: `systemd:${unit}`,
-  }),
+  installed: ({ unit }) => ({ what: `systemd:${unit}`, unit: unitName(unit) }),
   // `postgresql@15-main.service` is an instance of the unit `postgresql`.
   writesSharedData: (_, { unit }) => databaseServices.includes(shortName(unit).replace(/@.*$/, '')),
   unit: ({ unit }) => unit,

@@ -1,3 +1,4 @@
+import { knownAgents } from '../agents/known-agents.ts';
 import type { PrimitiveConfig } from '../config.ts';
 import type { ResourceId } from '../ids.ts';
 import { kindOf, resourceKinds } from '../kinds/kinds.ts';
@@ -18,8 +19,6 @@ const coreNeedKinds = [
   'address',
   /** `192.0.2.1:80`, `[::]:80`; `*:80` for all addresses of both families. */
   'port',
-  /** The name of a resource of DRBD. It can start without them, so only `apply` asks for this. */
-  'drbd-handlers',
 ] as const;
 
 /** A feature adds its kinds of needs as keys, with `declare module`. */
@@ -27,7 +26,7 @@ export interface NeedKinds extends Record<(typeof coreNeedKinds)[number], true> 
 
 export const needKinds: readonly Need['kind'][] = [
   ...coreNeedKinds,
-  ...resourceKinds.flatMap((kind) => kind.needKinds ?? []),
+  ...[...knownAgents, ...resourceKinds].flatMap((it) => it.needKinds ?? []),
 ];
 
 /** Something that a host must have, or must have free, so that a resource can start there. */
@@ -40,7 +39,7 @@ export interface Need {
   /** For an address: the parameters of these names. */
   readonly device?: string | undefined;
   readonly prefix?: string | undefined;
-  /** For DRBD: its configuration, if that is not in the usual place. */
+  /** For the need of an agent: its configuration, if that is not in the usual place. */
   readonly file?: string | undefined;
 }
 

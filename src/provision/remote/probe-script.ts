@@ -78,9 +78,14 @@ export function probeScript(question: ProbeQuestion): string {
 
 function agentCheck(agent: AgentSpec): readonly string[] {
   const installed = kindOf(agent).installed?.(agent);
-  return installed === undefined
-    ? []
-    : [`${installed.test} || say missing ${quoted(installed.what)}`];
+  if (installed === undefined) return [];
+  const { what, files = [], program, unit } = installed;
+  const tests = [
+    ...files.map((file) => `[ -x ${quoted(file)} ]`),
+    ...(program === undefined ? [] : [`command -v ${quoted(program)} >/dev/null`]),
+    ...(unit === undefined ? [] : [`systemctl cat ${quoted(unit)} >/dev/null 2>&1`]),
+  ];
+  return [`${tests.join(' || ')} || say missing ${quoted(what)}`];
 }
 
 const script = `say() { printf '%s\\n' "$*"; }

@@ -10,6 +10,7 @@ import { packageOf, rivalOf } from '../../model/readiness/packages.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { type Device, findDevice } from '../gate/devices.ts';
 import { readAddressParameters } from '../resources/address-parameters.ts';
+import { agentHooks } from '../resources/agent-hooks.ts';
 import { type AgentPlaces, agentPlaces } from '../resources/find-agents.ts';
 import { programTrouble } from '../resources/program-trouble.ts';
 import { featureRunners } from '../resources/runner.ts';
@@ -30,7 +31,7 @@ const PATH_MS = 1000;
 
 type Trouble = Omit<Lack, 'resources'>;
 
-/** What this host lacks: the first unmet need of each resource. Changes nothing, and starts a program only for DRBD and containers. */
+/** What this host lacks: the first unmet need of each resource. Changes nothing, and starts a program only for the needs of features. */
 export async function findLacks(needs: readonly Need[], host: HostFacts): Promise<readonly Lack[]> {
   // A cable that is out is reported as a missing connection.
   const devices = host.devices?.map((device) => ({ ...device, hasCarrier: true }));
@@ -99,12 +100,9 @@ async function troubleOf(
     }
     case 'port':
       return portTrouble(need, listeners);
-    case 'drbd-handlers':
-      return await (await import('../../features/drbd/host/drbd-trouble.ts')).drbdTrouble(
-        what,
-        need.file,
-      );
     default: {
+      const [ofAgent] = agentHooks.flatMap(({ lacks }) => lacks?.[kind] ?? []);
+      if (ofAgent !== undefined) return await ofAgent(need);
       const owner = resourceKinds.find(({ needKinds }) => needKinds?.includes(kind));
       return await featureRunners.find((it) => it.kind === owner?.name)?.lack?.(need, installHint);
     }

@@ -1,7 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { nearestWord } from '../../base/nearest-word.ts';
-import { isPgsql, withSafeAdvice } from '../../features/postgresql/model/pgsql-agent.ts';
 import {
   type AgentActionAdvice,
   type AgentMetadata,
@@ -9,8 +8,9 @@ import {
   reloadableParameters,
 } from '../../model/agent-metadata.ts';
 import type { AgentSpec } from '../../model/agent-spec.ts';
+import { knownType, withSafeAdvice } from '../../model/agents/known-agents.ts';
 import { gateOf } from '../../model/gate-number.ts';
-import { instanceId, primitiveOf } from '../../model/ids.ts';
+import { instanceId } from '../../model/ids.ts';
 import { missingAgentText } from '../../model/missing-agent.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { Redactor } from '../../model/redactor.ts';
@@ -183,9 +183,7 @@ export class OcfAgents {
     environment.OCF_RESKEY_CRM_meta_timeout = String(operation.timeoutMs);
     environment.OCF_RESKEY_CRM_meta_name = ocfAction(operation.action);
     environment.OCF_RESKEY_CRM_meta_on_node = this.#options.node;
-    if (operation.action === 'stop' && isPgsql(agent)) {
-      Object.assign(environment, pgsqlStopVariables(operation));
-    }
+    Object.assign(environment, knownType(agent.type)?.variables?.(operation));
     if (operation.traceFile !== undefined) {
       environment.OCF_TRACE_RA = '1';
       environment.OCF_TRACE_FILE = operation.traceFile;
@@ -256,17 +254,6 @@ function secretsOf({
     variables[`OCF_RESKEY_${key}`] = value ?? text;
   }
   return { variables };
-}
-
-/**
- * pgsql sets these variables at the end of its validation, and its stop uses them also if that has failed, as it does
- * without the programs or the data. Without them the stop retries an empty command for a day.
- */
-function pgsqlStopVariables({ instance }: Operation): Record<string, string> {
-  return {
-    CRM_ATTR_REBOOT: 'crm_attribute -l reboot',
-    PGSQL_STATUS_ATTR: `${primitiveOf(instance)}-status`,
-  };
 }
 
 /** A meta attribute as OCF 1.1 names it, and as agents of before ask for it. */

@@ -2,8 +2,8 @@ import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
-import { isBanAttribute } from '../../../features/drbd/model/bans.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
+import { featureModels } from '../../../model/feature-model.ts';
 import { nodeId } from '../../../model/ids.ts';
 import { type BackupContent, readBackup } from '../../backup-file.ts';
 import { changedSections, restoreSection } from '../../backup-sections.ts';
@@ -174,8 +174,7 @@ function differencesOf(backup: BackupContent, { facts }: StatusReport): readonly
     .filter(([node]) => isKnown(node))
     .flatMap(([node, record]) =>
       Object.entries(record)
-        // Which copy of DRBD had the current data at the time of the backup says nothing about today.
-        .filter(([name]) => !isBanAttribute(name))
+        .filter(([name]) => !featureModels.some((it) => it.isPassingAttribute?.(name)))
         .filter(([name, value]) => facts.kept?.[node]?.[name] !== value)
         .map(([name, value]) => ({ node, name, value })),
     );

@@ -1,6 +1,6 @@
+import type { RequestOf } from '../../../api/declared/declaration.ts';
+import type { featureRequests } from '../../../api/declared/declared.ts';
 import type { ApiRequest, ApiResponse, SectionChange } from '../../../api/requests.ts';
-import { unreachable } from '../../../base/assert.ts';
-import { DRBD_LEVEL } from '../../../features/drbd/model/bans.ts';
 import { markText } from '../../../model/behind.ts';
 import { AGREED_CLOCK_LEVEL } from '../../../model/command.ts';
 import { type ClusterConfig, INFINITY_SCORE } from '../../../model/config.ts';
@@ -17,6 +17,7 @@ import { explainPlacement } from '../../scheduler/explain-placement.ts';
 import { moveRefusal } from '../../scheduler/move-refusal.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { isHeard, type NodeContext } from '../context.ts';
+import { featureNodes } from '../feature-node.ts';
 import { planNow, planWith, snapshotNow } from '../leader/planning.ts';
 import { append, errorResponse, type Next, refuse, unchanged } from '../next-command.ts';
 import { removeCommand } from './remove-command.ts';
@@ -126,8 +127,6 @@ export function plannedCommand(
       return confirmCommand(request, context);
     case 'fence-check':
       return checkCommand(request, context);
-    case 'drbd-ban':
-      return drbdCommand(request, context);
     case 'ask-host':
     case 'upgrade-node':
     case 'upgrades':
@@ -148,17 +147,15 @@ export function plannedCommand(
     case 'decisions':
     case 'state':
     case 'events':
-    case 'catalog':
     case 'audit':
     case 'links':
     case 'run-command':
-    case 'alert-test':
     case 'read-section':
     case 'save-sections':
     case 'why':
       return refuse('bad-request', `${request.kind} is not for the log`);
     default:
-      return unreachable(request);
+      return featureCommand(request, context);
   }
 }
 
@@ -282,13 +279,9 @@ function confirmCommand({ node, by }: Of<'fence-confirm'>, { state }: NodeContex
   return append({ kind: 'down', node, incarnation, proof: 'confirmed', by });
 }
 
-function drbdCommand(request: Of<'drbd-ban'>, { state }: NodeContext): Next {
-  if (state.level < DRBD_LEVEL) {
-    const message = `the handlers for DRBD need feature level ${DRBD_LEVEL}`;
-    return refuse('bad-request', message, 'holdfast cluster upgrade --finish');
-  }
-  const { kind, change, drbd, node, peers, index, by } = request;
-  return append({ kind, change, drbd, node, peers, index, by });
+function featureCommand(request: RequestOf<typeof featureRequests>, context: NodeContext): Next {
+  const [next] = featureNodes.flatMap((feature) => feature.planned?.(request, context) ?? []);
+  return next ?? refuse('bad-request', `${request.kind} is not for the log`);
 }
 
 function checkCommand({ by }: Of<'fence-check'>, { state }: NodeContext): Next {

@@ -1,5 +1,5 @@
-import { outdatedCopies } from '../../../features/drbd/model.ts';
 import { type MissingConnection, missingConnections } from '../../../model/connections.ts';
+import { featureModels } from '../../../model/feature-model.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import type { Reason } from '../../../model/reason.ts';
@@ -149,7 +149,11 @@ function inputFor(
     // With utilization, the policy itself places settled units first.
     resources: countsCapacity ? known : stayingFirst(situation, known),
     constraints: own.toSorted(byStrength),
-    unpromotable: [...outdatedCopies(snapshot), ...behindCopies(situation), ...wanted.unpromotable],
+    unpromotable: [
+      ...featureModels.flatMap((feature) => feature.unpromotable?.(snapshot) ?? []),
+      ...behindCopies(situation),
+      ...wanted.unpromotable,
+    ],
     bans: [
       ...failureBans(situation),
       ...copyBans(situation),

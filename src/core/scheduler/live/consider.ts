@@ -1,4 +1,4 @@
-import { withDefinedMemory } from '../../../features/libvirt/model/defined-memory.ts';
+import { withMeasuredUses } from '../../../model/feature-model.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { desiredCopies } from '../desired-copies.ts';
@@ -42,7 +42,7 @@ export function consider(given: Snapshot): Considered {
 
 /** `avoided`: the nodes whose soft standby is suspended. */
 function considerOnce(given: Snapshot, avoided: ReadonlySet<NodeId>): Considered {
-  const config = withDefinedMemory(given.config, given.status);
+  const config = withMeasuredUses(given.config, given.status);
   const whole = config === given.config ? given : { ...given, config };
   const split = splitWarmGroups(whole);
   const copies = desiredCopies(split);

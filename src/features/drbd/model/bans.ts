@@ -3,6 +3,7 @@ import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { allPrimitives } from '../../../model/resources.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
+import { DRBD_AGENT } from '../agent.ts';
 
 /** The feature level from which on the handlers of DRBD work. */
 export const DRBD_LEVEL = 12;
@@ -30,6 +31,13 @@ export interface DrbdChange {
   readonly peers: readonly NodeId[] | undefined;
   /** For `unban`: `index` of the ban, read before the state of the peers. */
   readonly index: number | undefined;
+}
+
+declare module '../../../model/command.ts' {
+  interface LogCommands {
+    /** Changes which nodes of a DRBD resource may be promoted; from feature level 12 on. */
+    readonly drbd: { readonly kind: 'drbd-ban'; readonly by: string } & DrbdChange;
+  }
 }
 
 const PREFIX = 'drbd-current-';
@@ -64,7 +72,7 @@ export interface DrbdResource {
 export function drbdResources(config: Pick<ClusterConfig, 'resources'>): readonly DrbdResource[] {
   return allPrimitives(config).flatMap((primitive) => {
     const drbd = primitive.parameters.drbd_resource;
-    const isDrbd = drbd !== undefined && agentName(primitive.agent) === 'ocf:linbit:drbd';
+    const isDrbd = drbd !== undefined && agentName(primitive.agent) === DRBD_AGENT;
     return isDrbd ? [{ primitive, drbd }] : [];
   });
 }

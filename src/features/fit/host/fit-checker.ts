@@ -4,9 +4,9 @@ import type { InstanceId, NodeId } from '../../../model/ids.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { HangingPathError, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import { PostgresqlLag } from '../../postgresql/host/postgresql-lag.ts';
-import { dataDirectory } from '../../postgresql/model/data-directory.ts';
 import type { CheckEnd, FitSample, Space } from '../model/fit-finding.ts';
 import type { FitCheck } from '../model/protocol.ts';
+import { dataDirectory } from './data-directory.ts';
 
 /** A longer check counts as a bad one. */
 const CHECK_MS = 5000;

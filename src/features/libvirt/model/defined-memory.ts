@@ -4,6 +4,7 @@ import type { ResourceId } from '../../../model/ids.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
 import { allPrimitives } from '../../../model/resources.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
+import { DOMAIN_AGENT } from '../agent.ts';
 
 type Config = Pick<ClusterConfig, 'resources' | 'defaults'>;
 
@@ -14,8 +15,7 @@ export function memoryAttribute(resource: ResourceId): string {
 
 /** Whether the memory that a resource uses is read from its definition (`auto-memory`). A written amount wins. */
 export function hasDefinedMemory(config: Config, { id, agent, uses }: PrimitiveConfig): boolean {
-  if (agentName(agent) !== 'ocf:heartbeat:VirtualDomain' || uses?.memory !== undefined)
-    return false;
+  if (agentName(agent) !== DOMAIN_AGENT || uses?.memory !== undefined) return false;
   return settingsOf(config, id).autoMemory === true;
 }
 

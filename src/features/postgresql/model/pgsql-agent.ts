@@ -3,7 +3,7 @@
  * copy, and refuses to start that copy again, because it cannot see whether its data fits that of the next primary.
  */
 
-import type { AgentSpec } from '../../../model/agent-spec.ts';
+import { type AgentSpec, agentName } from '../../../model/agent-spec.ts';
 
 /** Where a replicating copy has its files, and how it reaches its primary. */
 export interface PgsqlCopy {
@@ -26,8 +26,8 @@ export const REDHAT_DATA = '/var/lib/pgsql/data';
 
 const passwordOption = /(?:^|\s)password\s*=\s*(?:'([^']*)'|(\S+))/;
 
-export function isPgsql(agent: AgentSpec): boolean {
-  return agent.kind === 'ocf' && agent.type === 'pgsql';
+function isPgsql(agent: AgentSpec): boolean {
+  return /^ocf:[^:]*:pgsql$/.test(agentName(agent));
 }
 
 /** The copy with the defaults of the agent; undefined: another agent, or no replication with promotion. */
@@ -53,32 +53,4 @@ export function pgsqlCopy(
     connection: `${place} ${options.replace(passwordOption, '')} application_name=holdfast connect_timeout=2`,
     environment: password === undefined ? {} : { PGPASSWORD: password },
   };
-}
-
-const safeWay = `Do not remove PGSQL.lock, which can lose commits. Copy the data of the primary to that node: holdfast resource reinit`;
-const harmfulAdvice = /You have to remove .*PGSQL\.lock file to force start\.?/g;
-
-/** Why a former primary is not started until its data is replaced. */
-export function needsReinitText(why: string): string {
-  return `it was the primary, and ${why}. ${safeWay}`;
-}
-
-/** Why a former primary is not started yet. */
-export function awaitsPrimaryText(why: string): string {
-  return `it was the primary, and starts when its data can be compared with that of the next one: ${why}. Keep its data and PGSQL.lock`;
-}
-
-/**
- * A message of an agent, with the safe way instead of advice that can lose data. Also for messages in the replicated
- * state, which nodes with an older version may have written.
- */
-export function withSafeAdvice(text: string): string {
-  return text.replace(harmfulAdvice, safeWay);
-}
-
-/** The command that repairs a failure with this message; undefined: it is another failure. */
-export function reinitCommand(text: string, resource: string, node: string): string | undefined {
-  return withSafeAdvice(text).includes(safeWay)
-    ? `on ${node}: holdfast resource reinit ${resource}`
-    : undefined;
 }

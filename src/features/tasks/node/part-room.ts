@@ -1,10 +1,10 @@
 import type { NodeContext } from '../../../core/node/context.ts';
 import { type Amounts, countsCapacity, timesFitting, withoutUse } from '../../../model/capacity.ts';
+import { withMeasuredUses } from '../../../model/feature-model.ts';
 import { primitiveOf } from '../../../model/ids.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
 import { primitiveById } from '../../../model/resources.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
-import { withDefinedMemory } from '../../libvirt/model/defined-memory.ts';
 import { type TaskConfig, tasksById } from '../model.ts';
 import { tasks } from '../state.ts';
 
@@ -64,7 +64,7 @@ function freeBesideResources({ state, self, incarnation, wallMs }: Around): Amou
     wallMs - sinceMs < RETURN_MS &&
     settingsOf(config, primitiveOf(instance)).targetRole !== 'stopped' &&
     !instances.some((it) => it.instance === instance && it.node !== node && it.role !== 'stopped');
-  const sized = withDefinedMemory(config, state.facts());
+  const sized = withMeasuredUses(config, state.facts());
   for (const status of instances) {
     const { instance, node, role } = status;
     if (node !== self) continue;

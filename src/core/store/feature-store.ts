@@ -1,0 +1,22 @@
+import { unreachable } from '../../base/assert.ts';
+import * as registry from '../../features/stores.ts';
+import type { FeatureCommand } from '../../model/command.ts';
+import type { Outcome } from '../../model/outcome.ts';
+import type { State } from './state.ts';
+
+/**
+ * A command of the log that a feature applies to the state of the core, because it depends on members, instances or orders.
+ * All other state of a feature is a section. The feature exports it from its `store.ts`, and adds it to `LogCommands`.
+ */
+export interface FeatureStore<Own extends FeatureCommand = FeatureCommand> {
+  readonly kind: Own['kind'];
+  apply(state: State, command: Own): Outcome;
+}
+
+const stores: readonly FeatureStore[] = Object.values(registry);
+
+/** A command that no feature knows was written by a newer version, and must not be passed over. */
+export function applyOfFeature(state: State, command: FeatureCommand): Outcome {
+  const store = stores.find(({ kind }) => kind === command.kind);
+  return store === undefined ? unreachable(command as never) : store.apply(state, command);
+}

@@ -1,0 +1,8 @@
+import type { FeatureCommands } from '../../cli/feature-commands.ts';
+
+export const featureCommands: FeatureCommands = {
+  noun: 'resource',
+  commands: { 'resource reinit': () => import('./cli/reinit.ts') },
+  before: 'resource manage',
+  subject: 'resources',
+};

@@ -1,0 +1,24 @@
+const safeWay = `Do not remove PGSQL.lock, which can lose commits. Copy the data of the primary to that node: holdfast resource reinit`;
+const harmfulAdvice = /You have to remove .*PGSQL\.lock file to force start\.?/g;
+
+/** Why a former primary is not started until its data is replaced. */
+export function needsReinitText(why: string): string {
+  return `it was the primary, and ${why}. ${safeWay}`;
+}
+
+/** Why a former primary is not started yet. */
+export function awaitsPrimaryText(why: string): string {
+  return `it was the primary, and starts when its data can be compared with that of the next one: ${why}. Keep its data and PGSQL.lock`;
+}
+
+/** A message of the agent, with the safe way instead of its advice to remove the lock. */
+export function withSafeAdvice(text: string): string {
+  return text.replace(harmfulAdvice, safeWay);
+}
+
+/** The command that repairs a failure with this message; undefined: it is another failure. */
+export function reinitCommand(text: string, resource: string, node: string): string | undefined {
+  return withSafeAdvice(text).includes(safeWay)
+    ? `on ${node}: holdfast resource reinit ${resource}`
+    : undefined;
+}

@@ -1,0 +1,22 @@
+import * as registry from '../../features/hooks.ts';
+import type { Operation, OperationResult } from '../../model/operation.ts';
+import type { Lack } from '../../model/readiness/lacks.ts';
+import type { Need } from '../../model/readiness/needs.ts';
+
+/**
+ * The work on the host for an OCF agent that a feature knows. The feature exports it from its `hooks.ts`, and imports only
+ * types from this file. Every agent loads that file, so it loads the rest with `import()`.
+ */
+export interface AgentHooks {
+  /**
+   * Called before the start of any OCF agent.
+   * @returns whether it had work, whose time counts for the start; or the result of a start that must not begin
+   */
+  beforeStart?(start: Operation, signal: AbortSignal): Promise<boolean | OperationResult>;
+  /** What this host lacks, for each of the `needKinds` of the agent. Changes nothing. */
+  readonly lacks?: {
+    readonly [Kind in Need['kind']]?: (need: Need) => Promise<Omit<Lack, 'resources'> | undefined>;
+  };
+}
+
+export const agentHooks: readonly AgentHooks[] = Object.values(registry);
