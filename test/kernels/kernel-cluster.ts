@@ -86,11 +86,11 @@ export class KernelCluster {
     await this.until('the first node has joined', () => this.#haveJoined(first, [first]));
     const roles = this.#learners.map((name) => `${name}: { role: learner }`).join(', ');
     await this.apply(`cluster: kernels\nnodes: { ${roles} }\noptions:\n${slowOptions}`, first);
-    const joins = others.map(async (host) => {
-      const text = await this.holdfast(first, 'cluster', 'token', '--json');
-      await enter(host, 'join', (JSON.parse(text) as { readonly token: string }).token);
-    });
-    await Promise.all(joins);
+    if (others.length === 0) return;
+    const words = ['cluster', 'token', '--uses', String(others.length), '--json'];
+    const text = await first.execOrThrow(['holdfast', ...words]);
+    const { token } = JSON.parse(text) as { readonly token: string };
+    await Promise.all(others.map((host) => enter(host, 'join', token)));
     await this.joined();
   }
 
