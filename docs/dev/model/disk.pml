@@ -4,7 +4,8 @@
 #ifndef N
 #define N 1          /* disks */
 #endif
-#define W 2          /* time of the watchdog */
+#define T 1          /* from a feed of the watchdog to the reset */
+#define W (2 * T)    /* the wait for the watchdog: its close is one more feed (W2) */
 #define R 1          /* a read counts for this time from its start */
 #define D 1          /* a lease lasts for this time */
 #define FROM_END 1
@@ -29,7 +30,8 @@
 
 bit record[N], order[N];  /* of this incarnation; an old one is the same as none */
 bit up = 1, bound, heart = 1, armed = 1, lost, changed;
-byte dog = W, lease = D;  /* ticks that are left */
+bit open = 1;             /* the heart has the watchdog open */
+byte dog = T, lease = D;  /* ticks that are left */
 byte reading[N];          /* X: 0 no read, 1 begun, 2 has found its record and no order */
 byte young[N], clear[N];  /* ticks for which the read in progress, and the last finished one, still count */
 byte written[N];          /* Y: 0 not yet, else 1 + ticks since the write */
@@ -66,19 +68,20 @@ active proctype world() {
        }
        k = 0; LESS(lease);
        if :: lost && quiet < W -> quiet++ :: else fi;
-       /* A feed may come at the end of its tick: the host lives for the rest of it, and for W whole ones. */
+       /* A feed may come at the end of its tick: the host lives for the rest of it, and for T whole ones. */
        if :: armed && dog == 0 -> up = 0 :: armed && dog > 0 -> dog-- :: else fi }
   :: d_step { up && heart && !lost -> lease = D }
   :: d_step { !lost && lease == 0 -> lost = 1 }                                    /* R2 to R6 */
-  :: d_step { up && heart && MAY_FEED -> armed = 1; dog = W }
-  :: d_step { up && heart -> heart = 0; armed = armed && bound && OFF != DISARMS }  /* D6 */
+  :: d_step { up && heart && MAY_FEED -> armed = 1; open = 1; dog = T }
+  :: d_step { up && heart -> heart = 0; armed = armed && bound && OFF != DISARMS;   /* D6 */
+       dog = (open -> T : dog); open = 0 }
   :: d_step { up && !heart -> heart = 1;
-       if :: MAY_FEED || OFF == OPENS_AT_START -> armed = 1; dog = W :: else fi }
+       if :: MAY_FEED || OFF == OPENS_AT_START -> armed = 1; open = 1; dog = T :: else fi }
   /* D5: the device is removed. If X still has its lease, the change precedes the loss, and Y learns of it first. */
   :: d_step { up && heart && !changed && (lease > 0 || OFF == UNBINDS) -> bound = 0; changed = !lost }
   :: d_step { EACH(COUNTS) >= TO_WRITE && !changed && (quiet >= W || OFF == IGNORES_LEASE) ->   /* D3, D4 */
        assert(!up);
        assert(GOAL != 1) }
-  :: d_step { GOAL == 2 && up && bound && quiet >= W && dog == W -> assert(false) }
+  :: d_step { GOAL == 2 && up && bound && quiet >= W && open && dog == T -> assert(false) }
   od
 }
