@@ -45,6 +45,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/ticket-returns.test.ts',
   'test/e2e/damaged-logs.test.ts',
   'test/e2e/health.test.ts',
+  'test/e2e/watchdogs.test.ts',
   'test/e2e/warm-check.test.ts',
   'test/e2e/warm-standby.test.ts',
   'test/e2e/wrong-health.test.ts',

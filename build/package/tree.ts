@@ -92,6 +92,7 @@ const programs: Readonly<Record<string, string>> = {
   'packaging/before-remove': `${library}/before-remove`,
   'packaging/drbd-fence-peer': `${library}/drbd-fence-peer`,
   'packaging/drbd-unfence-peer': `${library}/drbd-unfence-peer`,
+  'packaging/after-stop': `${library}/after-stop`,
   'packaging/before-stop': `${library}/before-stop`,
 };
 

@@ -10,7 +10,7 @@ import type { HeartEffect } from '../core/membership/heart-machine.ts';
 import { Driver } from '../driver/driver.ts';
 import type { SlotAccess, SlotAnswer } from '../model/fence-disk.ts';
 import type { NodeId } from '../model/ids.ts';
-import { parseWatchdog, watchdogVariable } from '../model/watchdog.ts';
+import { parseWatchdog, watchdogVariable, watchdogWaitMs } from '../model/watchdog.ts';
 import { FenceDisks } from '../runtime/fence/fence-disks.ts';
 import { loadNodeFile } from '../runtime/identity/node-file.ts';
 import { journal } from '../runtime/journal.ts';
@@ -28,6 +28,7 @@ export interface DiskWatchOptions extends DiskLinkOptions, DiskHeart {
   readonly note: string;
 }
 
+/** packaging/after-stop reads `isBound` and `hasResources` in its text. */
 interface Note {
   readonly boot: string;
   readonly cluster: string;
@@ -71,8 +72,9 @@ export class DiskWatch {
     if (typeof setting !== 'object') return;
     if (note !== undefined) this.#noteDisk(note.memory);
     const { leaseUntil } = options;
-    const watchdogMs = setting.timeoutMs;
-    this.#guard = new DiskGuard({ memory: note?.memory, watchdogMs, leaseUntil, now });
+    const { timeoutMs } = setting;
+    const waitMs = watchdogWaitMs(timeoutMs);
+    this.#guard = new DiskGuard({ memory: note?.memory, timeoutMs, waitMs, leaseUntil, now });
     const perform = (effect: DiskGuardEffect): void => this.#perform(effect);
     this.#driver = new Driver(this.#guard, { kind: 'wake' }, perform, this.#clock);
     this.#driver.feed({ kind: 'wake' });

@@ -48,6 +48,14 @@ export class Leftovers {
     this.#areDown = true;
   }
 
+  /** Whether resources may still run here although their lease has ended. */
+  get areOverdue(): boolean {
+    const memory = new HeartMemoryFile(this.#runDirectory).load();
+    if (memory?.gateOpen !== true || memory.configure?.onLeaseLost === 'keep') return false;
+    const now = this.#clock.now();
+    return now >= (runsUntil(memory) ?? now);
+  }
+
   /** The remaining time of the former lease, at most `max`. */
   leaseLeftMs(max: number): number {
     const memory = new HeartMemoryFile(this.#runDirectory).load();

@@ -52,7 +52,10 @@ async function main(): Promise<void> {
   } catch (error) {
     const isLast = exitCodeOf(error) === exitConfig;
     await leftovers.end(isLast);
-    if (isLast) watchdog.disarm();
+    if (isLast) {
+      watchdog.disarm();
+      watchdog.end(resetHost);
+    }
     throw error;
   }
 }
@@ -67,7 +70,8 @@ async function begin(
 ): Promise<void> {
   const manager = new ServiceManager(process.env);
   const node = loadNodeFile(directories);
-  watchdog.arm(process.env[watchdogVariable]);
+  watchdog.arm(process.env[watchdogVariable], leftovers.areOverdue);
+  const resetHost = (reason: string): void => hostReset.reset(reason);
   const heart = new HeartProcess({
     directories,
     node,
@@ -76,10 +80,14 @@ async function begin(
     onServing: () => manager.ready(),
     onUseless: () => {
       watchdog.disarm();
+      watchdog.end(resetHost);
       process.exit(exitConfig);
     },
-    onStopped: () => manager.end(),
-    resetHost: (reason) => hostReset.reset(reason),
+    onStopped: () => {
+      watchdog.end(resetHost);
+      manager.end();
+    },
+    resetHost,
     resets,
     watchdog,
     disk,

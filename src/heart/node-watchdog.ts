@@ -2,6 +2,8 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseWatchdog } from '../model/watchdog.ts';
 import { journal } from '../runtime/journal.ts';
+import { runProgramSync } from '../runtime/run-program.ts';
+import { deviceFacts } from '../runtime/watchdog/device-facts.ts';
 import { Watchdog, WatchdogError } from '../runtime/watchdog/watchdog.ts';
 import type { ResetRecord } from './reset-record.ts';
 
@@ -13,6 +15,10 @@ export interface WatchdogBond {
 
 type WatchdogRecord = Pick<ResetRecord, 'watchdogIs' | 'watchdogFed'>;
 
+const systemctlMs = 2000;
+const reliedOn =
+  'the cluster does not know that the resources of this node have stopped, and relies on the fence disk';
+
 const noBond: WatchdogBond = { mayFeed: () => true, mayDisarm: () => true };
 
 /**
@@ -22,6 +28,8 @@ const noBond: WatchdogBond = { mayFeed: () => true, mayDisarm: () => true };
  */
 export class NodeWatchdog {
   readonly #note: string;
+  /** Has the setting while the device counts with its timeout. */
+  readonly #timeoutNote: string;
   readonly #bond: WatchdogBond;
   readonly #record: WatchdogRecord | undefined;
   #open: Watchdog | undefined;
@@ -32,22 +40,25 @@ export class NodeWatchdog {
     this.#record = record;
     this.#bond = bond;
     this.#note = join(runDirectory, 'watchdog');
+    this.#timeoutNote = join(runDirectory, 'watchdog-timeout');
   }
 
   /**
    * Arms the device of the setting, if there is one, and lets go of another one that an earlier heart has armed. Throws a
    * `WatchdogError` where it does not work: a watchdog that is configured and does not work protects nothing, so this node
-   * does not start.
+   * does not start. `isOverdue`: the lease has ended, and the resources of an earlier heart are not stopped yet.
    */
-  arm(text: string | undefined): void {
-    // To open a device feeds it: a heart that crashes again and again would keep a fenced host alive.
-    this.#waiting = this.#bond.mayFeed() ? undefined : text;
-    if (this.#waiting !== undefined) return;
+  arm(text: string | undefined, isOverdue = false): void {
     const setting = parseWatchdog(text);
     if (typeof setting === 'string') throw new WatchdogError(setting);
-    this.#open = setting === undefined ? undefined : Watchdog.open(setting);
-    if (this.#noted() !== setting?.device) this.#letGoNoted();
-    if (setting !== undefined) this.#write(setting.device);
+    this.#waiting =
+      setting !== undefined && this.#mustWait(setting.device, isOverdue) ? text : undefined;
+    if (this.#waiting !== undefined) return;
+    const wasSet = read(this.#timeoutNote) === text;
+    this.#open = setting === undefined ? undefined : Watchdog.open(setting, { wasSet });
+    this.#open?.feed(); // To open a device that counts does not feed it.
+    if (read(this.#note) !== setting?.device) this.#letGoNoted();
+    if (setting !== undefined) this.#write(setting.device, text ?? '');
     this.#record?.watchdogIs(setting);
   }
 
@@ -59,43 +70,57 @@ export class NodeWatchdog {
     }
   }
 
-  /** See `Watchdog.leave`. */
+  /** See `Watchdog.leave`. W4: a device on which a fence disk relies is never stopped, so it gets no more time. */
   leave(leaseMs: number): void {
     const watchdog = this.#open;
     this.#open = undefined;
+    if (watchdog === undefined) return;
+    if (!this.#bond.mayDisarm()) return watchdog.close();
+    rmSync(this.#timeoutNote, { force: true });
     try {
-      watchdog?.leave(leaseMs);
+      watchdog.leave(leaseMs);
     } catch (error) {
-      if (this.#bond.mayDisarm()) {
-        this.#record?.watchdogIs(undefined);
-        throw error;
-      }
-      watchdog?.countAgain();
-      const words = error instanceof Error ? error.message : String(error);
-      journal(
-        'warning',
-        `heart: the watchdog allows no extra time for this restart, and stays armed because a fence disk relies on it: ${words}`,
-      );
+      this.#record?.watchdogIs(undefined);
+      throw error;
     }
   }
 
-  /** Nothing exclusive is left here, and no heart follows by itself: the host may run without being watched. */
+  /** Nothing exclusive is left here: the host may run without being watched, unless a fence disk relies on the device. */
   disarm(): void {
-    if (!this.#bond.mayDisarm()) {
-      return journal(
+    if (!this.#bond.mayDisarm())
+      return journal('error', `heart: the watchdog stays armed: ${reliedOn}`);
+    const device = read(this.#note);
+    if (device !== undefined && deviceFacts(device).isUnstoppable) {
+      journal(
         'error',
-        'heart: the watchdog resets this host unless holdfast starts again: the cluster does not know that its resources have stopped, and relies on the fence disk',
+        `heart: the watchdog ${device} resets this host unless holdfast starts again: its driver has nowayout`,
       );
-    }
-    this.#record?.watchdogIs(undefined);
+    } else this.#record?.watchdogIs(undefined);
     if (this.#open === undefined) return this.#letGoNoted();
     this.#open.disarm();
     this.#open = undefined;
-    rmSync(this.#note, { force: true });
+    this.#forget();
+  }
+
+  /**
+   * No heart follows by itself. W5: a reset on which others rely is not left to the device, because systemd gives a free one
+   * ten minutes at the end of a reboot. It does not do that in a power-off, which must not turn into a boot.
+   */
+  end(resetHost: (reason: string) => void): void {
+    if (this.#bond.mayDisarm()) return;
+    const jobs = runProgramSync(['systemctl', 'list-jobs', '--no-legend'], systemctlMs).stdout;
+    if (!/ (poweroff|halt)\.target +start /.test(jobs))
+      resetHost(`holdfast stops, but ${reliedOn}`);
+  }
+
+  /** W4: the close of each heart that crashes would feed the device. One that has stopped can only gain from an open. */
+  #mustWait(device: string, isOverdue: boolean): boolean {
+    const isForbidden = !this.#bond.mayFeed() || (isOverdue && read(this.#note) === device);
+    return isForbidden && deviceFacts(device).isCounting !== false;
   }
 
   #letGoNoted(): void {
-    const device = this.#noted();
+    const device = read(this.#note);
     if (device === undefined) return;
     try {
       Watchdog.letGo(device);
@@ -106,21 +131,18 @@ export class NodeWatchdog {
         `heart: the watchdog ${device} may reset this host, because it cannot be disarmed: ${words}`,
       );
     }
-    rmSync(this.#note, { force: true });
+    this.#forget();
   }
 
-  #noted(): string | undefined {
-    try {
-      return readFileSync(this.#note, 'utf8');
-    } catch {
-      return undefined;
-    }
+  #forget(): void {
+    for (const note of [this.#note, this.#timeoutNote]) rmSync(note, { force: true });
   }
 
   /** A full run directory keeps no heart from starting. */
-  #write(device: string): void {
+  #write(device: string, text: string): void {
     try {
       writeFileSync(this.#note, device);
+      writeFileSync(this.#timeoutNote, text);
     } catch (error) {
       const words = error instanceof Error ? error.message : String(error);
       journal(
@@ -128,5 +150,13 @@ export class NodeWatchdog {
         `heart: the state of the watchdog ${device} cannot be saved for the next start: ${words}`,
       );
     }
+  }
+}
+
+function read(note: string): string | undefined {
+  try {
+    return readFileSync(note, 'utf8');
+  } catch {
+    return undefined;
   }
 }

@@ -7,6 +7,7 @@
 
 import type { FenceDevice, FencingConfig, FencingStatus } from './fencing.ts';
 import type { NodeId } from './ids.ts';
+import { watchdogWaitMs } from './watchdog.ts';
 
 /** In place of the name of a program, for a device that consists of disks. */
 export const DISK_AGENT = 'disk';
@@ -39,7 +40,15 @@ export interface SlotOwner {
 
 /** D1: "I feed my watchdog only with a lease, or while I read this slot and find no order in it." */
 export interface WatchRecord extends SlotOwner {
+  /** The time that another node must wait. Readers below feature level 15 wait exactly this long, too. */
   readonly watchdogMs: number;
+  /** Absent in the record of a heart below feature level 15, whose `watchdogMs` is only the timeout. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** D3: the longest time from the last permission to feed until the reset. */
+export function waitOfRecord({ watchdogMs, timeoutMs }: WatchRecord): number {
+  return timeoutMs === undefined ? watchdogWaitMs(watchdogMs) : watchdogMs;
 }
 
 export interface ResetOrder extends SlotOwner {

@@ -93,7 +93,7 @@ export interface MemberStatus {
   readonly presence: 'absent' | 'joined' | 'lost' | 'down' | 'left';
   /** S of this incarnation (R7). */
   readonly selfStopMs: number;
-  /** How long after the end of the lease the watchdog of this incarnation resets the host; undefined: it has none. */
+  /** The timeout of the watchdog of this incarnation; undefined: it has none. */
   readonly watchdogMs?: number | undefined;
   /** Whether this incarnation was ever allowed to keep resources without a lease: then only fencing ends them. */
   readonly mayKeep?: boolean | undefined;

@@ -1,11 +1,11 @@
 import { durationText, parseDuration } from './duration.ts';
 
-/** The variable of the unit that names the watchdog: a device and its timeout, `/dev/watchdog0 2s`. */
+/** The variable of the unit that names the watchdog: a device and its timeout, `/dev/watchdog0 5s`. */
 export const watchdogVariable = 'HOLDFAST_WATCHDOG';
 
 export interface WatchdogSetting {
   readonly device: string;
-  /** The watchdog resets the host when it has not been fed for this time. */
+  /** The time that the device is asked to count. It may need longer (W1). */
   readonly timeoutMs: number;
 }
 
@@ -14,6 +14,10 @@ export interface WatchdogSetting {
  * of the reset through the machine.
  */
 export const RESET_GRAIN_MS = 500;
+/** Every known device accepts it. Intel's TCO needs 3 s, and its first version 5 s. */
+export const RECOMMENDED_TIMEOUT_S = 5;
+/** W1: the timer of Intel's TCO runs out twice before it resets the host, and Linux reports one round. */
+const ROUNDS_MAX = 2;
 const timeoutMinMs = 1000;
 const timeoutMaxMs = 60_000;
 
@@ -24,7 +28,7 @@ export function parseWatchdog(text: string | undefined): WatchdogSetting | strin
   const [device = '', timeout = '', ...rest] = words.split(/\s+/);
   const timeoutMs = parseDuration(timeout);
   if (!device.startsWith('/') || timeoutMs === undefined || rest.length > 0) {
-    return `${watchdogVariable}='${words}' must name a device and its timeout, such as '/dev/watchdog0 2s'`;
+    return `${watchdogVariable}='${words}' must name a device and its timeout, such as '/dev/watchdog0 5s'`;
   }
   if (timeoutMs % 1000 !== 0) {
     return `${watchdogVariable}: ${durationText(timeoutMs)} is not a whole number of seconds, as a watchdog device needs`;
@@ -37,9 +41,29 @@ export function parseWatchdog(text: string | undefined): WatchdogSetting | strin
 }
 
 /**
+ * The longest time from the last permission to feed until the reset (docs/dev/model/watchdog.md). It is twice the time of the
+ * device, because a heart that is killed just before the reset feeds it once more (W2).
+ */
+export function watchdogWaitMs(timeoutMs: number): number {
+  return 2 * ROUNDS_MAX * timeoutMs;
+}
+
+/** The timeout for a restart with this much of the lease left. Also a slow device ends it within the wait of the others. */
+export function longestRestartMs({ timeoutMs }: WatchdogSetting, leaseMs: number): number {
+  return Math.min(leaseMs + timeoutMs, leaseMs / ROUNDS_MAX + 2 * timeoutMs);
+}
+
+/** The times with which a node has joined. */
+export interface StopTimes {
+  readonly selfStopMs: number;
+  readonly watchdogMs?: number | undefined;
+}
+
+/**
  * When a node has certainly stopped everything, counted from the end of its lease: it has stopped by itself, or its
  * watchdog has reset it. The heart feeds the watchdog only while it has the lease.
  */
-export function certainEndMs(selfStopMs: number, watchdogMs: number | undefined): number {
-  return watchdogMs === undefined ? selfStopMs : Math.max(selfStopMs, watchdogMs + RESET_GRAIN_MS);
+export function certainEndMs({ selfStopMs, watchdogMs }: StopTimes): number {
+  if (watchdogMs === undefined) return selfStopMs;
+  return Math.max(selfStopMs, watchdogWaitMs(watchdogMs) + RESET_GRAIN_MS);
 }

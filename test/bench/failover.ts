@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { watchdogWaitMs } from '../../src/model/watchdog.ts';
 import { floatingIp, type TestCluster } from '../e2e/cluster.ts';
-import { DiskCluster } from '../e2e/disk-cluster.ts';
+import { DiskCluster, WATCHDOG_MS } from '../e2e/disk-cluster.ts';
 import { gapAfter, type ObserverReport } from '../lab/observation.ts';
 import {
   agentPid,
@@ -172,7 +173,7 @@ async function diskFailover(options: BenchOptions): Promise<void> {
       await placeSite(cluster, runs % 2 === 0); // The leader is lost in every other run.
       runs += 1;
     };
-    const target = { maxMost: 7000 };
+    const target = { maxMost: watchdogWaitMs(WATCHDOG_MS) + 2000 };
     const scenario = { metric, target: both(target), prepare, act: powerOffActive };
     try {
       await repeat(disk.cluster, scenario, 'default', target, options);

@@ -31,19 +31,26 @@ export class DiskCluster {
   readonly cluster: TestCluster;
   readonly watchdogs: ReadonlyMap<string, LabWatchdog>;
   readonly #directory: string;
+  readonly #watchdogMs: number;
 
   private constructor(
     cluster: TestCluster,
     watchdogs: DiskCluster['watchdogs'],
     directory: string,
+    watchdogMs: number,
   ) {
+    this.#watchdogMs = watchdogMs;
     this.cluster = cluster;
     this.watchdogs = watchdogs;
     this.#directory = directory;
   }
 
   /** The device `san` is configured, and its disk is still empty. Two hosts are in the two-node mode. */
-  static async up(name: string, hosts: readonly string[]): Promise<DiskCluster> {
+  static async up(
+    name: string,
+    hosts: readonly string[],
+    watchdogMs: number = WATCHDOG_MS,
+  ): Promise<DiskCluster> {
     // Hosts have a /tmp of their own.
     mkdirSync(join(projectRoot, '.cache'), { recursive: true });
     const directory = mkdtempSync(join(projectRoot, '.cache', 'disk-'));
@@ -57,21 +64,27 @@ export class DiskCluster {
       config: webConfig('default', { takeover: 'fencing', hosts: [] }) + device,
       prepare: async (host) => {
         const pipe = join(directory, `watchdog-${host.name}`);
-        watchdogs.set(host.name, new LabWatchdog(host, pipe, WATCHDOG_MS));
+        watchdogs.set(host.name, new LabWatchdog(host, pipe, watchdogMs));
         const path = join(directory, host.name);
         symlinkSync('works', path);
         await host.execOrThrow(['ln', '-s', path, diskPath]);
         await host.execOrThrow(['ln', '-s', pipe, '/etc/watchdog']);
       },
-      unit: watchedUnit,
+      unit: () => watchedUnit(watchdogMs),
     });
-    return new DiskCluster(cluster, watchdogs, directory);
+    return new DiskCluster(cluster, watchdogs, directory, watchdogMs);
   }
 
   async down(): Promise<void> {
     await Promise.all([...this.watchdogs.values()].map((watchdog) => watchdog.stop()));
     await this.cluster.down();
     removeScratch(this.#directory);
+  }
+
+  watchdogOf({ name }: Host): LabWatchdog {
+    const watchdog = this.watchdogs.get(name);
+    if (watchdog === undefined) throw new Error(`${name} has no watchdog`);
+    return watchdog;
   }
 
   /** What a host finds under the name of the disk. */
@@ -92,7 +105,7 @@ export class DiskCluster {
   async stopAndStart(host: Host): Promise<void> {
     await holdfast(host, ['leave', '--wait']);
     await host.stopUnit('holdfast');
-    await startAgent(host, await watchedUnit());
+    await startAgent(host, await watchedUnit(this.#watchdogMs));
   }
 
   /** Repairs everything, and waits until each node can fence each other one. */
@@ -116,8 +129,8 @@ export class DiskCluster {
   }
 }
 
-async function watchedUnit(): Promise<Unit> {
+async function watchedUnit(watchdogMs: number): Promise<Unit> {
   const unit = await agentUnit();
-  const setting = `/etc/watchdog ${WATCHDOG_MS / 1000}s`;
+  const setting = `/etc/watchdog ${watchdogMs / 1000}s`;
   return { ...unit, env: { ...unit.env, HOLDFAST_WATCHDOG: setting } };
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { NodeWatchdog } from '../../src/heart/node-watchdog.ts';
-import { Watchdog, WatchdogError } from '../../src/runtime/watchdog/watchdog.ts';
+import { Watchdog } from '../../src/runtime/watchdog/watchdog.ts';
 import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;
@@ -46,7 +46,7 @@ describe('a watchdog that a heart has left counting', () => {
     const next = ofNextHeart();
     next.arm(`${other} 2s`);
     next.feed();
-    expect([wordsOf(device), wordsOf(other)]).toEqual(['V', '\0']);
+    expect([wordsOf(device), wordsOf(other)]).toEqual(['V', '\0\0']);
     ofNextHeart().disarm();
     expect(wordsOf(other)).toContain('V');
   });
@@ -60,6 +60,15 @@ describe('a watchdog that a heart has left counting', () => {
     expect(wordsOf(device)).toBe('V');
   });
 
+  test('is not opened before the first feed by a heart that finds resources without a lease', () => {
+    writeFileSync(device, 'unopened');
+    const next = ofNextHeart();
+    next.arm(`${device} 2s`, true);
+    expect(wordsOf(device)).toBe('unopened');
+    next.feed();
+    expect(wordsOf(device)).toBe('\0');
+  });
+
   test('is no concern where the device is gone: no file takes its place', () => {
     rmSync(device);
     ofNextHeart().arm(undefined);
@@ -71,7 +80,7 @@ test('a heart that ends for good leaves nothing for the next one to let go', () 
   const heart = ofNextHeart();
   heart.arm(`${device} 2s`);
   heart.disarm();
-  expect(wordsOf(device)).toBe('V');
+  expect(wordsOf(device)).toBe('\0V');
   writeFileSync(device, '');
   ofNextHeart().arm(undefined);
   expect(wordsOf(device)).toBe('');
@@ -92,21 +101,33 @@ describe('a watchdog on which a fence disk relies', () => {
     mayFeed = false;
     watchdog.feed();
     watchdog.disarm();
-    expect(wordsOf(device)).toBe('\0');
+    expect(wordsOf(device)).toBe('\0\0');
   });
 
-  test('counts on after a restart for which its time cannot be set', () => {
+  test('is never stopped in a restart, neither by this heart nor by the next one', () => {
     const bond = { mayFeed: () => true, mayDisarm: () => false };
+    const open = vi.spyOn(Watchdog, 'open');
+    onTestFinished(() => open.mockRestore());
     const watchdog = new NodeWatchdog(join(directory, 'run'), bond);
     watchdog.arm(`${device} 2s`);
-    const leave = vi.spyOn(Watchdog.prototype, 'leave').mockImplementation(function (
-      this: Watchdog,
-    ) {
-      this.disarm();
-      throw new WatchdogError('wdctl has failed');
-    });
-    onTestFinished(() => leave.mockRestore());
     watchdog.leave(5000);
-    expect(wordsOf(device)).toBe('');
+    expect(wordsOf(device)).toBe('\0');
+    new NodeWatchdog(join(directory, 'run'), bond).arm(`${device} 2s`);
+    expect(open.mock.calls.map(([, options]) => options?.wasSet)).toEqual([false, true]);
+  });
+
+  test.each([
+    { jobs: '', mayDisarm: false, resets: 1 },
+    { jobs: '81 reboot.target start waiting', mayDisarm: false, resets: 1 },
+    { jobs: '81 poweroff.target start waiting', mayDisarm: false, resets: 0 },
+    { jobs: '', mayDisarm: true, resets: 0 },
+  ])('does not wait for its reset when holdfast stops: %j', ({ jobs, mayDisarm, resets }) => {
+    writeFileSync(join(directory, 'systemctl'), `#!/bin/sh\necho '${jobs}'\n`, { mode: 0o755 });
+    vi.stubEnv('PATH', directory);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const reset = vi.fn();
+    const bond = { mayFeed: () => false, mayDisarm: () => mayDisarm };
+    new NodeWatchdog(join(directory, 'run'), bond).end(reset);
+    expect(reset).toHaveBeenCalledTimes(resets);
   });
 });

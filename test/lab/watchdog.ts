@@ -1,39 +1,43 @@
 import { execFileSync } from 'node:child_process';
-import { constants, openSync } from 'node:fs';
-import { Socket } from 'node:net';
+import { closeSync, constants, openSync, readSync } from 'node:fs';
 import type { Host } from './host.ts';
+import { WatchdogDevice, type WatchdogKind, watchdogKinds } from './watchdog-device.ts';
+
+const LOOK_MS = 10;
 
 /**
  * In place of the watchdog of a host: a named pipe that is read outside the host, so it also counts while the host is
- * frozen. Each byte starts the time again, the letter V ends it, and at its end the host loses its power.
+ * frozen. Opens, writes and closes act on a `WatchdogDevice`, and at the end of its time the host loses its power. A pipe
+ * has no ioctl, so the timeout is fixed.
  */
 export class LabWatchdog {
   /** How often it has reset its host. */
   resets = 0;
-  readonly #pipe: Socket;
-  #timer: NodeJS.Timeout | undefined;
-  #feeds = 0;
+  /** For the next boot of the host. */
+  kind: WatchdogKind = watchdogKinds.exact;
+  readonly #host: Host;
+  readonly #timeoutMs: number;
+  readonly #pipe: number;
+  readonly #timer: NodeJS.Timeout;
+  readonly #bytes = Buffer.alloc(4096);
+  #device: WatchdogDevice | undefined;
+  /** Identifies the boot to which the device belongs. */
+  #pid: number | undefined;
   #resetting: Promise<void> = Promise.resolve();
 
   /** `path`: for the pipe, in a directory that the host sees. */
   constructor(host: Host, path: string, timeoutMs: number) {
+    this.#host = host;
+    this.#timeoutMs = timeoutMs;
     execFileSync('mkfifo', [path]);
-    const fd = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
-    this.#pipe = new Socket({ fd, writable: false });
-    this.#pipe.on('data', (bytes: Buffer) => {
-      clearTimeout(this.#timer);
-      this.#feeds += 1;
-      if (bytes.toString().endsWith('V')) return;
-      const { pid } = host;
-      const feeds = this.#feeds;
-      const reset = (): void => {
-        if (feeds !== this.#feeds || pid === undefined || host.pid !== pid) return;
-        this.resets += 1;
-        this.#resetting = host.powerOff();
-      };
-      // If this process was held up, it first reads what has arrived meanwhile.
-      this.#timer = setTimeout(() => setImmediate(reset), timeoutMs);
-    });
+    this.#pipe = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    this.#timer = setInterval(() => this.#look(), LOOK_MS);
+  }
+
+  /** The time until the reset; undefined: it does not count. */
+  get leftMs(): number | undefined {
+    const at = this.#device?.resetAt;
+    return at === undefined ? undefined : at - performance.now();
   }
 
   /** Waits for the end of a reset in progress. */
@@ -42,8 +46,38 @@ export class LabWatchdog {
   }
 
   async stop(): Promise<void> {
-    clearTimeout(this.#timer);
-    this.#pipe.destroy();
+    clearInterval(this.#timer);
+    closeSync(this.#pipe);
     await this.idle();
+  }
+
+  /** If this process was held up, it first reads what has arrived meanwhile. */
+  #look(): void {
+    const { pid } = this.#host;
+    if (pid !== this.#pid) {
+      this.#pid = pid;
+      this.#device = new WatchdogDevice(this.kind, this.#timeoutMs, () => performance.now());
+    }
+    let text = this.#read();
+    for (; text !== undefined && text !== ''; text = this.#read()) {
+      this.#device?.open();
+      this.#device?.write(text.slice(-1));
+    }
+    if (text === undefined) this.#device?.open();
+    else this.#device?.close();
+    if (pid === undefined || (this.leftMs ?? 1) > 0) return;
+    this.#device = undefined;
+    this.resets += 1;
+    this.#resetting = this.#host.powerOff();
+  }
+
+  /** Empty: no process has the pipe open. Undefined: one has, and has written nothing more. */
+  #read(): string | undefined {
+    try {
+      return this.#bytes.toString('latin1', 0, readSync(this.#pipe, this.#bytes));
+    } catch (error) {
+      if (error instanceof Error && 'code' in error && error.code === 'EAGAIN') return undefined;
+      throw error;
+    }
   }
 }

@@ -1,6 +1,15 @@
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  onTestFinished,
+  test,
+} from 'vitest';
 import { projectRoot } from '../lab/project.ts';
 import { SystemdMachine } from '../lab/runtime/machine.ts';
 import { promptMs, until } from '../lab/runtime/support.ts';
@@ -27,6 +36,7 @@ describe('the unit of a node, under a booted systemd', () => {
     machine = new SystemdMachine();
     install('packaging/holdfast.service', 'etc/systemd/system/holdfast.service');
     install('packaging/before-stop', 'usr/lib/holdfast/before-stop');
+    install('packaging/after-stop', 'usr/lib/holdfast/after-stop');
     writeFileSync(join(machine.root, 'usr/bin/holdfast'), command, { mode: 0o755 });
     await machine.booted();
     machine.run('mkdir', '-p', '/etc/holdfast');
@@ -127,6 +137,33 @@ describe('the unit of a node, under a booted systemd', () => {
     machine.run('touch', '/run/holdfast/heart.json');
     machine.run('systemctl', 'stop', 'holdfast');
     expect(machine.tryRun('test', '-e', '/run/holdfast/heart.json')).toBe(true);
+  });
+
+  test('a heart that is killed in a stop resets the host if a fence disk relies on it, and only then', async () => {
+    const dropIn = '/run/systemd/system/holdfast.service.d/reset.conf';
+    const note = '/run/holdfast/heart-disk.json';
+    const write = (path: string, text: string): string =>
+      machine.run('sh', '-c', 'mkdir -p "$(dirname "$1")"; printf "$2" >"$1"', 'sh', path, text);
+    const isResetBy = (hasResources: boolean, ...command: readonly string[]): boolean => {
+      write(note, JSON.stringify({ memory: { hasResources, isBound: true } }));
+      machine.tryRun(...command);
+      return machine.tryRun('test', '-s', '/run/reset');
+    };
+    onTestFinished(() => {
+      machine.run('rm', '-f', note, dropIn, '/run/reset');
+      machine.run('systemctl', 'daemon-reload');
+    });
+    write(dropIn, '[Service]\nEnvironment=HOLDFAST_RESET=/run/reset HOLDFAST_KERNEL_LOG=\n');
+    machine.run('systemctl', 'daemon-reload');
+    expect(show('Environment')).toContain('HOLDFAST_RESET=/run/reset');
+    machine.run('touch', '/run/stuck');
+    expect(isResetBy(true, 'systemctl', 'restart', 'holdfast')).toBe(false);
+    machine.run('rm', '-f', '/run/calls');
+    machine.run('kill', '-KILL', show('MainPID'));
+    await until(() => calls().includes('agent') && show('ActiveState') === 'active');
+    expect(isResetBy(false, 'systemctl', 'stop', 'holdfast')).toBe(false);
+    machine.run('systemctl', 'start', 'holdfast');
+    expect(isResetBy(true, 'systemctl', 'stop', 'holdfast')).toBe(true);
   });
 
   test('the agent knows what resets the host', () => {

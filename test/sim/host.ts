@@ -36,6 +36,7 @@ import type { FenceRun } from '../../src/model/fencing.ts';
 import { type InstanceId, type LinkId, linkId, type NodeId } from '../../src/model/ids.ts';
 import type { MemberAddress } from '../../src/model/status.ts';
 import { FEATURE_LEVEL, VERSION } from '../../src/model/version.ts';
+import { watchdogWaitMs } from '../../src/model/watchdog.ts';
 import { AgentProcess } from './agent-process.ts';
 import { applyWrite, type DiskImage, readImage } from './disk-image.ts';
 import type { EventQueue } from './event-queue.ts';
@@ -63,7 +64,7 @@ export interface Surroundings {
   readonly world: World;
   readonly devices: FenceDevices;
   readonly alertSink: AlertSink;
-  /** Timeout of each host's watchdog; undefined: hosts have no watchdog. */
+  /** Time from the last feed of each host's watchdog to its reset; undefined: hosts have no watchdog. */
   readonly watchdogMs: number | undefined;
   readonly network: Network<Packet>;
   readonly streams: Streams<PeerMessage>;
@@ -529,7 +530,8 @@ export class Host {
       now: this.clock.now(),
       wallOffsetMs: this.clock.wallOffsetMs,
       firstOperation: this.#firstOperation,
-      watchdogMs: this.#world.watchdogMs,
+      // The timeout for which the others wait just that long.
+      watchdogMs: this.#world.watchdogMs && this.#world.watchdogMs / watchdogWaitMs(1),
       ...this.examined,
     });
     this.#firstOperation += 100_000;

@@ -53,7 +53,8 @@ const WALL_MS = 1_700_000_000_000;
  */
 export type Protection = 'none' | 'lease' | 'fencing' | 'keep' | 'watchdog' | 'pair';
 
-const WATCHDOG_MS = 2000;
+/** The longest time from the last feed to the reset. test/sim/disks has the device in detail. */
+const WATCHDOG_WAIT_MS = 2000;
 
 type Answered = (response: ApiResponse) => void;
 
@@ -127,7 +128,7 @@ export class Simulation {
       network: this.network,
       streams: this.streams,
       machines: options.machines,
-      watchdogMs: options.protection === 'watchdog' ? WATCHDOG_MS : undefined,
+      watchdogMs: options.protection === 'watchdog' ? WATCHDOG_WAIT_MS : undefined,
       names: this.names,
       links: linkNames,
       observers: this.#observers,

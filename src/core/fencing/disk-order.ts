@@ -11,6 +11,7 @@ import {
   type SlotAnswer,
   type SlotPlace,
   type SlotReading,
+  waitOfRecord,
 } from '../../model/fence-disk.ts';
 import { RESET_GRAIN_MS } from '../../model/watchdog.ts';
 
@@ -56,14 +57,14 @@ interface Disk {
  *
  *   read --the node's record is there--> write the order --wait--> read --the same order is still there--> it counts
  *
- * The node is off when, for the time of its watchdog, it has had no lease and the order was on a majority of the disks
+ * The node is off when, for the wait that its record names, it has had no lease and the order was on a majority of the disks
  * (D3). No answer of the node is needed, and none is believed.
  */
 export class DiskOrder implements Machine<DiskOrderInput, DiskOrderEffect> {
   readonly #start: DiskOrderStart;
   readonly #disks: readonly Disk[];
   #noLease: { readonly since: Instant; readonly until: Instant } | undefined;
-  #watchdogMs = 0;
+  #waitMs = 0;
   #writes = 0;
   #isOver = false;
 
@@ -130,7 +131,7 @@ export class DiskOrder implements Machine<DiskOrderInput, DiskOrderEffect> {
       disk.placedAt = undefined;
       return [];
     }
-    this.#watchdogMs = Math.max(this.#watchdogMs, reading.watch.watchdogMs);
+    this.#waitMs = Math.max(this.#waitMs, waitOfRecord(reading.watch));
     if (isOwnedBy(reading.order, wanted)) {
       // The order of another attempt does as well. D4: the time begins again if it is not the one that was there.
       if (reading.order.id !== disk.id) disk.placedAt = now;
@@ -150,9 +151,9 @@ export class DiskOrder implements Machine<DiskOrderInput, DiskOrderEffect> {
     return disksToWrite(this.#disks.length);
   }
 
-  /** The timeout is for the disks and for the loss of the node: the time of the watchdog is added to it. */
+  /** The timeout is for the disks and for the loss of the node: the wait for the watchdog is added to it. */
   get #givesUpAt(): Instant {
-    return addMs(this.#start.now, this.#start.timeoutMs + this.#watchdogMs);
+    return addMs(this.#start.now, this.#start.timeoutMs + this.#waitMs);
   }
 
   /** When the order was written to each disk that has it, in ascending order. */
@@ -164,7 +165,7 @@ export class DiskOrder implements Machine<DiskOrderInput, DiskOrderEffect> {
   #offAt(placedAt: Instant | undefined): Instant | undefined {
     if (placedAt === undefined || this.#noLease === undefined) return undefined;
     const fedLast = latest(addMs(placedAt, READ_COUNTS_MS), this.#noLease.since);
-    const waitMs = this.#watchdogMs + RESET_GRAIN_MS;
+    const waitMs = this.#waitMs + RESET_GRAIN_MS;
     return addMs(fedLast, waitMs + this.#start.marginMs(waitMs + READ_COUNTS_MS));
   }
 
@@ -189,7 +190,7 @@ export class DiskOrder implements Machine<DiskOrderInput, DiskOrderEffect> {
     const placed = this.#placed();
     if (placed.some((from) => this.#provesFrom(from))) {
       const where = this.#disks.length === 1 ? 'the disk' : `${placed.length} disks`;
-      const reason = `the order is on ${where}, and the watchdog's ${durationText(this.#watchdogMs)} have passed`;
+      const reason = `the order is on ${where}, and the ${durationText(this.#waitMs)} for the watchdog have passed`;
       return { kind: 'result', isOff: true, reason };
     }
     const usable = this.#disks.filter(({ error }) => error === undefined);

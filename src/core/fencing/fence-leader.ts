@@ -40,6 +40,7 @@ import {
 } from '../../model/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { MemberStatus } from '../../model/status.ts';
+import { certainEndMs } from '../../model/watchdog.ts';
 import { heldByStorm, nextStep } from './fence-step.ts';
 
 /** Added to the timeout of a device, for the way of the order and its result through the log. */
@@ -232,7 +233,10 @@ export class FenceLeader implements Machine<FenceLeaderInput, FenceLeaderEffect>
     if (open === undefined) return [];
     const key = `${request.id} run ${open.number}`;
     const device = facts.fencing.devices.find((item) => item.id === open.device);
-    const lateAt = addMs(this.#seen(key, now), (device?.timeoutMs ?? 0) + ANSWER_MS);
+    const target = facts.members.find((item) => item.node === request.node);
+    // The timeout of a disk leaves out the wait for the watchdog.
+    const waitMs = device?.disks === undefined || target === undefined ? 0 : certainEndMs(target);
+    const lateAt = addMs(this.#seen(key, now), (device?.timeoutMs ?? 0) + waitMs + ANSWER_MS);
     const member = facts.members.find((item) => item.node === open.runner);
     const isMember = member?.presence === 'joined' && member.incarnation === open.runnerIncarnation;
     if (!isMember) return this.#endTry(request.id, open.number, `${open.runner} is gone`, now);

@@ -44,7 +44,9 @@ export interface DiskMemory {
 
 export interface DiskGuardStart {
   readonly memory: DiskMemory | undefined;
-  readonly watchdogMs: number;
+  /** The timeout of the watchdog, and the time that other nodes must wait for it. */
+  readonly timeoutMs: number;
+  readonly waitMs: number;
   /** The end of the lease as the heart knows it at this moment. */
   readonly leaseUntil: () => Instant;
   readonly now: Instant;
@@ -56,7 +58,7 @@ const unbound: DiskMemory = { index: 0, hasResources: false, watched: undefined,
  * A node's own part of fencing over a shared disk (docs/dev/model/disks.md). It records in its slot that it watches it,
  * resets the host when it finds an order there, and says whether the watchdog may be fed.
  *
- * Guarantee (D2): a bound host is reset at the latest the watchdog's time after the later one of these: the end of its
+ * Guarantee (D2): a bound host is reset at the latest `waitMs` after the later one of these: the end of its
  * lease; `READ_COUNTS_MS` after the start of the last reads that found its record and no order on enough disks.
  */
 export class DiskGuard implements Machine<DiskGuardInput, DiskGuardEffect> {
@@ -119,7 +121,7 @@ export class DiskGuard implements Machine<DiskGuardInput, DiskGuardEffect> {
     return this.#memory.isBound;
   }
 
-  /** D2. Opening a watchdog feeds it, too. */
+  /** D2. Opening a watchdog needs the permission, too, because its close feeds it. */
   mayFeed(now: Instant): boolean {
     return this.#resetReason === undefined && (!this.isBound || now < this.#permittedUntil());
   }
@@ -142,10 +144,10 @@ export class DiskGuard implements Machine<DiskGuardInput, DiskGuardEffect> {
     return this.#leaseUntil;
   }
 
-  /** The watchdog does the same, unless a stall between the permission and the write has fed it late. */
+  /** The watchdog does the same, but it may be slow, or a stall between the permission and the write has fed it late. */
   #checkTime(now: Instant): void {
-    const { watchdogMs, now: startedAt } = this.#start;
-    if (!this.isBound || now < addMs(latest(this.#permittedUntil(), startedAt), watchdogMs)) return;
+    const { timeoutMs, now: startedAt } = this.#start;
+    if (!this.isBound || now < addMs(latest(this.#permittedUntil(), startedAt), timeoutMs)) return;
     const device = this.#memory.watched?.place.device;
     this.#reset(`it has no lease, and cannot read the disks of the fence device ${device} in time`);
   }
@@ -208,13 +210,16 @@ export class DiskGuard implements Machine<DiskGuardInput, DiskGuardEffect> {
     const owner: SlotOwner = { node, since, incarnation: watched.incarnation };
     if (isOwnedBy(reading.order, owner)) {
       this.#reset(`${reading.order.by} has fenced this node with the device ${device}`);
-    } else if (isOwnedBy(reading.watch, owner)) {
-      this.#clearAt.set(disk, begun.at);
-    } else if (now < this.#start.leaseUntil()) {
-      if (!this.isBound) this.#remember({ isBound: true }); // D1: before the record can be on a disk.
-      const watch = { ...owner, watchdogMs: this.#start.watchdogMs };
-      this.#access({ kind: 'write-watch', disk, slot, watch }, now);
+      return;
     }
+    const { timeoutMs, waitMs } = this.#start;
+    const own = isOwnedBy(reading.watch, owner) ? reading.watch : undefined;
+    if (own !== undefined) this.#clearAt.set(disk, begun.at);
+    // The record of an older heart is replaced, so that older nodes wait long enough, too.
+    if (own?.timeoutMs !== undefined || now >= this.#start.leaseUntil()) return;
+    if (!this.isBound) this.#remember({ isBound: true }); // D1: before the record can be on a disk.
+    const watch = { ...owner, watchdogMs: waitMs, timeoutMs };
+    this.#access({ kind: 'write-watch', disk, slot, watch }, now);
   }
 
   #access(access: SlotAccess, now: Instant): void {

@@ -1,16 +1,13 @@
-import {
-  closeSync,
-  constants,
-  openSync,
-  readFileSync,
-  realpathSync,
-  statSync,
-  writeSync,
-} from 'node:fs';
-import { basename } from 'node:path';
+import { closeSync, constants, openSync, statSync, writeSync } from 'node:fs';
 import { endText } from '../../base/program-end.ts';
-import type { WatchdogSetting } from '../../model/watchdog.ts';
+import {
+  longestRestartMs,
+  RECOMMENDED_TIMEOUT_S,
+  type WatchdogSetting,
+  watchdogVariable,
+} from '../../model/watchdog.ts';
 import { runProgramSync } from '../run-program.ts';
+import { type DeviceFacts, deviceFacts, isHeldByInit, sysDirectory } from './device-facts.ts';
 
 /** Thrown where the device cannot protect this host as it is configured; the message is for people. */
 export class WatchdogError extends Error {
@@ -20,13 +17,17 @@ export class WatchdogError extends Error {
 /** Why a device cannot be opened that counts for no process of this node: it is gone, or another program feeds it. */
 const notOurs: readonly string[] = ['ENOENT', 'ENODEV', 'ENXIO', 'EBUSY'];
 
-const wdctlMs = 2000;
+const wdctlMs = 5000;
 
-const sysDirectory = '/sys/class/watchdog';
+export interface OpenOptions {
+  /** An earlier heart has set this timeout, and left the device counting. */
+  readonly wasSet?: boolean | undefined;
+  readonly sys?: string | undefined;
+}
 
 /**
- * A watchdog device (Documentation/watchdog/watchdog-api.rst of the kernel): once it is open it resets the host unless
- * something is written to it in time. The letter V before the close takes that back, where the driver allows it.
+ * A watchdog device (docs/dev/model/watchdog.md): once it is open it resets the host unless something is written to it in
+ * time. The letter V before the close takes that back, where the driver allows it. Any other close feeds it.
  */
 export class Watchdog {
   readonly #file: number;
@@ -39,21 +40,22 @@ export class Watchdog {
     this.#sys = sys;
   }
 
-  /** Sets the timeout, arms the device, and makes sure that it counts no longer than was said. */
-  static open(setting: WatchdogSetting, sys: string = sysDirectory): Watchdog {
+  /** Sets the timeout, arms the device, and makes sure that it reports no longer time and outlives this process. */
+  static open(setting: WatchdogSetting, options: OpenOptions = {}): Watchdog {
+    const { wasSet = false, sys = sysDirectory } = options;
     const { device, timeoutMs } = setting;
     const seconds = timeoutMs / 1000;
-    setTimeoutOf(device, seconds);
-    let file: number;
-    try {
-      file = openSync(device, 'w');
-    } catch (error) {
-      const code = error instanceof Error && 'code' in error ? String(error.code) : String(error);
-      const why = code === 'EBUSY' ? 'another program feeds it' : code;
-      throw new WatchdogError(`${device} cannot be opened: ${why}`);
+    const before = deviceFacts(device, sys);
+    // W4: wdctl stops the device, and a heart that ends at that moment would leave the host unwatched.
+    const isSet = before.timeoutS === seconds || (wasSet && (before.timeoutS ?? 0) < seconds);
+    if (!isSet || before.isCounting === false) setTimeoutOf(device, seconds);
+    if (stopsAtClose(device, before, sys)) {
+      throw new WatchdogError(
+        `${device} stops when the process that feeds it is killed, because its driver has no magic close: use another device, or load the driver with nowayout=1`,
+      );
     }
-    const watchdog = new Watchdog(file, setting, sys);
-    const counted = countedSeconds(device, sys);
+    const watchdog = new Watchdog(openDevice(device), setting, sys);
+    const counted = deviceFacts(device, sys).timeoutS;
     if (counted !== undefined && counted > seconds) {
       watchdog.disarm();
       throw new WatchdogError(
@@ -87,14 +89,20 @@ export class Watchdog {
     closeSync(this.#file);
   }
 
+  /** The device counts its timeout once more, for the next heart. */
+  close(): void {
+    closeSync(this.#file);
+  }
+
   /**
-   * This process ends in a restart, and the next one arms the device again. Until then it counts on, as long as the lease
-   * lasts and its timeout from there. Throws a `WatchdogError` where the device cannot do that; it is let go then.
+   * This process ends in a restart, and the next one arms the device again. Until then it counts on, with more time for the
+   * lease that is left. It is stopped for a moment meanwhile. Throws a `WatchdogError` where the device cannot do that; it
+   * is let go then.
    */
   leave(leaseMs: number): void {
-    const { device, timeoutMs } = this.#setting;
-    const endsAt = performance.now() + leaseMs + timeoutMs;
-    // Others take over at that time: the device counts whole seconds from the moment at which it is opened again.
+    const { device } = this.#setting;
+    const endsAt = performance.now() + longestRestartMs(this.#setting, leaseMs);
+    // The device counts whole seconds from the moment at which it is opened again.
     const secondsLeft = (): number => Math.floor((endsAt - performance.now()) / 1000);
     this.disarm();
     let seconds = secondsLeft();
@@ -103,23 +111,35 @@ export class Watchdog {
       seconds = secondsLeft(); // wdctl(8) had to wait for a processor.
       setTimeoutOf(device, seconds);
     }
-    const file = openSync(device, 'w');
-    const counted = countedSeconds(device, this.#sys);
+    const file = openDevice(device);
+    const counted = deviceFacts(device, this.#sys).timeoutS;
     const isLate = counted !== undefined && counted > seconds;
     if (isLate) writeSync(file, 'V');
     closeSync(file); // Without the letter V it counts on.
     if (isLate) throw new WatchdogError(`${device} counts ${counted} s, not ${seconds} s`);
   }
+}
 
-  /** After `leave` has failed: the device counts its plain timeout, or the one that it has if that cannot be set. */
-  countAgain(): void {
-    const { device, timeoutMs } = this.#setting;
-    try {
-      setTimeoutOf(device, timeoutMs / 1000);
-    } catch {
-      // A late reset is better than none.
-    }
-    closeSync(openSync(device, 'w'));
+/** W3. Where the kernel does not tell, a close shows it. A device that was counting has outlived one. */
+function stopsAtClose(device: string, before: DeviceFacts, sys: string): boolean {
+  if (before.isUnstoppable) return false;
+  if (before.hasMagicClose !== undefined) return !before.hasMagicClose;
+  if (before.isCounting !== false) return false;
+  closeSync(openDevice(device));
+  return deviceFacts(device, sys).isCounting === false;
+}
+
+function openDevice(device: string): number {
+  try {
+    return openSync(device, constants.O_WRONLY | constants.O_TRUNC);
+  } catch (error) {
+    const code = error instanceof Error && 'code' in error ? String(error.code) : String(error);
+    if (code === 'ENOENT') throw new WatchdogError(`there is no watchdog device ${device}`);
+    throw new WatchdogError(
+      code === 'EBUSY'
+        ? busyText(device, isHeldByInit(device))
+        : `${device} cannot be opened: ${code}`,
+    );
   }
 }
 
@@ -130,20 +150,21 @@ function setTimeoutOf(device: string, seconds: number): void {
   if (!stat.isCharacterDevice()) return;
   const end = runProgramSync(['wdctl', '--settimeout', String(seconds), device], wdctlMs);
   if (end.exitCode === 0) return;
+  const isOfInit = isHeldByInit(device);
+  if (isOfInit || /already in use/.test(end.stderr)) {
+    throw new WatchdogError(busyText(device, isOfInit));
+  }
+  const longer =
+    end.exitCode === 1 && seconds < RECOMMENDED_TIMEOUT_S
+      ? `; some devices need a longer time: try ${watchdogVariable}='${device} ${RECOMMENDED_TIMEOUT_S}s'`
+      : '';
   throw new WatchdogError(
-    `the timeout of ${device} cannot be set to ${seconds} s: ${endText(end)}`,
+    `the timeout of ${device} cannot be set to ${seconds} s: ${endText(end)}${longer}`,
   );
 }
 
-/** The timeout of the device according to the kernel; undefined: unknown. */
-function countedSeconds(device: string, sys: string): number | undefined {
-  const name = basename(realpathSync(device));
-  // The old name is that of the first device.
-  const path = `${sys}/${name === 'watchdog' ? 'watchdog0' : name}/timeout`;
-  try {
-    const seconds = Number(readFileSync(path, 'utf8').trim());
-    return Number.isFinite(seconds) && seconds > 0 ? seconds : undefined;
-  } catch {
-    return undefined;
-  }
+function busyText(device: string, isOfInit: boolean): string {
+  return isOfInit
+    ? `systemd uses the watchdog ${device}, and only one program can: set RuntimeWatchdogSec=off in /etc/systemd/system.conf or its drop-ins, then run "systemctl daemon-reexec"`
+    : `another program uses the watchdog ${device}, and only one can: stop it (sbd, watchdog, or RuntimeWatchdogSec of systemd), or name another device in ${watchdogVariable}`;
 }

@@ -95,6 +95,25 @@ describe('FenceLeader', () => {
     expect(world.said[3]).toBe('given up: no answer in time');
   });
 
+  it('adds the wait for the watchdog to the timeout of a disk', () => {
+    const world = new FenceWorld({ devices: [{ ...device('san', beta), disks: ['/a'] }] });
+    const times = { selfStopMs: 500, watchdogMs: 15_000 };
+    const previous = world.store.incarnation(beta);
+    world.store.apply({
+      kind: 'join',
+      node: beta,
+      previous,
+      addresses: [],
+      ...times,
+      version: '1',
+    });
+    world.lose(beta);
+    world.pass(73_000);
+    expect(world.said).toHaveLength(1);
+    world.pass(1000);
+    expect(world.said[1]).toBe('given up: no answer in time');
+  });
+
   it.each([
     [['gamma', 'delta'], 'gamma'],
     [['delta'], 'delta'],

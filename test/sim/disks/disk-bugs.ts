@@ -10,7 +10,7 @@ import { INCARNATION } from './sim-target.ts';
 
 export interface DiskBug {
   readonly name: string;
-  /** The rule of docs/dev/model/disks.md that it breaks. */
+  /** The rule of docs/dev/model/disks.md or watchdog.md that it breaks. */
   readonly rule: string;
   readonly port?: PortBug;
   /** Returns the undo. */
@@ -36,13 +36,21 @@ function runnerSees(change: (slot: Slot, written: Slot['order']) => Slot): () =>
     });
 }
 
+/** The node that writes the order waits this time in place of the one in the record. */
+function runnerWaits(waitMs: (recordedMs: number) => number): () => () => void {
+  return runnerSees(({ watch, order }) => ({
+    watch: watch && { ...watch, watchdogMs: waitMs(watch.watchdogMs) },
+    order,
+  }));
+}
+
 export const diskBugs: readonly DiskBug[] = [
   {
     name: 'the order is written without the record of the node',
     rule: 'D1',
     install: runnerSees((slot) => ({
       ...slot,
-      watch: slot.watch ?? { ...owner, watchdogMs: 5000 },
+      watch: slot.watch ?? { ...owner, watchdogMs: 20_000, timeoutMs: 5000 },
     })),
   },
   { name: 'a new heart forgets that it is bound', rule: 'D1', port: 'forgets-its-note' },
@@ -56,10 +64,7 @@ export const diskBugs: readonly DiskBug[] = [
   {
     name: 'the wait is 0.7 s shorter',
     rule: 'D3',
-    install: runnerSees(({ watch, order }) => ({
-      watch: watch && { ...watch, watchdogMs: watch.watchdogMs - 700 },
-      order,
-    })),
+    install: runnerWaits((ms) => ms - 700),
   },
   {
     name: 'the order alone is enough, whatever the lease',
@@ -89,6 +94,19 @@ export const diskBugs: readonly DiskBug[] = [
   { name: 'a proof counts although the device was changed', rule: 'D5', port: 'ignores-changes' },
   { name: 'a new heart opens the watchdog', rule: 'D6', port: 'opens-watchdog-at-start' },
   { name: 'one of two voters ignores its own grants', rule: 'D7', port: 'ignores-grants' },
+  {
+    name: 'the wait is three times the timeout',
+    rule: 'W1, W2',
+    install: runnerWaits((ms) => ms * 0.75),
+  },
+  { name: 'a driver without magic close is accepted', rule: 'W3', port: 'accepts-any-driver' },
+  { name: 'each heart sets the timeout', rule: 'W4', port: 'sets-timeout-at-start' },
+  { name: 'the timeout is raised for a restart', rule: 'W4', port: 'extends-for-restart' },
+  {
+    name: 'a stop leaves the reset to the device',
+    rule: 'W5',
+    port: 'stop-leaves-reset-to-device',
+  },
 ];
 
 /** The first seed that shows the bug. */

@@ -8,6 +8,10 @@ import { EventQueue } from '../event-queue.ts';
 export type PortBug =
   | 'reads-from-cache'
   | 'opens-watchdog-at-start'
+  | 'sets-timeout-at-start'
+  | 'extends-for-restart'
+  | 'stop-leaves-reset-to-device'
+  | 'accepts-any-driver'
   | 'forgets-its-note'
   | 'ignores-grants'
   | 'ignores-changes';

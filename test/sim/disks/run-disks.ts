@@ -21,17 +21,17 @@ import { DETECT_MS, INCARNATION, SimTarget } from './sim-target.ts';
 /** What happens to the node. With `nothing` and `no-quorum` the cluster does not fence it. */
 const faults = [
   ...['power-off', 'cut', 'flapping', 'hang', 'late-feed', 'crashes', 'stop', 'failed-stop'],
-  ...['nothing', 'no-quorum'],
+  ...['late-kill', 'late-kill', 'late-kill', 'late-stop', 'restart', 'nothing', 'no-quorum'],
 ] as const;
 
 /** `bearable`: enough disks work for each side. `any`: also changes of the device, and writes that come late. */
 const troubles = ['none', 'bearable', 'any', 'any'] as const;
 
 const FAULT_AT = 3000;
-const END_AT = 30_000;
+const END_AT = 45_000;
 const LOOK_MS = 50;
-/** From the fault to the proof, beside the time of the watchdog. The target for a takeover is 2 s. */
-const PROOF_MAX_MS = 1700;
+/** From the fault to the proof, beside the wait for the watchdog. The target for a takeover is 2 s. */
+const PROOF_MAX_MS = 1750;
 
 const node = nodeId('alpha');
 
@@ -97,7 +97,7 @@ class Episode {
     if (!isCalm || !['power-off', 'cut', 'stop', 'failed-stop'].includes(fault)) return undefined;
     const tookMs = (this.#provenAt ?? END_AT) - FAULT_AT;
     // A node that works reads its slot once a second, and is lost only after that.
-    const limitMs = this.#watchdogMs + PROOF_MAX_MS + (fault === 'failed-stop' ? 1000 : 0);
+    const limitMs = this.#target.waitMs + PROOF_MAX_MS + (fault === 'failed-stop' ? 1000 : 0);
     return tookMs > limitMs ? `no proof after ${Math.round(tookMs)} ms` : undefined;
   }
 
@@ -178,6 +178,8 @@ class Episode {
     if (fault === 'no-quorum') return;
     if (fault === 'power-off') target.end('power-off');
     else if (fault === 'stop') target.endHeart('stop');
+    else if (fault === 'restart') target.endHeart('restart');
+    else if (fault === 'late-kill' || fault === 'late-stop') this.#endLate(fault === 'late-stop');
     else if (fault === 'hang') again(() => target.stall(span()), span);
     else if (fault === 'late-feed') target.lateFeedMs = span();
     else if (fault === 'failed-stop' && this.#trouble === 'any') {
@@ -200,6 +202,37 @@ class Episode {
       () => this.#look(),
       () => LOOK_MS,
     );
+  }
+
+  /** The heart hangs after its last feed, and ends just before the reset. Further hearts may crash, too. */
+  #endLate(isStop: boolean): void {
+    const { prng, queue } = this.#world;
+    const target = this.#target;
+    const crash = (): void => {
+      target.endHeart('crash');
+      queue.after(prng.integer(10, 200), () => target.startHeart());
+      queue.after(prng.integer(200, 900), crash);
+    };
+    this.#world.hidesOrders ||= prng.chance(0.7);
+    target.onForbidden = () => {
+      target.stall(END_AT);
+      queue.after(Math.max(0, target.leftMs + prng.integer(-100, 150)), () => {
+        if (isStop) target.endHeart('stop');
+        else crash();
+      });
+    };
+    // Its lease may come back for a while, if no log says that it is lost.
+    if (this.#isPair && prng.chance(0.5)) {
+      const { onForbidden } = target;
+      target.onForbidden = undefined;
+      queue.after(DETECT_MS + LOOK_MS, () => {
+        target.isRenewed = true;
+      });
+      queue.after(DETECT_MS + prng.integer(500, target.waitMs), () => {
+        target.isRenewed = false;
+        target.onForbidden = onForbidden;
+      });
+    }
   }
 
   /** The voters and the leader. */

@@ -6,6 +6,8 @@ import {
   type DiskMemory,
 } from '../../../src/core/membership/disk-guard.ts';
 import type { DiskDuty } from '../../../src/model/fence-disk.ts';
+import { watchdogWaitMs } from '../../../src/model/watchdog.ts';
+import { WatchdogDevice, watchdogKinds } from '../../lab/watchdog-device.ts';
 import { type DiskWorld, SimProcess } from './disk-world.ts';
 
 export const INCARNATION = 20;
@@ -26,23 +28,42 @@ export class SimTarget {
   grantedUntil = 0;
   /** The next feed is delayed by this time after its permission. */
   lateFeedMs = 0;
+  /** Called once, when the heart finds that it may not feed. */
+  onForbidden: (() => void) | undefined;
+  /** The time that other nodes must wait for the watchdog. */
+  readonly waitMs: number;
   readonly #world: DiskWorld;
   readonly #watchdogMs: number;
+  readonly #device: WatchdogDevice;
   readonly #rate: number;
   #duty: DiskDuty;
   #note: DiskMemory | undefined;
   #leaseUntil = instant(Number.NEGATIVE_INFINITY);
   #heart: SimProcess<DiskGuardInput, DiskGuardEffect> | undefined;
   #guard: DiskGuard | undefined;
-  /** Undefined: the watchdog is not armed. */
-  #resetAt: number | undefined;
+  #isCounting = false;
 
   constructor(world: DiskWorld, watchdogMs: number, duty: DiskDuty) {
     this.#world = world;
     this.#watchdogMs = watchdogMs;
     this.#duty = duty;
     this.#rate = 1 + world.prng.integer(-10, 10) / 10_000;
+    const name = world.prng.pick(['tco', 'tco', 'tco', 'exact', 'nowayout'] as const);
+    const kind = watchdogKinds[name];
+    const isUnstoppable = kind.isUnstoppable && world.bug !== 'accepts-any-driver';
+    this.#device = new WatchdogDevice(
+      { ...kind, isUnstoppable },
+      watchdogMs,
+      () => world.queue.now,
+    );
+    this.waitMs = watchdogWaitMs(watchdogMs);
+    world.say(`the watchdog is ${name}`);
     this.startHeart();
+  }
+
+  /** The time until the watchdog runs out. */
+  get leftMs(): number {
+    return (this.#device.resetAt ?? this.#world.queue.now) - this.#world.queue.now;
   }
 
   startHeart(): void {
@@ -50,7 +71,8 @@ export class SimTarget {
     const { queue, bug } = this.#world;
     const guard = new DiskGuard({
       memory: bug === 'forgets-its-note' ? undefined : this.#note,
-      watchdogMs: this.#watchdogMs,
+      timeoutMs: this.#watchdogMs,
+      waitMs: this.waitMs,
       leaseUntil: () => this.#leaseUntil,
       now: instant(queue.now * this.#rate),
     });
@@ -66,20 +88,27 @@ export class SimTarget {
     );
     this.#heart = heart;
     this.#guard = guard;
-    if (bug === 'opens-watchdog-at-start') this.#feed();
+    if (bug === 'opens-watchdog-at-start') this.#device.open();
+    if (bug === 'sets-timeout-at-start') this.#device.wdctl(this.#watchdogMs);
     heart.feed({ kind: 'gate', incarnation: INCARNATION });
     heart.feed({ kind: 'duty', duty: this.#duty });
     this.#beat(heart, guard);
   }
 
-  /** A crash leaves the watchdog counting. */
-  endHeart(how: 'crash' | 'stop'): void {
+  /** As `NodeWatchdog` and the unit do it. After a stop the host reboots, and that hangs. */
+  endHeart(how: 'crash' | 'restart' | 'stop'): void {
+    const { bug } = this.#world;
     this.#world.say(`the heart ends: ${how}`);
-    this.#heart?.soon(() => {
-      if (how === 'stop' && this.#guard?.mayDisarm === true) this.#resetAt = undefined;
-    });
+    const isReliedOn = this.#guard?.mayDisarm === false;
     this.#heart?.end();
     this.#heart = undefined;
+    if (how === 'stop' && !isReliedOn && this.#device.isOpen) this.#device.write('V');
+    this.#device.close();
+    // The heart is killed before it has opened the device again.
+    if (how === 'restart' && bug === 'extends-for-restart') this.#device.wdctl(this.#watchdogMs);
+    if (how !== 'stop') return;
+    if (isReliedOn && bug !== 'stop-leaves-reset-to-device') this.end('holdfast stops');
+    else this.#device.reboot();
   }
 
   stall(ms: number): void {
@@ -110,22 +139,27 @@ export class SimTarget {
         if (this.lateFeedMs > 0) this.stall(this.lateFeedMs);
         this.lateFeedMs = 0;
         heart.soon(() => this.#feed());
+      } else {
+        const { onForbidden } = this;
+        this.onForbidden = undefined;
+        onForbidden?.();
       }
       queue.after(BEAT_MS, () => this.#beat(heart, guard));
     });
   }
 
   #feed(): void {
-    const { queue } = this.#world;
-    const wasArmed = this.#resetAt !== undefined;
-    this.#resetAt = queue.now + this.#watchdogMs + RESET_MS;
-    if (!wasArmed) this.#count();
+    this.#device.open();
+    this.#device.write('\0');
+    if (!this.#isCounting) this.#count();
   }
 
   #count(): void {
     const { queue } = this.#world;
-    if (this.#resetAt === undefined || !this.isUp) return;
-    if (queue.now >= this.#resetAt) this.end('the watchdog');
-    else queue.call(this.#resetAt, () => this.#count());
+    const { resetAt } = this.#device;
+    this.#isCounting = resetAt !== undefined && this.isUp;
+    if (resetAt === undefined || !this.isUp) return;
+    if (queue.now >= resetAt + RESET_MS) this.end('the watchdog');
+    else queue.call(resetAt + RESET_MS, () => this.#count());
   }
 }

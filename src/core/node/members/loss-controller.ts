@@ -243,12 +243,13 @@ export class LossController implements NodePart {
     if (text === this.#reportedSelfStops) return;
     this.#reportedSelfStops = text;
     // R16 for the longest of these waits: that of a watchdog, or one that was recorded before S was made shorter.
-    const waits = lost.map((member) => certainEndMs(member.selfStopMs, member.watchdogMs));
+    const waits = lost.map(certainEndMs);
     const margin = marginMs(options.detectMaxMs, Math.max(options.selfStopMs, ...waits));
     this.#takeoverStep({ kind: 'margin', marginMs: margin }, context);
-    for (const { node, incarnation, selfStopMs, watchdogMs, mayKeep } of lost) {
+    for (const member of lost) {
+      const { node, incarnation, mayKeep } = member;
       const needsFencing = byProofAlone || mayKeep === true;
-      const stopMs = mayKeep === true ? undefined : certainEndMs(selfStopMs, watchdogMs);
+      const stopMs = mayKeep === true ? undefined : certainEndMs(member);
       this.#takeoverStep(
         { kind: 'lost', node, incarnation, selfStopMs: stopMs, needsFencing },
         context,

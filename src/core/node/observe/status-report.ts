@@ -157,7 +157,7 @@ function failoverTimes(context: NodeContext): StatusReport['failover'] {
   const ends = context.state
     .members()
     .filter(({ presence, node }) => presence === 'joined' && !isWitness(context, node))
-    .map(({ selfStopMs, watchdogMs }) => certainEndMs(selfStopMs, watchdogMs));
+    .map(certainEndMs);
   return { detectMs, takeoverMs: detectMs + Math.max(options.selfStopMs, ...ends) };
 }
 

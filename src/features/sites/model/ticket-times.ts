@@ -3,8 +3,7 @@ import type { ResourceId } from '../../../model/ids.ts';
 import { primitivesNamed } from '../../../model/primitives-named.ts';
 import { relationsOf } from '../../../model/relations.ts';
 import { promotedMaxOf } from '../../../model/resources.ts';
-import type { MemberStatus } from '../../../model/status.ts';
-import { certainEndMs } from '../../../model/watchdog.ts';
+import { certainEndMs, type StopTimes } from '../../../model/watchdog.ts';
 import type { TicketConfig } from '../model.ts';
 import { usersOf } from './ticket-resources.ts';
 
@@ -31,19 +30,17 @@ const HUNG_AGENT_MS = 4000;
 /** R16: twice the bound for the rate of a clock, and a little more. */
 const DRIFT = 0.0021;
 
-type Members = readonly Pick<MemberStatus, 'selfStopMs' | 'watchdogMs'>[];
-
 export function ticketTimes(
   config: ClusterConfig,
   ticket: TicketConfig,
-  members: Members = [],
+  members: readonly StopTimes[] = [],
 ): TicketTimes {
   const { agentGraceMs, selfStopMs } = config.options;
   const leaseMs = LEASE_MS[ticket.profile];
   // A node learns of a renewal up to one round late.
   const slackMs = DECIDE_MS + leaseMs / ROUNDS_PER_LEASE;
   const stopMs = slackMs + (ticket.stopWithinMs ?? longestStop(config, ticket.id).ms);
-  const ends = members.map((member) => certainEndMs(member.selfStopMs, member.watchdogMs));
+  const ends = members.map(certainEndMs);
   const killMs = HUNG_AGENT_MS + agentGraceMs + Math.max(selfStopMs, ...ends);
   return { leaseMs, stopMs, holdMs: Math.ceil((leaseMs + stopMs + killMs) * (1 + DRIFT)) };
 }
