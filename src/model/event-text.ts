@@ -1,7 +1,14 @@
 import { unreachable } from '../base/assert.ts';
+import * as features from '../features/events.ts';
 import { markText } from './behind.ts';
 import { clockDifferenceText, spanText } from './duration.ts';
-import type { ClusterEvent, Happening, LocalHappening } from './event.ts';
+import type {
+  ClusterEvent,
+  EventTexts,
+  FeatureHappening,
+  Happening,
+  LocalHappening,
+} from './event.ts';
 import { evictionText } from './eviction.ts';
 import type { FenceCause } from './fencing.ts';
 import { healthEventText } from './health/health-text.ts';
@@ -126,34 +133,6 @@ export function happeningText(what: Happening): string {
       return `ticket ${what.ticket} was revoked by ${what.by}`;
     case 'ticket-standby':
       return `ticket ${what.ticket} was put on standby by ${what.by}`;
-    case 'alert-failed':
-      return `alert ${what.alert} could not be sent: ${what.text}`;
-    case 'alert-mended':
-      return `alert ${what.alert} works again`;
-    case 'coordination-serves':
-      return `the coordination service runs on ${what.node}`;
-    case 'coordination-fails':
-      return `the coordination service does not serve clients on ${what.node}: ${what.reason ?? 'its process does not answer'}`;
-    case 'coordination-restored':
-      return `${what.by} restored the data of the coordination service from a backup on ${what.node}`;
-    case 'coordination-reset':
-      return `${what.by} deleted all data of the coordination service`;
-    case 'service-maintenance':
-      return maintenanceText(what);
-    case 'service-address': {
-      const place = `${what.service} at ${what.address}`;
-      return what.text === undefined
-        ? `${place} answers again`
-        : `${place} does not answer ${what.nodes.join(' and ')}: ${what.text}`;
-    }
-    case 'service-removed':
-      return `${what.id} (${what.service}) on ${what.node} was removed from the services: ${what.check} was critical for ${spanText(what.criticalMs)}`;
-    case 'task-failed':
-      return `task ${what.task} failed${what.node === undefined ? '' : ` on ${what.node}`}: ${what.text}`;
-    case 'task-works':
-      return `task ${what.task} works again`;
-    case 'alert-test':
-      return `this is a test of alert ${what.alert} from ${what.node}, requested by ${what.by}; no action is needed`;
     case 'wish-ended':
       return what.fulfilled
         ? `the requested move or restart of ${what.resource} is done`
@@ -161,8 +140,17 @@ export function happeningText(what: Happening): string {
     case 'refused':
       return `refused: ${what.text}`;
     default:
-      return unreachable(what);
+      return featureText(what);
   }
+}
+
+const featureTexts: EventTexts<FeatureHappening> = Object.assign({}, ...Object.values(features));
+
+function featureText<Kind extends FeatureHappening['kind']>(
+  what: FeatureHappening & { readonly kind: Kind },
+): string {
+  const text: EventTexts<FeatureHappening>[Kind] | undefined = featureTexts[what.kind];
+  return text === undefined ? unreachable(what as never) : text(what);
 }
 
 function silenceText(silentMs: Of<'node-lost'>['silentMs']): string {
@@ -202,14 +190,6 @@ function localText(what: LocalHappening): string {
     default:
       return unreachable(what);
   }
-}
-
-function maintenanceText({ service, node, id, text, by }: Of<'service-maintenance'>): string {
-  const what = id ?? (service === undefined ? 'every service' : `service ${service}`);
-  const where = node === undefined ? '' : ` on ${node}`;
-  return text === undefined
-    ? `${by} ended the maintenance of ${what}${where}`
-    : `${by} put ${what}${where} into maintenance: ${text}`;
 }
 
 /** Resources of a node that the end of its lease does not stop, for the end of a sentence. */

@@ -91,7 +91,20 @@ interface Failed {
   readonly uncheckedMs?: number;
 }
 
-export type Happening =
+/** A feature adds its events under its name, with `declare module` in its `events.ts`. */
+export interface Happenings {
+  readonly core: CoreHappening;
+}
+
+export type Happening = Happenings[keyof Happenings];
+export type FeatureHappening = Exclude<Happening, CoreHappening>;
+
+/** The sentence for each kind of event of a feature. The feature exports it from its `events.ts`. */
+export type EventTexts<Own extends { readonly kind: string }> = {
+  readonly [Kind in Own['kind']]: (what: Own & { readonly kind: Kind }) => string;
+};
+
+type CoreHappening =
   /** `report` distinguishes it from the other reports of its node. */
   | (LocalHappening & { readonly report: number })
   | { readonly kind: 'cluster-created'; readonly name: string; readonly node: NodeId }
@@ -258,62 +271,6 @@ export type Happening =
   | {
       readonly kind: 'ticket-granted' | 'ticket-revoked' | 'ticket-standby';
       readonly ticket: string;
-      readonly by: string;
-    }
-  /** The alert reaches no recipient any more, or does so again. */
-  | { readonly kind: 'alert-failed'; readonly alert: string; readonly text: string }
-  | { readonly kind: 'alert-mended'; readonly alert: string }
-  /** A server of the coordination service serves clients, or does so no more. */
-  | {
-      readonly kind: 'coordination-serves' | 'coordination-fails';
-      readonly node: NodeId;
-      readonly reason: string | undefined;
-    }
-  | { readonly kind: 'coordination-restored'; readonly node: NodeId; readonly by: string }
-  | { readonly kind: 'coordination-reset'; readonly by: string }
-  /** Clients do not get these instances, or get them again (no text). What is undefined stands for all. */
-  | {
-      readonly kind: 'service-maintenance';
-      readonly service?: string | undefined;
-      readonly node?: NodeId | undefined;
-      readonly id?: string | undefined;
-      readonly text: string | undefined;
-      readonly by: string;
-    }
-  /** An address outside the cluster does not answer its checks, or does so again (no text). */
-  | {
-      readonly kind: 'service-address';
-      readonly service: string;
-      readonly address: string;
-      readonly text: string | undefined;
-      /** The nodes that agree on it. */
-      readonly nodes: readonly NodeId[];
-    }
-  /** A registered instance was critical for too long. */
-  | {
-      readonly kind: 'service-removed';
-      readonly service: string;
-      readonly node: NodeId;
-      readonly id: string;
-      readonly check: string;
-      readonly criticalMs: number;
-    }
-  /** A due time of a task was not carried out, and no further attempt follows. */
-  | {
-      readonly kind: 'task-failed';
-      readonly task: ResourceId;
-      /** Undefined: it never ran. */
-      readonly node: NodeId | undefined;
-      readonly run: number | undefined;
-      readonly text: string;
-    }
-  /** The first success after a failure. */
-  | { readonly kind: 'task-works'; readonly task: ResourceId }
-  /** The event that `alert test` sends. Never in the history. */
-  | {
-      readonly kind: 'alert-test';
-      readonly alert: string;
-      readonly node: NodeId;
       readonly by: string;
     }
   | { readonly kind: 'wish-ended'; readonly resource: ResourceId; readonly fulfilled: boolean }

@@ -1,0 +1,6 @@
+// The events of features, with their sentences: one `EventTexts` each.
+
+export { eventTexts as alerts } from './alerts/events.ts';
+export { eventTexts as coordination } from './coordination/events.ts';
+export { eventTexts as services } from './services/events.ts';
+export { eventTexts as tasks } from './tasks/events.ts';
