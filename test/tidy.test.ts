@@ -5,6 +5,7 @@ import { storedTexts } from '../src/model/stored-texts.ts';
 import { VERSION } from '../src/model/version.ts';
 import { fileCalls, ownFileCalls } from './tidy/file-calls.ts';
 import { bannedNames, type Floor, floors, layerPath, pureImports } from './tidy/floors.ts';
+import { kindBranches } from './tidy/kind-branches.ts';
 import { bannedIdentifiers, bannedLines, proseOf } from './tidy/plain-words.ts';
 import { fileSizes, functionSizes } from './tidy/sizes.ts';
 import { SourceCutter } from './tidy/source-text.ts';
@@ -198,6 +199,41 @@ describe('registries', () => {
   test('no feature loads the registry that it is in: the result would depend on the order of imports', () => {
     const found = registries.map(({ path }) => path).filter((it) => loadedWith(it).includes(it));
     expect(found).toEqual([]);
+  });
+
+  test('at most 20 branches depend on the kind of an agent: ask its declaration instead (model/kinds/kind.ts)', () => {
+    const found = product
+      .filter(({ path }) => path !== 'src/model/kinds/kinds.ts')
+      .flatMap(({ path, statements }) =>
+        Array.from({ length: kindBranches(statements) }, () => path),
+      );
+    expect(found.length, found.join('\n')).toBeLessThanOrEqual(20);
+  });
+
+  test.each([
+    ["if (agent.kind === 'ocf' || other.agent?.kind !== 'address') run();", 2],
+    ["switch (agent.kind) {\n  case 'ocf':\n  case 'lsb':\n  case 'check':\n}", 3],
+    ["['systemd', 'lsb'].includes(operation.agent.kind)", 2],
+    ['const { kind } = operation.agent;', 1],
+    ['list.filter(({ agent: { kind } }) => isMeant(kind))', 1],
+    ["spec.kind === 'container' || agentName(spec) === 'address'", 2],
+    ["kindOf(agent).isInstant && need.kind === 'address'", 0],
+  ])('the branches in %j are counted', (source, count) => {
+    expect(kindBranches(source)).toBe(count);
+  });
+
+  test('the agent begins without the runners of features, and without their work for single agents', () => {
+    const loaded = loadedWith('src/daemon/main.ts');
+    expect(loaded).toContain('src/features/runners.ts');
+    const owners = loaded.flatMap(
+      (it) => /^(src\/features\/[\w-]+)\/(?:runner|hooks)\.ts$/.exec(it)?.[1] ?? [],
+    );
+    const early = owners.flatMap((owner) =>
+      [...loadedWith(`${owner}/runner.ts`), ...loadedWith(`${owner}/hooks.ts`)].filter((it) =>
+        it.startsWith(`${owner}/host/`),
+      ),
+    );
+    expect(early).toEqual([]);
   });
 
   test('the agent begins without the reader of the configuration and without commands', () => {

@@ -1,6 +1,7 @@
 import { spanText } from '../model/duration.ts';
 import { exceptText } from '../model/event-text.ts';
 import type { ResourceId } from '../model/ids.ts';
+import { kindOf } from '../model/kinds/kinds.ts';
 import { mustRunOnce } from '../model/outlasting.ts';
 import { settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf } from '../model/resources.ts';
@@ -45,10 +46,9 @@ export function downProblem(status: StatusReport, member: MemberStatus): StatusP
     const text = `; its resources count as stopped${exceptText(left)}: switch ${node} off`;
     return said(text, `once it is off: holdfast fence confirm ${node}`);
   }
-  // Floating addresses expire in the kernel.
   const programs = status.resources
     .flatMap(primitivesOf)
-    .filter(({ id, agent }) => agent.kind !== 'address' && isAtRisk(id));
+    .filter(({ id, agent }) => !kindOf(agent).expiresInKernel && isAtRisk(id));
   if (programs.length === 0 || watchdogMs !== undefined) {
     return said(': switch it on, or repair its network', look);
   }

@@ -2,6 +2,7 @@ import { sortedTexts } from '../base/order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { missingConnections } from '../model/connections.ts';
 import { spanText } from '../model/duration.ts';
+import { kindOf } from '../model/kinds/kinds.ts';
 import { behindText } from '../model/progress.ts';
 import type { Reason } from '../model/reason.ts';
 import { listText } from '../model/reason-text.ts';
@@ -267,7 +268,7 @@ function protectionProblems(status: StatusReport): readonly StatusProblem[] {
 
 /** Floating addresses end by themselves in the kernel of a frozen host; nothing else does. */
 function needsFencing(resource: ResourceConfig): boolean {
-  if (resource.kind === 'primitive') return resource.agent.kind !== 'address';
+  if (resource.kind === 'primitive') return !kindOf(resource.agent).expiresInKernel;
   return resource.kind === 'group'
     ? placedMembers(resource).some(needsFencing)
     : resource.of !== undefined && needsFencing(resource.of);

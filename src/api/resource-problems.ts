@@ -6,6 +6,7 @@ import type { ResourceConfig } from '../model/config.ts';
 import { isPending } from '../model/fencing.ts';
 import { unfitCopies } from '../model/fitness.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
+import { unitOf } from '../model/kinds/kinds.ts';
 import { nextStep } from '../model/next-step.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { Reason, ReasonOf } from '../model/reason.ts';
@@ -114,9 +115,10 @@ function startedOutside(
   const twice = other === undefined ? '' : `, and a second time on ${other.node}`;
   const text = `${instance} runs on ${node}, where the cluster has not started it${twice}`;
   const agent = resources.flatMap(primitivesOf).find((primitive) => primitive.id === id)?.agent;
+  const unit = agent && unitOf(agent);
   const next =
-    agent?.kind === 'systemd'
-      ? `on ${node}: systemctl stop ${agent.unit} && holdfast resource refresh ${id}`
+    unit !== undefined
+      ? `on ${node}: systemctl stop ${unit} && holdfast resource refresh ${id}`
       : `holdfast why ${id}`;
   return problem('critical', 'resource-started-outside', instance, text, next);
 }

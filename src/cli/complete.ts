@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { featureStatuses } from '../api/feature-status.ts';
 import { ControlClient } from '../client/control-client.ts';
 import { socketPath } from '../client/socket-file.ts';
+import { nativeAgents } from '../model/kinds/kinds.ts';
 import type { Candidates, CompletionTable } from './completion-table.ts';
 import { type Candidate, completions, fileCompletion } from './completions.ts';
 import { invoker } from './invoker.ts';
@@ -64,7 +65,7 @@ async function candidates(kind: Candidates): Promise<readonly Candidate[]> {
 
 /** The resource agents that are installed here. */
 function agents(): readonly string[] {
-  const own = ['address', 'check', 'container', 'process', 'systemd:'];
+  const own = [...nativeAgents, 'systemd:'];
   try {
     const scripts = readdirSync(agentsDirectory).flatMap((provider) =>
       readdirSync(join(agentsDirectory, provider))

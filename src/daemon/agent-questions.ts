@@ -6,6 +6,8 @@ import { type AgentSpec, agentName, parseAgent } from '../model/agent-spec.ts';
 import { cloneMeta, cloneShapeOf, nameForAgent } from '../model/clone-shape.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { type InstanceId, instanceId, type NodeId, primitiveOf } from '../model/ids.ts';
+import { kindOf } from '../model/kinds/kinds.ts';
+import { prefixOf } from '../model/kinds/parameters.ts';
 import { maskSecrets, SECRET_MASK, withTexts } from '../model/mask-secrets.ts';
 import { monitorsOf } from '../model/monitors.ts';
 import type { Operation, OperationResult } from '../model/operation.ts';
@@ -91,14 +93,14 @@ export class AgentQuestions {
     const metadata = await this.#metadata(agent);
     if (typeof metadata === 'string') return { kind: 'agent-check', doubts: [metadata] };
     // For these, the configuration itself is refused with a message.
-    const isNative = agent.kind === 'process' || agent.kind === 'address';
+    const { parameters: declared, takesAnyParameters } = kindOf(agent);
+    const isNative = declared !== undefined && takesAnyParameters === undefined;
     const required = isNative ? { required: false } : {};
     const described = metadata.parameters.map((parameter) => ({ ...parameter, ...required }));
-    // The configuration also checks all parameters of a container, whose variables may have any name.
-    const doubts =
-      agent.kind === 'container'
-        ? []
-        : [...doubtfulParameters({ ...metadata, parameters: described }, parameters)];
+    // The configuration also checks all parameters where some may have any name, as the variables of a container.
+    const doubts = declared?.some(prefixOf)
+      ? []
+      : [...doubtfulParameters({ ...metadata, parameters: described }, parameters)];
     const canValidate = metadata.actions.some((action) => action.name === 'validate-all');
     if (doubts.length === 0 && canValidate) {
       const operation = this.#operation(instanceId('.check'), agent, parameters, 'validate-all');

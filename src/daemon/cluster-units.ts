@@ -2,9 +2,9 @@ import { cloneShapeOf, isBound } from '../model/clone-shape.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { gateNumber } from '../model/gate-number.ts';
 import { instanceId, type ResourceId } from '../model/ids.ts';
+import { fullUnitOf, unitOf } from '../model/kinds/kinds.ts';
 import { isKept } from '../model/lease-lost.ts';
 import { allPrimitives } from '../model/resources.ts';
-import { unitName } from '../model/unit-name.ts';
 import type { GatedUnit } from '../runtime/resources/systemd.ts';
 
 /** The systemd units of a configuration, with the gates that bound their starts on a node. */
@@ -15,11 +15,12 @@ export function clusterUnits(
   if (config === undefined) return [];
   const gates = new Map<string, GatedUnit['gate']>();
   for (const { id, agent } of allPrimitives(config)) {
-    if (agent.kind !== 'systemd') continue;
+    const unit = unitOf(agent);
+    if (unit === undefined) continue;
     const shape = cloneShapeOf(config, id);
     const instance = instanceId(shape === undefined ? id : `${id}:0`);
     const gate = isBound(instance, shape) ? gateNumber(incarnation, isKept(config, id)) : undefined;
-    gates.set(agent.unit, gates.get(agent.unit) ?? gate);
+    gates.set(unit, gates.get(unit) ?? gate);
   }
   return [...gates].map(([unit, gate]) => ({ unit, gate }));
 }
@@ -31,6 +32,6 @@ export function resourcesOfUnit(
 ): readonly ResourceId[] {
   if (config === undefined) return [];
   return allPrimitives(config)
-    .filter(({ agent }) => agent.kind === 'systemd' && unitName(agent.unit) === unit)
+    .filter(({ agent }) => fullUnitOf(agent) === unit)
     .map(({ id }) => id);
 }

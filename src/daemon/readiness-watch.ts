@@ -3,12 +3,12 @@ import type { NodeInput } from '../core/node/node-io.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
+import { fullUnitOf } from '../model/kinds/kinds.ts';
 import { onFailOf } from '../model/on-fail.ts';
 import { type Lack, type Listening, listeningIn } from '../model/readiness/lacks.ts';
 import type { Need } from '../model/readiness/needs.ts';
 import { needsOn } from '../model/readiness/node-needs.ts';
 import { allPrimitives, primitiveById } from '../model/resources.ts';
-import { unitName } from '../model/unit-name.ts';
 import type { Device } from '../runtime/gate/devices.ts';
 import { journal } from '../runtime/journal.ts';
 import { findLacks } from '../runtime/readiness/find-lacks.ts';
@@ -138,9 +138,7 @@ function listeningOf(
   const lasting = listeners.filter(({ address }) => portOf(address) < EPHEMERAL_PORT);
   const byHolder = Map.groupBy(lasting, ({ holder }) => holder);
   return allPrimitives(config).flatMap(({ id: resource, agent }) => {
-    const own = running.has(resource)
-      ? byHolder.get(agent.kind === 'systemd' ? unitName(agent.unit) : resource)
-      : undefined;
+    const own = running.has(resource) ? byHolder.get(fullUnitOf(agent) ?? resource) : undefined;
     return own === undefined
       ? []
       : [{ resource, addresses: sortedTexts(new Set(own.map(({ address }) => address))) }];

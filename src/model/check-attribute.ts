@@ -1,9 +1,10 @@
 import type { ClusterConfig, PrimitiveConfig } from './config.ts';
+import { kindOf } from './kinds/kinds.ts';
 import { allPrimitives } from './resources.ts';
 
 /** The attribute of its node to which a check reports `ok` or `failed`; undefined: it is no such check. */
 export function attributeOfCheck({ agent, parameters }: PrimitiveConfig): string | undefined {
-  return agent.kind === 'check' ? parameters.attribute : undefined;
+  return kindOf(agent).attribute?.(parameters);
 }
 
 /** The checks of a configuration by the attribute that they set. */

@@ -1,6 +1,7 @@
 import type { CloneShape } from './clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from './config.ts';
 import type { ResourceId } from './ids.ts';
+import { kindOf } from './kinds/kinds.ts';
 import { settingsOf } from './resource-settings.ts';
 
 /**
@@ -23,7 +24,7 @@ export function isOnlyDemoted(
   shape: CloneShape | undefined,
 ): boolean {
   const { onLeaseLost } = config.options;
-  if (onLeaseLost === 'keep' || agent.kind !== 'ocf') return false;
+  if (onLeaseLost === 'keep' || !kindOf(agent).hasRoles) return false;
   if (shape === undefined || shape.promoted === 0 || shape.unique) return false;
   return (settingsOf(config, id).onLeaseLost ?? onLeaseLost) === 'demote';
 }

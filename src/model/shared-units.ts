@@ -1,8 +1,8 @@
 import type { ClusterConfig } from './config.ts';
 import type { LateProblem } from './config-file/problem-at.ts';
 import type { ResourceId } from './ids.ts';
+import { kindOf } from './kinds/kinds.ts';
 import { allPrimitives } from './resources.ts';
-import { unitName } from './unit-name.ts';
 
 type Resources = Pick<ClusterConfig, 'resources'>;
 
@@ -18,8 +18,8 @@ export interface SharedUnit {
 export function sharedUnits(config: Resources): readonly SharedUnit[] {
   const firsts = new Map<string, ResourceId>();
   return allPrimitives(config).flatMap(({ id, agent }) => {
-    if (agent.kind !== 'systemd' && agent.kind !== 'lsb') return [];
-    const unit = agent.kind === 'systemd' ? unitName(agent.unit) : agent.script;
+    const unit = kindOf(agent).service?.(agent);
+    if (unit === undefined) return [];
     const first = firsts.get(unit) ?? id;
     firsts.set(unit, first);
     return first === id ? [] : [{ resource: id, first, unit }];

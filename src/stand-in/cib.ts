@@ -1,6 +1,7 @@
 import type { LocalReport } from '../api/requests.ts';
 import { type AgentSpec, agentName } from '../model/agent-spec.ts';
 import type { MetaConfig, ResourceConfig } from '../model/config.ts';
+import { kindOf } from '../model/kinds/kinds.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { pacemakerName } from './attribute-names.ts';
 import { attributesAt } from './attribute-places.ts';
@@ -97,10 +98,7 @@ function metaValues({ targetRole, managed, maintenance, priority }: MetaConfig):
 
 /** Agents that Pacemaker does not have get the class `holdfast`. */
 function agentValues(agent: AgentSpec): Values {
-  if (agent.kind === 'ocf') return { class: 'ocf', provider: agent.provider, type: agent.type };
-  if (agent.kind === 'systemd') return { class: 'systemd', type: agent.unit };
-  if (agent.kind === 'lsb') return { class: 'lsb', type: agent.script };
-  return { class: 'holdfast', type: agentName(agent) };
+  return kindOf(agent).inPacemaker?.(agent) ?? { class: 'holdfast', type: agentName(agent) };
 }
 
 /** A set of names and values; none if it would be empty. */

@@ -7,6 +7,7 @@ import type { StatusReport } from '../../api/requests.ts';
 import type { Forecast } from '../../forecast/forecast.ts';
 import { readAddressList } from '../../model/address-list.ts';
 import { isExclusive, nodeId } from '../../model/ids.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import { primitivesOf } from '../../model/resources.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
 import { safeText } from '../../screen/safe-text.ts';
@@ -115,7 +116,7 @@ function watchTargets(
     .map(({ name }) => name);
   const addresses = status.resources
     .flatMap(primitivesOf)
-    .filter(({ id, agent }) => agent.kind === 'address' && there.includes(id))
+    .filter(({ id, agent }) => kindOf(agent).setsAddresses && there.includes(id))
     .flatMap(({ parameters }) => readAddressList(parameters.ip ?? ''))
     .map((text) => text.split('/')[0] ?? text);
   return addresses.slice(0, TARGETS_MAX).map((host) => ({ host, port: undefined }));

@@ -7,6 +7,7 @@ import { explained } from '../../explain/explain.ts';
 import { explainNodes, type NodeVerdict } from '../../explain/explain-nodes.ts';
 import { INFINITY_SCORE, type ResourceConfig } from '../../model/config.ts';
 import { resourceId } from '../../model/ids.ts';
+import { unitOf } from '../../model/kinds/kinds.ts';
 import type { Candidate, Placement } from '../../model/plan.ts';
 import { lackNotices, lacksAbout, type NodeLack } from '../../model/readiness/lacks.ts';
 import { reasonText } from '../../model/reason-text.ts';
@@ -100,10 +101,8 @@ export default class Why extends ClusterCommand {
 }
 
 function resourceOfUnit(status: StatusReport, name: string): string | undefined {
-  const short = (unit: string): string => unit.replace(/\.service$/, '');
-  return allPrimitives(status).find(
-    ({ agent }) => agent.kind === 'systemd' && short(agent.unit) === short(name),
-  )?.id;
+  const short = (unit: string | undefined): string | undefined => unit?.replace(/\.service$/, '');
+  return allPrimitives(status).find(({ agent }) => short(unitOf(agent)) === short(name))?.id;
 }
 
 function withRepair(answer: WhyAnswer, status: StatusReport): WhyAnswer {

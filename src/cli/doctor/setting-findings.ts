@@ -5,6 +5,7 @@ import { warmStandbyFault } from '../../model/config-file/check-warm-standby.ts'
 import { durationText, spanText } from '../../model/duration.ts';
 import { settingOfRule } from '../../model/feature-model.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import { nodesThatMayRun } from '../../model/may-run.ts';
 import { listText } from '../../model/reason-text.ts';
 import { allPrimitives, resourceById } from '../../model/resources.ts';
@@ -124,11 +125,7 @@ function timeFindings(
 function monitorFindings(config: ClusterConfig): readonly Finding[] {
   const primitives = allPrimitives(config);
   const rates = primitives
-    // Native monitors start no program.
-    .filter(({ agent }) => agent.kind !== 'address' && agent.kind !== 'process')
-    .filter(
-      ({ agent, parameters }) => agent.kind !== 'container' || parameters.health !== undefined,
-    )
+    .filter(({ agent, parameters }) => !kindOf(agent).hasLightMonitor?.(parameters))
     .flatMap(({ operations }) => operations.monitors.map(({ intervalMs }) => 1000 / intervalMs));
   const rate = rates.reduce((sum, each) => sum + each, 0);
   const found: Finding[] = [];
@@ -216,7 +213,7 @@ const clouds = /^(?:Amazon EC2|Google|Microsoft Corporation|Alibaba Cloud|Oracle
 
 function cloudFindings(config: ClusterConfig, hosts: Examination['hosts']): readonly Finding[] {
   const cloud = hosts.map(({ checkUp }) => checkUp.vendor ?? '').find((name) => clouds.test(name));
-  const address = allPrimitives(config).find(({ agent }) => agent.kind === 'address');
+  const address = allPrimitives(config).find(({ agent }) => kindOf(agent).setsAddresses);
   if (cloud === undefined || address === undefined) return [];
   const text = `the nodes run in ${cloud}: its network may ignore gratuitous ARP, so that ${address.id} is not reachable after a failover`;
   const fix =

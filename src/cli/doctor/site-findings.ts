@@ -1,6 +1,7 @@
 import { lacksThatMatter } from '../../api/readiness-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { type SiteView, siteViews } from '../../api/site-views.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import { listText } from '../../model/reason-text.ts';
 import { allPrimitives } from '../../model/resources.ts';
 import type { Finding } from './finding.ts';
@@ -53,7 +54,7 @@ function distanceFindings(sites: readonly SiteView[], { self }: StatusReport): r
 
 function addressFindings(sites: readonly SiteView[], status: StatusReport): readonly Finding[] {
   const lacks = lacksThatMatter(status);
-  const addresses = allPrimitives(status).filter(({ agent }) => agent.kind === 'address');
+  const addresses = allPrimitives(status).filter(({ agent }) => kindOf(agent).setsAddresses);
   return addresses.flatMap(({ id }) => {
     const unable = new Set(
       lacks.filter(({ resources }) => resources.includes(id)).map(({ node }) => node),

@@ -1,4 +1,5 @@
 import { addMs, earliest, type Instant } from '../../base/instant.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation } from '../../model/operation.ts';
 
 /** An operation that takes longer mostly waits, but not for the processor, so it does not slow down others. */
@@ -27,14 +28,14 @@ export class Pace {
   }
 
   hasRoom({ agent, action }: Operation, operationsMax: number): boolean {
-    if (agent.kind === 'address' || urgent.includes(action)) return true;
+    if (kindOf(agent).isInstant || urgent.includes(action)) return true;
     if (this.#beginnings.size < operationsMax) return true;
     this.#isFull = true;
     return false;
   }
 
   begun({ id, agent }: Operation, now: Instant): void {
-    if (agent.kind !== 'address') this.#beginnings.set(id, addMs(now, BEGINNING_MS));
+    if (!kindOf(agent).isInstant) this.#beginnings.set(id, addMs(now, BEGINNING_MS));
   }
 
   ended(id: number): void {

@@ -2,6 +2,7 @@ import type { Topic } from '../../api/declared/declaration.ts';
 import type { HeartView } from '../../core/membership/heart-protocol.ts';
 import type { FeaturePort, Port, PortAround, PortMessage } from '../../daemon/port.ts';
 import { type NodeId, primitiveOf } from '../../model/ids.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation } from '../../model/operation.ts';
 import { allPrimitives } from '../../model/resources.ts';
 import type { MemberStatus } from '../../model/status.ts';
@@ -61,7 +62,7 @@ class AnnouncePort implements Port {
 
   /** A node of a pair that has continued alone gives its copy up without a join, and after the rest of the group has stopped. */
   finished({ agent, action, mayOverlap }: Operation): void {
-    if (agent.kind !== 'address' || action !== 'stop' || !mayOverlap || !this.#isPair) return;
+    if (!kindOf(agent).setsAddresses || action !== 'stop' || !mayOverlap || !this.#isPair) return;
     for (const node of this.#others()) this.#ask(node, true);
   }
 
@@ -110,7 +111,7 @@ class AnnouncePort implements Port {
     const state = this.#around.state();
     const primitives = state.config === undefined ? [] : allPrimitives(state.config);
     const floating = new Set(
-      primitives.filter(({ agent }) => agent.kind === 'address').map(({ id }) => id),
+      primitives.filter(({ agent }) => kindOf(agent).setsAddresses).map(({ id }) => id),
     );
     return this.#others().filter(
       (node) =>

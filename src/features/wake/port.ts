@@ -2,6 +2,7 @@ import type { FeaturePort, Port, PortAround, PortMessage } from '../../daemon/po
 import { readAddressList } from '../../model/address-list.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { allPrimitives } from '../../model/resources.ts';
 import { journal } from '../../runtime/journal.ts';
@@ -54,7 +55,7 @@ class WakePort implements Port {
 
   finished(operation: Operation, { status, exitCode }: OperationResult): void {
     const { instance, agent, action, parameters } = operation;
-    if (agent.kind !== 'address' || action === 'validate-all') return;
+    if (!kindOf(agent).setsAddresses || action === 'validate-all') return;
     // The copies of a clone have the same address, each with connections that live.
     if (String(primitiveOf(instance)) !== instance) return;
     // The end of a lease removes addresses without a stop, so each start is a takeover.
@@ -86,10 +87,10 @@ class WakePort implements Port {
     if (config === this.#config || config === undefined) return;
     this.#config = config;
     const primitives = allPrimitives(config);
-    this.#hasPublishedPorts = primitives.some(
-      ({ agent, parameters }) => agent.kind === 'container' && parameters.ports !== undefined,
+    this.#hasPublishedPorts = primitives.some(({ agent, parameters }) =>
+      kindOf(agent).publishesPorts?.(parameters),
     );
-    const floating = primitives.filter(({ agent }) => agent.kind === 'address');
+    const floating = primitives.filter(({ agent }) => kindOf(agent).setsAddresses);
     const configured = new Set(floating.flatMap(({ parameters }) => addressesIn(parameters)));
     this.#share.keepOnly((address) => wakesClients(config, level) && configured.has(address));
   }

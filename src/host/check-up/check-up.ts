@@ -7,6 +7,7 @@ import { isLargeCluster } from '../../model/cluster-size.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { floatingAddresses } from '../../model/config-file/check-addresses.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
+import { unitOf } from '../../model/kinds/kinds.ts';
 import { networkOf } from '../../model/networks.ts';
 import { architectureOf, localManager } from '../../model/package-manager/managers.ts';
 import type { MemberAddress, MemberStatus } from '../../model/status.ts';
@@ -172,7 +173,7 @@ async function unitState({
   const { allPrimitives } = await import('../../model/resources.ts');
   const present = config();
   const primitives = present === undefined ? [] : allPrimitives(present);
-  const units = primitives.flatMap(({ agent }) => (agent.kind === 'systemd' ? [agent.unit] : []));
+  const units = primitives.flatMap(({ agent }) => unitOf(agent) ?? []);
   const isEnabled = async (unit: string): Promise<boolean> =>
     (await runProgram(['systemctl', 'is-enabled', '--', unit])).stdout.trim() === 'enabled';
   const isActive = async (unit: string): Promise<boolean> =>

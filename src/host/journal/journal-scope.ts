@@ -1,7 +1,7 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { fullUnitOf } from '../../model/kinds/kinds.ts';
 import { allPrimitives, primitivesOf, resourceById } from '../../model/resources.ts';
-import { unitName } from '../../model/unit-name.ts';
 
 /** The unit of the node itself: heart, agent, and the resource agents that it runs. */
 export const ownUnit = 'holdfast.service';
@@ -29,9 +29,7 @@ export function journalScope(
   const ids = new Set(primitives.map(({ id }) => id));
   const own = [...new Set(instances)].filter((instance) => ids.has(primitiveOf(instance)));
   return {
-    units: primitives.flatMap(({ agent }) =>
-      agent.kind === 'systemd' ? [unitName(agent.unit)] : [],
-    ),
+    units: primitives.flatMap(({ agent }) => fullUnitOf(agent) ?? []),
     identifiers: [...new Set([...ids, ...own])].map((name) => `holdfast/${name}`),
     names: resource === undefined ? undefined : [resource, ...ids],
   };

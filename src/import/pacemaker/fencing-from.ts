@@ -8,6 +8,7 @@ import {
 import { secretPattern } from '../../model/config-file/read-fencing.ts';
 import { type FenceDevice, fenceDefaults, noFencing } from '../../model/fencing.ts';
 import { nodeId } from '../../model/ids.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import { partsOf } from '../../model/resource-settings.ts';
 import { ruleNames } from '../../model/rule-names.ts';
 import { fenceDeviceSettings } from '../../model/settings/fencing.ts';
@@ -50,7 +51,7 @@ export function withFencing(config: ClusterConfig, from: FencingFrom): ClusterCo
     return others.length === 0 ? [] : [[tag, others] as const];
   });
   const templates = Object.entries(config.templates ?? {}).filter(
-    ([, { agent }]) => agent.kind !== 'fence',
+    ([, { agent }]) => kindOf(agent).fenceAgent === undefined,
   );
   const named = new Set([...left, ...[...templates, ...tags].map(([name]) => name)]);
   const rules = config.rules.filter((rule) => isKept(rule, named, from));
@@ -80,7 +81,7 @@ function protectedOptions(
 }
 
 function isDevice(resource: ResourceConfig): resource is PrimitiveConfig {
-  return resource.kind === 'primitive' && resource.agent.kind === 'fence';
+  return resource.kind === 'primitive' && kindOf(resource.agent).fenceAgent !== undefined;
 }
 
 function fencePrimitives(resources: readonly ResourceConfig[]): readonly PrimitiveConfig[] {
@@ -124,7 +125,7 @@ function deviceFrom(
   from: FencingFrom,
 ): FenceDevice | undefined {
   const place = from.notes.at(from.index.get(id), 'fencing', 'devices', id);
-  const type = agent.kind === 'fence' ? agent.type : '';
+  const type = kindOf(agent).fenceAgent?.(agent) ?? '';
   const leaveOut = (why: string): undefined => {
     from.notes.at(from.index.get(id), 'fencing').leftOut(`${id}: ${why}`);
     return undefined;

@@ -17,7 +17,7 @@ export type NodeAddresses = readonly {
 
 /** The parameters in which an agent takes a floating address, and its device. */
 function parametersOf(agent: AgentSpec): KnownAgent['address'] {
-  return kindOf(agent).floatingIps ? ['ip', 'device'] : knownAgent(agentName(agent))?.address;
+  return kindOf(agent).setsAddresses ? ['ip', 'device'] : knownAgent(agentName(agent))?.address;
 }
 
 /** An address that a resource moves from node to node. */

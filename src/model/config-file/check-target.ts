@@ -2,6 +2,7 @@
 
 import { cloneShapeOf } from '../clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../config.ts';
+import { kindOf } from '../kinds/kinds.ts';
 import { allPrimitives } from '../resources.ts';
 import { floatingAddresses } from './check-addresses.ts';
 
@@ -43,7 +44,8 @@ export function checkTarget(
 
 function isServer(primitive: PrimitiveConfig): boolean {
   return (
-    primitive.agent.kind !== 'check' && floatingAddresses({ resources: [primitive] }).length === 0
+    !kindOf(primitive.agent).onlyChecks &&
+    floatingAddresses({ resources: [primitive] }).length === 0
   );
 }
 
@@ -52,8 +54,8 @@ function namesOf(primitive: PrimitiveConfig): readonly string[] {
   const { id, agent, parameters } = primitive;
   if (!isServer(primitive))
     return floatingAddresses({ resources: [primitive] }).map(({ address }) => address);
-  if (agent.kind === 'systemd') return [id, agent.unit.replace(/\.service$/, '')];
-  if (agent.kind === 'ocf') return [id, agent.type];
+  const word = kindOf(agent).word?.(agent);
+  if (word !== undefined) return [id, word];
   const program = /^\s*(?:\S*\/)?(\S+)/.exec(parameters.command ?? '')?.[1];
   return program === undefined || /^(?:ba|da)?sh$/.test(program) ? [id] : [id, program];
 }

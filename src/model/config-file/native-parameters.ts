@@ -88,7 +88,7 @@ export function normalParameters(agent: AgentSpec, parameters: Texts): Texts {
 /** Refuses fence devices in the list of resources, with their right place. */
 export function checkFenceAgents(resources: readonly ResourceConfig[], root: Place): void {
   for (const { id, agent } of resources.flatMap(primitivesOf)) {
-    if (agent.kind !== 'fence') continue;
+    if (kindOf(agent).fenceAgent === undefined) continue;
     const hint = 'move it to `fencing: devices:`';
     root.in('resources', id, 'agent').add('a fence device cannot be a resource', hint);
   }

@@ -7,6 +7,7 @@ import { attributeTests, canBe } from '../condition-outcomes.ts';
 import { conditionText } from '../condition-text.ts';
 import type { ClusterConfig, PrimitiveConfig, Rule } from '../config.ts';
 import type { ResourceId } from '../ids.ts';
+import { kindOf } from '../kinds/kinds.ts';
 import { primitivesNamed } from '../primitives-named.ts';
 import { relationsOf } from '../relations.ts';
 import { placedWith, stoppedWith } from '../stopped-with.ts';
@@ -140,7 +141,7 @@ function waitsForOwnCheck(config: ClusterConfig, rule: Rule): Found | undefined 
   );
   const checks = needed
     .flatMap(({ primary }) => primitivesNamed(config, primary))
-    .filter((item) => item.agent.kind === 'check' && attributeOfCheck(item) === undefined);
+    .filter((item) => kindOf(item.agent).onlyChecks && attributeOfCheck(item) === undefined);
   return checks
     .map((check) => stopsTarget(config, check, stoppedWith({ ...config, rules: [rule] }, [check])))
     .find((found) => found?.isEvident === true);

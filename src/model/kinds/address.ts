@@ -42,5 +42,5 @@ export const address: ResourceKind<AgentSpecs['address']> = {
   expiresInKernel: true,
   isInstant: true,
   hasLightMonitor: () => true,
-  floatingIps: ({ ip = '' }) => ip,
+  setsAddresses: true,
 };

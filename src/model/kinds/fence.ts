@@ -25,4 +25,5 @@ export const fence: ResourceKind<AgentSpecs['fence']> = {
     'logfile',
   ],
   installed: ({ type }) => ({ what: type, program: type }),
+  fenceAgent: ({ type }) => type,
 };

@@ -78,14 +78,16 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
   readonly onlyChecks?: true;
   /** The attribute of its node to which it reports `ok` or `failed`. */
   attribute?(parameters: Texts): string | undefined;
-  /** The floating addresses that the heart sets for it, as `readAddressList` reads them. */
-  floatingIps?(parameters: Texts): string;
+  /** It puts the addresses in its parameter `ip` on the network of its node, on `device` if that is given. */
+  readonly setsAddresses?: true;
   /** Whether it has a network namespace of its own, so that the sockets of the host only reserve its ports. */
   hasOwnNetwork?(parameters: Texts): boolean;
   /** Whether NAT takes connections from ports of the host to it. */
   publishesPorts?(parameters: Texts): boolean;
   /** Advice for a command in the setting `health`, which runs on the node; undefined: the command is fine. */
   healthHint?(line: string): string | undefined;
+  /** The fence agent, if it is a fence device. Only simulations of imported configurations have those as resources. */
+  fenceAgent?(agent: Agent): string;
   /** The agent as Pacemaker names it in a CIB; absent: Pacemaker does not have it. */
   inPacemaker?(agent: Agent): Texts;
 }

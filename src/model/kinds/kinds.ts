@@ -2,6 +2,7 @@ import { sortedBy } from '../../base/order.ts';
 import * as registry from '../../features/kinds.ts';
 import type { AgentMetadata } from '../agent-metadata.ts';
 import type { AgentSpec } from '../agent-spec.ts';
+import { unitName } from '../unit-name.ts';
 import { address } from './address.ts';
 import { check } from './check.ts';
 import { fence } from './fence.ts';
@@ -37,6 +38,12 @@ export function kindOf(agent: AgentSpec): ResourceKind {
 /** The systemd unit that runs a resource, as the configuration names it. */
 export function unitOf(agent: AgentSpec): string | undefined {
   return kindOf(agent).unit?.(agent);
+}
+
+/** The same as systemd names it: `nginx.service`. */
+export function fullUnitOf(agent: AgentSpec): string | undefined {
+  const unit = unitOf(agent);
+  return unit === undefined ? undefined : unitName(unit);
 }
 
 /** The metadata of an agent that does not describe itself; undefined for those that do. */

@@ -4,10 +4,10 @@ import { attributeTests } from '../condition-outcomes.ts';
 import { type ClusterConfig, INFINITY_SCORE, type PrimitiveConfig, type Rule } from '../config.ts';
 import { featureModels } from '../feature-model.ts';
 import type { NodeId, ResourceId } from '../ids.ts';
+import { fullUnitOf, kindOf, resourceKinds } from '../kinds/kinds.ts';
 import { relationsOf } from '../relations.ts';
 import { parametersOn } from '../resource-settings.ts';
 import { allPrimitives, primitivesOf } from '../resources.ts';
-import { unitName } from '../unit-name.ts';
 import { isWarm, serversOf } from '../warm-standby.ts';
 import type { Listening } from './lacks.ts';
 import { type Need, needsOf } from './needs.ts';
@@ -45,7 +45,9 @@ export function needsOn(config: ClusterConfig, facts: NodeFacts): readonly Need[
     ...primitive,
     parameters: parametersOn(primitive, node, attributes),
   }));
-  const mounts = primitives.flatMap(mountOf);
+  const mounts = primitives.flatMap(
+    ({ agent, parameters }) => kindOf(agent).mountPoint?.(parameters, agent) ?? [],
+  );
   const ports = portsOf(config, facts.listening);
   const apart = apartFrom(config, names);
   const holders = new Map(primitives.map((primitive) => [primitive.id, holderNames(primitive)]));
@@ -74,7 +76,8 @@ function isCertain(
   mounts: readonly string[],
 ): boolean {
   if (kind === 'agent' || kind === 'unit' || kind === 'port') return true;
-  if (kind === 'image' || kind === 'container-dns' || kind === 'controller') return true;
+  // No other resource brings what a runner checks.
+  if (resourceKinds.some(({ needKinds }) => needKinds?.includes(kind))) return true;
   if (kind === 'address') return !isPrepared || device === undefined;
   if (kind === 'program' && (!what.includes('/') || systemPath.test(what))) return true;
   if (isPrepared) return false;
@@ -83,21 +86,10 @@ function isCertain(
   return what.startsWith('/') && !isMounted && !passingPath.test(what);
 }
 
-/** The directory on which a resource mounts a file system, with a final slash. */
-function mountOf({ agent, parameters }: PrimitiveConfig): readonly string[] {
-  if (agent.kind === 'systemd' && agent.unit.endsWith('.mount')) {
-    return [
-      `/${agent.unit.slice(0, -'.mount'.length).replaceAll('-', '/').replaceAll('\\x2d', '-')}/`,
-    ];
-  }
-  const isMount = agent.kind === 'ocf' && agent.type === 'Filesystem';
-  return isMount && parameters.directory ? [parameters.directory.replace(/\/*$/, '/')] : [];
-}
-
 /** The names under which the processes of a resource hold a port. */
 function holderNames({ id, agent }: PrimitiveConfig): readonly string[] {
-  if (agent.kind !== 'systemd') return [id];
-  const unit = unitName(agent.unit);
+  const unit = fullUnitOf(agent);
+  if (unit === undefined) return [id];
   return [id, unit, unit.replace(/\.service$/, '.socket')];
 }
 
@@ -186,7 +178,7 @@ function preparedByOthers(config: ClusterConfig, names: Names): ReadonlySet<Reso
     for (const id of names(primary)) add(followers, id, ...names(dependent));
   }
   const bringing = allPrimitives(config).filter(
-    ({ agent }) => agent.kind !== 'address' && agent.kind !== 'check',
+    ({ agent }) => !kindOf(agent).setsAddresses && !kindOf(agent).onlyChecks,
   );
   return reachedFrom(
     bringing.map(({ id }) => id),

@@ -1,5 +1,6 @@
 import { readAddressList } from '../../model/address-list.ts';
 import { type ClusterConfig, defaultNode } from '../../model/config.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import { networkOf } from '../../model/networks.ts';
 import { allPrimitives } from '../../model/resources.ts';
 import type { Fault } from './fault.ts';
@@ -17,7 +18,7 @@ export function floatingFaults(
     ({ node }) => (config.nodes[node] ?? defaultNode).role !== 'witness',
   );
   return allPrimitives(config).flatMap(({ id, agent, parameters }): readonly Fault[] => {
-    if (agent.kind !== 'address') return [];
+    if (!kindOf(agent).setsAddresses) return [];
     const list = readAddressList(parameters.ip ?? '');
     const taken = typeof list === 'string' ? [] : takenFaults(id, list, hosts);
     // With a device in the configuration the host needs no network there.

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { sortedTexts } from '../../base/order.ts';
+import { nativeAgents } from '../../model/kinds/kinds.ts';
 import { isProgram, UserPaths } from '../user-paths/user-paths.ts';
 
 /** Where agents of each class are on this host. */
@@ -34,10 +35,7 @@ export async function findAgents(places: AgentPlaces = agentPlaces): Promise<rea
     ...places.pluginDirectories.map(agentsIn),
   ]);
   return [
-    'address',
-    'check',
-    'container',
-    'process',
+    ...nativeAgents,
     ...ofOcf,
     ...sortedTexts(ofLsb.map((name) => `lsb:${name}`)),
     ...sortedTexts(new Set(plugins.flat().map((name) => `check:${name}`))),

@@ -4,16 +4,15 @@ import type { ConnectionFacts, ConnectionNeeds } from '../../core/node/node-io.t
 import type { AgentMetadata } from '../../model/agent-metadata.ts';
 import type { AgentSpec } from '../../model/agent-spec.ts';
 import type { InstanceId } from '../../model/ids.ts';
-import { declaredMetadata } from '../../model/kinds/kinds.ts';
+import { declaredMetadata, kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { Device } from '../gate/devices.ts';
 import type { Cell, Gate } from '../gate/gate.ts';
-import { journal } from '../journal.ts';
 import { HangingPathError, UserPaths } from '../user-paths/user-paths.ts';
 import { AddressAgent, type HeartAddresses } from './address-agent.ts';
-import { AgentLog, withProgramError } from './agent-log.ts';
 import { type CheckOptions, Checks } from './check.ts';
 import { pause, tidyOutput } from './command.ts';
+import { coreRunners, type KindRunner } from './core-runners.ts';
 import type { AgentPlaces } from './find-agents.ts';
 import { KnownServices } from './known-services.ts';
 import { LateRunner } from './late-runner.ts';
@@ -21,7 +20,6 @@ import { Launcher } from './launcher.ts';
 import { type LifeEvent, LifeWatch } from './life-watch.ts';
 import { LsbAgents } from './lsb.ts';
 import { OcfAgents } from './ocf.ts';
-import { startByAgent } from './ocf-start.ts';
 import { OperationLog, type OperationTrace } from './operation-log.ts';
 import { Processes } from './processes.ts';
 import { ocf, result } from './result.ts';
@@ -65,11 +63,8 @@ export class Resources {
   readonly #gate: Gate;
   readonly #launcher: Launcher;
   readonly #outputDirectory: string;
-  readonly #ocf: OcfAgents;
-  readonly #lsb: LsbAgents;
   readonly #processes: Processes;
-  readonly #late: ReadonlyMap<string, LateRunner>;
-  readonly #checks: Checks;
+  readonly #runners: ReadonlyMap<string, KindRunner>;
   readonly #addresses: AddressAgent;
   readonly #systemd: SystemdUnits;
   readonly #life: LifeWatch;
@@ -77,7 +72,6 @@ export class Resources {
   readonly #unnamed = new Set<InstanceId>();
   readonly #services: KnownServices;
   readonly #log = new OperationLog();
-  readonly #agentLog = new AgentLog(journal);
   readonly #underWay = new Map<number, AbortController>();
   readonly #turns = new Turns();
 
@@ -93,11 +87,18 @@ export class Resources {
     this.#gate = gate;
     this.#outputDirectory = outputDirectory;
     removeStaleOutput(outputDirectory, gate);
-    this.#ocf = new OcfAgents({ gate, launcher, outputDirectory, node, ...found, ...commands });
-    this.#lsb = new LsbAgents({ gate, launcher, outputDirectory, ...found });
+    const ocfAgents = new OcfAgents({
+      gate,
+      launcher,
+      outputDirectory,
+      node,
+      ...found,
+      ...commands,
+    });
+    const scripts = new LsbAgents({ gate, launcher, outputDirectory, ...found });
     const stateDirectory = join(runDirectory, 'checks');
     const { onVerdict = () => {} } = options;
-    this.#checks = new Checks({
+    const checks = new Checks({
       gate,
       launcher,
       outputDirectory,
@@ -109,8 +110,6 @@ export class Resources {
     this.#processes = new Processes({ gate, launcher, recordDirectory, outputDirectory });
     const onExited = (instance: InstanceId, detail: string): void =>
       onEvent({ kind: 'exited', instance, detail });
-    const around = { gate, launcher, node, runDirectory, outputDirectory, onExited };
-    this.#late = new Map(featureRunners.map((it) => [it.kind, new LateRunner(it, around)]));
     this.#addresses = new AddressAgent({
       node,
       launcher,
@@ -129,6 +128,20 @@ export class Resources {
       permitDirectory: join(runDirectory, 'units'),
       ...found,
     });
+    const core = coreRunners({
+      addresses: this.#addresses,
+      checks,
+      scripts,
+      ocfAgents,
+      processes: this.#processes,
+      units: this.#systemd,
+      hasLeftovers: (instance) => this.#hasLeftovers(instance),
+    });
+    const around = { gate, launcher, node, runDirectory, outputDirectory, onExited };
+    this.#runners = new Map<string, KindRunner>([
+      ...featureRunners.map((it) => [it.kind, new LateRunner(it, around)] as const),
+      ...Object.entries(core),
+    ]);
     this.#services = new KnownServices(options.helperMs);
     this.#life = new LifeWatch((event, ageMs) => {
       this.#services.ended(event.instance, ageMs);
@@ -150,7 +163,7 @@ export class Resources {
     const abort = new AbortController();
     this.#underWay.set(operation.id, abort);
     // Addresses need no process, and a hundred of them should be set immediately.
-    if (operation.agent.kind === 'address') this.#begin(operation, abort.signal, done);
+    if (kindOf(operation.agent).isInstant) this.#begin(operation, abort.signal, done);
     else this.#turns.add(() => this.#begin(operation, abort.signal, done));
   }
 
@@ -166,7 +179,7 @@ export class Resources {
 
   /** An operation will follow soon: begins slow preparations that change nothing. */
   prepare(operation: Operation): void {
-    if (operation.agent.kind === 'address') this.#addresses.prepare(operation);
+    this.#runnerOf(operation.agent).prepare?.(operation);
   }
 
   /** The newest operation of that kind that this process has carried out for an instance. */
@@ -176,12 +189,10 @@ export class Resources {
 
   #remember(operation: Operation, result: OperationResult): void {
     const { instance, action, agent } = operation;
-    const environment = agent.kind === 'ocf' ? this.#ocf.environment(operation, agent) : {};
+    const runner = this.#runnerOf(agent);
+    const environment = runner.environment?.(operation, agent) ?? {};
     this.#log.add({ instance, action, atMs: Date.now(), environment, result });
-    // A parameter check of people has its answer on their screen.
-    if (agent.kind === 'ocf' && action !== 'validate-all') {
-      this.#agentLog.ended(operation, result.stderr);
-    }
+    runner.ended?.(operation, result);
   }
 
   /** Where a traced operation writes its steps; only root can read them, because they contain each secret. */
@@ -200,13 +211,7 @@ export class Resources {
    */
   async #watch(operation: Operation): Promise<void> {
     const { instance, agent } = operation;
-    // These report the end of their instances by themselves.
-    if (
-      agent.kind === 'address' ||
-      agent.kind === 'systemd' ||
-      this.#late.get(agent.kind)?.reportsEnds
-    )
-      return;
+    if (this.#runnerOf(agent).reportsEnds) return;
     const main = await this.#mainProcess(operation);
     const cells = this.#gate.cellsOf(instance).filter((cell) => cell.name.startsWith('start-'));
     const isInside = cells.some((cell) => cell.processes().length > 0);
@@ -229,7 +234,7 @@ export class Resources {
 
   unwatch(instance: InstanceId): void {
     this.#life.unwatch(instance);
-    for (const runner of this.#late.values()) runner.unwatch(instance);
+    for (const runner of this.#runners.values()) runner.unwatch?.(instance);
   }
 
   /** Reports from now on whether this host has the connections that floating addresses need. */
@@ -263,9 +268,8 @@ export class Resources {
 
   /** Parameters and advice of an agent, or why they cannot be known. */
   async metadata(agent: AgentSpec): Promise<AgentMetadata | OperationResult> {
-    return agent.kind === 'ocf'
-      ? await this.#ocf.metadata(agent)
-      : (declaredMetadata(agent) ?? result('done', ocf.error, 'unknown agent'));
+    const own = await this.#runnerOf(agent).metadata?.(agent);
+    return own ?? declaredMetadata(agent) ?? result('done', ocf.error, 'unknown agent');
   }
 
   /**
@@ -273,7 +277,7 @@ export class Resources {
    * systemd units. To be sent to the heart before the first operation on the instance.
    */
   async controlGroups(agent: AgentSpec): Promise<readonly string[]> {
-    return agent.kind === 'systemd' ? await this.#systemd.controlGroups(agent.unit) : [];
+    return (await this.#runnerOf(agent).controlGroups?.(agent)) ?? [];
   }
 
   /**
@@ -287,23 +291,19 @@ export class Resources {
   close(): void {
     for (const abort of this.#underWay.values()) abort.abort();
     this.#life.close();
-    for (const runner of this.#late.values()) runner.close();
-    this.#addresses.close();
-    this.#systemd.close();
+    for (const runner of this.#runners.values()) runner.close?.();
     this.#launcher.close();
   }
 
   async #perform(operation: Operation, signal: AbortSignal): Promise<OperationResult> {
-    const { action, instance } = operation;
+    const { action, instance, agent } = operation;
     if (action === 'stop' || action === 'kill') this.unwatch(instance);
     if (action === 'kill') return await this.#kill(operation);
-    const answer = await this.#dispatch(operation, signal);
+    const runner = this.#runnerOf(agent);
+    const answer = await runner.perform(operation, signal, agent);
     const { exitCode, status } = answer;
     const works = status === 'done' && working.includes(exitCode);
-    if (action === 'start' && !works && ['ocf', 'lsb'].includes(operation.agent.kind)) {
-      this.#agentLog.startFailed(instance, answer);
-      return withProgramError(answer);
-    }
+    if (action === 'start' && !works) return runner.startFailed?.(instance, answer) ?? answer;
     if (action === 'stop' && works) {
       this.#systemd.abandon(this.#gate.releaseUnits(instance));
       return await this.#endLeftovers(operation, answer);
@@ -332,44 +332,14 @@ export class Resources {
   /** Kills the processes of an instance. Only its agent knows its other parts. */
   #kill(operation: Operation): Promise<OperationResult> {
     const { agent } = operation;
-    if (agent.kind === 'systemd') return this.#systemd.perform(operation, agent.unit);
-    return this.#endLeftovers(operation, result('done', ocf.ok, 'killed'));
+    return (
+      this.#runnerOf(agent).kill?.(operation, agent) ??
+      this.#endLeftovers(operation, result('done', ocf.ok, 'killed'))
+    );
   }
 
-  #dispatch(operation: Operation, signal: AbortSignal): Promise<OperationResult> {
-    const { agent } = operation;
-    switch (agent.kind) {
-      case 'ocf': {
-        const perform = (next: Operation): Promise<OperationResult> =>
-          this.#ocf.perform(next, agent, signal);
-        if (operation.action !== 'start') return perform(operation);
-        const hasLeftovers = (): boolean => this.#hasLeftovers(operation.instance);
-        return startByAgent(operation, { perform, hasLeftovers, signal });
-      }
-      case 'lsb':
-        return this.#lsb.perform(operation, agent.script, signal);
-      case 'check':
-        return this.#checks.perform(operation, agent.program, signal);
-      case 'process':
-        return this.#processes.perform(operation, signal);
-      case 'address':
-        return this.#addresses.perform(operation, signal);
-      case 'systemd':
-        return this.#systemd.perform(operation, agent.unit, signal);
-      case 'fence':
-        return Promise.resolve(
-          result(
-            'not-installed',
-            ocf.notInstalled,
-            'fence devices run where `fencing:` names them',
-          ),
-        );
-      default:
-        return (
-          this.#late.get(agent.kind)?.perform(operation, signal) ??
-          Promise.reject(new Error('unknown agent'))
-        );
-    }
+  #runnerOf(agent: AgentSpec): KindRunner {
+    return this.#runners.get(kindOf(agent).name) ?? noRunner;
   }
 
   /**
@@ -404,13 +374,17 @@ export class Resources {
   }
 
   async #mainProcess({ instance, agent, parameters }: Operation): Promise<number | undefined> {
-    if (agent.kind === 'process') return this.#processes.mainProcess(instance);
+    const runner = this.#runnerOf(agent);
+    if (runner.mainProcess !== undefined) return await runner.mainProcess(instance);
     const file = parameters.pidfile ?? parameters.pid_file ?? parameters.pid;
     if (!file?.startsWith('/')) return undefined;
     const text = (await new UserPaths(pidFileMs).read(file).then(String, () => '')).trim();
     return /^\d+$/.test(text) ? Number(text) : undefined;
   }
 }
+
+/** For a kind that only a newer version has. */
+const noRunner: KindRunner = { perform: () => Promise.reject(new Error('unknown agent')) };
 
 /** The codes of an instance that works, also with something to complain of. */
 const working: readonly number[] = [ocf.ok, ocf.promoted, ocf.degraded, ocf.degradedPromoted];

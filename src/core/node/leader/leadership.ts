@@ -2,6 +2,7 @@ import { addMs, earliest, type Instant } from '../../../base/instant.ts';
 import type { Command } from '../../../model/command.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import { allPrimitives } from '../../../model/resources.ts';
 import { SAVED_FORMAT } from '../../../model/saved-state.ts';
 import type { RaftConfiguration } from '../../raft/entry.ts';
@@ -278,11 +279,11 @@ export class Decisions {
  * of them must not wait for the log in between.
  */
 function quickOf({ state: { config } }: NodeContext): (instance: InstanceId) => boolean {
-  const addresses = new Set<ResourceId>();
+  const quick = new Set<ResourceId>();
   for (const { id, agent } of config === undefined ? [] : allPrimitives(config)) {
-    if (agent.kind === 'address') addresses.add(id);
+    if (kindOf(agent).isInstant) quick.add(id);
   }
-  return (instance) => addresses.has(primitiveOf(instance));
+  return (instance) => quick.has(primitiveOf(instance));
 }
 
 /** When many nodes start, a plan after each of their entries would keep the leader from all other work. */

@@ -7,6 +7,7 @@ import { detectMinMsOf, isLargeCluster } from '../../../model/cluster-size.ts';
 import { SELF_STOP_LEVEL } from '../../../model/command.ts';
 import { defaultOptions } from '../../../model/config.ts';
 import { type InstanceId, isExclusive, type NodeId } from '../../../model/ids.ts';
+import { unitOf } from '../../../model/kinds/kinds.ts';
 import type {
   GuardEntry,
   HeartPeer,
@@ -327,10 +328,11 @@ function unitEntries({ state, self }: Here): readonly GuardEntry[] {
   return [...names].filter(isExclusive).flatMap((instance) => {
     const definition = state.definition(instance, self);
     const outlives = definition !== undefined && beyondLease(definition) !== undefined;
-    if (definition?.agent.kind !== 'systemd' && !outlives) return [];
+    const unit = definition && unitOf(definition.agent);
+    if (unit === undefined && !outlives) return [];
     const entry: GuardEntry =
-      definition.agent.kind === 'systemd'
-        ? { instance, controlGroups: [`unit:${definition.agent.unit}`] }
+      unit !== undefined
+        ? { instance, controlGroups: [`unit:${unit}`] }
         : { instance, controlGroups: [], outlives: true };
     return [workOf(state, instance, self)?.isKept ? { ...entry, keeps: true } : entry];
   });

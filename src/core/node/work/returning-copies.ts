@@ -6,17 +6,19 @@
  */
 
 import { Basis } from '../../../base/basis.ts';
+import { checksByAttribute } from '../../../model/check-attribute.ts';
 import { cloneShapeOf, isBound } from '../../../model/clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { connectionAttributes, missingConnections } from '../../../model/connections.ts';
 import type { Happening } from '../../../model/event.ts';
 import { fitResources } from '../../../model/fitness.ts';
 import { type InstanceId, isExclusive, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import { loadAttribute, loadKinds } from '../../../model/load.ts';
 import type { OperationResult } from '../../../model/operation.ts';
 import { primitivesNamed } from '../../../model/primitives-named.ts';
 import { lacksAttribute, listensAttribute } from '../../../model/readiness/lacks.ts';
-import { allPrimitives, primitiveById, resourceById } from '../../../model/resources.ts';
+import { primitiveById, resourceById } from '../../../model/resources.ts';
 import { ruleNames } from '../../../model/rule-names.ts';
 import type { Order } from '../../../model/status.ts';
 import { weaknessAttribute } from '../../../model/weaknesses.ts';
@@ -70,7 +72,11 @@ export class ReturningCopies {
     if (isBound(instance, shape) || shape.notify || fitResources(config).has(primitive.id)) {
       return false;
     }
-    if (primitive.agent.kind === 'ocf' && hasAgentAttributes(config, last.attributes)) return false;
+    if (
+      kindOf(primitive.agent).setsAttributesAtStart &&
+      hasAgentAttributes(config, last.attributes)
+    )
+      return false;
     const events = state.eventsAfter(last.event, state.lastEvent - last.event);
     if (events.length < state.lastEvent - last.event) return false;
     const isMissed = restartCauses(config, primitive, shape.clone);
@@ -80,11 +86,10 @@ export class ReturningCopies {
 
 /** Whether a resource agent may have set one of these: it may do that only in its start. */
 function hasAgentAttributes(config: ClusterConfig, attributes: Attributes): boolean {
-  const checks = allPrimitives(config).filter(({ agent }) => agent.kind === 'check');
   const repeated = new Set([
     ...[lacksAttribute, listensAttribute, weaknessAttribute, ...loadKinds.map(loadAttribute)],
     ...Object.keys(connectionAttributes(missingConnections(attributes))),
-    ...checks.map(({ parameters }) => parameters.attribute),
+    ...checksByAttribute(config).keys(),
   ]);
   return Object.keys(attributes).some((name) => !repeated.has(name));
 }

@@ -10,6 +10,7 @@ import {
   type PrimitiveConfig,
   type ResourceConfig,
 } from '../../../model/config.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import {
   defaultApplies,
   defaultMetas,
@@ -76,7 +77,7 @@ export function agentInput(agent: AgentSpec | undefined): AgentInput {
     standard,
     provider,
     type,
-    isFenceDevice: agent?.kind === 'fence',
+    isFenceDevice: agent !== undefined && kindOf(agent).fenceAgent !== undefined,
     isConnection: standard === 'ocf' && provider === 'pacemaker' && type === 'remote',
   };
 }

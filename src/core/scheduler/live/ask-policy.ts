@@ -1,6 +1,7 @@
 import { type MissingConnection, missingConnections } from '../../../model/connections.ts';
 import { featureModels } from '../../../model/feature-model.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import type { Reason } from '../../../model/reason.ts';
 import { devicesToUnfence } from '../../../model/unfencing.ts';
@@ -419,7 +420,7 @@ function wishesOf(
   missing: readonly (readonly MissingConnection[])[],
 ): readonly BanInput[] {
   const [first] = unit.parts;
-  const addresses = unit.parts.filter(({ primitive }) => primitive.agent.kind === 'address');
+  const addresses = unit.parts.filter(({ primitive }) => kindOf(primitive.agent).setsAddresses);
   if (first === undefined || addresses.length === 0 || unit.clone !== undefined) return [];
   const here = new Set(
     addresses.flatMap(({ instances }) => instances.flatMap((instance) => currentPlaces(instance))),

@@ -7,6 +7,7 @@
 import { conditionNames } from '../../../model/condition.ts';
 import { missingConnections } from '../../../model/connections.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import type { Reason } from '../../../model/reason.ts';
 import { localAt } from '../facts.ts';
@@ -105,7 +106,7 @@ function isLastResort(situation: Situation, { primitive }: Part, index: number):
   const isBanned = situation.limits.some(
     (limit) => limit.kind === 'ban' && limit.primitive === primitive.id && limit.node === id,
   );
-  if (isBanned || primitive.agent.kind !== 'address') return isBanned;
+  if (isBanned || !kindOf(primitive.agent).setsAddresses) return isBanned;
   return missingConnections(attributes).some(
     ({ state, resources }) => state === 'down' && (resources?.includes(primitive.id) ?? true),
   );

@@ -1,6 +1,6 @@
 import type { PrimitiveConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { unitName } from '../../../model/unit-name.ts';
+import { fullUnitOf, kindOf } from '../../../model/kinds/kinds.ts';
 import { covers, type Listening } from '../host/listening.ts';
 import { type ExposedPort, LASTING_MS, type Place, type PortNews, placeKey } from '../model.ts';
 import type { Service } from '../node/services.ts';
@@ -69,12 +69,12 @@ export class OwnPorts {
 }
 
 function isOf({ id, agent }: PrimitiveConfig, holder: string | undefined): boolean {
-  return holder === id || (agent.kind === 'systemd' && holder === unitName(agent.unit));
+  return holder === id || (holder !== undefined && holder === fullUnitOf(agent));
 }
 
 /** The socket of a published port only reserves it: NAT takes the connections to the container. */
 function waitingAt(sockets: readonly Listening[], { agent, parameters }: PrimitiveConfig): number {
-  if (agent.kind === 'container' && parameters.network !== 'host') return 0;
+  if (kindOf(agent).hasOwnNetwork?.(parameters)) return 0;
   return sockets.reduce((sum, { waiting }) => sum + waiting, 0);
 }
 

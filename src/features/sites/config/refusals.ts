@@ -1,5 +1,6 @@
 import { beyondLease } from '../../../model/beyond-lease.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import { mustRunOnce } from '../../../model/outlasting.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
 import { warmGroupOf } from '../../../model/warm-standby.ts';
@@ -40,7 +41,7 @@ function outliver(config: ClusterConfig, { primitive }: TicketUser): Refusal | u
     return because('a node may run it alone with overlap: allowed', 'remove overlap');
   }
   if (onLeaseLost === 'keep') return because('it has on-lease-lost: keep', 'remove on-lease-lost');
-  if (warmGroupOf(config, id) !== undefined && primitive.agent.kind !== 'address') {
+  if (warmGroupOf(config, id) !== undefined && !kindOf(primitive.agent).setsAddresses) {
     return because(
       'it runs without a lease with warm-standby',
       'give the ticket to the address alone',

@@ -1,5 +1,6 @@
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import type { ResourceId } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import { primitivesNamed } from '../../../model/primitives-named.ts';
 import { relationsOf } from '../../../model/relations.ts';
 import { promotedMaxOf } from '../../../model/resources.ts';
@@ -76,7 +77,7 @@ function findLongestStop(config: ClusterConfig, ticket: string): StopChain {
     const { stopTimeoutMs, demoteTimeoutMs = stopTimeoutMs } = operations;
     const demoteMs = promotedMaxOf(config, id) > 0 ? demoteTimeoutMs : 0;
     // The heart removes an address within milliseconds.
-    const isInstant = agent.kind === 'address' || users.get(id)?.isPromotedOnly === true;
+    const isInstant = kindOf(agent).isInstant || users.get(id)?.isPromotedOnly === true;
     const ms = demoteMs + (isInstant ? 0 : stopTimeoutMs);
     const chain = ms === 0 ? before : { ms: before.ms + ms, resources: [...before.resources, id] };
     chains.set(id, chain);
