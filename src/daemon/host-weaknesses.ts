@@ -12,7 +12,11 @@ export interface WeakHost {
 }
 
 /** One check for each protection that a host may not allow. */
-const checks: readonly ((host: WeakHost) => Weakness | undefined)[] = [realTime, selfReset];
+const checks: readonly ((host: WeakHost) => Weakness | undefined)[] = [
+  realTime,
+  selfReset,
+  controlGroups,
+];
 
 /** What `status` reports as weaker on this host. It changes only with a restart of holdfast. */
 export function hostWeaknesses(host: WeakHost): readonly Weakness[] {
@@ -38,6 +42,15 @@ function selfReset({ environment }: WeakHost): Weakness | undefined {
     kind: 'no-reset',
     text: `holdfast cannot reset the host (${why}): a process that cannot be killed may still run after a takeover`,
     fix: `set ${resetVariable} to a command that ends the host, or use fencing (holdfast help protection)`,
+  };
+}
+
+function controlGroups({ gate }: WeakHost): Weakness | undefined {
+  if (gate.kind === 'control-groups') return undefined;
+  return {
+    kind: 'no-control-groups',
+    text: 'holdfast cannot make control groups: a service that starts through `su -` or forks very fast may still run after a takeover, and containers cannot start',
+    fix: 'mount /sys/fs/cgroup (version 2) writable for holdfast, then systemctl restart holdfast; or use systemd units as resources, or fencing',
   };
 }
 

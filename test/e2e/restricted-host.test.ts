@@ -41,6 +41,7 @@ it('runs resources in a user namespace, says what is weaker, and passes the chec
   const texts = async (): Promise<string> => (await weaknesses()).map(({ text }) => text).join();
   await expect.poll(texts, soon).toContain('on alpha, heartbeats have no real-time priority');
   expect(await texts()).toContain('cannot reset the host (/run/lab/sysrq cannot be written)');
+  expect(await texts()).toContain('on alpha, holdfast cannot make control groups');
   const create = ['resource', 'create', 'job', 'process', 'command=/bin/sleep 1000', '--wait'];
   await host.execOrThrow([...container, command, ...create]);
   const check = await host.exec([...container, command, 'check']);

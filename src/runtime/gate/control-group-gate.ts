@@ -12,7 +12,8 @@ import {
   removeEmptyBelow,
   writeControl,
 } from './control-group.ts';
-import type { Descendants, Trace } from './descendants.ts';
+import { type Descendants, startsNothing } from './descendants.ts';
+import { EscapedCell } from './escaped-cell.ts';
 import {
   type Cell,
   type Gate,
@@ -23,7 +24,7 @@ import {
   ordinaryLimits,
   type PutDownSignal,
 } from './gate.ts';
-import { describeProcess, readText, signalProcess } from './proc.ts';
+import { describeProcess, readText } from './proc.ts';
 import { putDownProcess } from './put-down-process.ts';
 import { markedBySlack } from './timer-slack.ts';
 
@@ -294,9 +295,6 @@ class ControlGroupCell implements Cell {
   }
 }
 
-/** Operations that leave nothing behind. A mark for each would fill the log of a host that keeps an audit. */
-const startsNothing = /^(?:monitor|validate-all|meta-data|ready)-/;
-
 const refusal = `{ echo '${gateShutText}' >&2; exit ${gateShutCode}; }`;
 /** `$0` is the file that takes the process in. */
 const enterLine = `echo 0 >"$0" || ${refusal}`;
@@ -307,47 +305,4 @@ export function cellFileName(
   name: string,
 ): string {
   return `${placeName(gate)},${instance},${name}`;
-}
-
-/** The processes of an instance that were moved out of its cells. */
-class EscapedCell implements Cell {
-  readonly name = 'escaped';
-  readonly gate: undefined;
-  readonly eventsFile: undefined;
-  readonly fileName: string;
-  readonly instance: InstanceId;
-  readonly #descendants: Descendants;
-  readonly #inside: () => readonly number[];
-
-  /** @param inside the processes that are where they should be */
-  constructor(instance: InstanceId, descendants: Descendants, inside: () => readonly number[]) {
-    this.instance = instance;
-    this.fileName = `escaped,${instance}`;
-    this.#descendants = descendants;
-    this.#inside = inside;
-  }
-
-  /** No process can enter it, because it was found and not created. */
-  enter(): readonly [string, ...string[]] {
-    return ['false'];
-  }
-
-  processes(): readonly number[] {
-    return this.#outside(this.#descendants.of(this.#isMeant));
-  }
-
-  kill(): void {
-    for (const pid of this.processes()) signalProcess(pid, 'SIGKILL');
-  }
-
-  remove(): boolean {
-    return this.#outside(this.#descendants.tidy(this.#isMeant)).length === 0;
-  }
-
-  #outside(found: readonly number[]): readonly number[] {
-    const inside = new Set(this.#inside());
-    return found.filter((pid) => !inside.has(pid));
-  }
-
-  readonly #isMeant = ({ instance }: Trace): boolean => instance === this.instance;
 }

@@ -16,6 +16,9 @@ export interface Trace {
   readonly session: string;
 }
 
+/** Operations that leave nothing behind. A mark for each would fill the log of a host that keeps an audit. */
+export const startsNothing: RegExp = /^(?:monitor|validate-all|meta-data|ready)-/;
+
 /** The variable in the environment of the operation's processes: its trace, without the session, and the way to its gate. */
 const traceVariable = 'HOLDFAST_OPERATION';
 const gateVariable = 'HOLDFAST_GATE';

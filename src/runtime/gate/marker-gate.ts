@@ -11,6 +11,8 @@ import {
   writeControl,
 } from './control-group.ts';
 import { cellFileName } from './control-group-gate.ts';
+import { type Descendants, startsNothing } from './descendants.ts';
+import { EscapedCell } from './escaped-cell.ts';
 import {
   type Cell,
   type Gate,
@@ -35,7 +37,7 @@ import { putDownProcess } from './put-down-process.ts';
 const marksPerGate = 2 ** 21;
 
 /**
- * Gates without control groups, for an ordinary user: directories, and a mark that processes inherit.
+ * Gates without control groups, for an ordinary user or a read-only hierarchy: directories, and a mark that processes inherit.
  *
  * The mark is the soft limit on file locks (RLIMIT_LOCKS), which Linux has ignored since 2.4. It is kept through fork,
  * exec and setsid, daemons do not reset it, and every user can read it in `/proc/PID/limits`. A launcher first sets the
@@ -44,16 +46,18 @@ const marksPerGate = 2 ** 21;
  * is shut or is found.
  *
  * Weaker than control groups: processes are killed one by one, so a process that forks faster than `/proc` can be read
- * survives longer. A program that sets this limit itself, or runs as another user, is not found. A search takes about
- * 30 µs for each process of the host.
+ * survives longer. su(1) and runuser(1) reset the limit, so such processes are found only as `Descendants`: in a user
+ * namespace by their environment, which `su -` clears. A search takes about 30 µs for each process of the host.
  */
 export class MarkerGate implements Gate {
   readonly kind = 'marked-processes';
   readonly containerScope: undefined;
   readonly #root: string;
+  readonly #descendants: Descendants | undefined;
 
   /** @param root directory for the gates, in memory and cleared at boot (`/run`) */
-  constructor(root: string) {
+  constructor(root: string, descendants?: Descendants) {
+    this.#descendants = descendants;
     this.#root = root;
     mkdirSync(join(root, 'shared'), { recursive: true, mode: 0o700 });
   }
@@ -72,7 +76,7 @@ export class MarkerGate implements Gate {
     controlGroups: readonly string[],
   ): readonly string[] {
     this.#shut(gate);
-    for (const pid of markedProcesses(gate)) putDownProcess(pid, signal);
+    for (const pid of this.#processes(gate)) putDownProcess(pid, signal);
     for (const group of controlGroups) {
       if (signal === 'kill') {
         writeControl(group, 'cgroup.freeze', '1');
@@ -86,7 +90,14 @@ export class MarkerGate implements Gate {
 
   left(gate: GateNumber, controlGroups: readonly string[]): readonly string[] {
     const outside = controlGroups.filter(isPopulated).flatMap(processesBelow);
-    return [...markedProcesses(gate), ...outside].map(describeProcess);
+    return [...this.#processes(gate), ...outside].map(describeProcess);
+  }
+
+  #processes(gate: GateNumber): readonly number[] {
+    // In this order, because a launcher has left its trace before it can lose its limit.
+    const marked = markedProcesses(gate);
+    const descendants = this.#descendants?.of(({ place }) => place === gateName(gate)) ?? [];
+    return [...new Set([...marked, ...descendants])];
   }
 
   gates(): readonly number[] {
@@ -99,29 +110,33 @@ export class MarkerGate implements Gate {
     const above = join(this.#directory(gate), instance);
     const directory = join(above, name);
     if (!makeGroup(above) || !makeGroup(directory)) return undefined;
-    return new MarkerCell(directory, gate, instance);
+    return new MarkerCell(directory, gate, instance, this.#descendants);
   }
 
   cellsOf(instance: InstanceId): readonly Cell[] {
     const places: (GateNumber | undefined)[] = [undefined, ...this.gates()];
     return places.flatMap((gate) => {
       const above = join(this.#directory(gate), instance);
-      return list(above).map((name) => new MarkerCell(join(above, name), gate, instance));
+      return list(above).map(
+        (name) => new MarkerCell(join(above, name), gate, instance, this.#descendants),
+      );
     });
   }
 
-  /** The mark is found wherever a process is, so none is outside its cell. */
-  escaped(): undefined {
-    return undefined;
+  escaped(instance: InstanceId): Cell | undefined {
+    if (this.#descendants === undefined) return undefined;
+    const cell = new EscapedCell(instance, this.#descendants, () =>
+      this.cellsOf(instance).flatMap((inside) => inside.processes()),
+    );
+    return cell.remove() ? undefined : cell;
   }
 
-  hasUnits(): boolean {
-    return false;
+  hasUnits(instance: InstanceId): boolean {
+    return this.#descendants?.hasUnits((trace) => trace.instance === instance) ?? false;
   }
 
-  /** Units have no mark. */
-  releaseUnits(): readonly string[] {
-    return [];
+  releaseUnits(instance: InstanceId): readonly string[] {
+    return this.#descendants?.releaseUnits((trace) => trace.instance === instance) ?? [];
   }
 
   instances(): readonly InstanceId[] {
@@ -156,8 +171,15 @@ class MarkerCell implements Cell {
   readonly eventsFile: string | undefined = undefined;
   readonly #directory: string;
   readonly #mark: number;
+  readonly #descendants: Descendants | undefined;
 
-  constructor(directory: string, gate: GateNumber | undefined, instance: InstanceId) {
+  constructor(
+    directory: string,
+    gate: GateNumber | undefined,
+    instance: InstanceId,
+    descendants: Descendants | undefined,
+  ) {
+    this.#descendants = descendants;
     this.#directory = directory;
     this.gate = gate;
     this.instance = instance;
@@ -166,8 +188,12 @@ class MarkerCell implements Cell {
     this.#mark = markOf(gate) + (textHash(`${instance}/${this.name}`) % marksPerGate);
   }
 
-  enter(argv: readonly string[]): readonly [string, ...string[]] {
-    return ['/bin/sh', '-c', enterScript, this.#directory, String(this.#mark), ...argv];
+  enter(argv: readonly string[], isMarked: boolean = true): readonly [string, ...string[]] {
+    const openPath = this.gate === undefined ? undefined : join(this.#directory, '../..');
+    const isTraced = isMarked && !startsNothing.test(this.name);
+    const mark = isTraced ? this.#descendants?.mark(this.fileName, openPath) : undefined;
+    const script = [enterLine, mark ?? '', ordinaryLimits, 'shift; exec "$@"'].join('\n');
+    return ['/bin/sh', '-c', script, this.#directory, String(this.#mark), ...argv];
   }
 
   processes(): readonly number[] {
@@ -189,12 +215,8 @@ class MarkerCell implements Cell {
   }
 }
 
-/** `$0` is the cell's directory, `$1` its mark. */
-const enterScript = [
-  `ulimit -S -w "$1" && [ -d "$0" ] || { echo '${gateShutText}' >&2; exit ${gateShutCode}; }`,
-  ordinaryLimits,
-  'shift; exec "$@"',
-].join('\n');
+/** `$0` is the cell's directory, `$1` its mark. The option of dash is `-w`, that of bash and BusyBox `-x`. */
+const enterLine = `{ ulimit -S -w "$1" 2>/dev/null || ulimit -S -x "$1"; } && [ -d "$0" ] || { echo '${gateShutText}' >&2; exit ${gateShutCode}; }`;
 
 function markOf(gate: GateNumber | undefined): number {
   const incarnation = gate === undefined ? -1 : Math.abs(gate);

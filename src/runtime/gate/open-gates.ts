@@ -15,7 +15,12 @@ export function openGates(
   environment: Readonly<Record<string, string | undefined>> = process.env,
 ): Gate {
   const root = findControlGroupRoot(environment);
-  if (root === undefined) return new MarkerGate(join(runDirectory, 'gate'));
-  const descendants = new Descendants(join(runDirectory, 'operations'));
-  return new ControlGroupGate(root, descendants, containerScopeBeside(root));
+  const descendants = (): Descendants => new Descendants(join(runDirectory, 'operations'));
+  if (root !== undefined)
+    return new ControlGroupGate(root, descendants(), containerScopeBeside(root));
+  // Only root can start processes as other users.
+  return new MarkerGate(
+    join(runDirectory, 'gate'),
+    process.getuid?.() === 0 ? descendants() : undefined,
+  );
 }

@@ -1,9 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { instanceId } from '../../../src/model/ids.ts';
 import { type Cell, type Gate, gateShutCode } from '../../../src/runtime/gate/gate.ts';
+import { processStat } from '../../../src/runtime/gate/proc.ts';
 import {
   clearGate,
   foreignGroup,
@@ -152,6 +153,24 @@ for (const { kind, make } of gateKinds()) {
       gate.putDown(5, 'term', []);
       await until(() => gate.putDown(5, 'kill', []).length === 0);
       await until(() => gate.left(5, []).length === 0);
+    });
+
+    test('a daemon that su has given new limits ends with the gate', async () => {
+      gate.open(5);
+      const script = 'prlimit --locks=unlimited setsid sleep 1000 & echo $! >"$0"';
+      const pidFile = join(directory.path, 'pid');
+      const cell = opened(gate.makeCell(5, web, 'start-1'));
+      expect(await exitOf(enter(cell, 'sh', '-c', script, pidFile))).toBe(0);
+      const pid = Number(readFileSync(pidFile, 'utf8'));
+      await until(() => processStat(pid)?.name === 'sleep');
+      expect(gate.left(5, [])).toHaveLength(1);
+      await until(() => gate.putDown(5, 'kill', []).length === 0);
+    });
+
+    test('the launcher also works where /bin/sh is bash', async () => {
+      gate.open(5);
+      const [, ...words] = opened(gate.makeCell(5, web, 'start-1')).enter(['true']);
+      expect(await exitOf(spawn('bash', ['--posix', ...words]))).toBe(0);
     });
 
     test('a moved daemon is found for its instance alone, by a later run of the agent too', async () => {

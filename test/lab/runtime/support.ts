@@ -38,7 +38,8 @@ export function gateKinds(): {
 }[] {
   const marker = {
     kind: 'marked processes',
-    make: (path: string) => new MarkerGate(join(path, 'gate')),
+    make: (path: string) =>
+      new MarkerGate(join(path, 'gate'), new Descendants(join(path, 'operations'))),
   };
   const root = findControlGroupRoot(process.env);
   if (root === undefined) return [marker];
