@@ -443,7 +443,7 @@ export class Agent {
       case 'operate': {
         const { operation } = effect;
         return this.#ports.prepare(operation, () =>
-          this.#resources.perform(operation, (result) => {
+          this.#resources.perform({ ...operation, level: this.#machine.state.level }, (result) => {
             this.#driver.feed({ kind: 'operation-done', operation: operation.id, result });
             this.#ports.finished(operation, result);
           }),

@@ -53,6 +53,8 @@ export interface Operation {
   readonly checkLevel?: number;
   /** The file for the trace of a shell agent, if the user asked for one. */
   readonly traceFile?: string;
+  /** The feature level of the cluster; the agent process adds it. */
+  readonly level?: number | undefined;
 }
 
 export interface OperationResult {

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { StatusProblem } from '../../src/api/status-problem.ts';
+import { podmanChoice, podmanPackages } from '../e2e/services/podman-choice.ts';
 import type { Host } from '../lab/host.ts';
 import { cutOff } from './cut-off.ts';
 import { config, holdfast, MachineCluster, TestPackages, until } from './machine-cluster.ts';
@@ -48,9 +49,15 @@ describe('a container whose node is cut off from all others', () => {
 
   beforeAll(async () => {
     const { deb } = await packages.current();
-    // Not crun: it fails where it may not raise the limit of locked memory, as in many containers.
-    const debian = ['podman', 'runc', 'busybox-static'];
-    cluster = await MachineCluster.up('containers', deb, { packages: debian }, patientConfig);
+    const { release } = podmanChoice();
+    // The crun of Debian 12 fails where it may not raise the limit of locked memory, as in many containers.
+    const debian = release === 'trixie' ? podmanPackages : ['podman', 'runc', 'busybox-static'];
+    cluster = await MachineCluster.up(
+      'containers',
+      deb,
+      { release, packages: debian },
+      patientConfig,
+    );
     for (const host of cluster.lab.hosts) await host.execOrThrow(['sh', '-c', prepareHost]);
   });
   afterAll(async () => {
@@ -59,7 +66,7 @@ describe('a container whose node is cut off from all others', () => {
   });
 
   test('stops before another node starts it, with --cgroups=split', async () => {
-    await expectStopsFirst(cluster, configWith(podman(' --cgroups=split --pids-limit=-1')), signs);
+    await expectStopsFirst(cluster, configWith(podman(' --cgroups=split')), signs);
   });
 
   test('stops also after podman has restarted it by hand', async () => {
@@ -67,12 +74,7 @@ describe('a container whose node is cut off from all others', () => {
       const service = { command: 'conmon', restart: 'podman restart box' };
       await restartByHand(cluster, owner, service, () => isInGate(owner));
     };
-    await expectStopsFirst(
-      cluster,
-      configWith(podman(' --cgroups=split --pids-limit=-1')),
-      signs,
-      restart,
-    );
+    await expectStopsFirst(cluster, configWith(podman(' --cgroups=split')), signs, restart);
   });
 
   test('stops before another node starts it, as a unit of podman generate systemd', async () => {
@@ -84,6 +86,26 @@ describe('a container whose node is cut off from all others', () => {
     const parameters = `image: box, pull: never, network: host, stop-signal: KILL, command: "${command}"`;
     await expectStopsFirst(cluster, configWith(`agent: container, with: { ${parameters} }`), signs);
     expect(await holdfast(cluster.running, 'logs', '--resource', 'box')).toContain('box is up');
+  });
+
+  test('has no timer of podman for the health check of its image', async () => {
+    const build = `printf 'FROM box\\nHEALTHCHECK --interval=1s CMD ["true"]\\n' |
+      podman build --quiet --pull=never --format docker -t checked -f - /srv/image/bin`;
+    const { lab, running } = cluster;
+    for (const host of lab.hosts) await host.execOrThrow(['sh', '-c', build]);
+    const parameters =
+      'image: checked, network: host, stop-signal: KILL, command: sleep 71719, health: image';
+    await running.writeFile(
+      '/srv/service.yaml',
+      configWith(`agent: container, with: { ${parameters} }`),
+    );
+    await holdfast(running, 'apply', '-f', '/srv/service.yaml', '--wait');
+    expect(await Promise.all(lab.hosts.map(isInGate))).toContain(true);
+    for (const host of lab.hosts) {
+      expect(await host.execOrThrow(['systemctl', 'list-timers', '--all', '--full'])).not.toMatch(
+        /[\da-f]{64}/,
+      );
+    }
   });
 
   test('runs on two nodes without --cgroups=split, as apply and status warn', async () => {
@@ -114,5 +136,5 @@ describe('a container whose node is cut off from all others', () => {
 async function isInGate(host: Host): Promise<boolean> {
   const script = 'cat "/proc/$(pgrep -x -f "sleep 71719")/cgroup"';
   const { stdout } = await host.exec(['sh', '-c', script]);
-  return stdout.includes('/holdfast.service/');
+  return stdout.includes('/holdfast-containers.scope/holdfast/');
 }

@@ -3,8 +3,7 @@ import type { Socket } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { GateNumber } from '../../model/gate-number.ts';
-import type { InstanceId } from '../../model/ids.ts';
-import { heartLevelVariable, nodeLevel } from '../../model/version.ts';
+import type { Operation } from '../../model/operation.ts';
 import { journal } from '../journal.ts';
 import { programPath } from '../run-program.ts';
 import {
@@ -16,7 +15,7 @@ import {
 } from './control-group.ts';
 import type { Cell, Gate } from './gate.ts';
 
-/** The feature level from which the heart kills the cells in the scope. */
+/** Below this feature level a downgrade could bring a heart that does not kill the cells in the scope. */
 const SCOPE_LEVEL = 15;
 const holderName = 'holder';
 const scopeMs = 5000;
@@ -33,11 +32,10 @@ let holder: Promise<ChildProcess | undefined> | undefined;
 export async function makeContainerCell(
   gate: Gate,
   number: GateNumber | undefined,
-  instance: InstanceId,
-  name: string,
+  operation: Operation,
 ): Promise<Cell | undefined> {
-  const isInScope = await holdContainerScope(gate);
-  const cell = gate.makeCell(number, instance, name, isInScope);
+  const isInScope = await holdContainerScope(gate, operation);
+  const cell = gate.makeCell(number, operation.instance, `start-${operation.id}`, isInScope);
   if (cell?.eventsFile === undefined) return cell;
   // From the root of the gates down to the instance. The runtime of the container does the same for the cell.
   for (const up of ['../../../..', '../../..', '../..']) {
@@ -52,9 +50,11 @@ export function controllersIn({ eventsFile }: Cell): readonly string[] {
 }
 
 /** Has systemd make the scope for containers, unless it exists. False: their cells lie among the others. */
-export async function holdContainerScope({ containerScope }: Gate): Promise<boolean> {
-  const isKnownToHeart = nodeLevel(process.env[heartLevelVariable]) >= SCOPE_LEVEL;
-  if (containerScope === undefined || !isKnownToHeart) return false;
+export async function holdContainerScope(
+  { containerScope }: Gate,
+  { level = 1 }: Operation,
+): Promise<boolean> {
+  if (containerScope === undefined || level < SCOPE_LEVEL) return false;
   const asked = holder;
   if (isRunning(await asked)) return true;
   if (holder === asked) holder = startHolder(containerScope);

@@ -90,15 +90,11 @@ export class OcfAgents {
     if ('status' in secrets) return secrets;
     const { gate, outputDirectory } = this.#options;
     const isEndedInGate = operation.demotable === true && gate.kind !== 'control-groups';
-    const place = [
-      isEndedInGate ? operation.incarnation : gateOf(operation),
-      operation.instance,
-      `${operation.action}-${operation.id}`,
-    ] as const;
-    const startsContainer = operation.action === 'start' && makesContainers(agent);
-    const cell = startsContainer
-      ? await makeContainerCell(gate, ...place)
-      : gate.makeCell(...place);
+    const number = isEndedInGate ? operation.incarnation : gateOf(operation);
+    const cell =
+      operation.action === 'start' && makesContainers(agent)
+        ? await makeContainerCell(gate, number, operation)
+        : gate.makeCell(number, operation.instance, `${operation.action}-${operation.id}`);
     if (cell === undefined) return gateShut();
     // Beside the operation; most often known since the probe, so that no start takes longer for it.
     const reloadable = reportsReloadable(operation) ? this.#reloadable(agent) : undefined;

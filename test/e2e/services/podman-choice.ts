@@ -26,8 +26,8 @@ export const podmanPackages: readonly string[] = [
 ];
 
 /** The podman that tests of containers use: `HOLDFAST_PODMAN`. */
-export function podmanChoice(): PodmanChoice {
-  const { HOLDFAST_PODMAN: name = 'bookworm' } = process.env;
+export function podmanChoice(usual: DebianRelease = 'bookworm'): PodmanChoice {
+  const { HOLDFAST_PODMAN: name = usual } = process.env;
   const choice = choices[name];
   if (choice !== undefined) return choice;
   throw new Error(`HOLDFAST_PODMAN must be one of ${Object.keys(choices).join(', ')}`);

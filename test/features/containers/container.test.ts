@@ -102,6 +102,7 @@ describe('the parameters of a container', () => {
     expect(needs.map(({ kind, what }) => `${kind} ${what}`)).toEqual([
       'program podman',
       'image a',
+      'program conntrack',
       'file /srv/a',
       'port 0.0.0.0:8080',
     ]);

@@ -33,8 +33,16 @@ import { UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import { type ContainerSpec, isNamedNetwork, readContainer } from '../model/container.ts';
 import { noControllerText } from '../model/limits.ts';
 import { ContainerFiles, type ContainerRecord } from './container-files.ts';
-import { causeInOutput, type ExitPlace, exitCodeOf, exitText, KILLED_CODE } from './end-cause.ts';
+import {
+  causeInOutput,
+  type ExitPlace,
+  exitCodeOf,
+  exitText,
+  KILLED_CODE,
+  wasOutOfMemory,
+} from './end-cause.ts';
 import { isRunning, watchEnd } from './end-watch.ts';
+import { Forwarding } from './forwarding.ts';
 import { containerLogPath } from './log-file.ts';
 import { Networks, releaseNameServer } from './networks.ts';
 import {
@@ -78,6 +86,7 @@ const conmonMs = 20_000;
 export class Containers {
   readonly #options: ContainersOptions;
   readonly #networks = new Networks();
+  readonly #forwarding = new Forwarding();
   readonly #watches = new Map<InstanceId, () => void>();
   /** The instances whose end is a failure. */
   readonly #reported = new Set<InstanceId>();
@@ -88,8 +97,6 @@ export class Containers {
   /** Takes over the containers of an earlier run of the agent, and removes those that have ended meanwhile. */
   constructor(options: ContainersOptions) {
     this.#options = options;
-    // Now, so that no takeover waits for systemd.
-    void holdContainerScope(options.gate);
     mkdirSync(options.recordDirectory, { recursive: true, mode: 0o700 });
     for (const instance of readdirSync(options.recordDirectory).map(instanceId)) {
       const record = this.#files(instance).record();
@@ -118,12 +125,17 @@ export class Containers {
   close(): void {
     for (const close of this.#watches.values()) close();
     this.#reported.clear();
+    this.#forwarding.close();
   }
 
   async #answer(operation: Operation, signal: AbortSignal): Promise<OperationResult> {
     const { action } = operation;
+    // From the first probe on, so that no takeover waits for systemd.
+    if (operation.meta.interval === '0') void holdContainerScope(this.#options.gate, operation);
     if (action === 'stop') return await this.#stop(operation, signal);
-    if (action === 'monitor') return await this.#monitor(operation, signal);
+    if (action === 'monitor') {
+      return this.#forwarding.judged(operation, await this.#monitor(operation, signal));
+    }
     if (action !== 'start' && action !== 'validate-all') {
       return result('done', ocf.unimplemented, `the agent container has no operation ${action}`);
     }
@@ -159,6 +171,7 @@ export class Containers {
       record = run;
     }
     this.#watch(instance, record);
+    await this.#forwarding.follow(instance, record, written, this.#files(instance).directory);
     this.#failures.delete(instance);
     for (let tryMs = firstTryMs(check); ; tryMs = Math.max(tryMs, 2 * (Date.now() - sinceMs))) {
       const limits = {
@@ -199,12 +212,7 @@ export class Containers {
     await this.#remove(instance);
     const trouble = isNamedNetwork(spec.network) && (await this.#networks.ensure(spec.network));
     if (trouble) return result('done', ocf.error, trouble);
-    const cell = await makeContainerCell(
-      gate,
-      gateOf(operation),
-      instance,
-      `start-${operation.id}`,
-    );
+    const cell = await makeContainerCell(gate, gateOf(operation), operation);
     if (cell === undefined) return gateShut();
     const controllers = controllersIn(cell);
     const lacking = spec.limits.find(({ controller }) => !controllers.includes(controller));
@@ -299,6 +307,14 @@ export class Containers {
     this.#reported.add(instance);
     const runs = `container ${containerName(instance)} runs`;
     const definition = definitionOf(operation);
+    if (typeof definition !== 'string') {
+      void this.#forwarding.follow(
+        instance,
+        record,
+        definition.spec,
+        this.#files(instance).directory,
+      );
+    }
     const isProbe = meta.interval === '0';
     if (isProbe || typeof definition === 'string' || definition.check === undefined) {
       return result('done', ocf.ok, runs);
@@ -326,12 +342,15 @@ export class Containers {
     const onEnd = async (): Promise<void> => {
       void this.#remove(instance);
       if (!this.#reported.has(instance)) return;
+      const memory = wasOutOfMemory(record) ? '; it was out of memory' : '';
       const code = await exitCodeOf(record);
       // A process that was killed from outside has no last words, so its recovery does not wait for them.
       const isKilled = code === undefined || code === KILLED_CODE;
       const wrote = isKilled ? '' : await this.#wrote(instance, undefined);
       const redactor = new Redactor(storedSecrets());
-      const detail = redactor.withoutValues(`the container ended${exitText(code)}${wrote}`);
+      const detail = redactor.withoutValues(
+        `the container ended${exitText(code)}${memory}${wrote}`,
+      );
       const isCurrent = this.#watches.get(instance) === close;
       if (isCurrent && this.#reported.delete(instance)) this.#options.onExited(instance, detail);
     };

@@ -31,6 +31,11 @@ export async function exitCodeOf({ id, exitDirectory }: ExitPlace): Promise<numb
   }
 }
 
+/** Whether the kernel has killed a process of the container for lack of memory. Its cell still knows that after its end. */
+export function wasOutOfMemory({ group }: ContainerRecord): boolean {
+  return /^oom_kill [1-9]/m.test(readText(join(group, '..', 'memory.events')) ?? '');
+}
+
 export function exitText(code: number | undefined): string {
   if (code === undefined) return '';
   return code === KILLED_CODE ? ', killed by SIGKILL' : `, exit code ${code}`;

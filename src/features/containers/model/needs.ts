@@ -30,6 +30,7 @@ export function containerNeeds(parameters: Texts): readonly Wanted[] {
     need('program', 'podman'),
     { ...need('image', image), mayPull: pull !== 'never' },
     ...(aliases.length === 0 ? [] : [need('container-dns', 'aardvark-dns')]),
+    ...(ports.some(({ protocol }) => protocol === 'udp') ? [need('program', 'conntrack')] : []),
     ...limits.map(({ controller }) => need('controller', controller)),
     ...volumes
       .flatMap((volume) => /^\/[^:]*(?=:)/.exec(volume) ?? [])

@@ -1,8 +1,7 @@
 import { writeFileSync } from 'node:fs';
-import { endText } from '../../../../base/program-end.ts';
 import { isIpv4 } from '../../../../model/ip-address.ts';
+import { forgetUdpFlows } from '../../../../runtime/conntrack.ts';
 import { NftSession } from '../../../../runtime/nft-session.ts';
-import { runProgram } from '../../../../runtime/run-program.ts';
 import { readRefusals, refusalsCommand } from '../../core/nft-table.ts';
 import { serverAddress, type UdpPlan } from '../../core/udp-plan.ts';
 import { farmPlace } from '../../model.ts';
@@ -33,17 +32,12 @@ export class KernelRules {
     const backEnd = server === undefined ? undefined : serverAddress(server);
     for (const { address, port } of listeners) {
       if (backEnd !== undefined && isIpv4(backEnd.address) !== isIpv4(address)) continue;
-      const argv = [
-        ...['conntrack', '-D', '-f', isIpv4(address) ? 'ipv4' : 'ipv6', '-p', 'udp'],
-        ...['--orig-dst', address, '--orig-port-dst', String(port)],
-        ...(backEnd === undefined
-          ? []
-          : ['--reply-src', backEnd.address, '--reply-port-src', String(backEnd.port)]),
-      ];
       void this.#inTurn(async () => {
-        const end = await runProgram(argv, { timeoutMs: 60_000 });
-        // Its exit code is also 1 if there was nothing to delete.
-        if (!end.stderr.includes('have been deleted')) this.#fail(endText(end));
+        const trouble = await forgetUdpFlows({
+          'orig-dst': { address, port },
+          'reply-src': backEnd,
+        });
+        if (trouble !== undefined) this.#fail(trouble);
       });
     }
   }
