@@ -31,6 +31,8 @@ const texts = files.filter(
 
 /** Each says at its place why `runProgram` does not fit. */
 const startsProcesses: readonly string[] = [
+  'src/features/containers/host/forwarding.ts',
+  'src/features/containers/host/udp-clients.ts',
   'src/features/coordination/cli/guarded-command.ts',
   'src/features/patch/cli/this-host.ts',
   'src/heart/agent-process.ts',
@@ -41,6 +43,7 @@ const startsProcesses: readonly string[] = [
   'src/host/journal/systemd-lines.ts',
   'src/provision/ssh/openssh-session.ts',
   'src/runtime/fence/disk-worker.ts',
+  'src/runtime/gate/container-scope.ts',
   'src/runtime/gate/ip-batch.ts',
   'src/runtime/nft-session.ts',
   'src/runtime/resources/exit-watch.ts',
