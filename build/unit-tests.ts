@@ -48,6 +48,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/daemon/stand-ins.test.ts',
   'test/docs/command-lines.test.ts',
   'test/example/new-feature.test.ts',
+  'test/features/containers/data-commands.test.ts',
   'test/features/coordination/process/members.test.ts',
   'test/features/coordination/process/one-server.test.ts',
   'test/features/coordination/process/run-number.test.ts',

@@ -1,7 +1,9 @@
-import { primitiveOf } from '../model/ids.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
+import { allowsNode, dataTies } from '../model/local-data/data-ties.ts';
 import { easiestNode } from '../model/next-step.ts';
 import { lackNotices, lacksAbout, lacksOf, type NodeLack } from '../model/readiness/lacks.ts';
 import type { Reason } from '../model/reason.ts';
+import { chainTo } from '../model/resource-settings.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
@@ -28,8 +30,9 @@ export function repairOf(causes: readonly Reason[], status: StatusReport): strin
   return lackNotices(lacks.filter(({ text }) => text === own?.text))[0]?.next;
 }
 
-/** The lacks, without resources that are stopped on purpose, and without those that have started on that node after all. */
-export function lacksThatMatter({ facts, assignments }: StatusReport): readonly NodeLack[] {
+/** The lacks, without resources that are stopped on purpose, have started on that node after all, or have their data elsewhere. */
+export function lacksThatMatter(status: StatusReport): readonly NodeLack[] {
+  const { facts, assignments } = status;
   const lacks = lacksOf(facts.members);
   if (lacks.length === 0) return [];
   const wanted = new Set(
@@ -42,5 +45,13 @@ export function lacksThatMatter({ facts, assignments }: StatusReport): readonly 
       .filter(({ role }) => role !== 'stopped')
       .map(({ instance, node }) => `${primitiveOf(instance)} ${node}`),
   );
-  return lacksAbout(lacks, (id, node) => wanted.has(id) && !running.has(`${id} ${node}`));
+  const ties = dataTies(status, facts).filter(({ user }) => !user.isUnique);
+  const hasData = (id: ResourceId, node: NodeId): boolean => {
+    const unit = ties.length === 0 ? undefined : chainTo(status.resources, id).at(-1)?.id;
+    return ties.every((tie) => tie.user.unit !== unit || allowsNode(tie, node));
+  };
+  return lacksAbout(
+    lacks,
+    (id, node) => wanted.has(id) && !running.has(`${id} ${node}`) && hasData(id, node),
+  );
 }

@@ -25,6 +25,7 @@ import { mayOverlap } from '../model/takeover-needs.ts';
 import { unboundServers } from '../model/warm-standby.ts';
 import { banProblems } from './ban-problems.ts';
 import { copyProblems } from './copy-problems.ts';
+import { awaitedDataRemedies, dataProblems } from './data-problems.ts';
 import { awaitsPromotion } from './primary-problems.ts';
 import { repairOf } from './readiness-problems.ts';
 import type { StatusReport } from './requests.ts';
@@ -46,6 +47,7 @@ export function resourceProblems(status: StatusReport): readonly StatusProblem[]
     ...planned.filter(({ code }) => !isOld || code !== 'resource-not-running'),
     ...banProblems(status),
     ...sharedUnitProblems(status),
+    ...dataProblems(status),
   ];
 }
 
@@ -208,7 +210,8 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
       found.push(problem(severity, 'resource-not-running', instance, statement, list));
     } else {
       const text = `${statement}${aloneText(status, resource)}`;
-      found.push(problem('critical', 'resource-not-running', instance, text, next));
+      const stopped = problem('critical', 'resource-not-running', instance, text, next);
+      found.push({ ...stopped, ...awaitedDataRemedies(status, unit) });
     }
   }
   found.push(...cloneProblems(status, off));

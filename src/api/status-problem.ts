@@ -63,6 +63,8 @@ export type CoreProblemCode =
   | 'host-weaker'
   | 'resource-stopped'
   | 'unit-shared'
+  | 'data-on-one-node'
+  | 'data-left-behind'
   | 'unprotected'
   | 'unstoppable'
   | 'single-path'

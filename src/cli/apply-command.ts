@@ -28,6 +28,7 @@ import {
 } from './change-command.ts';
 import type { InputText } from './config-input.ts';
 import { confirm, isAtTerminal } from './confirm.ts';
+import { dataWarnings } from './data-warnings.ts';
 import { hostWarnings } from './feature-commands.ts';
 import type { KeptText } from './keep-settings.ts';
 import { keptNote } from './kept-note.ts';
@@ -98,6 +99,7 @@ export abstract class ApplyCommand extends ChangeCommand {
     }
     this.doubt(ignoredRoles(wanted, status));
     this.doubt(stuckRulesIn(kept.config ?? wanted, status).map(stuckWarning));
+    this.doubt(dataWarnings(kept.config ?? wanted, status));
     if (isSame) this.doubt(await hostWarnings(this.client, wanted));
     for (const line of whole.takenOver) this.log(safeText(`${input.part} takes over ${line}`));
     const after = isSame ? undefined : kept.config;
@@ -122,7 +124,8 @@ export abstract class ApplyCommand extends ChangeCommand {
    */
   #survival(wanted: ClusterConfig, status: StatusReport): Survival {
     const { survival: ofVotes, isNew } = survivalWith(wanted, status);
-    const survival = survivalByRules(ofVotes, wanted, status.facts.members, status.wallMs);
+    const { facts, wallMs } = status;
+    const survival = survivalByRules(ofVotes, wanted, facts.members, wallMs, [], facts);
     const said = isNew ? survival : { ...survival, remedies: [] };
     const isSaid = isAtRisk(ofVotes) || (isNew && status.resources.length > 0);
     for (const line of isSaid ? survivalLines(said, this.width) : []) this.log(line);

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { canonicalJson } from '../base/canonical-json.ts';
+import type { DataStatus } from '../model/local-data/data-status.ts';
 import { notWritten, unreadable } from './unreadable.ts';
 import { UserError } from './user-error.ts';
 
@@ -26,6 +27,8 @@ export interface BackupContent {
   }[];
   /** The sections by name: the items of sections of the replicated state. Absent: none had any. */
   readonly sections?: Readonly<Record<string, readonly unknown[]>>;
+  /** Which nodes have the data of resources. Absent: the cluster knew of no such data. */
+  readonly data?: DataStatus | undefined;
   /** The nodes, from which they can be made again; they are not restored. */
   readonly nodes: readonly {
     readonly node: string;

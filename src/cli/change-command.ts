@@ -35,11 +35,6 @@ export abstract class ChangeCommand extends ClusterCommand {
   };
   static override flags: FlagInput<Record<never, never>> = {};
 
-  /** Prints warnings on standard error, so that they are not part of the output. */
-  protected doubt(lines: readonly string[]): void {
-    for (const line of lines) process.stderr.write(`warning: ${safeText(line)}\n`);
-  }
-
   /** Prints the result; `before` is the sentence if nothing had to be changed. */
   protected report(
     result: ChangeResult,

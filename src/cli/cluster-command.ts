@@ -4,7 +4,7 @@ import { ClusterError } from '../client/cluster-error.ts';
 import { ControlClient } from '../client/control-client.ts';
 import { socketPath } from '../client/socket-file.ts';
 import { type Paint, paintFor } from '../screen/paint.ts';
-import { safeJson } from '../screen/safe-text.ts';
+import { safeJson, safeText } from '../screen/safe-text.ts';
 import { type Row, tableLines } from '../screen/table.ts';
 import type { CommandClass } from './command-table.ts';
 import { ANSWER_TIMEOUT_MS, commandLine, invoker, screenWidth } from './invoker.ts';
@@ -54,6 +54,11 @@ export abstract class ClusterCommand extends Command {
   protected table(head: readonly string[], rows: readonly Row[], none: string): void {
     const lines = tableLines(head, rows, this.width, this.paint);
     this.log(rows.length === 0 ? this.paint('dim', none) : lines.join('\n'));
+  }
+
+  /** Prints warnings on standard error, so that they are not part of the output. */
+  protected doubt(lines: readonly string[]): void {
+    for (const line of lines) process.stderr.write(`warning: ${safeText(line)}\n`);
   }
 
   /** Prints lines for people; nothing with `--json`. */

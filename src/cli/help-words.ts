@@ -120,6 +120,9 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'resource-unmanaged': 'a resource is monitored only.',
   standby: nodes.standby,
   'resource-stopped': 'a resource was stopped on request.',
+  'data-on-one-node': 'a container writes to a volume of one node, so no other node takes it over.',
+  'data-left-behind':
+    'a container from before the upgrade writes to a volume of one node, and begins without it on another one.',
   'unit-shared': 'two resources are the same systemd unit or init script, so it may run twice.',
   unprotected:
     'no fence device or watchdog protects against a host that freezes and wakes up: holdfast help protection.',

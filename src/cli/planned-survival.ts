@@ -64,6 +64,7 @@ export function survivalOfFile(
         members,
         status.wallMs,
         stillDown(config, present.config, status),
+        status.facts,
       ),
       nodes: members.map(({ node }) => node),
     };

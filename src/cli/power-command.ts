@@ -1,6 +1,7 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { nodeId } from '../model/ids.ts';
+import { allowStopFlag, checkDataOn } from './check-data.ts';
 import { checkReconnect } from './check-reconnect.ts';
 import { ClusterCommand } from './cluster-command.ts';
 import { confirm } from './confirm.ts';
@@ -20,8 +21,13 @@ export abstract class PowerCommand extends ClusterCommand {
   static override args: ArgInput<{ node: string }> = {
     node: string({ description: 'the node; not this one', required: true }),
   };
-  static override flags: FlagInput<{ timeout: number | undefined; yes: boolean }> = {
+  static override flags: FlagInput<{
+    timeout: number | undefined;
+    'allow-stop': boolean;
+    yes: boolean;
+  }> = {
     timeout: durationFlag('timeout', 'maximum time (15min)'),
+    'allow-stop': allowStopFlag(),
     yes: yesFlag(),
   };
 
@@ -33,6 +39,7 @@ export abstract class PowerCommand extends ClusterCommand {
     const { action } = this;
     const status = await this.client.status();
     checkPower(status, node, action);
+    this.doubt(checkDataOn(status, [node], flags['allow-stop']));
     if (action === 'reboot') await checkReconnect(this.client, status, [nodeId(node)]);
     await confirm(`${action} the host of ${node}`, node, flags.yes);
     // Another node may have failed during the check, or while the question was open.

@@ -1,6 +1,13 @@
 import { schedule } from '../core/scheduler/schedule.ts';
 import { ClusterState } from '../core/store/cluster-state.ts';
-import { type InstanceId, instanceId, type NodeId, primitiveOf } from '../model/ids.ts';
+import {
+  type InstanceId,
+  instanceId,
+  type NodeId,
+  primitiveOf,
+  type ResourceId,
+} from '../model/ids.ts';
+import { dataNotices } from '../model/local-data/data-notices.ts';
 import type { Plan } from '../model/plan.ts';
 import { lacksAbout, lacksOf, type NodeLack } from '../model/readiness/lacks.ts';
 import type { Reason } from '../model/reason.ts';
@@ -33,6 +40,8 @@ export interface Forecast {
   readonly unfulfilled: readonly Unfulfilled[];
   /** Why starts among the steps would probably fail, as their nodes report; absent: no such reason is known. */
   readonly lacks?: readonly NodeLack[];
+  /** Resources that move without their data, as they did before an upgrade; absent: there is none. */
+  readonly withoutData?: readonly ResourceId[] | undefined;
   readonly end: ForecastEnd;
 }
 
@@ -118,7 +127,19 @@ export function forecast(saved: SavedState, question: Question): Forecast {
   const planned = changesBetween(before, after, steps);
   const changes = lasting === undefined ? planned : withRestarts(planned, after, lasting);
   const unfulfilled = unfulfilledOf(plan, after);
-  return { ...base, after, changes, steps, unfulfilled, ...lacksFor(steps, state), end };
+  const troubles = { ...lacksFor(steps, state), ...withoutDataIn(changes, dryRun) };
+  return { ...base, after, changes, steps, unfulfilled, ...troubles, end };
+}
+
+function withoutDataIn(
+  changes: readonly Change[],
+  { config, state }: DryRun,
+): Pick<Forecast, 'withoutData'> {
+  const moved = changes.filter(({ change }) => change === 'move').map(({ resource }) => resource);
+  const withoutData = dataNotices(config, state.facts())
+    .flatMap(({ kind, writers }) => (kind === 'moves' ? writers : []))
+    .filter((id) => moved.includes(id));
+  return withoutData.length > 0 ? { withoutData } : {};
 }
 
 function lacksFor(steps: readonly ForecastStep[], state: ClusterState): Pick<Forecast, 'lacks'> {

@@ -52,6 +52,7 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
   removed: 'intent',
 
   location: 'ban',
+  'data-elsewhere': 'ban',
   'not-allowed': 'ban',
   'not-searched': 'ban',
   'clone-limit': 'ban',

@@ -4,6 +4,7 @@ import type { Eviction } from './eviction.ts';
 import type { FenceAction, FenceCause, FenceTry } from './fencing.ts';
 import type { HealthCommand } from './health/health-status.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
+import type { DataStatus } from './local-data/data-status.ts';
 import type { AgentAction } from './operation.ts';
 import type { BehindCause } from './progress.ts';
 import type { Reason } from './reason.ts';
@@ -225,6 +226,14 @@ type CoreCommand =
       readonly report: number;
     }
   | { readonly kind: 'fence-check'; readonly by: string }
+  /** The data of a resource is on this node now; undefined: it may begin without it. From feature level 15 on, like the next one. */
+  | {
+      readonly kind: 'place-data';
+      readonly resource: ResourceId;
+      readonly node: NodeId | undefined;
+      readonly by: string;
+    }
+  | { readonly kind: 'restore-data'; readonly data: DataStatus; readonly by: string }
   | {
       readonly kind: 'configure';
       readonly config: ClusterConfig;

@@ -264,7 +264,13 @@ type CoreHappening =
   | {
       readonly kind: 'asked';
       readonly by: string;
-      readonly what: 'move' | 'restart' | 'cleanup' | 'refresh';
+      readonly what:
+        | 'move'
+        | 'restart'
+        | 'cleanup'
+        | 'refresh'
+        | 'use the data of'
+        | 'forget the data of';
       readonly resource: ResourceId | undefined;
       readonly node: NodeId | undefined;
     }

@@ -3,6 +3,7 @@ import { causeKindOf, causeKinds, inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
 import { settingOfRule } from './feature-model.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
+import { awaitedNodes } from './next-try.ts';
 import type { Reason, ReasonOf } from './reason.ts';
 
 export interface NextStep {
@@ -75,6 +76,7 @@ const steps: Steps = {
   removed: none,
 
   location: (reason, resource) => (reason.score < 0 ? locationStep(reason, resource) : undefined),
+  'data-elsewhere': ({ resource }) => look(`resource data ${resource}`),
   'not-allowed': showConfig,
   'not-searched': deleteRule,
   'clone-limit': showConfig,
@@ -124,7 +126,10 @@ const steps: Steps = {
   'better-node': ({ because }, resource) => because && nextStep(because, resource),
   'no-node': ({ refusals }, resource) => {
     const [first] = easiestNode(refusals, resource)?.causes ?? [];
-    return first === undefined ? look('node list') : nextStep(first, resource);
+    const step = first === undefined ? look('node list') : nextStep(first, resource);
+    const data = refusals.find(({ because }) => because.rule === 'data-elsewhere')?.because;
+    const isAwaited = data !== undefined && awaitedNodes(refusals).length > 0;
+    return isAwaited ? nextStep(data, resource) : step;
   },
 };
 

@@ -1,5 +1,6 @@
 import type { AgentSpec } from './agent-spec.ts';
 import type { InstanceId } from './ids.ts';
+import type { DataAnswer } from './local-data/data-status.ts';
 
 /** The action of an agent. `monitor` without an interval is a probe. */
 export type AgentAction =
@@ -50,6 +51,8 @@ export interface Operation {
    * the end of the lease stops them.
    */
   readonly endsWithLease?: true;
+  /** For a start: as in `Order`. */
+  readonly knownPaths?: readonly string[] | undefined;
   readonly checkLevel?: number;
   /** The file for the trace of a shell agent, if the user asked for one. */
   readonly traceFile?: string;
@@ -74,6 +77,8 @@ export interface OperationResult {
   readonly reloadable?: readonly string[];
   /** For a monitor: the resource has done its work and has ended, as its parameters allow. It counts as started. */
   readonly isFinished?: true | undefined;
+  /** For a start, and for a probe that finds it running. */
+  readonly data?: DataAnswer | undefined;
   /** Why a stop had to be forced: what the first try answered. */
   readonly forced?: string;
 }

@@ -91,6 +91,7 @@ const texts: Texts = {
     score === undefined
       ? `the agent has set no promotion score for ${primitiveOf(instance)} on ${node}`
       : `the agent does not allow ${primitiveOf(instance)} to be promoted on ${node} (promotion score ${scoreText(score)})`,
+  'data-elsewhere': tieText,
   'data-outdated': ({ resource, node, current }) =>
     `${resource} has written on ${listText(current)} without ${node}, which has old data`,
   unfit: ({ instance, node, text }) => `${instance} on ${node} is not fit: ${text}`,
@@ -218,7 +219,9 @@ export function refusalsText(refusals: ReasonOf<'no-node'>['refusals']): string 
   const groups = new Map<string, { readonly frame: Frame; readonly nodes: NodeId[] }>();
   for (const because of inCauseOrder(refusals.map((refusal) => refusal.because))) {
     for (const { node } of refusals.filter((refusal) => refusal.because === because)) {
-      const frame = frameOf(reasonText(because), node);
+      // The node in a text about data is the one that has it.
+      const text = reasonText(because);
+      const frame: Frame = because.rule === 'data-elsewhere' ? [text] : frameOf(text, node);
       const key = frame.join(' \n ');
       const group = groups.get(key) ?? { frame, nodes: [] };
       if (!group.nodes.includes(node)) group.nodes.push(node);
@@ -298,4 +301,21 @@ function spanText(ms: number): string {
   if (ms % 3_600_000 === 0) return `${ms / 3_600_000} h`;
   if (ms % 60_000 === 0) return `${ms / 60_000} min`;
   return ms % 1000 === 0 ? `${ms / 1000} s` : `${ms} ms`;
+}
+
+/** `volume shop_data and /srv/uploads` */
+export function dataNamesText(names: readonly string[]): string {
+  return listText([...new Set(names)].map((it) => (it.startsWith('/') ? it : `volume ${it}`)));
+}
+
+/** `db has its data only on alpha (volume shop_data)` */
+export function tieText({
+  owner,
+  places,
+}: Pick<ReasonOf<'data-elsewhere'>, 'owner' | 'places'>): string {
+  const nodes = listText(places.map(({ node }) => node));
+  const names = dataNamesText(places.flatMap((place) => place.names));
+  return places.every(({ isGone }) => isGone)
+    ? `${owner} had its data on ${nodes} (${names}) before a restore or the removal of that node`
+    : `${owner} has its data only on ${nodes} (${names})`;
 }

@@ -1,4 +1,5 @@
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
+import type { DataPlace } from './local-data/data-status.ts';
 import type { BehindCause } from './progress.ts';
 
 /** The actions that an order rule can connect. */
@@ -302,6 +303,14 @@ export type Reason =
       readonly instance: InstanceId;
       readonly node: NodeId;
       readonly text: string;
+    }
+  /** `owner`, which is `resource` or a part of it, has its data in these places, and `node` is none of them. */
+  | {
+      readonly rule: 'data-elsewhere';
+      readonly resource: ResourceId;
+      readonly node: NodeId;
+      readonly owner: InstanceId;
+      readonly places: readonly DataPlace[];
     }
   /** DRBD has written on the nodes in `current` without this one. */
   | {

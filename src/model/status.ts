@@ -3,6 +3,7 @@ import type { MonitorConfig } from './config.ts';
 import type { Eviction } from './eviction.ts';
 import type { HealthStatus } from './health/health-status.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from './ids.ts';
+import type { DataAnswer, DataStatus } from './local-data/data-status.ts';
 import type { AgentAction } from './operation.ts';
 import type { Reason } from './reason.ts';
 import type { LastReset } from './self-reset.ts';
@@ -29,6 +30,8 @@ export interface ClusterStatus {
   readonly interrupted?: readonly Interrupted[];
   /** What the checks of `health:` have found. Since feature level 14. */
   readonly health?: readonly HealthStatus[] | undefined;
+  /** Which nodes have the data of resources. Since feature level 15. */
+  readonly data?: DataStatus | undefined;
   /** The cluster's feature level: a program that knows less cannot take part. Undefined: 1. */
   readonly level?: number;
   /** Set from `cluster stop` until the cluster starts again. */
@@ -264,6 +267,11 @@ export interface Order {
   readonly untold?: readonly NodeId[];
   /** The order has succeeded; what follows from that waits for those that are untold. */
   readonly answer?: OrderAnswer & { readonly atMs: number };
+  /**
+   * For a start of a resource that stays with its data: the paths that nodes have found. The node declines the start if it
+   * finds more, so that nothing is written before the log knows of it. Since feature level 15.
+   */
+  readonly knownPaths?: readonly string[] | undefined;
   /** The decision it belongs to, for timelines. */
   readonly decision: number;
   readonly reason: Reason;
@@ -282,6 +290,8 @@ export interface OrderAnswer {
   readonly forced?: string;
   /** For a start: parameters that the agent can change without a restart. */
   readonly reloadable?: readonly string[];
+  /** Since feature level 15. */
+  readonly data?: DataAnswer | undefined;
   /** For a probe: this node had started it, alone or in its former membership, so it stays where it runs. */
   readonly isOwn?: true;
   readonly durationMs: number;

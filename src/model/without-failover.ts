@@ -4,6 +4,8 @@ import { canBe, type Prospects } from './condition-outcomes.ts';
 import { type ClusterConfig, INFINITY_SCORE, type PrimitiveConfig, type Rule } from './config.ts';
 import { stuckRules } from './config-file/stuck-rules.ts';
 import type { ResourceId } from './ids.ts';
+import { dataTies } from './local-data/data-ties.ts';
+import { type DataFacts, dataUsers, newCluster } from './local-data/data-users.ts';
 import { listText } from './reason-text.ts';
 import { settingsOf } from './resource-settings.ts';
 import { primitivesOf } from './resources.ts';
@@ -60,6 +62,7 @@ export function survivalByRules(
   nodes: readonly KnownNode[],
   nowMs: number,
   known: readonly Stranded[] = [],
+  facts: DataFacts = newCluster,
 ): Survival {
   const attributes = nodes.flatMap((node) => Object.keys(node.attributes ?? {}));
   const stuck = stuckRules(config, { nowMs, attributes }).find(({ isEvident }) => isEvident);
@@ -67,9 +70,24 @@ export function survivalByRules(
     survival,
     joinStranded(known, strandedByRules(config, nodes, nowMs)),
   );
-  if (stuck === undefined || limited !== survival || survival.pointsOfFailure.length > 0)
-    return limited;
+  if (limited !== survival || survival.pointsOfFailure.length > 0) return limited;
+  if (stuck === undefined) return withLocalData(survival, config, facts);
   return { ...survival, text: `a failover is not certain, because of rule ${stuck.rule}` };
+}
+
+/** A resource that has not started yet has no node, which is then missing among the points of failure. */
+function withLocalData(survival: Survival, config: ClusterConfig, facts: DataFacts): Survival {
+  const users = [...dataUsers(config, facts).values()].filter(
+    ({ tied, copies }) => tied.length > 0 && copies === 1,
+  );
+  if (users.length === 0) return survival;
+  const ties = dataTies(config, facts).filter(({ user }) => users.includes(user));
+  const units = listText([...new Set(users.map(({ unit }) => unit))]);
+  return {
+    ...survival,
+    pointsOfFailure: [...new Set(ties.flatMap(({ places }) => places.map(({ node }) => node)))],
+    text: `${survival.text}, except for ${units}, whose data is on one node`,
+  };
 }
 
 /** A node, with the attributes that it has in the running cluster. */

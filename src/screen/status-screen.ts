@@ -177,7 +177,7 @@ export function problemLines(item: StatusProblem, { width, paint }: Screen): rea
   return [
     `${mark} ${paint(mood, first)}`,
     ...rest.map((line) => `  ${paint(mood, line)}`),
-    ...next,
+    ...(item.remedies === undefined ? next : remedyLines(item.remedies, width)),
   ];
 }
 

@@ -79,6 +79,7 @@ const trials: Readonly<Record<string, Trial>> = {
   'resource describe': { elsewhere: 'as above' },
   'resource debug': { elsewhere: 'as above' },
   'resource reinit': { elsewhere: 'a real PostgreSQL: test/machines/postgresql.test.ts' },
+  'resource data': { elsewhere: 'test/features/containers/data-commands.test.ts' },
   'resource commands': { elsewhere: 'changes /usr/sbin: test/e2e/pacemaker-commands.test.ts' },
   'resource ban': { sets: ['db', 'bravo'] },
   'resource unban': { sets: ['db'] },

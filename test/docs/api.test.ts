@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { commandRequests } from '../../src/api/declared/commands.ts';
 import { configurationRequests } from '../../src/api/declared/configuration.ts';
+import { dataRequests } from '../../src/api/declared/data.ts';
 import type { Declarations } from '../../src/api/declared/declaration.ts';
 import { declared, featureRequests } from '../../src/api/declared/declared.ts';
 import { fencingRequests } from '../../src/api/declared/fencing.ts';
@@ -23,7 +24,7 @@ const ofSections = Object.fromEntries(registry.flatMap(declaredBySection));
 const tables: Readonly<Record<string, Declarations>> = {
   status: statusRequests,
   configuration: configurationRequests,
-  resources: resourceRequests,
+  resources: { ...resourceRequests, ...dataRequests },
   nodes: nodeRequests,
   hosts: hostRequests,
   commands: commandRequests,

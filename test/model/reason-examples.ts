@@ -230,6 +230,16 @@ export const reasonExamples: { readonly [R in Reason['rule']]: readonly [Reason,
     { rule: 'promotion', instance, node: alpha, score: 100 },
     'the agent gives web on alpha a promotion score of 100',
   ],
+  'data-elsewhere': [
+    {
+      rule: 'data-elsewhere',
+      resource: web,
+      node: alpha,
+      owner: instance,
+      places: [{ owner: instance, node: nodeId('bravo'), names: ['pages', '/srv/uploads'] }],
+    },
+    'web has its data only on bravo (volume pages and /srv/uploads)',
+  ],
   'data-outdated': [
     { rule: 'data-outdated', resource: resourceId('web'), node: alpha, current: [nodeId('bravo')] },
     'web has written on bravo without alpha, which has old data',

@@ -4,6 +4,7 @@
  * A new one gets a case in `of-status.ts` or `of-why.ts`, which takes about four lines, or in `on-hosts.ts`. If its problem
  * needs more, a test in `test/e2e` or `test/machines` calls `follow`.
  */
+import { ofData } from './of-data.ts';
 import { ofHealth } from './of-health.ts';
 import { ofStatus } from './of-status.ts';
 import { ofDoctor, ofWhy } from './of-why.ts';
@@ -14,6 +15,7 @@ export { looks, onHosts, recovery } from './on-hosts.ts';
 export const inSimulation: readonly RemedyCase[] = [
   ...ofStatus,
   ...ofHealth,
+  ...ofData,
   ...ofWhy,
   ...ofDoctor,
 ];

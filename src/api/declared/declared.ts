@@ -2,6 +2,7 @@ import * as features from '../../features/requests.ts';
 import type { Given } from '../../model/arguments/argument.ts';
 import { commandRequests } from './commands.ts';
 import { configurationRequests } from './configuration.ts';
+import { dataRequests } from './data.ts';
 import type { RequestOf } from './declaration.ts';
 import { fencingRequests } from './fencing.ts';
 import { hostRequests } from './hosts.ts';
@@ -13,6 +14,7 @@ import { statusRequests } from './status.ts';
 type Declared = typeof statusRequests &
   typeof configurationRequests &
   typeof resourceRequests &
+  typeof dataRequests &
   typeof nodeRequests &
   typeof hostRequests &
   typeof commandRequests &
@@ -34,6 +36,7 @@ export const declared: Declared = {
   ...statusRequests,
   ...configurationRequests,
   ...resourceRequests,
+  ...dataRequests,
   ...nodeRequests,
   ...hostRequests,
   ...commandRequests,

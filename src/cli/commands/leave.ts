@@ -1,4 +1,5 @@
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
+import { checkDataOn } from '../check-data.ts';
 import { previewCommand } from '../preview.ts';
 import { waitUntilLeft } from '../wait-until-settled.ts';
 
@@ -9,7 +10,10 @@ export default class Leave extends ChangeCommand {
   async run(): Promise<ChangeReport> {
     const { flags } = await this.parse(Leave);
     const { waitMs, dryRun } = changeOptions(flags);
-    const { self: node, facts } = await this.client.status();
+    const status = await this.client.status();
+    const { self: node, facts } = status;
+    // A shutdown of the host goes on whatever this command says.
+    this.doubt(checkDataOn(status, [node], true));
     const member = facts.members.find((item) => item.node === node);
     const changed = member?.presence === 'joined';
     const { index = 0, steps = [] } = !changed

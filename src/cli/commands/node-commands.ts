@@ -3,6 +3,7 @@ import type { StatusReport } from '../../api/requests.ts';
 import { defined } from '../../base/assert.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { type NodeId, nodeId } from '../../model/ids.ts';
+import { whyNotRemoved } from '../../model/local-data/data-refusals.ts';
 import { isVoteNeeded } from '../../model/needed-vote.ts';
 import { listText } from '../../model/reason-text.ts';
 import { type NodeView, nodeViews } from '../../screen/node-view.ts';
@@ -10,6 +11,7 @@ import { nodeLines } from '../../screen/status-screen.ts';
 import { type ChangeOptions, changeConfig, type Done, finish, makeChange } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { parseSettings } from '../change-settings.ts';
+import { allowStopFlag, checkDataOn, refuseForData } from '../check-data.ts';
 import { checkHarm } from '../check-harm.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
@@ -64,6 +66,7 @@ class NodeStandby extends NodeCommand {
   ];
   static override flags = {
     safe: safeFlag(),
+    'allow-stop': allowStopFlag(),
     deadline: durationFlag(
       'deadline',
       'wait until the node is empty; on timeout, end the standby again',
@@ -74,6 +77,7 @@ class NodeStandby extends NodeCommand {
     const { args, flags } = await this.parse(NodeStandby);
     const { node } = args;
     const { deadline: withinMs } = flags;
+    this.doubt(checkDataOn(await this.client.status(), [node], flags['allow-stop']));
     const check = (text: string) => checkHarm(this.client, text, undefined);
     const options: ChangeOptions = { ...changeOptions(flags), ...(flags.safe ? { check } : {}) };
     const asked = withinMs === undefined ? options : { ...options, waitMs: undefined };
@@ -298,7 +302,9 @@ class NodeRemove extends NodeCommand {
       const nothing = { changed: false };
       return this.report(await finish(this.client, nothing, options), sentence);
     }
+    refuseForData(whyNotRemoved(status, status.facts, node));
     if (flags.leave) checkLeave(status, node);
+    this.doubt(checkDataOn(status, [node], true));
     const member = status.facts.members.find((item) => item.node === node);
     if (member?.presence !== 'joined') {
       const warnings = commandFeatures.flatMap((it) => it.removalWarnings?.(status, node) ?? []);

@@ -10,6 +10,7 @@ import { resourceViews } from '../../screen/resource-view.ts';
 import { askResource } from '../ask-resource.ts';
 import { changeConfig, type Done } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
+import { checkDataOf } from '../check-data.ts';
 import { checkHarm } from '../check-harm.ts';
 import { CleanupCommand } from '../cleanup-command.ts';
 import type { CommandClass } from '../command-table.ts';
@@ -78,9 +79,10 @@ class ResourceMove extends ChangeCommand {
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(ResourceMove);
     const { resource, node } = args;
+    const status = await this.client.status();
+    if (node !== undefined) checkKnown('node', node, nodeNames(status));
+    this.doubt(checkDataOf(status, resource, node));
     if (node !== undefined) {
-      const status = await this.client.status();
-      checkKnown('node', node, nodeNames(status));
       const moved = chainTo(status.resources, resourceId(resource))
         .flatMap(primitivesOf)
         .map(({ id }) => id);
@@ -138,6 +140,9 @@ class ResourceBan extends RuleCommand {
     const { resource } = args;
     const node = args.node ?? (await this.#placeOf(resource));
     await this.checkNodes([node]);
+    const status = await this.client.status();
+    const { nodes = [] } = resourceViews(status).find(({ name }) => name === resource) ?? {};
+    if (nodes.includes(node)) this.doubt(checkDataOf(status, resource, undefined));
     const end = { until: undefined, for: flags.for, when: undefined, id: undefined };
     const until = await untilText(this.client, end);
     const id = banId(resource, node);

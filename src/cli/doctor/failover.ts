@@ -5,6 +5,7 @@ import type { StatusReport } from '../../api/requests.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import { dataTies } from '../../model/local-data/data-ties.ts';
 import { nodesThatMayRun } from '../../model/may-run.ts';
 import { resourceById } from '../../model/resources.ts';
 import type { Survival } from '../../model/survival.ts';
@@ -41,14 +42,15 @@ export function examinedSurvival(
 ): Survival | undefined {
   const present = status && presentSurvival(status);
   if (status === undefined || config === undefined || present === undefined) return present;
-  const survival = survivalByRules(present, config, status.facts.members, status.wallMs, stranded);
+  const { facts, wallMs } = status;
+  const survival = survivalByRules(present, config, facts.members, wallMs, stranded, facts);
   const isDoubtful = findings.some(({ severity }) => severity === 'fault');
   return isDoubtful && survival.pointsOfFailure.length === 0 && stranded.length === 0
     ? undefined
     : survival;
 }
 
-/** Resources that the rules tie to one node for good are among the findings about settings. */
+/** Resources that the rules tie to one node for good are among the findings about settings, and `status` reports local data. */
 export function failoverFindings({
   status,
   config,
@@ -56,7 +58,9 @@ export function failoverFindings({
 }: Examination): readonly Finding[] {
   if (status === undefined || config === undefined) return [];
   const nodes = status.facts.members.map(({ node }) => node);
+  const tied = new Set(dataTies(config, status.facts).map(({ user }) => user.unit));
   const unexpected = stranded.filter(({ resource, node }) => {
+    if (tied.has(resource)) return false;
     const found = resourceById(config, resource);
     return (
       node !== undefined && found !== undefined && nodesThatMayRun(config, found, nodes).length > 1

@@ -25,6 +25,7 @@ export function forecastLines(found: Forecast, paint: Paint): readonly string[] 
     ...changeLines(found, paint),
     ...unfulfilledLines(found, paint),
     ...notReadyLines(found, paint),
+    ...withoutDataLines(found, paint),
     ...orderLines(found.steps),
     '',
     endText(found),
@@ -62,6 +63,12 @@ function unfulfilledLines({ unfulfilled }: Forecast, paint: Paint): readonly str
     return paint('bad', safeText(`  ${what}: ${reasonText(reason)}`));
   });
   return ['', 'blocked:', ...lines];
+}
+
+function withoutDataLines({ withoutData = [] }: Forecast, paint: Paint): readonly string[] {
+  if (withoutData.length === 0) return [];
+  const lines = withoutData.map((id) => paint('bad', `  ${id} moves, and its volumes stay behind`));
+  return ['', 'without data:', ...lines];
 }
 
 function notReadyLines({ lacks = [] }: Forecast, paint: Paint): readonly string[] {

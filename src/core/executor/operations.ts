@@ -21,7 +21,8 @@ export function orderedOperation(id: number, order: Order, work: Work): Operatio
       return probeOperation(id, order, work);
     case 'start': {
       const meta: Meta = order.takeover ? { takeover: 'yes' } : {};
-      return operation(id, order, work, 'start', { timeoutMs: startTimeoutMs, meta });
+      const start = operation(id, order, work, 'start', { timeoutMs: startTimeoutMs, meta });
+      return order.knownPaths === undefined ? start : { ...start, knownPaths: order.knownPaths };
     }
     case 'stop': {
       const timeoutMs = Math.min(

@@ -1,3 +1,4 @@
+import { allowsNode, dataTies } from '../../model/local-data/data-ties.ts';
 import { onFailOf } from '../../model/on-fail.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { Failure } from '../../model/status.ts';
@@ -10,11 +11,13 @@ export function limitsOf(situation: Situation): readonly FailureLimit[] {
   const { config, facts, wallMs } = situation;
   const failures = standingFailures(facts);
   if (failures.length === 0) return [];
+  const ties = dataTies(config, facts);
   const units = situation.units.map((unit) => ({
     primitives: unit.parts.map(({ primitive, settings }) => ({ id: primitive.id, meta: settings })),
     nodes: situation.nodes
       .filter(({ refusal, behind }) => refusal === undefined && behind === undefined)
       .filter(({ index }) => isAllowed(situation, unit.parts, index))
+      .filter(({ id }) => ties.every((tie) => tie.user.unit !== unit.id || allowsNode(tie, id)))
       .map((node) => node.id),
     isCloned: unit.clone !== undefined,
   }));

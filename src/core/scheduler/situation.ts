@@ -45,7 +45,7 @@ export interface Situation extends Units {
   /** Shutdown locks that have not ended. */
   readonly locks: readonly ShutdownLock[];
   readonly interrupted: readonly Interrupted[];
-  readonly facts: FailureFacts & Pick<ClusterStatus, 'members' | 'level' | 'health'>;
+  readonly facts: FailureFacts & Pick<ClusterStatus, 'members' | 'level' | 'health' | 'data'>;
   readonly lasting: LastingFailures;
   /** Bans and pauses that follow from failures at present. */
   readonly limits: readonly FailureLimit[];

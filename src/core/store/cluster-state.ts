@@ -24,6 +24,7 @@ import { markBehind } from './behind.ts';
 import { cleanup, refresh } from './cleanup.ts';
 import { clockSet } from './clock-set.ts';
 import { bootstrap, configure, wish, wishDone } from './configuration.ts';
+import { placeData, restoreData } from './data-commands.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
 import { localEvents, record } from './event-log.ts';
 import { applyOfFeature } from './feature-store.ts';
@@ -288,6 +289,7 @@ export class ClusterState {
       locks: state.locks,
       interrupted: state.interrupted,
       ...(state.health && { health: state.health }),
+      ...(state.data && { data: state.data }),
       tickets: sortedEntries(state.sections.of(tickets)).map(([, status]) => status),
       kept: Object.fromEntries(sortedEntries(state.sections.of(kept))),
       level: state.level,
@@ -411,6 +413,10 @@ export class ClusterState {
         return fenceChecked(state, command);
       case 'fence-check':
         return fenceCheck(state);
+      case 'place-data':
+        return placeData(state, command);
+      case 'restore-data':
+        return restoreData(state, command);
       case 'configure':
         return configure(state, command);
       case 'wish':

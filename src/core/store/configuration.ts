@@ -13,6 +13,7 @@ import { forgetChecks, noteDisks } from './fencing.ts';
 import { forgetChangedChecks, trustNode } from './health.ts';
 import { forgetLeftovers, recallCopies } from './instances.ts';
 import { pruneInterrupted } from './interrupted.ts';
+import { pruneData } from './local-data.ts';
 import { noteKeepers } from './members.ts';
 import { forgetOutdatedFailures } from './outdated-failures.ts';
 import { keepRevision, noteKept } from './revisions.ts';
@@ -68,6 +69,7 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
   forgetOutdatedFailures(state, before);
   forgetChangedChecks(state, before);
   pruneInterrupted(state);
+  pruneData(state);
   forgetChecks(state, before);
   noteDisks(state, before);
   noteKeepers(state);

@@ -12,6 +12,7 @@ import { definitionOn } from './definition-on.ts';
 import { record, recordEarlier } from './event-log.ts';
 import { uncheckedCopy } from './fitness.ts';
 import { noteInterrupted, noteRestored } from './interrupted.ts';
+import { noteDataAnswer, noteStart } from './local-data.ts';
 import { noteArrival, noteUnfinished } from './migrations.ts';
 import { listenersTo } from './notices.ts';
 import { PendingOrders, whyNotOrdered } from './order-guard.ts';
@@ -57,6 +58,7 @@ export function order(state: State, command: Of<'order'>): Outcome {
       ...wanted,
       ...(after === undefined ? {} : { after }),
       ...(untold === undefined ? {} : { untold }),
+      ...noteStart(state, wanted, id),
       id,
       decision: command.decision,
       atMs: command.atMs,
@@ -97,6 +99,7 @@ export function result(state: State, command: Of<'result'>): Outcome {
 /** Applies the effect of an answer. */
 export function settleAnswer(state: State, answered: Order, command: StampedAnswer): Outcome {
   state.orders.delete(answered.id);
+  noteDataAnswer(state, answered, command);
   const before = state.instances.get(instanceKey(answered.instance, answered.node));
   const definition = state.definitions.get(instanceKey(answered.instance, answered.node));
   const next = statusAfter(answered, before, command);

@@ -18,6 +18,7 @@ import { endFencing, fencedAlone, fenceLost } from './fencing.ts';
 import { joinedWhileHalted } from './halt.ts';
 import { isCopyConfigured } from './instances.ts';
 import { noteAllInterrupted } from './interrupted.ts';
+import { noteNodeRemoved } from './local-data.ts';
 import { noteUnfinished } from './migrations.ts';
 import { dropListener } from './notified.ts';
 import { sharedWitness } from './shared-witness.ts';
@@ -93,6 +94,7 @@ export function removeNode(state: State, command: Of<'remove-node'>): Outcome {
   }
   endFencing(state, command.node, 'it was removed from the cluster', command.atMs);
   state.members.delete(command.node);
+  noteNodeRemoved(state, command.node);
   state.sections.removed(command.node);
   if (command.newDatagramSecret !== undefined) {
     const newest = state.secrets.datagramKeys[0];

@@ -5,6 +5,7 @@ import { settingsOf } from '../../model/resource-settings.ts';
 import { promotedMaxOf } from '../../model/resources.ts';
 import type { InstanceStatus, Order } from '../../model/status.ts';
 import { mayOverlap, mayStillRun, resourceNeedsProof } from '../../model/takeover-needs.ts';
+import { whyNotWithData } from './local-data.ts';
 import { mayRunOnce } from './single-owner.ts';
 import { instanceKey, type State } from './state.ts';
 import { needsProbe } from './unconfirmed.ts';
@@ -100,7 +101,8 @@ function whyNotStarted(
     return 'it was not probed there';
   }
   if (status !== undefined && status.role !== 'stopped') return 'it is active there';
-  if (!mayRunOnce(guarded.state, instance)) return undefined;
+  const lack = whyNotWithData(guarded.state, instance, node);
+  if (lack !== undefined || !mayRunOnce(guarded.state, instance)) return lack;
   const owner = otherOwner(guarded, instance, node, giver);
   return owner === undefined ? undefined : `${owner} may still run it`;
 }

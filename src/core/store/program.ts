@@ -1,6 +1,7 @@
 import type { Command } from '../../model/command.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { record } from './event-log.ts';
+import { noteDataUpgrade } from './local-data.ts';
 import { entryOf } from './section-entry.ts';
 import type { State } from './state.ts';
 
@@ -30,6 +31,7 @@ export function raiseLevel(state: State, command: Of<'raise-level'>): Outcome {
   }
   const from = state.level;
   state.level = level;
+  noteDataUpgrade(state, from);
   state.sections.raised(from, entryOf(state));
   record(state, atMs, { kind: 'level-raised', level, by });
   return applied;

@@ -4,6 +4,7 @@ import type { ClusterEvent } from '../../model/event.ts';
 import { type FencingStatus, noFencingStatus } from '../../model/fencing.ts';
 import type { HealthStatus } from '../../model/health/health-status.ts';
 import { type InstanceId, instanceId, type NodeId, nodeId } from '../../model/ids.ts';
+import type { DataStatus } from '../../model/local-data/data-status.ts';
 import type { Wish } from '../../model/plan.ts';
 import type { Failure, HaltStatus, Interrupted, Order, ShutdownLock } from '../../model/status.ts';
 import { InstanceTable } from './instance-table.ts';
@@ -40,6 +41,8 @@ export interface State {
   interrupted: readonly Interrupted[];
   /** Undefined before the first report about a check. */
   health?: readonly HealthStatus[] | undefined;
+  /** Undefined before the first resource with data on a node. */
+  data?: DataStatus | undefined;
   wishes: readonly Wish[];
   fencing: FencingStatus;
   halt: HaltStatus | undefined;

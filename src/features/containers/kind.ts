@@ -2,6 +2,7 @@ import type { AgentSpecs } from '../../model/agent-spec.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import type { ResourceKind } from '../../model/kinds/kind.ts';
 import { readContainer } from './model/container.ts';
+import { containerData } from './model/mounts.ts';
 import { containerNeedKinds, containerNeeds } from './model/needs.ts';
 import { containerParameters } from './model/parameters.ts';
 
@@ -20,6 +21,8 @@ export const resourceKind: ResourceKind<AgentSpecs['container']> = {
     readContainer(parameters).problems.map((it) => ({ ...it, message: shown(it.message, 200) })),
   needs: containerNeeds,
   needKinds: containerNeedKinds,
+  data: (parameters, resource, found) =>
+    containerData(resource, readContainer(parameters).spec, found),
   installed: () => ({ what: 'podman', program: 'podman' }),
   hasLightMonitor: ({ health }) => health === undefined,
   hasOwnNetwork: ({ network }) => network !== 'host',

@@ -1,6 +1,7 @@
 import type { FeatureNode } from '../../core/node/feature-node.ts';
 import { type ClusterConfig, defaultNode, type ResourceConfig } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { dataTies } from '../../model/local-data/data-ties.ts';
 import { lacksOf } from '../../model/readiness/lacks.ts';
 import { allPrimitives, primitivesOf } from '../../model/resources.ts';
 import { ruleNames } from '../../model/rule-names.ts';
@@ -28,7 +29,9 @@ function imbalanceOf(config: ClusterConfig, facts: ClusterStatus): Imbalance | u
   const usual = usualNodes(config, facts);
   const idle = [...usual].find((node) => !working.has(node));
   if (idle === undefined) return undefined;
+  const tied = new Set(dataTies(config, facts).map(({ user }) => user.unit));
   const nodes = freeResources(config)
+    .filter(({ id }) => !tied.has(id))
     .flatMap(
       (resource) => primitivesOf(resource).flatMap(({ id }) => places.get(id) ?? [])[0] ?? [],
     )

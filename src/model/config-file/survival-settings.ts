@@ -17,6 +17,7 @@ const takeoverKeys: readonly string[] = [
   'on-lease-lost',
   'needs',
   'accept-split-brain',
+  'data',
 ];
 
 /** Options that are temporary settings, or that belong to a service which the file may remove. */

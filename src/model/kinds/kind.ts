@@ -1,6 +1,7 @@
 import type { AgentMetadata } from '../agent-metadata.ts';
 import type { AgentSpec } from '../agent-spec.ts';
 import type { BeyondLease } from '../beyond-lease.ts';
+import type { DataUse } from '../local-data/data-status.ts';
 import type { Wanted } from '../readiness/needs.ts';
 import type { KindParameter, ParameterProblem, Texts } from './parameters.ts';
 
@@ -74,6 +75,11 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
   command?(parameters: Texts): string | undefined;
   /** The directory on which it mounts a file system, with a final slash. */
   mountPoint?(parameters: Texts, agent: Agent): string | undefined;
+  /**
+   * The volumes and paths of its node that it uses: the cluster keeps it where it has written. `found`: the paths that its
+   * runner has reported (`DataAnswer`).
+   */
+  data?(parameters: Texts, resource: string, found: readonly string[]): readonly DataUse[];
   /** It only checks something else, and serves no client. */
   readonly onlyChecks?: true;
   /** The attribute of its node to which it reports `ok` or `failed`. */

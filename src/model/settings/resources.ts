@@ -89,6 +89,13 @@ export const resourceSettings = {
     means:
       '`allowed`: two nodes may run it for a moment, so another node starts it as soon as its node is lost, without waiting until that one has stopped it ([more](two-nodes.md#stateless-services)). Only for services that write no shared data',
   },
+  data: {
+    choice: ['local', 'shared', 'disposable'],
+    otherwise: '`local`, with a warning',
+    since: 15,
+    means:
+      'for a container that writes to volumes: `local` (it stays on the node of its data), `shared` (the data is on shared or replicated storage) or `disposable` (it may begin empty on another node) ([more](containers.md#data))',
+  },
   multiplyActive: {
     key: 'multiply-active',
     choice: ['restart', 'stop', 'block', 'stop-unexpected'],

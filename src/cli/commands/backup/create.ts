@@ -41,6 +41,7 @@ export default class BackupCreate extends ClusterCommand {
       kept: status.facts.kept ?? {},
       tickets: (status.facts.tickets ?? []).map(ticketOf),
       ...(Object.keys(sections).length === 0 ? {} : { sections }),
+      ...(status.facts.data && { data: status.facts.data }),
       nodes: nodesOf(status),
     };
     writeBackup(args.file, content);

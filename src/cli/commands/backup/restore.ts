@@ -5,6 +5,8 @@ import type { ControlClient } from '../../../client/control-client.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { featureModels } from '../../../model/feature-model.ts';
 import { nodeId } from '../../../model/ids.ts';
+import type { DataStatus } from '../../../model/local-data/data-status.ts';
+import { dataToRestore, earlyStarts } from '../../backup-data.ts';
 import { type BackupContent, readBackup } from '../../backup-file.ts';
 import { changedSections, restoreSection } from '../../backup-sections.ts';
 import { type ChangeOptions, type Done, finish, makeChange } from '../../change.ts';
@@ -56,7 +58,13 @@ export default class BackupRestore extends ChangeCommand {
     await checkComplete(args.file, backup, config);
     const differences = differencesOf(backup, status);
     const sections = await changedSections(this.client, backup);
-    const isSame = source === backup.config && differences.length === 0 && sections.length === 0;
+    const places = dataToRestore(backup, status);
+    this.doubt(earlyStarts(backup, status));
+    const isSame =
+      source === backup.config &&
+      differences.length === 0 &&
+      sections.length === 0 &&
+      places === undefined;
     if (source !== backup.config) this.doubt(await risksOf(this.client, backup.config));
     if (!options.dryRun && !isSame) {
       const what = `replace configuration ${version} with the one in ${args.file}`;
@@ -69,6 +77,8 @@ export default class BackupRestore extends ChangeCommand {
         ifVersion: version,
         what: `restored from ${args.file}`,
       };
+      // Before the configuration, which would start the resources on any node.
+      if (places !== undefined) await this.#restorePlaces(places, dryRun);
       const done =
         source === backup.config ? {} : await this.client.configure({ ...change, dryRun });
       for (const difference of differences) await this.#restore(difference, dryRun);
@@ -81,7 +91,11 @@ export default class BackupRestore extends ChangeCommand {
       const missing = nodesNotThere(backup, status);
       if (missing.length > 0) this.log(missingNodesText(missing, args.file));
       if (!dryRun || isSame) return { ...done, changed: !isSame };
-      return previewText(this.client, backup.config, differences.map(attributeCommand));
+      const known = places && ({ kind: 'restore-data', data: places, by: '' } as const);
+      return previewText(this.client, backup.config, [
+        ...differences.map(attributeCommand),
+        ...(known ? [known] : []),
+      ]);
     };
     const result = await makeChange(this.client, write, options);
     const before = `the cluster already matches ${args.file}`;
@@ -103,6 +117,11 @@ export default class BackupRestore extends ChangeCommand {
     }
     const result = await finish(this.client, { changed: true }, options);
     return this.report(result, `restored the data of ${owner} from ${name}`);
+  }
+
+  async #restorePlaces(data: DataStatus, dryRun: boolean): Promise<void> {
+    this.log(`${dryRun ? 'would restore' : 'restores'} which nodes have the data of containers`);
+    if (!dryRun) await this.client.ask('restore-data', { data });
   }
 
   async #restore({ node, name, value }: Difference, dryRun: boolean): Promise<void> {

@@ -10,6 +10,7 @@ import { safeText } from '../../../screen/safe-text.ts';
 import { survivalLines } from '../../../screen/survival-lines.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { type InputText, invalidConfig, readInput } from '../../config-input.ts';
+import { dataRemarks } from '../../data-warnings.ts';
 import { resourceNames } from '../../known-names.ts';
 import { type FileSurvival, survivalOfFile } from '../../planned-survival.ts';
 import { type RuleView, ruleViews } from '../../render/rule-lines.ts';
@@ -44,12 +45,10 @@ export default class ConfigCheck extends ClusterCommand {
     const present = await presentCluster(config);
     await refuseLateProblems(args.file, file, present);
     const { configRemarks } = await import('../../../model/config-file/config-remarks.ts');
-    const remarks = configRemarks(
-      file.text,
-      config,
-      args.file,
-      stuckRulesIn(config, present?.status),
-    );
+    const remarks = configRemarks(file.text, config, args.file, [
+      ...stuckRulesIn(config, present?.status),
+      ...dataRemarks(config, present?.status),
+    ]);
     const resources = resourceNames(config.resources).length;
     const what = part === undefined ? `cluster ${config.name}` : `part ${part}`;
     this.log(`${args.file}: ${what} is valid (${counted(resources, 'resource', 'resources')})`);

@@ -7,6 +7,7 @@ import { safeText } from '../../../screen/safe-text.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
 import { confirm, isAtTerminal } from '../../confirm.ts';
 import { createResource, parseParameters } from '../../create-resource.ts';
+import { dataWarnings } from '../../data-warnings.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
 import { fullAgentName } from '../../full-agent-name.ts';
 import { unstoppableWarnings } from '../../unstoppable-warnings.ts';
@@ -81,6 +82,7 @@ export default class ResourceCreate extends ChangeCommand {
       const read = readConfig(text);
       if (read.kind === 'invalid') return;
       this.doubt(unstoppableWarnings(read.config, new Set([resourceId(args.name)])));
+      this.doubt(dataWarnings(read.config, await this.client.status(), args.name));
     };
     const result = await createResource(
       this.client,

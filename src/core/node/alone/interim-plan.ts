@@ -1,5 +1,6 @@
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { needsFirstPlace } from '../../../model/local-data/data-ties.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { nextOrders } from '../../transition/next-orders.ts';
@@ -65,7 +66,11 @@ export class InterimPlan {
     if (input === undefined) return;
     const plan = schedule(input);
     const orders = nextOrders(plan, state.facts()).filter(
-      ({ node, instance }) => node === context.self && this.#mayOverlap(instance, state),
+      ({ node, instance, action }) =>
+        node === context.self &&
+        this.#mayOverlap(instance, state) &&
+        // The log could not note where it writes, and would give it to the other node later.
+        !(action === 'start' && needsFirstPlace(input.config, state.facts(), instance, node)),
     );
     if (orders.length > 0) {
       assume(state, { kind: 'order', decision: state.index + 1, orders }, context);

@@ -7,6 +7,7 @@ import { type ClusterConfig, INFINITY_SCORE } from '../../../model/config.ts';
 import { KEPT_LEVEL } from '../../../model/config-revision.ts';
 import { levelsFor, noFencing } from '../../../model/fencing.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { whyNotMoved } from '../../../model/local-data/data-refusals.ts';
 import { linkAddressText, sameAddress } from '../../../model/member-links.ts';
 import { resourceById } from '../../../model/resources.ts';
 import { SHARED_WITNESS_LEVEL } from '../../../model/shared-witness.ts';
@@ -20,6 +21,7 @@ import { isHeard, type NodeContext } from '../context.ts';
 import { featureNodes } from '../feature-node.ts';
 import { planNow, planWith, snapshotNow } from '../leader/planning.ts';
 import { append, errorResponse, type Next, refuse, unchanged } from '../next-command.ts';
+import { dataCommand } from './data-command.ts';
 import { removeCommand } from './remove-command.ts';
 
 /*
@@ -127,6 +129,9 @@ export function plannedCommand(
       return confirmCommand(request, context);
     case 'fence-check':
       return checkCommand(request, context);
+    case 'place-data':
+    case 'restore-data':
+      return dataCommand(request, context);
     case 'ask-host':
     case 'upgrade-node':
     case 'upgrades':
@@ -207,6 +212,8 @@ function moveCommand(request: Extract<ApiRequest, { kind: 'move' }>, context: No
   if (state.config === undefined || resourceById(state.config, request.resource) === undefined) {
     return refuse('not-found', `there is no resource ${request.resource}`);
   }
+  const tied = whyNotMoved(state.config, state.facts(), request.resource, request.to);
+  if (tied !== undefined) return refuse('unsafe', tied.text, tied.hint);
   const to = request.to ?? otherNode(request.resource, context);
   if (to === undefined) return refuse('unsafe', `no other node can run ${request.resource} now`);
   if (state.member(to) === undefined) return refuse('not-found', `there is no node ${to}`);

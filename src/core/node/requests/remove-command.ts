@@ -1,4 +1,5 @@
 import type { ApiRequest } from '../../../api/requests.ts';
+import { whyNotRemoved } from '../../../model/local-data/data-refusals.ts';
 import { isVoteNeeded } from '../../../model/needed-vote.ts';
 import { unprovenRemoval } from '../../store/unproven-removal.ts';
 import { isHeard, type NodeContext } from '../context.ts';
@@ -18,5 +19,8 @@ export function removeCommand(
   }
   const unproven = unprovenRemoval(context.state, node);
   if (unproven !== undefined) return refuse('unsafe', unproven.text, unproven.hint);
+  const { config } = context.state;
+  const loss = config && whyNotRemoved(config, context.state.facts(), node);
+  if (loss !== undefined) return refuse('unsafe', loss.text, loss.hint);
   return append({ kind: 'remove-node', node, newDatagramSecret, by });
 }

@@ -3,6 +3,7 @@ import { FAILED_CHECK_LEVEL, HISTORY_LEVEL } from '../../../model/command.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import { type FitNews, isSameFitness } from '../../../model/fitness.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { DATA_LEVEL } from '../../../model/local-data/data-status.ts';
 import { monitorsOf } from '../../../model/monitors.ts';
 import { failedMonitor } from '../../../model/on-fail.ts';
 import type { FailedMonitor } from '../../../model/status.ts';
@@ -45,6 +46,7 @@ export class Reports {
         reason: result.reason,
         ...(result.forced === undefined ? {} : { forced: result.forced }),
         ...(result.reloadable === undefined ? {} : { reloadable: result.reloadable }),
+        ...(result.data && context.state.level >= DATA_LEVEL ? { data: result.data } : {}),
         ...(isOwn && order.action === 'probe' ? { isOwn } : {}),
         ...(fences === undefined ? {} : { fences }),
         durationMs: Math.round(result.durationMs),

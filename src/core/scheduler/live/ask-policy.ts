@@ -25,6 +25,7 @@ import {
   isProbeDeferred,
   staysWishes,
 } from './behind-nodes.ts';
+import { dataBans } from './data-bans.ts';
 import { healthWishes } from './health-wishes.ts';
 import { Names } from './names.ts';
 import { readinessWishes } from './readiness-wishes.ts';
@@ -158,6 +159,7 @@ function inputFor(
     bans: [
       ...failureBans(situation),
       ...copyBans(situation),
+      ...dataBans(situation),
       ...unfencingBans(situation),
       ...(wanted.isUnmarked === true ? [] : behindBans(situation, names)),
       ...(wanted.stays ?? []),

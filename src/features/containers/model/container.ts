@@ -204,7 +204,7 @@ function* misplacedSecrets(parameters: Texts): Generator<ContainerProblem> {
   }
 }
 
-/** `SOURCE:TARGET[:OPTIONS]`, or only the target for a volume that ends with the container. */
+/** `SOURCE:TARGET[:OPTIONS]`, or only the target for an anonymous volume. */
 export function isVolume(text: string): boolean {
   return /^(?:\/[^:]*|(?:\/[^:]*|[A-Za-z\d][\w.-]*):\/[^:]*(?::[\w,=/.-]+)?)$/.test(text);
 }

@@ -255,8 +255,9 @@ class Step {
 
   #untilCalm(): Promise<StatusReport> {
     const endsAt = Math.min(this.#endsAt, performance.now() + CALM_MS);
+    const mayWait = this.#patch.order.allowStop && this.#patch.step === 'reboot';
     const obstacle = (status: StatusReport) =>
-      patchObstacle(status, this.#node) ?? unsettled(status);
+      patchObstacle(status, this.#node, mayWait) ?? unsettled(status);
     return this.#until(obstacle, 0, endsAt);
   }
 

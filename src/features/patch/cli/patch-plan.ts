@@ -33,8 +33,12 @@ export function resourcesOn(status: StatusReport, node: NodeId): readonly string
     .map(({ name }) => name);
 }
 
-/** Why the cluster cannot do without the node now; undefined: it can. */
-export function patchObstacle(status: StatusReport, node: NodeId): string | undefined {
+/** Why the cluster cannot do without the node now; undefined: it can. `mayWait`: resources may be waiting for a node. */
+export function patchObstacle(
+  status: StatusReport,
+  node: NodeId,
+  mayWait = false,
+): string | undefined {
   const { facts, options, nodes, leaving = [] } = status;
   if (facts.halt !== undefined) return 'the cluster is stopped';
   if (options.maintenance) return 'the cluster is in maintenance, so nothing can move';
@@ -44,7 +48,10 @@ export function patchObstacle(status: StatusReport, node: NodeId): string | unde
   if (!facts.members.some((it) => it.node === node && it.presence === 'joined')) {
     return `${node} is not online`;
   }
-  return behindNode(status, node) ?? upgradeObstacle(status, problemsOf(status), node);
+  const problems = problemsOf(status).filter(
+    ({ code }) => !mayWait || code !== 'resource-not-running',
+  );
+  return behindNode(status, node) ?? upgradeObstacle(status, problems, node);
 }
 
 export function baselineOf(status: StatusReport): Baseline {

@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { string } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
+import { checkDataOn } from '../../../cli/check-data.ts';
 import { checkReconnect, reconnectObstacle } from '../../../cli/check-reconnect.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { confirm } from '../../../cli/confirm.ts';
@@ -104,6 +105,7 @@ export default class ClusterPatch extends ClusterCommand {
     const what = `run ${shownCommand(order.argv)} on ${listText(nodes)}, in this order (reboot: ${order.reboot})`;
     const [first = status.self] = nodes;
     const obstacle = patchObstacle(status, first);
+    if (status.patch === undefined) this.doubt(checkDataOn(status, nodes, order.allowStop));
     const rebooting = order.reboot === 'never' ? [] : nodes;
     if (flags['dry-run']) {
       const why =

@@ -1,12 +1,15 @@
 import type { FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
 import { askResource } from '../../../cli/ask-resource.ts';
+import { checkDataOf } from '../../../cli/check-data.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { dryRunFlag, waitFlag } from '../../../cli/flags.ts';
 import { goneSince } from '../../../cli/upgrade-plan.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import type { RebalanceMove } from '../../../forecast/rebalance.ts';
 import { primitiveOf } from '../../../model/ids.ts';
+import { dataTies } from '../../../model/local-data/data-ties.ts';
+import { listText } from '../../../model/reason-text.ts';
 
 const MOVE_MS = 600_000;
 
@@ -36,6 +39,10 @@ export default class Rebalance extends ClusterCommand {
     }
     const moves = rebalanceMoves(saved);
     if (moves.length === 0) this.log('unchanged: no move would spread the resources better');
+    const tied = new Set(dataTies(begun, begun.facts).map(({ user }) => user.unit));
+    if (tied.size > 0)
+      this.log(`not moved, because other nodes lack the data: ${listText([...tied])}`);
+    this.doubt(moves.flatMap(({ resource, to }) => checkDataOf(begun, resource, to)));
     for (const { resource, from, to } of moves) {
       if (!dryRun) {
         refuseChanged(begun, await this.client.status(), resource);
