@@ -95,6 +95,8 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/containers/host/podman.ts': 3,
   'src/features/containers/host/process-limit.ts': 1,
   'src/features/containers/host/run-arguments.ts': 3,
+  'src/features/containers/host/running-volumes.ts': 5,
+  'src/features/containers/host/volumes.ts': 1,
   'src/runtime/has-systemd.ts': 1,
   'src/runtime/identity/node-file.ts': 2,
   'src/runtime/kept-journal.ts': 3,

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { gateOf } from '../../../model/gate-number.ts';
-import { type InstanceId, instanceId } from '../../../model/ids.ts';
+import { type InstanceId, instanceId, isExclusive } from '../../../model/ids.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { Redactor } from '../../../model/redactor.ts';
 import { secretOfParameter } from '../../../model/secret-names.ts';
@@ -56,6 +56,8 @@ import {
 } from './podman.ts';
 import { withoutProcessLimit } from './process-limit.ts';
 import { prepareRun, type RunSpec } from './run-arguments.ts';
+import { imagePathsIn, keepVolumes } from './running-volumes.ts';
+import { untouched, Volumes, volumeOwner } from './volumes.ts';
 
 export interface ContainersOptions extends CheckAround {
   readonly runDirectory: string;
@@ -87,6 +89,9 @@ export class Containers {
   readonly #options: ContainersOptions;
   readonly #networks = new Networks();
   readonly #forwarding = new Forwarding();
+  readonly #volumes = new Volumes();
+  /** The volumes of containers that an earlier release has started are being renamed. */
+  readonly #kept = new Map<InstanceId, Promise<void>>();
   readonly #watches = new Map<InstanceId, () => void>();
   /** The instances whose end is a failure. */
   readonly #reported = new Set<InstanceId>();
@@ -102,12 +107,15 @@ export class Containers {
       const record = this.#files(instance).record();
       if (record === undefined) void this.#remove(instance);
       else this.#watch(instance, record);
+      // The name for the volumes of a copy is only in its operations.
+      if (isExclusive(instance)) void this.#keepVolumes(instance, instance);
     }
   }
 
   async perform(operation: Operation, signal: AbortSignal): Promise<OperationResult> {
     const begun = performance.now();
-    const answer = await this.#answer(operation, signal);
+    await this.#keepVolumes(operation.instance, volumeOwner(operation));
+    const answer = this.#withImagePaths(operation, await this.#answer(operation, signal));
     const durationMs = Math.round(performance.now() - begun);
     if (answer.exitCode === ocf.ok) return { ...answer, durationMs };
     const redactor = new Redactor(storedSecrets());
@@ -145,6 +153,29 @@ export class Containers {
     return await this.#start(operation, definition, signal);
   }
 
+  /** Once for each container that this agent has not started. */
+  async #keepVolumes(instance: InstanceId, owner: string): Promise<void> {
+    if (!this.#kept.has(instance)) {
+      const record = this.#files(instance).record();
+      this.#kept.set(instance, record ? keepVolumes(record, owner) : Promise.resolve());
+    }
+    await this.#kept.get(instance);
+  }
+
+  /** A start or a probe reports which volumes the container has from its image. */
+  #withImagePaths(operation: Operation, answer: OperationResult): OperationResult {
+    const { action, instance, meta, parameters } = operation;
+    const isAsked = action === 'start' || (action === 'monitor' && meta.interval === '0');
+    const record =
+      isAsked && answer.exitCode === ocf.ok ? this.#files(instance).record() : undefined;
+    if (record === undefined || answer.status !== 'done') return answer;
+    this.#volumes.started(record);
+    this.#kept.set(instance, keepVolumes(record, volumeOwner(operation)));
+    const paths = imagePathsIn(record, volumeOwner(operation), readContainer(parameters).spec);
+    // The mounts of a container that has ended are no longer known.
+    return isRunning(record) ? { ...answer, data: { paths } } : answer;
+  }
+
   async #start(
     operation: Operation,
     { spec: written, check }: Definition,
@@ -162,7 +193,9 @@ export class Containers {
       for (const [source = ''] of spec.volumes.map((volume) => volume.split(':'))) {
         if (source.startsWith('/')) await paths.reach(source);
       }
-      const run = await this.#run(operation, spec, until, signal);
+      const ready = await this.#volumes.prepare(operation, spec, { until, signal });
+      if ('status' in ready) return ready;
+      const run = await this.#run(operation, ready, until, signal);
       if ('status' in run) {
         this.#networks.forget(spec.network ?? '');
         void this.#remove(instance);
@@ -211,7 +244,7 @@ export class Containers {
     this.#endWatch(instance);
     await this.#remove(instance);
     const trouble = isNamedNetwork(spec.network) && (await this.#networks.ensure(spec.network));
-    if (trouble) return result('done', ocf.error, trouble);
+    if (trouble) return untouched(result('done', ocf.error, trouble));
     const cell = await makeContainerCell(gate, gateOf(operation), operation);
     if (cell === undefined) return gateShut();
     const controllers = controllersIn(cell);
@@ -237,7 +270,7 @@ export class Containers {
     if (end.kind !== 'exited' || end.code !== 0) {
       const failed = commandResult(outcome, () => ocf.error, timeoutMs);
       return end.kind === 'exited'
-        ? { ...failed, reason: podmanError(stderr) ?? failed.reason }
+        ? untouched({ ...failed, reason: podmanError(stderr) ?? failed.reason })
         : failed;
     }
     const id = stdout.trim().split('\n').at(-1) ?? '';

@@ -21,8 +21,13 @@ const commandMs = 60_000;
 export function podman(
   words: readonly string[],
   timeoutMs: number = commandMs,
+  signal?: AbortSignal,
 ): Promise<ProgramEnd> {
-  return runProgram(['podman', ...words], { env: podmanEnvironment, timeoutMs });
+  return runProgram(['podman', ...words], {
+    env: podmanEnvironment,
+    timeoutMs,
+    ...(signal && { signal }),
+  });
 }
 
 let version: { readonly changedMs: number; readonly numbers: readonly number[] } | undefined;
