@@ -2,7 +2,10 @@ import { resolve } from 'node:path';
 import type { Names } from '../../../../import/names.ts';
 import type { Place } from '../../../../import/notes.ts';
 import { quotedWord } from '../../../../import/quoted-word.ts';
+import { choicesText } from '../../../../model/local-data/data-notices.ts';
+import { listText } from '../../../../model/reason-text.ts';
 import { isVolume, secretPrefix } from '../../model/container.ts';
+import { type MountSpec, writtenMounts } from '../../model/mounts.ts';
 import { definitionOf, type Project, sourceOf } from './project.ts';
 import type { Value } from './value.ts';
 
@@ -43,6 +46,7 @@ export function readMounts(service: Value, project: Project, names: Names, place
       add(item, [own, target, options.filter((option) => !idleOptions.includes(option)).join(',')]);
     }
   }
+  noteData(mounts, place.from(service.take('volumes')));
   for (const item of service.take('configs')?.items() ?? []) {
     const at = place.from(item);
     const { source, target = `/${source}` } = reference(item, at);
@@ -105,16 +109,27 @@ function longVolume(item: Value, place: Place): Volume {
   const [bind, volume, tmpfs] = ['bind', 'volume', 'tmpfs'].map((key) => item.take(key));
   // The note on the path says that it must exist.
   bind?.take('create_host_path');
-  const size = tmpfs?.take('size')?.text();
+  const [size, mode] = ['size', 'mode'].map((key) => tmpfs?.take(key));
   const options = [
     item.take('read_only')?.flag() ? 'ro' : undefined,
     bind?.take('propagation')?.text(),
     bind?.take('selinux')?.text(),
     volume?.take('nocopy')?.flag() ? 'nocopy' : undefined,
-    size && `size=${size.replace(/b$/i, '')}`,
+    size && `size=${size.text().replace(/b$/i, '')}`,
+    mode && `mode=${octalMode(mode)}`,
   ].filter((option) => option !== undefined);
   for (const part of [item, bind, volume, tmpfs]) part?.noteRest(place);
   return { type, source, target, options };
+}
+
+/** Compose reads a number as YAML does: without a leading zero it is decimal. */
+function octalMode(mode: Value): string {
+  const text = mode.text();
+  const bits = /^0o?[0-7]+$/.test(text) ? Number.parseInt(text.replace('o', ''), 8) : Number(text);
+  if (!/^(?:0o?[0-7]*|[1-9]\d*)$/.test(text) || !(bits <= 0o7777)) {
+    throw mode.mistake('is not a file mode', 'such as 01777');
+  }
+  return bits.toString(8);
 }
 
 function reference(
@@ -128,7 +143,17 @@ function reference(
   return { source, target };
 }
 
-const staysText = ', and its data does not move unless it is on a shared or replicated disk';
+/** One decision for all that a service writes. Only a node can see the volumes that its image declares. */
+function noteData(mounts: MountSpec, place: Place): void {
+  const written = writtenMounts(mounts);
+  if (written.length === 0) return;
+  const reading = written.some((name) => name.startsWith('/'))
+    ? '; add :ro to a path that it only reads'
+    : '';
+  place.decide(
+    `no failover, because only the node of its first start has ${listText(written)}: ${choicesText('to accept that')}${reading}`,
+  );
+}
 
 function hostPath(source: string, isWritable: boolean, project: Project, place: Place): string {
   const path = resolve(
@@ -138,7 +163,7 @@ function hostPath(source: string, isWritable: boolean, project: Project, place: 
   if (path.endsWith('/docker.sock'))
     place.adapted(`${path} shows no container of the cluster: podman runs them`);
   else if (!/^\/(?:etc\/(?:localtime|timezone)|dev|proc|sys|lib\/modules)(?:\/|$)/.test(path))
-    place.adapted(`${path} must be on each node${isWritable ? staysText : ''}`);
+    place.decide(`${path} must exist on ${isWritable ? 'the node that runs it' : 'each node'}`);
   return path;
 }
 
@@ -154,11 +179,14 @@ function volumeName(source: string, item: Value, project: Project, place: Place)
     ...(driver === 'local' ? [] : [`--driver=${driver}`]),
     ...(definition.take('driver_opts')?.pairs() ?? []).map(([key, text]) => `--opt=${key}=${text}`),
   ];
-  place.adapted(
-    words.length === 0
-      ? `the volume ${name} begins empty on each node, and its data does not move: for data, use a directory on a shared or replicated disk`
-      : `create the volume on each node first: podman volume create ${[...words, name].map(quotedWord).join(' ')}`,
-  );
+  if (words.length > 0) {
+    const command = `podman volume create ${[...words, name].map(quotedWord).join(' ')}`;
+    place.decide(`create the volume on each node first: ${command}`);
+  } else if (isExternal) {
+    place.decide(
+      `podman does not have the volume ${name} of Docker, and begins it empty: copy its data first`,
+    );
+  }
   definition.noteRest(place);
   return name;
 }

@@ -9,8 +9,9 @@ resources:
   shop-ip:
     agent: address
     with: { ip: 192.0.2.100/24 }
-  # the volume shop_data begins empty on each node, and its data does not move: for data, use a directory on a
-  #  shared or replicated disk (line 52)
+  # no failover, because only the node of its first start has volume shop_data: write `data: local` to accept
+  #  that, `data: shared` if it is on shared or replicated storage, or `data: disposable` if it may begin empty
+  #  (line 51)
   # store the value of POSTGRES_PASSWORD first: holdfast secret set shop-postgres_password (line 48)
   # left out: logging: the output goes to the journal: holdfast logs --resource (line 3)
   shop-db:
@@ -48,7 +49,7 @@ resources:
       secret.tls-key: secret://shop-tls-key
       options: --cap-drop=ALL --init --ulimit=nofile=1024:4096
     stop: { timeout: 13s }
-  # /srv/shop/nginx.conf must be on each node (line 14)
+  # /srv/shop/nginx.conf must exist on each node (line 14)
   # left out: logging: the output goes to the journal: holdfast logs --resource (line 3)
   shop-proxy:
     agent: container
