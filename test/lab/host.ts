@@ -303,6 +303,11 @@ export class Host {
     await runOrThrow(entering(this.#context, pid, ['pid'], kill));
   }
 
+  /** The directory of this machine that a host of namespaces has as `/run/lab`. */
+  get controlDirectory(): string {
+    return this.#control();
+  }
+
   #part(): string {
     return `host:${this.name}`;
   }
