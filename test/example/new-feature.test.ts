@@ -15,6 +15,11 @@ const lines = {
   'ports.ts': "export { featurePort as files } from './files/port.ts';",
   'problems.ts': "export { featureStatus as files } from './files/problems.ts';",
 };
+/** The same for a kind of resource. */
+const kindLines = {
+  'kinds.ts': "export { resourceKind as ticker } from './ticker/kind.ts';",
+  'runners.ts': "export { featureRunner as ticker } from './ticker/runner.ts';",
+};
 
 const root = join(import.meta.dirname, '../..');
 let copy: string;
@@ -29,7 +34,7 @@ beforeAll(() => {
   for (const path of ['src', 'test']) {
     cpSync(join(import.meta.dirname, path), join(copy, path), { recursive: true });
   }
-  for (const [registry, line] of Object.entries(lines)) {
+  for (const [registry, line] of Object.entries({ ...lines, ...kindLines })) {
     appendFileSync(join(copy, 'src/features', registry), `${line}\n`);
   }
 });
@@ -41,8 +46,11 @@ function run(program: string, ...args: readonly string[]): string {
   return stdout;
 }
 
-test('the example of a feature has correct types', () => {
-  const project = { extends: './tsconfig.json', include: ['test/use-files.ts'] };
+test('the examples have correct types', () => {
+  const project = {
+    extends: './tsconfig.json',
+    include: ['test/use-files.ts', 'test/use-ticker.ts'],
+  };
   writeFileSync(join(copy, 'example.json'), JSON.stringify(project));
   run(join(root, 'node_modules/.bin/tsc'), '-p', 'example.json');
 });
@@ -57,5 +65,33 @@ test('one folder, one file in the simulator and five lines are enough for a feat
     port: ['gone'],
     seed: 'none',
     seedWithBug: 'file-report',
+  });
+});
+
+test('one folder and two lines are enough for a kind of resource', () => {
+  expect(JSON.parse(run(process.execPath, 'test/use-ticker.ts'))).toMatchObject({
+    refused: {
+      error: expect.stringMatching(/must be an absolute path[\s\S]*ticker has no parameter 'txet'/),
+    },
+    applied: { exitCode: 0 },
+    status: { out: expect.stringMatching(/clock .*(?:alpha|bravo|charlie)/) },
+    steps: [
+      'start done 0',
+      'monitor done 0',
+      'stop done 0',
+      'monitor done 7',
+      'start done 0',
+      // The lease has ended.
+      'monitor done 7',
+      'start refused 1',
+    ],
+    reported: ['clock'],
+    metadata: {
+      name: 'ticker',
+      parameters: [{ name: 'file', required: true }, { default: 'tick' }],
+    },
+    isListed: true,
+    lacks: [{ resources: ['clock'], fix: expect.stringMatching(/^mkdir -p .*gone$/) }],
+    forViewers: ['/a', '***'],
   });
 });

@@ -14,7 +14,7 @@ import {
   type VariantConfig,
 } from '../config.ts';
 import { isName, nodeId, resourceId } from '../ids.ts';
-import { nativeAgents } from '../kinds/kinds.ts';
+import { featureKindsText, nativeAgents } from '../kinds/kinds.ts';
 import { operationTimeoutMs } from '../resource-settings.ts';
 import { guestSettings, monitorSettings, operationSettings } from '../settings/operations.ts';
 import { complete } from '../settings/setting.ts';
@@ -164,7 +164,7 @@ function readAgent(text: string | undefined, place: Place): AgentSpec | undefine
   if (agent !== undefined) return agent;
   const hint =
     didYouMean(text, nativeAgents) ??
-    'ocf:PROVIDER:TYPE, systemd:UNIT, lsb:SCRIPT, address, process, container or check';
+    `ocf:PROVIDER:TYPE, systemd:UNIT, lsb:SCRIPT, address, process, ${featureKindsText} or check`;
   place.add(`'${shown(text)}' is not an agent`, hint);
   return undefined;
 }

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { featureKindsText } from '../kinds/kinds.ts';
 import { bundleSettings, cloneSettings, groupSettings } from '../settings/copies.ts';
 import { guestSettings, monitorSettings, operationSettings } from '../settings/operations.ts';
 import { resourceSettings } from '../settings/resources.ts';
@@ -25,7 +26,7 @@ type Named<Key extends string> = { readonly [Name in Key]: z.ZodString };
 export const templateShape: Shape & { readonly agent: z.ZodString; readonly uses: typeof amounts } =
   {
     agent: z.string().meta({
-      description: 'ocf:PROVIDER:TYPE, systemd:UNIT, lsb:SCRIPT, process, container or address',
+      description: `ocf:PROVIDER:TYPE, systemd:UNIT, lsb:SCRIPT, process, ${featureKindsText} or address`,
     }),
     with: z.record(z.string(), text).meta({ description: 'parameters of the agent' }),
     uses: amounts.meta({ description: 'what it takes of the `capacity` of its node: { cpu: 2 }' }),

@@ -1,4 +1,4 @@
-import { sortedBy } from '../../base/order.ts';
+import { sortedBy, sortedTexts } from '../../base/order.ts';
 import * as registry from '../../features/kinds.ts';
 import type { AgentMetadata } from '../agent-metadata.ts';
 import type { AgentSpec } from '../agent-spec.ts';
@@ -23,6 +23,11 @@ export const resourceKinds: readonly ResourceKind[] = sortedBy<ResourceKind>(
 export const nativeAgents: readonly string[] = resourceKinds
   .filter(({ parameters }) => parameters !== undefined)
   .map(({ name }) => name);
+
+/** The kinds of features, for lists in messages: `container`. */
+export const featureKindsText: string = sortedTexts(
+  Object.values(registry).map(({ name }) => name),
+).join(', ');
 
 const byName = new Map<string, ResourceKind>(resourceKinds.map((kind) => [kind.name, kind]));
 
