@@ -15,7 +15,7 @@ const docker: BeyondLease = {
   instead: 'the agent container',
 };
 const address: Facts = {
-  publicParameters: whole('ip ipv6addr cidr_netmask nic iflabel broadcast'),
+  publicParameters: whole('ipv6addr ip cidr_netmask nic iflabel broadcast'),
   beyondLease: { why: 'the kernel keeps the address', instead: 'the agent address' },
   address: ['ip', 'nic'],
 };
