@@ -4,12 +4,11 @@ resource r0 {
   disk /dev/vg0/database;
   meta-disk internal;
 
-  net {
-    protocol C;
-    # A primary that loses its peer freezes its writes until the handler has answered.
-    # For DRBD 8.4, which the kernel of Debian has, move this line: disk { fencing resource-and-stonith; }
-    fencing resource-and-stonith;
-  }
+  protocol C;
+
+  # A primary that loses its peer freezes its writes until the handler has answered.
+  # This is for DRBD 8.4, which the kernel of Debian has. For DRBD 9, write "net" in place of "disk".
+  disk { fencing resource-and-stonith; }
 
   handlers {
     fence-peer "/usr/lib/holdfast/drbd-fence-peer";

@@ -18,8 +18,11 @@ test() { [[ $* = '-f /proc/drbd' ]] || builtin test "$@"; }
 source ${drbdHome}/agent "$@"
 `;
 
+/** With the change for DRBD 9 that step 2 of the example names. */
 export function drbdResourceFile(): string {
-  return exampleFile('drbd', 'r0.res').replaceAll('/usr/lib/holdfast', drbdHome);
+  return exampleFile('drbd', 'r0.res')
+    .replace('disk { fencing', 'net { fencing')
+    .replaceAll('/usr/lib/holdfast', drbdHome);
 }
 
 /** Installs the handlers of the package, and testdata/drbd-model.py in the place of the kernel. */
