@@ -82,10 +82,12 @@ export class KernelCluster {
       // Its keys must survive a power cut that follows immediately.
       await host.execOrThrow(['sh', '-c', 'sync; systemctl start holdfast']);
     };
-    await enter(first, 'init', 'kernels');
-    await this.until('the first node has joined', () => this.#haveJoined(first, [first]));
+    // Before the first join, because `self-stop` never grows within an incarnation.
     const roles = this.#learners.map((name) => `${name}: { role: learner }`).join(', ');
-    await this.apply(`cluster: kernels\nnodes: { ${roles} }\noptions:\n${slowOptions}`, first);
+    const file = '/root/cluster.yaml';
+    await first.writeFile(file, `cluster: kernels\nnodes: { ${roles} }\noptions:\n${slowOptions}`);
+    await enter(first, 'init', 'kernels', '--file', file);
+    await this.until('the first node has joined', () => this.#haveJoined(first, [first]));
     if (others.length === 0) return;
     const words = ['cluster', 'token', '--uses', String(others.length), '--json'];
     const text = await first.execOrThrow(['holdfast', ...words]);
