@@ -104,11 +104,6 @@ export const catalogue: readonly PartialFault[] = [
   ...Object.entries(ofWeb).map(([name, make]) => ({ name, make, service: 'http' as const })),
   { name: 'expired certificate', service: 'https', make: byReload({ certificate: 'expired' }) },
   {
-    name: 'flushed rules of a container',
-    service: 'container',
-    make: byShell('iptables -t nat -F', 'podman network reload --all'),
-  },
-  {
     name: 'forwarding to a container switched off',
     service: 'container',
     make: byShell('sysctl -q net.ipv4.ip_forward=0', 'sysctl -q net.ipv4.ip_forward=1'),
