@@ -65,7 +65,7 @@ export async function holdContainerScope(
 async function startHolder(scope: string): Promise<ChildProcess | undefined> {
   const until = performance.now() + scopeMs;
   for (let tries = 1; ; tries += 1) {
-    const started = await tryHolder(scope, until);
+    const started = await tryHolder(scope, until).catch(String);
     if (typeof started !== 'string') return started;
     if (tries === triesMax || performance.now() > until) {
       const name = basename(scope);

@@ -112,6 +112,18 @@ export class Forwarding {
   }
 
   #begin(): NodeJS.Timeout {
+    try {
+      this.#monitor = this.#monitorDeletions();
+    } catch {
+      // The host has no memory for a process. The timer remains.
+    }
+    return setInterval(() => {
+      if (this.#followed.size === 0) this.close();
+      else void this.#look();
+    }, lookMs).unref();
+  }
+
+  #monitorDeletions(): ChildProcess {
     const words = ['--pdeathsig', 'KILL', 'nft', 'monitor', 'destroy', 'rules'];
     const env = { PATH: programPath };
     const monitor = spawn('setpriv', words, { env, stdio: ['ignore', 'pipe', 'ignore'] });
@@ -122,11 +134,7 @@ export class Forwarding {
         void this.#look();
       }, settleMs).unref();
     });
-    this.#monitor = monitor;
-    return setInterval(() => {
-      if (this.#followed.size === 0) this.close();
-      else void this.#look();
-    }, lookMs).unref();
+    return monitor;
   }
 
   /** One at a time; a look that is asked for meanwhile follows. */
@@ -212,7 +220,9 @@ export class Forwarding {
 
   async #redirect(followed: Followed): Promise<void> {
     const addresses = addressesOf(followed.record.main.pid);
-    followed.udpTrouble = await redirectUdpClients({ ports: followed.ports, addresses });
+    followed.udpTrouble = await redirectUdpClients({ ports: followed.ports, addresses }).catch(
+      String,
+    );
   }
 }
 
