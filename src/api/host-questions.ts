@@ -1,6 +1,7 @@
 import type { NodeId, ResourceId } from '../model/ids.ts';
 import type { Lack } from '../model/readiness/lacks.ts';
 import type { Need } from '../model/readiness/needs.ts';
+import { TRIAL_LEVEL, type TrialState } from '../model/watchdog-trial.ts';
 import type { HostCheckUp } from './host-check-up.ts';
 import type { HostCommandQuestion, HostCommandState } from './host-commands.ts';
 
@@ -31,6 +32,8 @@ type CoreQuestion =
   | { readonly kind: 'journal'; readonly query: JournalQuery }
   /** Ends the node's unit, or the host with it; its resources move away first. */
   | { readonly kind: 'power'; readonly action: PowerAction; readonly by: string }
+  /** How the measurement of the watchdog stands. With `beginFor` one begins, for that user. Since feature level 15. */
+  | { readonly kind: 'watchdog-trial'; readonly beginFor?: string | undefined }
   /** Which of these needs the host does not meet. Since feature level 11. */
   | { readonly kind: 'lacks'; readonly needs: readonly Need[] }
   /** Measures the host and its ways to the others; takes some seconds. */
@@ -60,6 +63,7 @@ export const questionLevels: Readonly<Record<HostQuestion['kind'], number>> = {
   'site-lease': 12,
   'secret-offer': 12,
   'secret-value': 12,
+  'watchdog-trial': TRIAL_LEVEL,
 };
 
 export const powerActions = ['leave', 'reboot', 'poweroff'] as const;
@@ -79,6 +83,7 @@ type CoreAnswer =
   | { readonly kind: 'applied'; readonly index: number }
   /** The change of power has begun. */
   | { readonly kind: 'power' }
+  | { readonly kind: 'watchdog-trial'; readonly state: TrialState }
   | ({ readonly kind: 'journal' } & JournalPage)
   | { readonly kind: 'lacks'; readonly lacks: readonly Lack[] }
   | { readonly kind: 'check-up'; readonly checkUp: HostCheckUp }

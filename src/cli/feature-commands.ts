@@ -31,7 +31,11 @@ export interface FeatureCommands extends Ranked {
   /** Answers `holdfast why` for a name that is no resource; undefined: the feature has nothing of that name. */
   why?(client: ControlClient, status: StatusReport, name: string): Promise<FeatureWhy | undefined>;
   /** The feature's doubts about a change of the configuration. */
-  doubts?(before: ClusterConfig | undefined, after: ClusterConfig): Promise<FeatureDoubts>;
+  doubts?(
+    before: ClusterConfig | undefined,
+    after: ClusterConfig,
+    client: ControlClient,
+  ): Promise<FeatureDoubts>;
   /** Warnings about the hosts for a configuration. `apply` also shows them when nothing changes. */
   hostWarnings?(client: ControlClient, config: ClusterConfig): Promise<readonly string[]>;
   /** Its settings in a configuration that had another meaning in an older release, for `doctor`. */

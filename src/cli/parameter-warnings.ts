@@ -28,7 +28,7 @@ export async function parameterWarnings(
 ): Promise<readonly string[]> {
   const fresh = allPrimitives(after).filter((primitive) => isNew(primitive, before));
   const ofFeatures = await Promise.all(
-    commandFeatures.flatMap((feature) => feature.doubts?.(before, after) ?? []),
+    commandFeatures.flatMap((feature) => feature.doubts?.(before, after, client) ?? []),
   );
   const lines = [
     ...unstoppableWarnings(after, new Set(fresh.map(({ id }) => id))),

@@ -65,6 +65,7 @@ import { Refusals } from './refusals.ts';
 import { resourceInputs } from './resource-inputs.ts';
 import { lesserSockets } from './role-socket.ts';
 import { writeStandIns } from './stand-ins.ts';
+import { WatchdogTrials } from './watchdog-trials.ts';
 
 export interface AgentOptions {
   readonly directories: NodeDirectories;
@@ -99,6 +100,10 @@ export class Agent {
   readonly #guards: GuardUnits;
   readonly #ports: FeaturePorts;
   readonly #fenceDevices: FenceDevices;
+  readonly #trials = new WatchdogTrials({
+    level: () => this.#machine.state.level,
+    toHeart: (by) => this.#heart.measureWatchdog(by),
+  });
   readonly #askedNodes: AskedNodes;
   readonly #refusals = new Refusals(() => this.#clock.now());
   readonly #copied: CopiedNodes;
@@ -128,6 +133,7 @@ export class Agent {
     this.#heart = new HeartPort(
       (message) => {
         if (message.kind === 'copied') return this.#copied.seen(message.node);
+        if (message.kind === 'watchdog-trial') return this.#trials.heartSays(message.state);
         if (message.kind === 'no-grant') return this.#fenceDevices.heartSays(message);
         if (message.kind === 'view') {
           for (const { node: peer, links } of message.view.peers) {
@@ -221,6 +227,7 @@ export class Agent {
       },
       send: (to, message) => this.#peerGate.send(to, message),
       ask: (request) => this.#ask(request),
+      trials: this.#trials,
     });
     this.#fenceDevices = new FenceDevices({
       self: node.node,

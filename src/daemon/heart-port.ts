@@ -31,6 +31,10 @@ export class HeartPort implements HeartAddresses {
     this.#channel.send(message);
   }
 
+  measureWatchdog(by: string): void {
+    this.#channel.send({ kind: 'measure-watchdog', by });
+  }
+
   /** Before `configure`: the sockets must know the peers of whom the machine hears. */
   sendNetwork(network: HeartNetwork, links: readonly MemberAddress[]): void {
     this.#network = network;

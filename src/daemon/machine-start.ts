@@ -3,7 +3,7 @@ import type { Instant } from '../base/instant.ts';
 import { Prng } from '../base/prng.ts';
 import type { DiskState, NodeStart } from '../core/node/node-io.ts';
 import { heartLevelVariable, nodeLevel } from '../model/version.ts';
-import { parseWatchdog, watchdogVariable } from '../model/watchdog.ts';
+import { watchdogIn } from '../model/watchdog.ts';
 import type { Gate } from '../runtime/gate/gate.ts';
 import type { NodeFile } from '../runtime/identity/node-file.ts';
 import { sawHalt } from './halt-mark.ts';
@@ -23,6 +23,8 @@ export interface MachineStartOptions {
 /** The start of the agent's state machine: the node's file, its disk, and facts about this host. */
 export function machineStart(options: MachineStartOptions): NodeStart {
   const { node, version, runDirectory, disk, now, wallOffsetMs, formerBoots, gate } = options;
+  // The heart has armed it before it started this process, or would not have.
+  const watchdog = watchdogIn(process.env);
   return {
     self: node.node,
     version,
@@ -40,15 +42,10 @@ export function machineStart(options: MachineStartOptions): NodeStart {
     processors: availableParallelism(),
     // Grows from one agent process to the next on one boot.
     firstOperation: Math.floor(now),
-    watchdogMs: watchdogMs(),
+    watchdogMs: watchdog?.timeoutMs,
+    watchdogResetMs: watchdog?.resetMs,
     sawHalt: sawHalt(runDirectory),
     formerBoots,
     weaknesses: hostWeaknesses({ environment: process.env, heartPid: process.ppid, gate }),
   };
-}
-
-/** The heart has armed it before it started this process, or would not have. */
-function watchdogMs(): number | undefined {
-  const setting = parseWatchdog(process.env[watchdogVariable]);
-  return typeof setting === 'object' ? setting.timeoutMs : undefined;
 }

@@ -36,7 +36,8 @@ import {
 import type { PortMessage } from './port.ts';
 import { refusalWords } from './refusals.ts';
 
-/** Messages between agents, beside those of their state machines. */
+/** Messages between agents, beside those of their state machines. */ import type { WatchdogTrials } from './watchdog-trials.ts';
+
 export type AgentMessage =
   | AuthorityMessage
   | CertificateMessage
@@ -53,6 +54,7 @@ export interface PeerRequestsOptions {
   readonly resources: Resources;
   readonly gate: Gate;
   readonly ports: Pick<FeaturePorts, 'answer' | 'receive'>;
+  readonly trials: Pick<WatchdogTrials, 'answer'>;
   /** Where this node listens now. */
   readonly links: () => readonly MemberAddress[];
   readonly state: () => ClusterState;
@@ -271,6 +273,7 @@ export class PeerRequests {
 
   async #answerHost(question: HostQuestion): Promise<HostAnswer> {
     if (AdminCommands.isOne(question)) return await this.#commands.answer(question);
+    if (question.kind === 'watchdog-trial') return this.#options.trials.answer(question);
     // Loaded with the first question: a node that only runs never needs it.
     const { answerQuestion } = await import('../host/answer-question.ts');
     return await answerQuestion(question, this.#hostView());

@@ -3,6 +3,7 @@ import type { AgentToHeart, HeartToAgent } from '../core/membership/heart-protoc
 import type { DiskDuty } from '../model/fence-disk.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { MemberAddress } from '../model/status.ts';
+import type { TrialState } from '../model/watchdog-trial.ts';
 import type { HeartNetwork } from '../runtime/net/heart-network.ts';
 
 /** For fencing over a shared disk. Only sent once a configuration has had such a device. */
@@ -23,6 +24,8 @@ export interface NoGrant {
 export type ChannelFromAgent =
   | { readonly kind: 'machine'; readonly message: AgentToHeart }
   | DiskMessage
+  /** From feature level 15 on. Answered by `watchdog-trial`. */
+  | { readonly kind: 'measure-watchdog'; readonly by: string }
   | (HeartNetwork & {
       readonly kind: 'network';
       /** Where this node listens. */
@@ -32,5 +35,6 @@ export type ChannelFromAgent =
 export type ChannelToAgent =
   | HeartToAgent
   | NoGrant
+  | { readonly kind: 'watchdog-trial'; readonly state: TrialState }
   /** Two machines send in the name of a node, which may be this one: one of them is a copy. */
   | { readonly kind: 'copied'; readonly node: NodeId };

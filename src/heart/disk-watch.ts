@@ -10,7 +10,7 @@ import type { HeartEffect } from '../core/membership/heart-machine.ts';
 import { Driver } from '../driver/driver.ts';
 import type { SlotAccess, SlotAnswer } from '../model/fence-disk.ts';
 import type { NodeId } from '../model/ids.ts';
-import { parseWatchdog, watchdogVariable, watchdogWaitMs } from '../model/watchdog.ts';
+import { watchdogIn, watchdogVariable, watchdogWaitMs } from '../model/watchdog.ts';
 import { FenceDisks } from '../runtime/fence/fence-disks.ts';
 import { loadNodeFile } from '../runtime/identity/node-file.ts';
 import { journal } from '../runtime/journal.ts';
@@ -68,12 +68,12 @@ export class DiskWatch {
       );
       process.env[watchdogVariable] = note.watchdog; // The agent inherits it.
     }
-    const setting = parseWatchdog(process.env[watchdogVariable]);
-    if (typeof setting !== 'object') return;
+    const setting = watchdogIn(process.env);
+    if (setting === undefined) return;
     if (note !== undefined) this.#noteDisk(note.memory);
     const { leaseUntil } = options;
     const { timeoutMs } = setting;
-    const waitMs = watchdogWaitMs(timeoutMs);
+    const waitMs = watchdogWaitMs(timeoutMs, setting.resetMs);
     this.#guard = new DiskGuard({ memory: note?.memory, timeoutMs, waitMs, leaseUntil, now });
     const perform = (effect: DiskGuardEffect): void => this.#perform(effect);
     this.#driver = new Driver(this.#guard, { kind: 'wake' }, perform, this.#clock);

@@ -7,6 +7,7 @@ import { Driver } from '../driver/driver.ts';
 import { linkNumber } from '../model/member-links.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import type { MemberAddress } from '../model/status.ts';
+import { watchdogIn } from '../model/watchdog.ts';
 import { Addresses, type HeldAddress } from '../runtime/gate/addresses.ts';
 import { processesBelow } from '../runtime/gate/control-group.ts';
 import { IpBatch } from '../runtime/gate/ip-batch.ts';
@@ -37,6 +38,7 @@ import { inRealTime } from './real-time.ts';
 import type { ResetRecord } from './reset-record.ts';
 import { takeRestartMark } from './restart-mark.ts';
 import { endRun, raiseRun } from './run-number.ts';
+import type { WatchdogMeasure } from './watchdog-measure.ts';
 
 /** EX_TEMPFAIL of sysexits: the unit starts again. */
 const exitAgain = 75;
@@ -61,6 +63,7 @@ export interface HeartProcessOptions {
   readonly onStopped: () => void;
   /** Resets this host unless it is fed while the lease stands. */
   readonly watchdog: NodeWatchdog;
+  readonly measure: WatchdogMeasure;
   /** Fencing over a shared disk. */
   readonly disk: DiskLink;
   /** Resets this host immediately if not everything could be stopped. */
@@ -86,6 +89,7 @@ export class HeartProcess {
   readonly #batches = new PacketBatches();
   readonly #keys = new Map<string, DatagramKey>();
   readonly #agent: AgentProcess;
+  readonly #heart: Heart;
   readonly #driver: Driver<HeartInput, HeartEffect>;
   /** All exclusive resources are being stopped; then the agent is ended. */
   #isStopping = false;
@@ -151,6 +155,7 @@ export class HeartProcess {
       now: this.#clock.now(),
       prng: new Prng(run),
     });
+    this.#heart = heart;
     options.disk.attach({
       leaseUntil: () => heart.leaseUntil,
       send: (message) => this.#agent.send(message),
@@ -248,6 +253,7 @@ export class HeartProcess {
     clearInterval(this.#copyNotice);
     this.#deferredWrites.close();
     this.#outages.close();
+    this.#options.measure.close();
     this.#options.disk.close(this.#isStopping);
     this.#driver.stop();
     endRun(this.#options.directories.run);
@@ -278,7 +284,7 @@ export class HeartProcess {
   #leaveWatchdog(leaseMs: number): void {
     const { watchdog } = this.#options;
     try {
-      if (leaseMs > 0) watchdog.leave(leaseMs);
+      if (leaseMs > 0) watchdog.leave(leaseMs, watchdogIn(process.env)?.resetMs);
       else watchdog.disarm();
     } catch (error) {
       const words = error instanceof Error ? error.message : String(error);
@@ -315,6 +321,8 @@ export class HeartProcess {
       this.#datagrams.relink(numbered(links));
       this.#configureNetwork({ peers, secrets });
       this.#deferredWrites.write('network', () => this.#network.store({ peers, secrets }));
+    } else if (message.kind === 'measure-watchdog') {
+      this.#measureWatchdog(message.by);
     } else if (message.kind !== 'machine') {
       this.#options.disk.take(message);
     } else {
@@ -322,6 +330,17 @@ export class HeartProcess {
       this.#noteFloor(message.message);
     }
     this.#agentSpoke = true;
+  }
+
+  #measureWatchdog(by: string): void {
+    const { measure, watchdog, resets } = this.#options;
+    measure.begin({
+      by,
+      watchdog,
+      resets,
+      hasLease: () => this.#clock.now() < this.#heart.leaseUntil,
+      report: (state) => this.#agent.send({ kind: 'watchdog-trial', state }),
+    });
   }
 
   #noteFloor(message: AgentToHeart): void {

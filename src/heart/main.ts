@@ -21,6 +21,7 @@ import { nextRun } from './run-number.ts';
 import { ServiceManager } from './service-manager.ts';
 import { holdAlone } from './sole-heart.ts';
 import { isShortage, startProblem } from './start-problem.ts';
+import { WatchdogMeasure } from './watchdog-measure.ts';
 
 /** A full disk is looked at again this often, and the watchdog is fed: the shortest timeout is 1 s. */
 const roomPollMs = 500;
@@ -45,16 +46,19 @@ async function main(): Promise<void> {
   const resetHost = (reason: string): void => hostReset.reset(reason);
   const leftovers = new Leftovers(directories.run, resetHost, resets);
   const disk = new DiskLink({ directories, resetHost, resets });
+  const measure = new WatchdogMeasure(directories);
+  await measure.resume(process.env);
   await disk.resume();
   const watchdog = new NodeWatchdog(directories.run, disk, resets);
   try {
-    await begin(directories, hostReset, resets, leftovers, watchdog, disk);
+    await begin(directories, hostReset, resets, leftovers, watchdog, measure, disk);
   } catch (error) {
     const isLast = exitCodeOf(error) === exitConfig;
     await leftovers.end(isLast);
     if (isLast) {
       watchdog.disarm();
       watchdog.end(resetHost);
+      measure.release();
     }
     throw error;
   }
@@ -66,6 +70,7 @@ async function begin(
   resets: ResetRecord,
   leftovers: Leftovers,
   watchdog: NodeWatchdog,
+  measure: WatchdogMeasure,
   disk: DiskLink,
 ): Promise<void> {
   const manager = new ServiceManager(process.env);
@@ -85,11 +90,13 @@ async function begin(
     },
     onStopped: () => {
       watchdog.end(resetHost);
+      measure.release();
       manager.end();
     },
     resetHost,
     resets,
     watchdog,
+    measure,
     disk,
   });
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => heart.stop());

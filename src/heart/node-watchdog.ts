@@ -1,6 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseWatchdog } from '../model/watchdog.ts';
+import { parseWatchdog, type WatchdogSetting } from '../model/watchdog.ts';
 import { journal } from '../runtime/journal.ts';
 import { runProgramSync } from '../runtime/run-program.ts';
 import { deviceFacts } from '../runtime/watchdog/device-facts.ts';
@@ -33,6 +33,7 @@ export class NodeWatchdog {
   readonly #bond: WatchdogBond;
   readonly #record: WatchdogRecord | undefined;
   #open: Watchdog | undefined;
+  #isStarved = false;
   /** The setting of a device that is armed at the first feed that is permitted. */
   #waiting: string | undefined;
 
@@ -64,21 +65,38 @@ export class NodeWatchdog {
 
   feed(): void {
     if (this.#waiting !== undefined) this.arm(this.#waiting);
-    else if (this.#bond.mayFeed()) {
+    else if (this.#bond.mayFeed() && !this.#isStarved) {
       this.#open?.feed();
       this.#record?.watchdogFed();
     }
   }
 
+  /** Undefined: no device is open. */
+  get setting(): WatchdogSetting | undefined {
+    return this.#open?.setting;
+  }
+
+  /** Feeds the device for the last time, to measure it. */
+  starve(): void {
+    this.feed();
+    this.#isStarved = true;
+  }
+
+  /** Feeds immediately if the lease permits it: the device may be about to run out. */
+  feedAgain(hasLease: boolean): void {
+    this.#isStarved = false;
+    if (hasLease) this.feed();
+  }
+
   /** See `Watchdog.leave`. W4: a device on which a fence disk relies is never stopped, so it gets no more time. */
-  leave(leaseMs: number): void {
+  leave(leaseMs: number, resetMs?: number): void {
     const watchdog = this.#open;
     this.#open = undefined;
     if (watchdog === undefined) return;
     if (!this.#bond.mayDisarm()) return watchdog.close();
     rmSync(this.#timeoutNote, { force: true });
     try {
-      watchdog.leave(leaseMs);
+      watchdog.leave(leaseMs, resetMs);
     } catch (error) {
       this.#record?.watchdogIs(undefined);
       throw error;

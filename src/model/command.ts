@@ -86,6 +86,8 @@ type CoreCommand =
       readonly selfStopMs: number;
       /** Timeout of its watchdog; undefined: it has none. */
       readonly watchdogMs?: number | undefined;
+      /** Its measured time; from feature level 15 on. */
+      readonly watchdogResetMs?: number | undefined;
       readonly version: string;
       /** The highest feature level that its program knows; undefined: 1. */
       readonly level?: number | undefined;

@@ -98,6 +98,8 @@ export interface MemberStatus {
   readonly selfStopMs: number;
   /** The timeout of the watchdog of this incarnation; undefined: it has none. */
   readonly watchdogMs?: number | undefined;
+  /** A measured upper bound of the time from a feed of that watchdog to the reset; undefined: none counts. */
+  readonly watchdogResetMs?: number | undefined;
   /** Whether this incarnation was ever allowed to keep resources without a lease: then only fencing ends them. */
   readonly mayKeep?: boolean | undefined;
   /** Resources that this incarnation may keep without a lease. */

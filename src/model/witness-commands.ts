@@ -54,6 +54,7 @@ const shapes = new Map<unknown, Check>([
     addresses: listOf(isAddress),
     selfStopMs: isNumber,
     watchdogMs: optional(isNumber),
+    watchdogResetMs: optional(isNumber),
     version: isLine,
     level: optional(isNumber),
   }),

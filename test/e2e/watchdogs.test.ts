@@ -1,4 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { durationText } from '../../src/model/duration.ts';
 import type { Host } from '../lab/host.ts';
 import { type WatchdogKind, watchdogKinds } from '../lab/watchdog-device.ts';
 import { holdfast } from './cluster.ts';
@@ -26,18 +27,25 @@ afterEach(({ task }) => {
 async function activeWith(kind: WatchdogKind): Promise<Host> {
   const alpha = disk.cluster.host('alpha');
   const watchdog = disk.watchdogOf(alpha);
-  if (watchdog.kind !== kind && alpha.state !== 'off') await alpha.powerOff();
+  if (watchdog.kind !== kind) {
+    // The pipe looks the same for each kind, so the node would keep the measurement of another one.
+    await disk.untilReady();
+    await alpha.execOrThrow(['rm', '-f', '/var/lib/holdfast/watchdog-measurement']);
+    await alpha.powerOff();
+  }
   watchdog.kind = kind;
   await disk.untilReady();
   await holdfast(alpha, ['resource', 'move', 'site', 'alpha', '--wait']);
   return alpha;
 }
 
+const killedInStop = 'is killed at the last moment, in a stop of its unit';
+
 /** What becomes of a heart that hangs. */
 const ends = {
   'stays stopped': async (): Promise<void> => {},
   'is killed at the last moment': (host: Host): Promise<void> => killLate(host),
-  'is killed at the last moment, in a stop of its unit': async (host: Host): Promise<void> => {
+  [killedInStop]: async (host: Host): Promise<void> => {
     void host.stopUnit('holdfast').catch(() => {}); // The host is reset meanwhile.
     await killLate(host);
   },
@@ -76,6 +84,46 @@ describe.each(Object.entries(watchdogKinds))('a host with the watchdog %s', (_, 
   );
 });
 
+describe('a measured watchdog', () => {
+  const remedy = 'holdfast fence test --measure alpha';
+
+  it('is proposed by the doctor', async () => {
+    await disk.untilReady();
+    const said = await holdfast(disk.cluster.host('beta'), ['doctor']).catch(String);
+    expect(said).toContain(remedy);
+  });
+
+  async function measured(
+    kind: WatchdogKind,
+  ): Promise<{ readonly alpha: Host; readonly waitMs: number }> {
+    const alpha = await activeWith(kind);
+    const command = [...remedy.split(' ').slice(1), '--yes', '--json'];
+    const running = holdfast(disk.cluster.host('beta'), command);
+    const isOff = expect.poll(() => alpha.state, { timeout: patienceMs }).toBe('off');
+    await Promise.race([isOff, running]);
+    await disk.watchdogOf(alpha).idle();
+    await alpha.powerOn();
+    const { resetMs, waitMs } = JSON.parse(await running).measured;
+    expect(resetMs).toBeGreaterThanOrEqual(kind.rounds * watchdogMs);
+    return { alpha, waitMs };
+  }
+
+  it('shortens the wait if it is exact, and the host is still off in time', async () => {
+    const { alpha, waitMs } = await measured(watchdogKinds.exact);
+    expect(waitMs).toBeLessThan(4 * watchdogMs);
+    await expectOffInTime(await activeWith(watchdogKinds.exact), ends[killedInStop]);
+    const events = await disk.cluster.events(disk.cluster.host('beta'), 0);
+    expect(JSON.stringify(events)).toContain(`${durationText(waitMs)} for the watchdog`);
+    expect(alpha.unitLog('holdfast')).toContain('asked to measure it');
+  });
+
+  it('lengthens it if it is slower than every known device', async () => {
+    const slowest = { ...watchdogKinds.exact, rounds: 2.4 };
+    expect((await measured(slowest)).waitMs).toBeGreaterThan(4 * watchdogMs);
+    await expectOffInTime(await activeWith(slowest), ends[killedInStop]);
+  });
+});
+
 describe('a host with a slow watchdog', () => {
   it('resets itself when holdfast stops and the cluster cannot learn that its service has', async () => {
     const alpha = await activeWith(watchdogKinds.tco);
@@ -91,6 +139,6 @@ describe('a host with a slow watchdog', () => {
     const alpha = await activeWith(watchdogKinds.tco);
     await holdfast(alpha, ['set', 'takeover=lease']);
     await holdfast(alpha, ['fence', 'delete', 'san']);
-    await expectOffInTime(alpha, ends['is killed at the last moment, in a stop of its unit']);
+    await expectOffInTime(alpha, ends[killedInStop]);
   });
 });

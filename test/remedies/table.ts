@@ -47,6 +47,7 @@ export const testedElsewhere: readonly {
     proposes: 'on beta: systemctl stop holdfast && systemctl start holdfast',
   },
   { file: 'test/e2e/restricted-host.test.ts', code: 'host-weaker', proposes: 'HOLDFAST_RESET' },
+  { file: 'test/e2e/watchdogs.test.ts', proposes: 'holdfast fence test --measure alpha' },
   { file: 'test/machines/postgresql.test.ts', proposes: 'holdfast resource reinit postgres' },
 ];
 

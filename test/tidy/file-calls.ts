@@ -74,7 +74,8 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/heart/kernel-log.ts': 3,
   'src/heart/main.ts': 1,
   'src/heart/network-memory.ts': 3,
-  'src/heart/node-watchdog.ts': 4,
+  'src/heart/node-watchdog.ts': 5,
+  'src/heart/watchdog-measure.ts': 3,
   'src/heart/outage-notices.ts': 5,
   'src/heart/restart-mark.ts': 2,
   'src/heart/run-number.ts': 5,
@@ -122,5 +123,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/runtime/stored-secrets.ts': 2,
   'src/runtime/tcp-counters.ts': 1,
   'src/runtime/time/boot-id.ts': 1,
+  'src/runtime/watchdog/device-facts.ts': 7,
+  'src/runtime/watchdog/measurement-file.ts': 4,
   'src/runtime/watchdog/watchdog.ts': 15,
 };

@@ -121,6 +121,32 @@ export const hostRequests = {
     answer: 'host',
     means: '`host`: it has begun',
   },
+  'measure-watchdog': {
+    route: 'POST /v1/nodes/{node}/watchdog-trial',
+    role: 'admin',
+    args: { node: { type: 'node' } },
+    text: ({ node }: Values): string => `reset ${node} to measure its watchdog`,
+    request: ({ node }: OfNode, by: string): AskHost => ({
+      kind: 'ask-host',
+      node,
+      question: { kind: 'watchdog-trial', beginFor: by },
+    }),
+    answer: 'host',
+    means:
+      '`host`: `state`. The watchdog resets the node, which joins again with `watchdogResetMs`',
+  },
+  'watchdog-trial': {
+    route: 'GET /v1/nodes/{node}/watchdog-trial',
+    role: 'view',
+    args: { node: { type: 'node' } },
+    request: ({ node }: OfNode): AskHost => ({
+      kind: 'ask-host',
+      node,
+      question: { kind: 'watchdog-trial' },
+    }),
+    answer: 'host',
+    means: '`host`: `state`, whose `phase` is `none`, `running`, or `called-off` with a `reason`',
+  },
 } as const;
 
 interface OfNode {

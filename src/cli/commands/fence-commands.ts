@@ -13,8 +13,9 @@ import { parseSettings, setSettings } from '../change-settings.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
 import { confirmOff } from '../confirm.ts';
-import { typedFlag, waitFlag } from '../flags.ts';
+import { typedFlag, waitFlag, yesFlag } from '../flags.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
+import { type MeasureReport, measureWatchdog } from '../measure-watchdog.ts';
 import { PartCommand } from '../part-command.ts';
 import { previewCommand } from '../preview.ts';
 import { deviceLines, fenceHistoryLines, fenceLines, testedText } from '../render/fence-lines.ts';
@@ -24,6 +25,8 @@ import { poll } from '../wait-until-settled.ts';
 import { FenceInit } from './fence-init.ts';
 
 const WAIT_MS = 60_000;
+/** The firmware of a large server needs minutes. */
+const BOOT_MS = 900_000;
 
 const example = 'with.ip=192.0.2.102, timeout=90s';
 
@@ -41,11 +44,25 @@ class FenceStatus extends ClusterCommand {
 
 class FenceTest extends ClusterCommand {
   static override summary = 'Test the fence devices from every node, without switching anything.';
-  static override examples = ['fence test', 'fence test --wait=20s'];
-  static override flags = { wait: waitFlag() };
+  static override description =
+    'With --measure it instead lets the watchdog of another node reset that node, and measures how long that takes. Other nodes then wait twice that time, in place of four times the timeout.';
+  static override examples = ['fence test', 'fence test --wait=20s', 'fence test --measure alpha'];
+  static override flags = {
+    wait: waitFlag(),
+    measure: text({
+      description: 'reset this node by its watchdog, and measure the time',
+      helpValue: 'NODE',
+    }),
+    yes: yesFlag(),
+  };
 
-  async run(): Promise<{ readonly fencing: FencingReport }> {
+  async run(): Promise<{ readonly fencing: FencingReport } | { readonly measured: MeasureReport }> {
     const { flags } = await this.parse(FenceTest);
+    if (flags.measure !== undefined) {
+      const { measure: node, yes, wait: waitMs = BOOT_MS } = flags;
+      const report = (line: string): void => this.log(line);
+      return { measured: await measureWatchdog(this.client, { node, yes, waitMs, report }) };
+    }
     const { index } = await this.client.ask('fence-check', {});
     const { fencing, wallMs, facts } = await this.#answers(index, flags.wait ?? WAIT_MS);
     this.log(deviceLines(fencing, wallMs, this.screen).join('\n'));

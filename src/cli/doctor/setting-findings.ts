@@ -12,6 +12,8 @@ import { allPrimitives, resourceById } from '../../model/resources.ts';
 import { siteOf } from '../../model/sites.ts';
 import { isStateless } from '../../model/survival.ts';
 import { isWarm, serversOf } from '../../model/warm-standby.ts';
+import { watchdogWaitMs } from '../../model/watchdog.ts';
+import { TRIAL_LEVEL } from '../../model/watchdog-trial.ts';
 import { stuckRulesIn } from '../stuck-warnings.ts';
 import type { Examination, Finding } from './finding.ts';
 
@@ -39,6 +41,7 @@ export function settingFindings({
     ...timeFindings(config, status),
     ...monitorFindings(config),
     ...protectionFindings(config),
+    ...watchdogFindings(status),
     ...warmFindings(config, nodes),
     ...featureStatuses
       .flatMap((feature) => feature.advice?.(status) ?? [])
@@ -161,6 +164,21 @@ function protectionFindings({ options, fencing, resources }: ClusterConfig): rea
   const text =
     'there are fence devices, but resources start elsewhere without waiting for a confirmed fencing';
   return [setting('note', text, 'holdfast set takeover=fencing')];
+}
+
+/** One node at a time, because a measurement resets it. */
+function watchdogFindings({ facts, self }: NonNullable<Examination['status']>): readonly Finding[] {
+  const unmeasured = facts.members.filter(
+    (it) =>
+      it.presence === 'joined' && it.watchdogMs !== undefined && it.watchdogResetMs === undefined,
+  );
+  const next = unmeasured.find(({ node }) => node !== self) ?? unmeasured[0];
+  if (next === undefined || facts.members.length < 2 || (facts.level ?? 1) < TRIAL_LEVEL) return [];
+  const wait = durationText(
+    Math.max(...unmeasured.map((it) => watchdogWaitMs(it.watchdogMs ?? 0))),
+  );
+  const text = `the watchdog is not measured on ${listText(unmeasured.map(({ node }) => node))}, so a takeover waits ${wait} for it; a measurement resets the node, and is started on another one`;
+  return [setting('note', text, `holdfast fence test --measure ${next.node}`)];
 }
 
 /** Servers of a warm standby on nodes that a rule about its address excludes for good. Up to feature level 12 they did not run there. */

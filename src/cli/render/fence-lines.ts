@@ -1,10 +1,11 @@
 import { provenText } from '../../api/fencing-problems.ts';
 import type { FencingReport } from '../../api/fencing-report.ts';
 import type { StatusReport } from '../../api/requests.ts';
-import { spanText } from '../../model/duration.ts';
+import { durationText, spanText } from '../../model/duration.ts';
 import { causeText } from '../../model/event-text.ts';
 import { type FenceCheck, type FenceRequest, isPending, tryUnderWay } from '../../model/fencing.ts';
 import { utcText } from '../../model/utc-time.ts';
+import { watchdogWaitMs } from '../../model/watchdog.ts';
 import { cut, safeText, wrap } from '../../screen/safe-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../screen/table.ts';
@@ -13,7 +14,10 @@ import { type Row, tableLines } from '../../screen/table.ts';
 export function fenceLines(status: StatusReport, screen: Screen): readonly string[] {
   const { fencing, options } = status;
   if (fencing === undefined || fencing.devices.length === 0) {
-    return ['no fence device is configured: see "holdfast help protection"'];
+    return [
+      'no fence device is configured: see "holdfast help protection"',
+      ...watchdogLines(status, screen),
+    ];
   }
   const needs = { lease: 'the end of its lease', fencing: 'a confirmed fencing' }[options.takeover];
   return [
@@ -23,8 +27,20 @@ export function fenceLines(status: StatusReport, screen: Screen): readonly strin
     ...(fencing.unfenceable.length === 0
       ? []
       : ['', `no device can fence: ${fencing.unfenceable.join(', ')}`]),
+    ...watchdogLines(status, screen),
     ...openLines(fencing, status.wallMs, screen),
   ];
+}
+
+function watchdogLines({ facts }: StatusReport, { width, paint }: Screen): readonly string[] {
+  const rows = facts.members.flatMap(({ node, watchdogMs, watchdogResetMs }): readonly Row[] => {
+    if (watchdogMs === undefined) return [];
+    const measured = watchdogResetMs === undefined ? 'not measured' : durationText(watchdogResetMs);
+    const wait = durationText(watchdogWaitMs(watchdogMs, watchdogResetMs));
+    return [[node, durationText(watchdogMs), measured, wait]];
+  });
+  const titles = ['NODE', 'WATCHDOG', 'RESETS WITHIN', 'OTHERS WAIT'];
+  return rows.length === 0 ? [] : ['', ...tableLines(titles, rows, width, paint)];
 }
 
 /** The devices, a line for each node that looks at one, and what is wrong in full. */

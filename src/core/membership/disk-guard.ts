@@ -216,7 +216,8 @@ export class DiskGuard implements Machine<DiskGuardInput, DiskGuardEffect> {
     const own = isOwnedBy(reading.watch, owner) ? reading.watch : undefined;
     if (own !== undefined) this.#clearAt.set(disk, begun.at);
     // The record of an older heart is replaced, so that older nodes wait long enough, too.
-    if (own?.timeoutMs !== undefined || now >= this.#start.leaseUntil()) return;
+    const isEnough = own?.timeoutMs !== undefined && own.watchdogMs >= waitMs;
+    if (isEnough || now >= this.#start.leaseUntil()) return;
     if (!this.isBound) this.#remember({ isBound: true }); // D1: before the record can be on a disk.
     const watch = { ...owner, watchdogMs: waitMs, timeoutMs };
     this.#access({ kind: 'write-watch', disk, slot, watch }, now);

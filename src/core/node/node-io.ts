@@ -192,6 +192,8 @@ export interface NodeStart {
   readonly sawHalt?: boolean;
   /** Timeout of the host's watchdog, in ms; undefined: it has none. */
   readonly watchdogMs?: number | undefined;
+  /** Its measured time from a feed to the reset. */
+  readonly watchdogResetMs?: number | undefined;
   /** Earlier boots of this host that may have ended with a reset, and that the log does not have. */
   readonly formerBoots?: readonly FormerBoot[] | undefined;
   /** Undefined: the host was not examined. */

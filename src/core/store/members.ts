@@ -111,7 +111,7 @@ export function removeNode(state: State, command: Of<'remove-node'>): Outcome {
 export function join(state: State, command: Of<'join'>): Outcome {
   const known = state.members.get(command.node);
   if (known === undefined) return refused('not-found', `there is no node ${command.node}`);
-  const { outlasting: _, evicted: __, ...member } = known;
+  const { outlasting: _, evicted: __, watchdogResetMs: ___, ...member } = known;
   if (member.incarnation !== command.previous) {
     return refused('stale', `node ${command.node} asked to follow an older incarnation`);
   }
@@ -129,6 +129,7 @@ export function join(state: State, command: Of<'join'>): Outcome {
     presence: 'joined',
     selfStopMs: command.selfStopMs,
     watchdogMs: command.watchdogMs,
+    ...(command.watchdogResetMs === undefined ? {} : { watchdogResetMs: command.watchdogResetMs }),
     mayKeep: state.config?.options.onLeaseLost === 'keep' || undefined,
     keeps: keptResources(state),
     proof: undefined,

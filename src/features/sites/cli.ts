@@ -15,5 +15,10 @@ export const featureCommands: FeatureCommands = {
   subject: 'nodes',
   after: { list: 'quorum' },
   isWrittenInFile: true,
-  doubts: async (...args) => (await import('./cli/ticket-doubts.ts')).ticketDoubts(...args),
+  doubts: async (before, after, client) => {
+    const { ticketDoubts } = await import('./cli/ticket-doubts.ts');
+    // The watchdogs of the nodes lengthen a takeover.
+    const status = after.tickets && (await client.status().catch(() => undefined));
+    return ticketDoubts(before, after, status?.facts.members);
+  },
 };

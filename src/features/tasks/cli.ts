@@ -13,5 +13,5 @@ export const featureCommands: FeatureCommands = {
   isWrittenInFile: true,
   why: async (...args) => (await import('./cli/why-task.ts')).whyTask(...args),
   upgradeChanges: async (config) => (await import('./cli/upgrade-changes.ts')).taskChanges(config),
-  doubts: async (...args) => (await import('./cli/task-doubts.ts')).taskDoubts(...args),
+  doubts: async (before, after) => (await import('./cli/task-doubts.ts')).taskDoubts(before, after),
 };

@@ -1,10 +1,17 @@
-import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { release } from 'node:os';
 import { basename } from 'node:path';
+import type { WatchdogSetting } from '../../model/watchdog.ts';
 
 export const sysDirectory = '/sys/class/watchdog';
 
 /** WDIOF_MAGICCLOSE of linux/watchdog.h. */
 const MAGIC_CLOSE = 0x100;
+
+const driverNames = /wdt|dog|tco|i6300esb/i;
+/** Parameters of drivers that may change when the timeout is set. */
+const timeoutNames = /^(timeout|heartbeat|soft_margin|start_now)$/;
 
 /** What the kernel says about a watchdog without opening it. Drivers of the old interface, such as IPMI's, say nothing. */
 export interface DeviceFacts {
@@ -27,6 +34,28 @@ export function deviceFacts(device: string, sys: string = sysDirectory): DeviceF
   };
 }
 
+/**
+ * Changes with everything that the real time of a watchdog may depend on: device and timeout, the driver with its parameters,
+ * the kernel, the machine and its firmware.
+ */
+export function deviceIdentity({ device, timeoutMs }: WatchdogSetting, sys = '/sys'): string {
+  const ofDevice = ['identity', 'pretimeout', 'device/modalias'].map((name) =>
+    attributeOf(device, name, `${sys}/class/watchdog`),
+  );
+  const ofMachine = ['product_uuid', 'board_name', 'bios_version'].map((name) =>
+    textOf(`${sys}/class/dmi/id/${name}`),
+  );
+  // Softdog and the drivers of the old interface have no link from the device to their module.
+  const drivers = namesIn(`${sys}/module`).filter((name) => driverNames.test(name));
+  const ofDrivers = drivers.map((driver) => {
+    const folder = `${sys}/module/${driver}/parameters`;
+    const names = namesIn(folder).filter((name) => !timeoutNames.test(name));
+    return [driver, names.map((name) => [name, textOf(`${folder}/${name}`)])];
+  });
+  const all = [device, timeoutMs, release(), ofDevice, ofMachine, ofDrivers];
+  return createHash('sha256').update(JSON.stringify(all)).digest('hex');
+}
+
 /** Whether the first process has the device open, as systemd does for `RuntimeWatchdogSec`. */
 export function isHeldByInit(device: string, descriptors = '/proc/1/fd'): boolean {
   try {
@@ -40,10 +69,23 @@ export function isHeldByInit(device: string, descriptors = '/proc/1/fd'): boolea
 }
 
 function attributeOf(device: string, name: string, sys: string): string | undefined {
+  if (!existsSync(device)) return undefined;
+  return textOf(`${sys}/${kernelName(realpathSync(device))}/${name}`);
+}
+
+function textOf(path: string): string | undefined {
   try {
-    return readFileSync(`${sys}/${kernelName(realpathSync(device))}/${name}`, 'utf8').trim();
+    return readFileSync(path, 'utf8').trim();
   } catch {
     return undefined;
+  }
+}
+
+function namesIn(directory: string): readonly string[] {
+  try {
+    return readdirSync(directory).sort();
+  } catch {
+    return [];
   }
 }
 

@@ -30,13 +30,13 @@ export interface OpenOptions {
  * time. The letter V before the close takes that back, where the driver allows it. Any other close feeds it.
  */
 export class Watchdog {
+  readonly setting: WatchdogSetting;
   readonly #file: number;
-  readonly #setting: WatchdogSetting;
   readonly #sys: string;
 
   private constructor(file: number, setting: WatchdogSetting, sys: string) {
     this.#file = file;
-    this.#setting = setting;
+    this.setting = setting;
     this.#sys = sys;
   }
 
@@ -97,11 +97,11 @@ export class Watchdog {
   /**
    * This process ends in a restart, and the next one arms the device again. Until then it counts on, with more time for the
    * lease that is left. It is stopped for a moment meanwhile. Throws a `WatchdogError` where the device cannot do that; it
-   * is let go then.
+   * is let go then. `resetMs`: its measured time.
    */
-  leave(leaseMs: number): void {
-    const { device } = this.#setting;
-    const endsAt = performance.now() + longestRestartMs(this.#setting, leaseMs);
+  leave(leaseMs: number, resetMs?: number): void {
+    const { device } = this.setting;
+    const endsAt = performance.now() + longestRestartMs({ ...this.setting, resetMs }, leaseMs);
     // The device counts whole seconds from the moment at which it is opened again.
     const secondsLeft = (): number => Math.floor((endsAt - performance.now()) / 1000);
     this.disarm();
@@ -120,7 +120,7 @@ export class Watchdog {
   }
 }
 
-/** W3. Where the kernel does not tell, a close shows it. A device that was counting has outlived one. */
+/** W3. Where the kernel does not report it, a close shows it. A device that was counting has outlived one. */
 function stopsAtClose(device: string, before: DeviceFacts, sys: string): boolean {
   if (before.isUnstoppable) return false;
   if (before.hasMagicClose !== undefined) return !before.hasMagicClose;

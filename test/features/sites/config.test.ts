@@ -83,5 +83,10 @@ test('a change says how long a takeover takes and why, and that an old file stop
   const limited = configOf(text.replace('prefer: demo', 'stop-within: 5s'));
   expect(ticketDoubts(config, limited).lines.join()).toContain('takes over after 33 s');
   const old = configOf(text.replace(/tickets:\n.*\n/, ''));
+  const secondsWith = (watchdogMs?: number): number => {
+    const { lines } = ticketDoubts(config, limited, [{ selfStopMs: 500, watchdogMs }]);
+    return Number(/after (\d+) s/.exec(lines.join())?.[1]);
+  };
+  expect(secondsWith(5000) - secondsWith()).toBe(20);
   expect(ticketDoubts(config, old).lines.join()).toContain('its resources stop here');
 });

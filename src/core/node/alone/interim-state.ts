@@ -40,7 +40,8 @@ export function stateWithout(peer: NodeId, context: NodeContext): ClusterState {
   }
   if (incarnation !== 0 || own === undefined) return state;
   const { addresses, selfStopMs, watchdogMs, version, level, incarnation: previous } = own;
-  const host = { addresses, selfStopMs, watchdogMs, version, level };
+  const { watchdogResetMs } = own;
+  const host = { addresses, selfStopMs, watchdogMs, watchdogResetMs, version, level };
   state.skip(FIRST_OUTSIDE + state.index);
   assume(state, { kind: 'join', node: self, previous, ...host }, context);
   return state;

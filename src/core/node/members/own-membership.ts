@@ -6,6 +6,7 @@ import { defaultOptions } from '../../../model/config.ts';
 import { isBeingFenced } from '../../../model/fencing.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { MemberStatus } from '../../../model/status.ts';
+import { TRIAL_LEVEL } from '../../../model/watchdog-trial.ts';
 import type { HeartToAgent, MemberFact } from '../../membership/heart-protocol.ts';
 import { isLost } from '../alone/interim-state.ts';
 import { abstains, isWorker, type NodeContext } from '../context.ts';
@@ -51,6 +52,7 @@ export class OwnMembership {
   readonly #links: Pick<OwnLinks, 'addresses'>;
   readonly #proposals: PendingProposals;
   readonly #watchdogMs: number | undefined;
+  readonly #watchdogResetMs: number | undefined;
   readonly #formerJoins: Pick<FormerJoins, 'isOnDisk' | 'areApplied'>;
   readonly #diskCheck: Pick<DiskCheck, 'hasAnswered'>;
   readonly #disk = new DiskReport();
@@ -75,11 +77,12 @@ export class OwnMembership {
     proposals: PendingProposals,
     formerJoins: Pick<FormerJoins, 'isOnDisk' | 'areApplied'>,
     diskCheck: Pick<DiskCheck, 'hasAnswered'>,
-    host: Pick<NodeStart, 'watchdogMs' | 'sawHalt'> = {},
+    host: Pick<NodeStart, 'watchdogMs' | 'watchdogResetMs' | 'sawHalt'> = {},
   ) {
     this.#formerJoins = formerJoins;
     this.#diskCheck = diskCheck;
     this.#watchdogMs = host.watchdogMs;
+    this.#watchdogResetMs = host.watchdogResetMs;
     this.#sawHalt = host.sawHalt ?? false;
     this.#links = links;
     this.#proposals = proposals;
@@ -399,6 +402,7 @@ export class OwnMembership {
 
   #askJoin(member: MemberStatus, context: NodeContext): void {
     const previous = member.incarnation;
+    const watchdogResetMs = context.state.level >= TRIAL_LEVEL ? this.#watchdogResetMs : undefined;
     this.#phase = { kind: 'joining', previous };
     context.emit({ kind: 'note', note: { kind: 'join-asked', previous } });
     this.#proposals.add(
@@ -411,6 +415,7 @@ export class OwnMembership {
         addresses: this.#links.addresses,
         selfStopMs: context.state.config?.options.selfStopMs ?? defaultOptions.selfStopMs,
         watchdogMs: this.#watchdogMs,
+        ...(watchdogResetMs === undefined ? {} : { watchdogResetMs }),
         version: context.version,
         level: context.level,
         atMs: context.wallMs,
