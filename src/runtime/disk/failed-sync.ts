@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { endText } from '../../base/program-end.ts';
+import { findGnuDd } from '../gnu-dd.ts';
 import { runProgramSync } from '../run-program.ts';
 import { explained } from './disk-error.ts';
 
@@ -27,10 +28,17 @@ export function distrustCache(directory: string, mark: string | undefined): void
   rmSync(mark);
 }
 
-/** dd(1): "Ensure drop cache for the whole file". */
+/** The number of fadvise64(2), which Node lacks. */
+const fadvise = process.arch === 'arm64' ? 223 : 221;
+
+/** dd(1): "Ensure drop cache for the whole file". Only that of GNU can; Perl does the same with POSIX_FADV_DONTNEED. */
+const dropScript = `${findGnuDd}
+[ -z "$dd" ] || exec "$dd" of="$0" oflag=nocache conv=notrunc,fdatasync count=0 status=none
+sync "$0" && exec perl -e 'open(my $file, "<", $ARGV[0]) or die "$!\\n";
+  syscall(${fadvise}, fileno($file), 0, 0, 4) == 0 or die "$!\\n"' "$0"`;
+
 function dropCache(path: string): void {
-  const flags = ['oflag=nocache', 'conv=notrunc,fdatasync', 'count=0', 'status=none'];
-  const end = runProgramSync(['dd', `of=${path}`, ...flags], patienceMs);
+  const end = runProgramSync(['/bin/sh', '-c', dropScript, path], patienceMs);
   if (end.exitCode === 0) return;
   throw explained(
     'device',

@@ -1,20 +1,51 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { findGnuDd } from '../gnu-dd.ts';
 import { BLOCK_BYTES } from './disk-blocks.ts';
+
+/** In place of dd(1): `read|write PATH BLOCK COUNT`. Direct I/O needs a buffer that begins at a page. */
+const perlBlocks = `
+use Fcntl qw(O_RDONLY O_WRONLY O_DIRECT O_DSYNC);
+my ($verb, $path, $at, $count) = @ARGV;
+my ($size, $text) = ($count * ${BLOCK_BYTES}, $verb eq "write" ? scalar <STDIN> : "");
+my $buffer = "\\0" x ($size + ${BLOCK_BYTES});
+vec($buffer, 0, 8) = 0;
+my $start = -unpack("Q", pack("p", $buffer)) % ${BLOCK_BYTES};
+substr($buffer, $start, length $text) = $text;
+sysopen(my $disk, $path, O_DIRECT | ($verb eq "write" ? O_WRONLY | O_DSYNC : O_RDONLY)) or die "open: $!\\n";
+sysseek($disk, $at * ${BLOCK_BYTES}, 0) or die "seek: $!\\n";
+if ($verb eq "write") { syswrite($disk, $buffer, $size, $start) == $size or die "write: $!\\n"; exit }
+defined(my $length = sysread($disk, $buffer, $size, $start)) or die "read: $!\\n";
+print substr($buffer, $start, $length)`;
 
 /**
  * Reads requests from its input, and answers each with the messages of dd(1) and a last line `= RESULT`. Direct I/O,
- * because the page cache would hide what other hosts write. `nocreat`: a missing device must not become a file.
+ * because the page cache would hide what other hosts write. A missing device must not become a file: the dd of BusyBox
+ * has no `nocreat`, so a read comes first.
  */
 const script = `
 exec 3>&1 2>&1
-block() { dd if="$1" bs=${BLOCK_BYTES} skip="$2" count="$3" iflag=direct status=none 2>&3; }
+${findGnuDd}
+get() { "$dd" if="$1" bs=${BLOCK_BYTES} skip="$2" count="$3" iflag=direct status=none; }
+write() { "$dd" of="$1" bs=${BLOCK_BYTES} seek="$2" count=1 iflag=fullblock "$3" "$4" status=none; }
+if [ -n "$dd" ]; then
+  put() { write "$1" "$2" conv=sync,notrunc,nocreat oflag=direct,dsync; }
+elif dd --help 2>&1 | grep -q BusyBox; then
+  dd=dd
+  put() { get "$1" 0 1 >/dev/null && write "$1" "$2" conv=sync,notrunc,fsync oflag=direct; }
+elif command -v perl >/dev/null; then
+  blocks='${perlBlocks}'
+  get() { perl -e "$blocks" read "$@"; }
+  put() { perl -e "$blocks" write "$@" 1; }
+else
+  get() { echo 'the dd of this host has no direct I/O; install perl, or the coreutils of GNU' >&2; false; }
+  put() { get; }
+fi
 while read -r verb at rest; do
   if [ "$verb" = read ]; then
-    printf '= %s\\n' "$({ block "$1" 0 1 && block "$1" "$at" "$rest"; } | base64 -w0)"
+    printf '= %s\\n' "$({ get "$1" 0 1 && get "$1" "$at" "$rest"; } 2>&3 | base64 -w 0)"
   else
-    printf '%s\\n' "$rest" | dd of="$1" bs=${BLOCK_BYTES} seek="$at" count=1 iflag=fullblock \\
-      conv=sync,notrunc,nocreat oflag=direct,dsync status=none
+    printf '%s\\n' "$rest" | put "$1" "$at"
     printf '= %s\\n' $?
   fi
 done`;
