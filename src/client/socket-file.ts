@@ -1,7 +1,7 @@
-import { accessSync, constants, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { accessSync, constants, readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { accessRoles, socketNameOf } from '../model/access.ts';
-import { nodeDirectories } from '../model/node-directories.ts';
+import { heartSocketName, nodeDirectories } from '../model/node-directories.ts';
 import { ClusterError } from './cluster-error.ts';
 
 /**
@@ -53,6 +53,7 @@ export function connectError(path: string, cause: unknown): ClusterError {
   switch (code) {
     case 'ENOENT':
     case 'ECONNREFUSED':
+      if (hasHeart(dirname(path))) return starting(cause);
       return isOutside(path, process.env) ? outside(cause) : notRunning(cause);
     case 'EACCES':
     case 'EPERM':
@@ -79,6 +80,22 @@ export function connectError(path: string, cause: unknown): ClusterError {
 function notRunning(cause: unknown): ClusterError {
   const message = 'the agent is not running on this node';
   return new ClusterError('unavailable', message, 'systemctl start holdfast', { cause });
+}
+
+function starting(cause: unknown): ClusterError {
+  const message = 'the agent is starting on this node, and does not answer yet';
+  const hint = 'try again in a moment; if this lasts: journalctl -u holdfast -e';
+  return new ClusterError('unavailable', message, hint, { cause });
+}
+
+/** A heart starts its agent again and again. The kernel lists the null bytes of a name as `@`. */
+function hasHeart(runDirectory: string): boolean {
+  try {
+    const names = readFileSync('/proc/net/unix', 'utf8').replace(/@+$/gm, '');
+    return names.includes(` @${heartSocketName(runDirectory)}\n`);
+  } catch {
+    return false;
+  }
 }
 
 function outside(cause: unknown): ClusterError {

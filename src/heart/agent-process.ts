@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { FEATURE_LEVEL, heartLevelVariable } from '../model/version.ts';
-import { processorWaitMs } from '../runtime/gate/proc.ts';
+import { pageFaults, processorWaitMs } from '../runtime/gate/proc.ts';
 import { journal } from '../runtime/journal.ts';
 import { LocalChannel } from '../runtime/net/local-channel.ts';
 import type { ChannelFromAgent, ChannelToAgent } from './channel-messages.ts';
@@ -10,6 +10,8 @@ import type { ChannelFromAgent, ChannelToAgent } from './channel-messages.ts';
 const lookMs = 500;
 /** Shorter waits are usual. */
 const leastWaitMs = 50;
+/** An idle process has a few page faults too, from its garbage collector. */
+const leastFaults = 64;
 /** The time from the end of its channel to its own end. */
 const endMs = 500;
 
@@ -18,6 +20,8 @@ export interface AgentProcessCallbacks {
   readonly onStart: (pid: number | undefined) => void;
   /** The agent was ready to run for `ms` and got no processor. */
   readonly onWaited: (ms: number) => void;
+  /** The agent is silent, and has loaded code or data since the last look. */
+  readonly onLoading: () => void;
   readonly onUp: () => void;
   readonly onMessage: (message: ChannelFromAgent) => void;
   /** `exitCode`: undefined where a signal ended it. */
@@ -34,6 +38,10 @@ export class AgentProcess {
   #timer: NodeJS.Timeout | undefined;
   /** How long the process has waited for a processor since its start, at the last look. */
   #waitedMs = 0;
+  /** It has sent a message since the last look. */
+  #hasSpoken = false;
+  /** Its page faults at the last progress of the present silence. */
+  #faults: number | undefined;
 
   constructor(
     argv: readonly string[],
@@ -61,6 +69,7 @@ export class AgentProcess {
         onMessage: (message) => {
           if (this.#child !== child) return;
           clearInterval(this.#timer);
+          this.#hasSpoken = true;
           this.#callbacks.onMessage(message);
         },
         // The process reports its end; an agent that only closes its channel, or does not read, is killed.
@@ -77,12 +86,13 @@ export class AgentProcess {
     );
     this.#channel = channel;
     this.#waitedMs = 0;
-    this.#timer = setInterval(() => this.#lookAtWaits(), lookMs).unref();
+    this.#faults = undefined;
+    this.#timer = setInterval(() => this.#look(), lookMs).unref();
     this.#callbacks.onUp();
   }
 
   send(message: ChannelToAgent): void {
-    if (message.kind === 'ping') this.#lookAtWaits();
+    if (message.kind === 'ping') this.#look();
     if (message.kind === 'view') this.#channel?.sendNewest(message);
     else this.#channel?.send(message);
   }
@@ -101,9 +111,21 @@ export class AgentProcess {
     return this.#child !== undefined;
   }
 
-  #lookAtWaits(): void {
+  #look(): void {
     const { pid } = this.#child ?? {};
-    const waitedMs = pid === undefined ? undefined : processorWaitMs(pid);
+    if (pid === undefined) return;
+    this.#lookAtWaits(pid);
+    const before = this.#faults;
+    const faults = this.#hasSpoken ? undefined : pageFaults(pid);
+    this.#hasSpoken = false;
+    const isLoading =
+      before !== undefined && faults !== undefined && faults >= before + leastFaults;
+    if (isLoading || before === undefined || faults === undefined) this.#faults = faults;
+    if (isLoading) this.#callbacks.onLoading();
+  }
+
+  #lookAtWaits(pid: number): void {
+    const waitedMs = processorWaitMs(pid);
     if (waitedMs === undefined) return;
     const newMs = waitedMs - this.#waitedMs;
     this.#waitedMs = waitedMs;

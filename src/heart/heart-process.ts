@@ -57,6 +57,8 @@ export interface HeartProcessOptions {
   readonly agentCommand: readonly string[];
   /** The agent works, and this node acks heartbeats if it is a voter (R8): another node may restart now. */
   readonly onServing: () => void;
+  /** The agent is still loading, and makes progress. */
+  readonly onLoading: () => void;
   /** The agent cannot run until the reported problem is fixed, and nothing is left that needs a heart. */
   readonly onUseless: () => void;
   /** All resources are stopped, and this process is about to end. Not called in a restart. */
@@ -142,6 +144,10 @@ export class HeartProcess {
         onStart: (pid) =>
           this.#deferredWrites.write('agent', () => this.#formerAgent.remember(pid)),
         onWaited: (forMs) => this.#driver.feed({ kind: 'agent-waited', forMs }),
+        onLoading: () => {
+          this.#driver.feed({ kind: 'agent-loading' });
+          options.onLoading();
+        },
         onUp: () => this.#driver.feed({ kind: 'agent-up' }),
         onMessage: (message) => this.#fromAgent(message),
         onDown: (exitCode) => this.#agentDown(exitCode),

@@ -25,8 +25,10 @@ import { WatchdogMeasure } from './watchdog-measure.ts';
 
 /** A full disk is looked at again this often, and the watchdog is fed: the shortest timeout is 1 s. */
 const roomPollMs = 500;
-/** The heart beats without an agent too: who waits for the unit does not wait longer than this for the agent. */
+/** The heart beats without an agent too: who waits for the unit waits this long for an agent that shows no progress. */
 const agentPatienceMs = 10_000;
+/** The same with progress, from the start of this process. systemd allows a start 90 s. */
+const startMaxMs = 60_000;
 /** Delay after a crash, so that a heart that crashes repeatedly does not block a processor with real-time priority. */
 const crashPauseMs = 1000;
 /** Those of this process, with a larger young generation: with 1 MB a large plan takes a fifth longer. */
@@ -77,12 +79,16 @@ async function begin(
   const node = loadNodeFile(directories);
   watchdog.arm(process.env[watchdogVariable], leftovers.areOverdue);
   const resetHost = (reason: string): void => hostReset.reset(reason);
+  let patience: NodeJS.Timeout | undefined;
   const heart = new HeartProcess({
     directories,
     node,
     run: await nextRunWithRoom(directories, leftovers, watchdog),
     agentCommand: inOrdinaryTime([process.execPath, ...agentFlags, agentProgram()]),
     onServing: () => manager.ready(),
+    onLoading: () => {
+      if (performance.now() + agentPatienceMs < startMaxMs) patience?.refresh();
+    },
     onUseless: () => {
       watchdog.disarm();
       watchdog.end(resetHost);
@@ -101,7 +107,7 @@ async function begin(
   });
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => heart.stop());
   await heart.start();
-  setTimeout(() => manager.ready(), agentPatienceMs).unref();
+  patience = setTimeout(() => manager.ready(), agentPatienceMs).unref();
 }
 
 /** Without a number of its own no run may send anything (R1): a disk without room is waited for. */

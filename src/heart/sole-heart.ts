@@ -1,4 +1,5 @@
 import { createServer, type Server } from 'node:net';
+import { heartSocketName } from '../model/node-directories.ts';
 import { AlreadyRunning } from './start-problem.ts';
 
 /**
@@ -14,6 +15,6 @@ export function holdAlone(runDirectory: string): Promise<Server> {
     reject(isHeld ? new AlreadyRunning('another agent of this node is already running') : error);
   });
   // An abstract name (unix(7)): the kernel forgets it with the process.
-  server.listen(`\0holdfast-heart ${runDirectory}`, () => resolve(server));
+  server.listen(`\0${heartSocketName(runDirectory)}`, () => resolve(server));
   return promise;
 }

@@ -8,6 +8,11 @@ export interface NodeDirectories {
   readonly run: string;
 }
 
+/** The abstract socket (unix(7)) that the heart of a run directory holds while it runs, without the first byte. */
+export function heartSocketName(runDirectory: string): string {
+  return `holdfast-heart ${runDirectory}`;
+}
+
 /** The directories of a packaged node, unless the environment names others, for tests and several nodes on a host. */
 export function nodeDirectories(
   environment: Readonly<Record<string, string | undefined>>,

@@ -7,6 +7,7 @@ import { ControlClient } from '../../src/client/control-client.ts';
 import { exchange } from '../../src/client/exchange.ts';
 import { connectError, socketPath } from '../../src/client/socket-file.ts';
 import { ControlServer } from '../../src/daemon/control-server.ts';
+import { holdAlone } from '../../src/heart/sole-heart.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { FakeAgent } from '../cli/support/fake-agent.ts';
 
@@ -153,6 +154,17 @@ describe('an agent that cannot be asked', () => {
       code: 'unavailable',
       message: 'the agent is not running on this node',
       hint: 'systemctl start holdfast',
+    });
+  });
+
+  test('no socket beside a heart: the agent is starting', async () => {
+    const run = `/nowhere/${process.pid}`;
+    const heart = await holdAlone(run);
+    const none = new ControlClient({ socket: `${run}/agent.sock`, by: 'x', timeoutMs: 100 });
+    const error = await errorOf(none.status()).finally(() => heart.close());
+    expect(error).toMatchObject({
+      code: 'unavailable',
+      message: expect.stringContaining('is starting'),
     });
   });
 

@@ -56,3 +56,19 @@ it('drops a note when its remedy is applied', async () => {
   await expect.poll(async () => JSON.stringify(await weaknesses()), soon).not.toContain('reset');
   expect(JSON.stringify(await weaknesses())).toContain('real-time');
 });
+
+it('lets an agent load for longer than a hung one lives, and says that it is starting', async () => {
+  const file = '/run/holdfast/agent.json';
+  const pidOf = `sed 's/[^0-9]*\\([0-9]*\\).*/\\1/' ${file}`;
+  // The next agent gets 10 ms of each 2 s, for 20 s.
+  const slowly = `old=$(${pidOf}); kill -KILL $old
+    until pid=$(${pidOf}) && [ -n "$pid" ] && [ $pid != $old ]; do :; done
+    for _ in 1 2 3 4 5 6 7 8 9 10; do kill -STOP $pid; sleep 2; kill -CONT $pid || exit; sleep 0.01; done
+    kill -STOP $pid; "$@" status 2>&1; kill -CONT $pid`;
+  const said = await host.exec(['sh', '-c', slowly, 'sh', ...container, command], {
+    timeoutMs: 90_000,
+  });
+  expect(said.stdout).toContain('the agent is starting on this node');
+  await expect.poll(async () => (await weaknesses()).length, soon).toBeGreaterThan(0);
+  expect(host.unitLog('holdfast')).not.toContain('the agent does not answer');
+});

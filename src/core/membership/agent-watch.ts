@@ -1,4 +1,4 @@
-import { addMs, type Instant, msBetween } from '../../base/instant.ts';
+import { addMs, type Instant, latest, msBetween } from '../../base/instant.ts';
 import { never, sooner } from './never.ts';
 
 /** Delay before a start, by the number of crashes in a row; the last one applies to all further crashes. */
@@ -10,6 +10,8 @@ const pingMs = 1000;
 const hungMs = 2500;
 /** A new process may take longer until its first message. */
 const firstWordMs = 15_000;
+/** An agent that only shows progress is killed after this: before its first message, and later. It may be leaking. */
+const loadingMaxMs = { starting: 300_000, working: 15_000 } as const;
 /** A killed agent that is still there after this time is killed again. */
 const killAgainMs = 5000;
 
@@ -49,6 +51,8 @@ export class AgentWatch {
   #leaving = false;
   /** The agent's last sign of life, or the first ping since then. */
   #signAt: Instant;
+  /** Its last progress; undefined: none since its last message. */
+  #loading: Instant | undefined;
   #pingedAt: Instant = never;
   #pingAt: Instant = never;
   #ping = 0;
@@ -90,6 +94,7 @@ export class AgentWatch {
   connected(now: Instant): void {
     this.#state = { kind: 'up', since: now, working: false };
     this.#signAt = now;
+    this.#loading = undefined;
     this.#pingedAt = now;
     this.#pingAt = never;
     this.#leaving = false;
@@ -110,6 +115,7 @@ export class AgentWatch {
   /** Any message of the agent is a sign of life; the first one shows that it works. */
   word(now: Instant): void {
     this.#signAt = now;
+    this.#loading = undefined;
     const state = this.#state;
     if (state.kind !== 'up' || state.working) return;
     this.#state = { kind: 'up', since: state.since, working: true };
@@ -133,6 +139,14 @@ export class AgentWatch {
     if (this.#state.kind === 'started') {
       this.#state = { kind: 'started', since: later(this.#state.since) };
     }
+  }
+
+  /**
+   * The agent is silent and has loaded code or data: the host is slow, and another agent would be no faster. It is not
+   * killed yet. The grace goes on, because it does no work meanwhile.
+   */
+  loading(now: Instant): void {
+    this.#loading = now;
   }
 
   /** This heart was stalled: messages of the agent may be waiting to be read. */
@@ -183,7 +197,11 @@ export class AgentWatch {
   }
 
   #hungAt(working: boolean): Instant {
-    return addMs(this.#signAt, working ? hungMs : firstWordMs);
+    const waitMs = working ? hungMs : firstWordMs;
+    const silentAt = addMs(this.#signAt, waitMs);
+    if (this.#loading === undefined) return silentAt;
+    const lastAt = addMs(this.#signAt, loadingMaxMs[working ? 'working' : 'starting']);
+    return latest(silentAt, sooner(addMs(this.#loading, waitMs), lastAt));
   }
 
   #checkUp(working: boolean, now: Instant): readonly AgentAction[] {

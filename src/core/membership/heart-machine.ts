@@ -28,6 +28,8 @@ export type HeartInput =
   | { readonly kind: 'agent-down'; readonly hasFailed?: boolean }
   /** The agent was ready to run for this long and had to wait for a processor. */
   | { readonly kind: 'agent-waited'; readonly forMs: number }
+  /** The agent is silent, and has loaded code or data. */
+  | { readonly kind: 'agent-loading' }
   /** Progress of a requested stop: what is still left inside the gate. */
   | {
       readonly kind: 'put-down-progress';

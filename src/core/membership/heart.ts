@@ -118,6 +118,9 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
       case 'agent-waited':
         agent.waited(input.forMs, now);
         break;
+      case 'agent-loading':
+        agent.loading(now);
+        break;
       case 'put-down-progress':
         guard.stopProgress(input.gate, input.left, now);
         break;

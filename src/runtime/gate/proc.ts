@@ -74,6 +74,14 @@ export function processorWaitMs(pid: number): number | undefined {
   return Number.isNaN(ns) ? undefined : ns / 1e6;
 }
 
+/** The page faults of a process. They grow while it loads code or data, and not while it waits or runs in a circle. */
+export function pageFaults(pid: number): number | undefined {
+  const fields = readText(`/proc/${pid}/stat`)
+    ?.replace(/^.*\) /s, '')
+    .split(' ');
+  return fields === undefined ? undefined : Number(fields[7]) + Number(fields[9]);
+}
+
 /** SCHED_FIFO or SCHED_RR: the fields of proc(5) behind the name, which may hold anything. */
 export function isRealTime(pid: number): boolean | undefined {
   const fields = readText(`/proc/${pid}/stat`)

@@ -55,6 +55,28 @@ describe('AgentWatch', () => {
     expect(watch.due()).toBe(5100);
   });
 
+  it.each([
+    ['15 s after its last progress', 40_000, 55_000],
+    ['after 5 min, if it never gets further', 400_000, 300_000],
+  ])('kills an agent that is still loading %s', (_, loadsMs, killedAt) => {
+    const watch = new AgentWatch(instant(0));
+    watch.check(instant(0));
+    watch.connected(instant(0));
+    for (let at = 500; at <= loadsMs && at < watch.due(); at += 500) watch.loading(instant(at));
+    expect(watch.idleMs(instant(20_000)), 'the grace goes on').toBe(20_000);
+    expect(play(watch, killedAt)).toEqual([[killedAt, 'kill']]);
+  });
+
+  it('waits up to 15 s for a working agent that loads, and as long as ever after its next message', () => {
+    const watch = new AgentWatch(instant(0));
+    watch.connected(instant(0));
+    watch.word(instant(0));
+    for (let at = 1000; at < 15_000; at += 1000) watch.loading(instant(at));
+    expect(watch.due()).toBe(15_000);
+    watch.word(instant(14_500));
+    expect(watch.due()).toBe(17_000);
+  });
+
   it('does not count the time for which a busy host gave the agent no processor', () => {
     const watch = new AgentWatch(instant(0));
     watch.check(instant(0));
