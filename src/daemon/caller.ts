@@ -28,7 +28,7 @@ const question = [
 export async function callerOf(connection: Socket): Promise<Caller | undefined> {
   const fd = descriptorOf(connection);
   if (fd === undefined) return undefined;
-  const limits = { timeoutMs: TIMEOUT_MS, descriptor: fd };
+  const limits = { timeoutMs: TIMEOUT_MS, isPatient: true, descriptor: fd };
   const { stdout } = await runProgram(['/usr/bin/perl', '-e', question], limits);
   const [uid = '', user = ''] = stdout.split('\t');
   return /^\d+$/.test(uid) && user !== '' ? { uid: Number(uid), user } : undefined;

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { type ProcessFacts, type ProgramEnd, programEnd } from '../base/program-end.ts';
+import { limitTimer } from './limit-timer.ts';
 import { foreignMount } from './user-paths/mounts.ts';
 
 export interface ProgramOptions {
@@ -8,6 +9,8 @@ export interface ProgramOptions {
   /** Variables in addition to the usual ones; only root can read them. */
   readonly env?: Readonly<Record<string, string>>;
   readonly timeoutMs?: number;
+  /** The limit grows while the program is at work (`limitTimer`). Default: only without `timeoutMs`. */
+  readonly isPatient?: boolean;
   readonly signal?: AbortSignal;
   /** The program is killed if this process ends (PR_SET_PDEATHSIG). */
   readonly endsWithParent?: boolean;
@@ -39,7 +42,11 @@ export async function runProgram(
   argv: readonly string[],
   options: ProgramOptions = {},
 ): Promise<ProgramEnd> {
-  const { timeoutMs = timeoutDefaultMs, signal } = options;
+  const {
+    timeoutMs = timeoutDefaultMs,
+    signal,
+    isPatient = options.timeoutMs === undefined,
+  } = options;
   const output = { stdout: '', stderr: '' };
   let child: ChildProcess;
   try {
@@ -59,7 +66,7 @@ export async function runProgram(
     setTimeout(() => signalGroup(child.pid, 'SIGKILL'), graceMs);
     resolve({ stopped, timeoutMs });
   };
-  const timer = setTimeout(() => stop('timed-out'), timeoutMs);
+  const cancelTimer = limitTimer(child.pid, timeoutMs, isPatient, () => stop('timed-out'));
   const cancel = (): void => stop('cancelled');
   signal?.addEventListener('abort', cancel);
   if (signal?.aborted) cancel();
@@ -72,7 +79,7 @@ export async function runProgram(
   child.once('close', exited);
   const facts = await promise;
   isOver = true;
-  clearTimeout(timer);
+  cancelTimer();
   signal?.removeEventListener('abort', cancel);
   return programEnd(argv, output, facts);
 }

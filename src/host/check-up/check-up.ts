@@ -242,7 +242,8 @@ function tryStream(own: string, host: string, port: number): Promise<HostWay['st
       socket.destroy();
       resolve(result);
     };
-    socket.setTimeout(CONNECT_MS, () => end('silent'));
+    // If this process was held up, it first reads what has arrived meanwhile.
+    socket.setTimeout(CONNECT_MS, () => setImmediate(end, 'silent'));
     socket.once('connect', () => end('open'));
     socket.once('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'ECONNREFUSED') end('refused');
@@ -270,6 +271,7 @@ async function lookUpNames(names: readonly string[]): Promise<HostCheckUp['names
       // In a process of its own: a resolver that hangs would keep threads that this one needs.
       const { stdout } = await runProgram(['getent', 'ahosts', name], {
         timeoutMs: LOOK_UP_MS,
+        isPatient: true,
       });
       slowestMs = Math.max(slowestMs, performance.now() - before);
       const addresses = [...stdout.matchAll(/^(\S+)/gm)].map(([, address = '']) => address);

@@ -145,7 +145,7 @@ export class FenceAgents {
     // Loaded only where a device is configured: most nodes never read XML.
     const { parseFenceMetadata } = await import('./fence-metadata.ts');
     const input = 'action=metadata\n';
-    const limits = { timeoutMs: metadataTimeoutMs, endsWithParent: true };
+    const limits = { timeoutMs: metadataTimeoutMs, isPatient: true, endsWithParent: true };
     const end = await runProgram([path], { input, ...limits });
     const value = parseFenceMetadata(end.stdout);
     if (value === undefined) throw new CannotRun(`${agent} has no metadata`);

@@ -2,6 +2,7 @@ import { closeSync, fstatSync, openSync, readSync, rmSync, statSync, truncateSyn
 import { join } from 'node:path';
 import { type Cell, gateShutCode, gateShutText } from '../gate/gate.ts';
 import { processStat, signalProcess } from '../gate/proc.ts';
+import { limitTimer } from '../limit-timer.ts';
 import { UserPaths } from '../user-paths/user-paths.ts';
 import type { Launched, Launcher } from './launcher.ts';
 import { notExecutedCodes, programTrouble } from './program-trouble.ts';
@@ -19,6 +20,8 @@ export interface Command {
   readonly isMarked?: boolean;
   readonly environment: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
+  /** As for `limitTimer`. Not for the time limits of a configuration. */
+  readonly isPatient?: boolean;
   /** Between SIGTERM and SIGKILL after the timeout. */
   readonly graceMs?: number;
   readonly signal?: AbortSignal;
@@ -97,12 +100,13 @@ async function explained(end: CommandEnd, command: Command): Promise<CommandEnd>
 
 async function waitForEnd({ pid, ended }: Launched, command: Command): Promise<CommandEnd> {
   const { promise: stopped, resolve: stop } = Promise.withResolvers<CommandEnd>();
-  const timer = setTimeout(() => stop({ kind: 'timed-out' }), command.timeoutMs);
+  const late = (): void => stop({ kind: 'timed-out' });
+  const cancelTimer = limitTimer(pid, command.timeoutMs, command.isPatient === true, late);
   const cancel = (): void => stop({ kind: 'cancelled' });
   command.signal?.addEventListener('abort', cancel);
   if (command.signal?.aborted) cancel();
   const end = await Promise.race([ended, stopped]);
-  clearTimeout(timer);
+  cancelTimer();
   command.signal?.removeEventListener('abort', cancel);
   if ((end.kind === 'timed-out' || end.kind === 'cancelled') && pid !== undefined) {
     await endSession(command.cell, pid, command.graceMs ?? graceMsDefault);

@@ -153,6 +153,7 @@ export class OcfAgents {
       argv: [this.#path(agent), 'meta-data'],
       environment: this.#commonEnvironment(agent, agent.type),
       timeoutMs: metadataTimeoutMs,
+      isPatient: true,
       outputDirectory: this.#options.outputDirectory,
       stdoutBytesMax: metadataBytesMax,
     });

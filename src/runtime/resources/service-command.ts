@@ -26,6 +26,7 @@ export interface RunAs {
 export async function lookUpUser(name: string): Promise<RunAs | undefined | string> {
   const { exitCode, stdout } = await runProgram(['getent', 'passwd', '--', name], {
     timeoutMs: lookUpMs,
+    isPatient: true,
   });
   const [login = name, , user, group, , home = '/'] = exitCode === 0 ? stdout.split(':') : [];
   if (user === undefined || group === undefined) return `there is no user ${name}`;
@@ -68,7 +69,8 @@ export function inDirectory(directory: string, argv: readonly string[]): readonl
 
 /** Whether a command line is one of those that `inDirectory` and `serviceCommand` put before the program `argv`. */
 export function isPreparing(line: readonly string[], argv: readonly string[]): boolean {
-  if (line[2] === changeDirectory) return true;
+  // Amid an exec the line is empty, and on a slow host that lasts.
+  if (line.length === 0 || line[2] === changeDirectory) return true;
   const isWrapper = [journalProgram, 'prlimit', 'setpriv'].includes(line[0] ?? '');
   return isWrapper && line.at(-argv.length - 1) === '--' && line.at(-argv.length) === argv[0];
 }

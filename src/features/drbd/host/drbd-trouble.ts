@@ -7,7 +7,7 @@ type Trouble = Omit<Lack, 'resources'>;
 export async function drbdTrouble(drbd: string, file?: string): Promise<Trouble | undefined> {
   // The dump of a single resource leaves out what it inherits from `common`.
   const argv = ['drbdadm', ...(file === undefined ? [] : ['-c', file]), 'dump', 'all'];
-  const { exitCode, stdout } = await runProgram(argv, { timeoutMs: 4000 });
+  const { exitCode, stdout } = await runProgram(argv, { timeoutMs: 4000, isPatient: true });
   return exitCode === 0 ? troubleInDump(stdout, drbd) : undefined;
 }
 

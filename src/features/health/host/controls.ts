@@ -112,7 +112,10 @@ async function isWayOpen(address: string, peer: readonly Endpoint[]): Promise<bo
 type IpEntry = Readonly<Partial<Record<'dst' | 'dev' | 'gateway' | 'via' | 'lladdr', string>>>;
 
 async function ip(...words: readonly string[]): Promise<readonly IpEntry[]> {
-  const { stdout } = await runProgram(['ip', '-json', ...words], { timeoutMs: 1000 });
+  const { stdout } = await runProgram(['ip', '-json', ...words], {
+    timeoutMs: 1000,
+    isPatient: true,
+  });
   try {
     return JSON.parse(stdout);
   } catch {

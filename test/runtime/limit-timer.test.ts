@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import { runProgram } from '../../src/runtime/run-program.ts';
+
+/** Computes for a time that is three times the limit, in a child of the program. */
+const slow = ['sh', '-c', 'timeout 0.6 sh -c "while :; do :; done"; echo done'];
+
+it('a patient limit waits for a program that is at work', async () => {
+  const [patient, fixed] = await Promise.all([
+    runProgram(slow, { timeoutMs: 200, isPatient: true }),
+    runProgram(slow, { timeoutMs: 200 }),
+  ]);
+  expect([patient.stdout, fixed.kind]).toEqual(['done\n', 'timed-out']);
+});
+
+it.each([
+  ['waits', 'sleep 2', 200],
+  ['never ends', 'while :; do :; done', 20],
+])('it ends a program that %s', async (_, line, timeoutMs) => {
+  const end = await runProgram(['sh', '-c', line], { timeoutMs, isPatient: true });
+  expect(end.kind).toBe('timed-out');
+});
