@@ -71,7 +71,7 @@ export async function joinFrom(
 /** Starts the service and waits until it takes requests. */
 function startCommand(): string {
   const socket = `${witnessPlace({}).runDirectory}/control.sock`;
-  const wait = `timeout 20 sh -c 'until [ -S ${socket} ]; do sleep 0.1; done'`;
+  const wait = `timeout 100 sh -c 'until [ -S ${socket} ]; do systemctl is-active -q holdfast-witness || exit; sleep 0.1; done'`;
   return `command -v holdfast && systemctl enable --now holdfast-witness && ${wait}`;
 }
 

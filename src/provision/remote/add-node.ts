@@ -226,8 +226,9 @@ async function unreachable(
     .flatMap(({ node, addresses }) => addresses.map((address) => ({ node, ...address })));
   const faults = await Promise.all(
     tried.map(async ({ node, link, host: address, port }): Promise<readonly Fault[]> => {
-      const attempt = `exec 3<>/dev/tcp/${address}/${port}`;
-      const { exitCode } = await remote.sh(`timeout 3 bash -c ${quoted(attempt)} 2>/dev/null`);
+      // The time counts from the attempt: a slow host may need as long to start bash.
+      const attempt = `(sleep 3; kill $$) >/dev/null & exec 3<>/dev/tcp/${address}/${port}; code=$?; kill $!; exit $code`;
+      const { exitCode } = await remote.sh(`bash -c ${quoted(attempt)} 2>/dev/null`);
       if (exitCode === 0) return [];
       const text = `does not reach TCP port ${port} of ${node} on ${link} (${address})`;
       const fix = `look at the cable, the routes and the firewalls of both`;

@@ -17,7 +17,8 @@ import { type PackageSource, sourceFor } from './package-source.ts';
 import { preflight, type SurveyedHost } from './preflight.ts';
 import { neededBy, type ProbeQuestion } from './probe-script.ts';
 import { reachesOf, reachFaults } from './reach-probe.ts';
-import { type OpenHost, openHosts, surveyHost, tryReaches, type WantedHost } from './survey.ts';
+import { type OpenHost, openHosts, surveyHost, type WantedHost } from './survey.ts';
+import { tryReaches } from './try-reaches.ts';
 
 export interface CreateOptions {
   readonly cluster: string;

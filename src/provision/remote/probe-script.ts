@@ -103,7 +103,7 @@ ports() {
     sed -n 's/.*users:(("\\([^"]*\\)".*/port-owner \\1/p; t; s/.*/port-owner something/p'
 }
 for device in /dev/watchdog*; do if [ -c "$device" ]; then say watchdog "$device"; fi; done
-for directory in /usr /var/lib; do say free $directory "$(df -Pm $directory | awk 'NR == 2 { print $4 }')"; done
+for directory in /usr /var/lib; do say free $directory "$(df -Pk $directory | awk 'NR == 2 { printf "%d", $4 / 1024 }')"; done
 for directory in /usr /var/lib /etc; do
   if findmnt -nro OPTIONS --target $directory 2>/dev/null | grep -Eq '^ro(,|$)'; then say read-only $directory; fi
 done

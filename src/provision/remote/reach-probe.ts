@@ -24,6 +24,11 @@ export interface ReachResult {
   readonly tcp: boolean;
 }
 
+/** The name of a host that has not taken part in time. Nothing is known about its paths. */
+export interface LateProbe {
+  readonly late: string;
+}
+
 /** Headers of IP and UDP. */
 const headers = { 4: 28, 6: 48 } as const;
 
@@ -64,12 +69,13 @@ function mtuOf({ facts }: SurveyedHost, address: string): number {
 /** Every path that does not work, as a fault of the host that tried it. */
 export function reachFaults(
   reaches: readonly Reach[],
-  results: ReadonlyMap<Reach, ReachResult>,
+  results: ReadonlyMap<Reach, ReachResult | LateProbe>,
 ): readonly Fault[] {
-  const faults: Fault[] = [];
+  const late = new Set([...results.values()].flatMap((it) => ('late' in it ? it.late : [])));
+  const faults = [...late].map(lateFault);
   for (const reach of reaches) {
     const result = results.get(reach);
-    if (result === undefined) continue;
+    if (result === undefined || 'late' in result) continue;
     const { from, to, link, peer, port, mtu } = reach;
     const way = `${to} on ${link} (${peer}`;
     const say = (topic: 'path' | 'port' | 'mtu', text: string, fix: string): void => {
@@ -89,6 +95,12 @@ export function reachFaults(
     }
   }
   return faults;
+}
+
+function lateFault(host: string): Fault {
+  const text = 'is too slow or too busy for a test of its network paths';
+  const fix = 'check them when the cluster runs: holdfast doctor';
+  return { host, severity: 'warning', topic: 'path', text, fix };
 }
 
 /** The command line that tries all ways from one host, while it answers the others. Ends with its standard input. */
@@ -117,7 +129,8 @@ export function parseReachResults(
 
 /**
  * Run by perl(1) of the package perl-base, which every Debian has. It says `ready` when it listens and `done` when every way
- * was proven; at the end of its input, or after 15 s, the result of each way.
+ * was proven. It answers each line of its input with `round` when it has sent, waited and answered once more. At the end of
+ * its input, or after 10 min, it says the result of each way.
  */
 const program = `use strict; use warnings; use Socket qw(:DEFAULT getaddrinfo); use IO::Handle; use Fcntl;
 my ($port, $own, $ways) = @ARGV; my (%udp, @listen, @ways); $| = 1; $SIG{PIPE} = "IGNORE";
@@ -134,7 +147,7 @@ for my $host (split / /, $own) { my $at = place($host, $port);
 for (split / /, $ways) { my ($from, $to, $size) = split /,/;
   push @ways, { from => $from, to => place($to, $port), size => $size, udp => 0, large => 0, tcp => 0 } }
 print "ready\\n";
-my ($end, $open, $reported) = (time + 15, 1, 0);
+my ($end, $open, $reported) = (time + 600, 1, 0);
 while ($open && time < $end) {
   for my $i (0 .. $#ways) { my $w = $ways[$i];
     send($udp{$w->{from}}, "hf? $i s", 0, $w->{to}{addr}) unless $w->{udp};
@@ -144,7 +157,7 @@ while ($open && time < $end) {
   my ($r, $wr) = ("", ""); vec($r, fileno($_), 1) = 1 for values %udp, @listen; vec($r, 0, 1) = 1;
   for (@ways) { vec($wr, fileno($_->{socket}), 1) = 1 if $_->{socket} }
   select($r, $wr, undef, 0.1);
-  if (vec($r, 0, 1)) { my $n = sysread(STDIN, my $buffer, 512); $open = 0 if !$n }
+  my $asked = 0; if (vec($r, 0, 1)) { $asked = sysread(STDIN, my $buffer, 1); $open = 0 if !$asked }
   for my $u (values %udp) { while (defined(my $from = recv($u, my $text, 65535, 0))) {
     if ($text =~ /^hf\\? (\\d+ [sl])/) { send($u, "hf! $1", 0, $from) }
     elsif ($text =~ /^hf! (\\d+) ([sl])$/ && $1 <= $#ways) { $ways[$1]{$2 eq "s" ? "udp" : "large"} = 1 } } }
@@ -153,6 +166,7 @@ while ($open && time < $end) {
     if (vec($wr, fileno($w->{socket}), 1)) { my $error = unpack("i", getsockopt($w->{socket}, SOL_SOCKET, SO_ERROR));
       $w->{tcp} = 1 unless $error; close $w->{socket}; $w->{socket} = undef }
     elsif (time - $w->{since} > 2) { close $w->{socket}; $w->{socket} = undef } }
-  if (!$reported && !grep { !$_->{udp} || !$_->{large} || !$_->{tcp} } @ways) { print "done\\n"; $reported = 1 } }
+  if (!$reported && !grep { !$_->{udp} || !$_->{large} || !$_->{tcp} } @ways) { print "done\\n"; $reported = 1 }
+  print "round\\n" if $asked }
 for my $i (0 .. $#ways) { my $w = $ways[$i]; print "way $i $w->{udp} $w->{large} $w->{tcp}\\n" }
 `;

@@ -11,8 +11,17 @@ import {
 } from '../ssh/ssh-session.ts';
 import type { SshTarget } from '../ssh/ssh-settings.ts';
 
-const shortMs = 30_000;
+/** The questions to a host start about a hundred programs. A host that is gone is noticed earlier, by the keepalive of SSH. */
+const shortMs = 120_000;
 const uploadMs = 300_000;
+
+/** A command that runs until its input ends. */
+export interface Conversation {
+  readonly say: (line: string) => void;
+  readonly end: () => void;
+  /** All of its output. */
+  readonly ended: Promise<string>;
+}
 /** A login shell may lack the directories of the administrator; messages must be in the expected language. */
 const words = `PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 export PATH LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
@@ -82,7 +91,7 @@ export class RemoteHost {
     const path = `${made.trim()}/${name}`;
     const sink = `${this.#shell.replace(/sh -s$/, '')}sh -c ${quoted(`cat > ${quoted(path)}`)}`;
     const sent = await runRemote(this.#connection, sink, createReadStream(file), uploadMs);
-    const check = `chmod 0755 ${quoted(made.trim())} && echo ${quoted(`${sha256}  ${path}`)} | sha256sum -c --quiet`;
+    const check = `chmod 0755 ${quoted(made.trim())} && echo ${quoted(`${sha256}  ${path}`)} | sha256sum -c >/dev/null`;
     if (sent.exitCode === 0 && (await this.sh(check, shortMs)).exitCode === 0) return path;
     await this.sh(`rm -rf ${quoted(made.trim())}`);
     throw new RemoteCommandError(`the package arrived incomplete: ${lastWords(sent)}`, sent);
@@ -91,17 +100,17 @@ export class RemoteHost {
   /** How far its clock is ahead of this machine's. */
   async clock(): Promise<{ readonly aheadMs: number; readonly toleranceMs: number }> {
     const before = Date.now();
-    const { stdout } = await runRemote(this.#connection, `echo ${mark}; date +%s%3N`, '', shortMs);
+    const { stdout } = await runRemote(this.#connection, `echo ${mark}; date +%s.%N`, '', shortMs);
     const after = Date.now();
-    const aheadMs = Number(ownWords(stdout).trim()) - (before + after) / 2;
-    return { aheadMs, toleranceMs: (after - before) / 2 };
+    // The date of BusyBox may have whole seconds only.
+    const [, seconds, ms] = /^(\d+)\.(\d{3})?/.exec(ownWords(stdout).trim()) ?? [];
+    const grainMs = ms === undefined ? 500 : 0;
+    const aheadMs = Number(seconds) * 1000 + Number(ms ?? grainMs) - (before + after) / 2;
+    return { aheadMs, toleranceMs: grainMs + (after - before) / 2 };
   }
 
   /** A command as the user, whose input stays open until the caller ends it. */
-  async converse(
-    command: string,
-    onText: (all: string) => void,
-  ): Promise<{ readonly end: () => void; readonly ended: Promise<string> }> {
+  async converse(command: string, onText: (all: string) => void): Promise<Conversation> {
     let all = '';
     const { stdin, ended } = await this.#connection.start(command, ({ stdout, stderr }) => {
       stdout.setEncoding('utf8');
@@ -111,7 +120,11 @@ export class RemoteHost {
       });
       stderr.resume();
     });
-    return { end: () => stdin.end(), ended: ended.then(() => all) };
+    return {
+      say: (line) => void stdin.write(`${line}\n`),
+      end: () => stdin.end(),
+      ended: ended.then(() => all),
+    };
   }
 
   close(): void {

@@ -6,7 +6,6 @@ import type { Fault, FaultTopic } from './fault.ts';
 import { type HostFacts, parseHostFacts } from './host-facts.ts';
 import type { SurveyedHost } from './preflight.ts';
 import { type ProbeQuestion, probeScript } from './probe-script.ts';
-import { parseReachResults, type Reach, type ReachResult, reachCommand } from './reach-probe.ts';
 import { RemoteHost } from './remote-host.ts';
 
 /** A server as named on the command line, and the name of its node if that is different. */
@@ -25,8 +24,6 @@ export interface Survey {
   readonly facts: HostFacts;
   readonly clock: SurveyedHost['clock'];
 }
-
-const reachMs = 4000;
 
 /** The name of a host in all messages. */
 export function hostText({ target }: WantedHost): string {
@@ -71,40 +68,4 @@ export async function surveyHost({ remote }: OpenHost, question: ProbeQuestion):
   const clock = await remote.clock();
   const answer = await remote.shOrThrow('the questions to it', probeScript(question));
   return { facts: parseHostFacts(answer), clock };
-}
-
-/** Has all hosts try all ways to each other at the same time. */
-export async function tryReaches(
-  hosts: readonly OpenHost[],
-  surveyed: readonly SurveyedHost[],
-  reaches: readonly Reach[],
-): Promise<ReadonlyMap<Reach, ReachResult>> {
-  const talks = surveyed.flatMap((about) => {
-    const own = reaches.filter(({ from }) => from === about.host);
-    const remote = hosts.find(({ host }) => host === about.host)?.remote;
-    if (own.length === 0 || remote === undefined) return [];
-    const addresses = about.links.map(({ host }) => host);
-    return [{ own, remote, command: reachCommand(own, addresses) }];
-  });
-  const { promise: enough, resolve } = Promise.withResolvers<void>();
-  const done = new Set<number>();
-  const open = await Promise.all(
-    talks.map(({ remote, command }, i) =>
-      remote.converse(command, (text) => {
-        if (/^(?:done|busy)/m.test(text)) done.add(i);
-        if (done.size === talks.length) resolve();
-      }),
-    ),
-  );
-  const timer = setTimeout(resolve, reachMs);
-  if (talks.length > 0) await enough;
-  clearTimeout(timer);
-  for (const { end } of open) end();
-  const answers = await Promise.all(open.map(({ ended }) => ended));
-  const results = new Map<Reach, ReachResult>();
-  talks.forEach(({ own }, i) => {
-    for (const [reach, result] of parseReachResults(own, answers[i] ?? ''))
-      results.set(reach, result);
-  });
-  return results;
 }

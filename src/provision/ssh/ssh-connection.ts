@@ -28,6 +28,8 @@ import {
 import { readSshSettings, type SshSettings, type SshTarget } from './ssh-settings.ts';
 
 const connectMs = 10_000;
+/** A host that has accepted the connection is there, and may be slow. */
+const loginMs = 60_000;
 const keepaliveMs = 5_000;
 
 /** A login by the library ssh2: the key of the host was known, and it knows one of ours. */
@@ -138,7 +140,7 @@ async function connectTo(
     port,
     username: user,
     ...(sock === undefined ? {} : { sock: sock as NonNullable<ConnectConfig['sock']> }),
-    readyTimeout: connectMs,
+    readyTimeout: loginMs,
     keepaliveInterval: keepaliveMs,
     keepaliveCountMax: 3,
     authHandler: [...login.methods],
@@ -154,6 +156,9 @@ async function connectTo(
       reject(known.trouble ?? explained(error, settings, login));
       client.destroy();
     });
+    const silent = Object.assign(new Error('no answer'), { code: 'ETIMEDOUT' });
+    const timer = sock ? undefined : setTimeout(() => client.emit('error', silent), connectMs);
+    client.on('connect', () => clearTimeout(timer)).on('error', () => clearTimeout(timer));
     client.connect(config);
   });
 }
