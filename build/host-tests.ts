@@ -42,6 +42,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/watched-ports.test.ts',
   'test/e2e/restored-disks.test.ts',
   'test/e2e/returning-node.test.ts',
+  'test/e2e/other-coreutils.test.ts',
   'test/e2e/restricted-host.test.ts',
   'test/e2e/self-resets.test.ts',
   'test/e2e/ticket-returns.test.ts',

@@ -115,14 +115,7 @@ export class PackageStore {
     const copy = join(directory, basename(file));
     const fresh = `${copy}.${randomUUID()}`;
     mkdirSync(directory, { recursive: true, mode: 0o700 });
-    await new UserPaths(COPY_MS).run(file, [
-      'cp',
-      '-P',
-      '--preserve=mode,ownership',
-      '--',
-      file,
-      fresh,
-    ]);
+    await new UserPaths(COPY_MS).run(file, ['cp', '-P', '-p', '--', file, fresh]);
     renameSync(fresh, copy);
     for (const name of readdirSync(directory)) {
       if (!name.startsWith(basename(file))) rmSync(join(directory, name), { force: true });

@@ -77,11 +77,11 @@ function diskFindings({ checkUp: { disk } }: ExaminedHost, say: Say): readonly F
   if (freeMb < FREE_LOW_MB) {
     const severity = freeMb < FREE_BAD_MB ? 'fault' : 'warning';
     const text = `only ${freeMb} MB (${freePercent} %) are free in ${directory}; with a full disk the node cannot vote`;
-    found.push(say(severity, 'disk', text, `free some space: du -xh --max-depth=2 ${directory}`));
+    found.push(say(severity, 'disk', text, `free some space: du -xh -d 2 ${directory}`));
   }
   if (freeFilesPercent !== undefined && freeFilesPercent < FREE_FILES_LOW_PERCENT) {
     const text = `only ${freeFilesPercent} % of the inodes are free on the file system of ${directory}`;
-    found.push(say('warning', 'disk', text, 'remove small files: df --inodes'));
+    found.push(say('warning', 'disk', text, 'remove small files: df -i'));
   }
   return found;
 }

@@ -34,11 +34,11 @@ type Commands = readonly string[];
 
 /** Each is run as it stands here, without a shell. */
 const hostCommands: Commands = [
-  'date --utc --iso-8601=ns',
+  'date -u -Ins',
   'uptime',
   'free --mega',
-  'df --human-readable --print-type',
-  'df --inodes',
+  'df -hT',
+  'df -i',
   'mount',
   'ps -eo pid,ppid,cls,rtprio,ni,stat,etime,rss,comm --sort pid',
   'cat /proc/pressure/cpu /proc/pressure/io /proc/pressure/memory',
@@ -62,7 +62,7 @@ const networkCommands: Commands = [
   'cat /etc/resolv.conf',
 ];
 
-const versionCommands: Commands = ['uname --all', 'cat /etc/os-release'];
+const versionCommands: Commands = ['uname -a', 'cat /etc/os-release'];
 
 const reportedPackages = [
   'holdfast',

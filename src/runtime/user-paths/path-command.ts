@@ -41,7 +41,9 @@ export async function pathCommand(
     if (end === 0) return Buffer.concat(pieces);
     // A program that cannot be started says nothing about the path.
     if (end !== undefined)
-      throw end instanceof Error ? new Error(end.message) : errorOf(words.trim());
+      throw end instanceof Error
+        ? new Error(end.message)
+        : errorOf(words.trim().replace(/ \(os error \d+\)$/, ''));
     child.kill('SIGKILL');
     stuck.set(key, ended);
     void ended.then(() => stuck.get(key) === ended && stuck.delete(key));
@@ -51,7 +53,7 @@ export async function pathCommand(
   }
 }
 
-/** coreutils end their messages with the text of the error number. */
+/** coreutils end their messages with the text of the error number. Those of uutils add the number, which is cut off before. */
 function errorOf(words: string): NodeJS.ErrnoException {
   const isMeant = ([, text]: readonly [string, string]): boolean =>
     words.toLowerCase().endsWith(`: ${text}`);

@@ -11,7 +11,7 @@ import {
   statSync,
 } from 'node:fs';
 import { statfs } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { checkDirectoryFacts, checkFileFacts, readBytesSecurely } from '../pki/secure-files.ts';
 import { foreignMount, type Mount } from './mounts.ts';
 import { pathCommand } from './path-command.ts';
@@ -79,25 +79,16 @@ export class UserPaths {
 
   async realPath(path: string): Promise<string> {
     if (foreignMount(path) === undefined) return realpathSync(path);
-    return String(await this.run(path, ['realpath', '-e', '--', path])).slice(0, -1);
+    await this.run(path, ['stat', '-L', '--', path]); // readlink(1) also accepts a file that does not exist.
+    return String(await this.run(path, ['readlink', '-f', '--', path])).slice(0, -1);
   }
 
   /** The names in a directory. */
   async list(path: string): Promise<readonly string[]> {
     if (foreignMount(path) === undefined) return readdirSync(path);
-    const argv = [
-      'find',
-      `${path}/`,
-      '-mindepth',
-      '1',
-      '-maxdepth',
-      '1',
-      '-printf',
-      '%f\\0',
-    ] as const;
-    return String(await this.run(path, argv))
-      .split('\0')
-      .slice(0, -1);
+    const argv = ['find', `${path}/`, '-mindepth', '1', '-maxdepth', '1', '-print0'] as const;
+    const found = String(await this.run(path, argv)).split('\0');
+    return found.slice(0, -1).map((item) => basename(item));
   }
 
   async read(path: string): Promise<Buffer> {
@@ -152,14 +143,15 @@ export class UserPaths {
         'stat',
         ...flags,
         '-c',
-        '0x%f %u %g %s %i %.3Y',
+        '0x%f %u %g %s %i %Y %y',
         '--',
         path,
       ]);
       const [mode = 0, uid = 0, gid = 0, size = 0, ino = 0, seconds = 0] = String(text)
         .split(' ')
         .map(Number);
-      return { mode, uid, gid, size, ino, mtimeMs: Math.round(seconds * 1000) };
+      const [, ms = 0] = /\.(\d{3})/.exec(String(text)) ?? []; // Only GNU's stat has `%.3Y`.
+      return { mode, uid, gid, size, ino, mtimeMs: seconds * 1000 + Number(ms) };
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;

@@ -67,7 +67,16 @@ function asOwner(
   program: string,
   ...args: readonly string[]
 ): Promise<ProgramEnd> {
-  const asUser = ['env', '--chdir=/', '/sbin/runuser', '-u', copy.owner, '--'];
+  const asUser = [
+    '/bin/sh',
+    '-c',
+    'cd / && exec "$@"',
+    'sh',
+    '/sbin/runuser',
+    '-u',
+    copy.owner,
+    '--',
+  ];
   const argv = [...asUser, join(copy.programDirectory, program), ...args];
   return runProgram(argv, { env: copy.environment });
 }

@@ -16,7 +16,7 @@ case $(of ActiveState) in
   *) give_up "$unit runs already, started by something else than this task" ;;
 esac
 name=$(of Id)
-begun=$(date +%s.%6N)
+begun=$(date +%s.%N | sed -E 's/([.][0-9]{6}).*/\\1/; s/[.][^0-9].*//')
 trap 'systemctl stop -- "$unit"' TERM
 words=$(systemctl start --wait -- "$unit" 2>&1)
 code=$?
