@@ -79,6 +79,8 @@ const settleMs = 50;
 const [politeShare, answerShare] = [0.8, 0.95] as const;
 /** The time that conmon has to remove a container after its end. */
 const conmonMs = 20_000;
+/** The exit code of an error in podman itself. */
+const podmanFailedCode = 125;
 
 /**
  * The agent `container` (ADR 94). `podman run` starts conmon and the container inside a cell, so both end with the gate.
@@ -419,7 +421,10 @@ export class Containers {
     if (record === undefined || existsSync(record.bundle)) {
       const name = containerName(instance);
       const words = ['rm', '--force', '--time=0', '--volumes', '--ignore', name];
-      const { exitCode, stderr } = await podman(words);
+      const first = await podman(words);
+      // podman 5 fails at the call that finds conmon killed, and only records the end of the container.
+      const { exitCode, stderr } =
+        first.exitCode === podmanFailedCode ? await podman(words) : first;
       if (exitCode !== 0) {
         const why = podmanError(stderr) ?? 'podman has failed';
         journal(
