@@ -188,7 +188,7 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
     if (blocked || (isCopy && status.options.maintenance)) continue;
     // Members of a group that wait for the first one have no story of their own.
     const unit = chainTo(status.resources, resource).at(-1)?.id ?? resource;
-    if (!isCopy && reported.has(unit)) continue;
+    if (!isCopy && reported.has(unit) && !failsByItself(status, primitive)) continue;
     reported.add(unit);
     const ticket = missingTicket(reason);
     if (status.options.maintenance && ticket === undefined) {
@@ -250,6 +250,12 @@ function runningInstances({ facts }: StatusReport): ReadonlySet<string> {
     facts.members.some(({ node, presence }) => node === order.node && presence === 'lost'),
   );
   return new Set([...running, ...unanswered].map(({ instance }) => instance));
+}
+
+/** The failures of an independent member are a problem beside those of the other members. */
+function failsByItself(status: StatusReport, primitive: ResourceId): boolean {
+  const hasFailed = status.facts.failures.some(({ instance }) => instance === String(primitive));
+  return hasFailed && settingsOf(status, primitive).independent === true;
 }
 
 /** What failed, was stopped, and waits for its next start. */

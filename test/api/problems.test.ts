@@ -123,6 +123,36 @@ describe('problems', () => {
     });
   });
 
+  test('each independent member that fails is a problem of its own', () => {
+    const base = calm();
+    const names = ['a', 'b', 'c'];
+    const { resources } = configOf(`cluster: shop
+resources: { a: { agent: "systemd:a" }, b: { agent: "systemd:b" }, c: { agent: "systemd:c" } }
+groups: { g: { members: [${names}], independent: true } }`);
+    const [node, last] = [nodeId('bravo'), { action: 'start', text: 'no such file' }] as const;
+    const assignments = names.map((name) => {
+      const resource = resourceId(name);
+      const reason = {
+        rule: 'unusable',
+        resource,
+        node,
+        exitCode: 5,
+        text: last.text,
+        untilMs: undefined,
+      } as const;
+      return { instance: instanceId(name), resource, node: undefined, reason };
+    });
+    const failures = ['a', 'b'].map((name) => {
+      const failure = { action: last.action, exitCode: 5, reason: last.text, atMs: wallMs };
+      return { instance: instanceId(name), node, ...failure };
+    });
+    const facts = { ...base.facts, instances: [], failures };
+    const missing = problemsOf({ ...base, resources, assignments, facts }).filter(
+      ({ code }) => code === 'resource-not-running',
+    );
+    expect(missing.map(({ about }) => about)).toEqual(['a', 'b']);
+  });
+
   test('where something does not start any more, and that is a place less, is told', () => {
     const place = { resource: resourceId('web'), node: nodeId('alpha') };
     const last = { action: 'start', text: 'no such file' };
