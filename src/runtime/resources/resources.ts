@@ -29,6 +29,8 @@ import { type GatedUnit, SystemdUnits } from './systemd.ts';
 /** Something happened to a resource on this node without an order. */
 export type ResourceEvent =
   | LifeEvent
+  /** It has done its work and has ended: a monitor must confirm that. */
+  | { readonly kind: 'finished'; readonly instance: InstanceId; readonly detail: string }
   | { readonly kind: 'address-gone'; readonly instance: InstanceId; readonly detail: string }
   /** The address was deleted, and has been set again. */
   | { readonly kind: 'address-restored'; readonly instance: InstanceId; readonly detail: string }
@@ -110,6 +112,8 @@ export class Resources {
     this.#processes = new Processes({ gate, launcher, recordDirectory, outputDirectory });
     const onExited = (instance: InstanceId, detail: string): void =>
       onEvent({ kind: 'exited', instance, detail });
+    const onFinished = (instance: InstanceId): void =>
+      onEvent({ kind: 'finished', instance, detail: 'it has finished' });
     this.#addresses = new AddressAgent({
       node,
       launcher,
@@ -137,7 +141,7 @@ export class Resources {
       units: this.#systemd,
       hasLeftovers: (instance) => this.#hasLeftovers(instance),
     });
-    const around = { gate, launcher, node, runDirectory, outputDirectory, onExited };
+    const around = { gate, launcher, node, runDirectory, outputDirectory, onExited, onFinished };
     this.#runners = new Map<string, KindRunner>([
       ...featureRunners.map((it) => [it.kind, new LateRunner(it, around)] as const),
       ...Object.entries(core),

@@ -27,6 +27,8 @@ export interface RunnerAround {
   readonly outputDirectory: string;
   /** Reports that an instance has ended without an order. */
   readonly onExited: (instance: InstanceId, detail: string) => void;
+  /** Reports that an instance has done its work. A monitor follows, and its result has `isFinished`. */
+  readonly onFinished: (instance: InstanceId) => void;
 }
 
 /**

@@ -35,14 +35,17 @@ import { noControllerText } from '../model/limits.ts';
 import { ContainerFiles, type ContainerRecord } from './container-files.ts';
 import {
   causeInOutput,
+  conmonEnded,
   type ExitPlace,
-  exitCodeOf,
   exitText,
   KILLED_CODE,
   wasOutOfMemory,
 } from './end-cause.ts';
 import { isRunning, watchEnd } from './end-watch.ts';
+import { Finishes } from './finishes.ts';
 import { Forwarding } from './forwarding.ts';
+import { ImageChecks, noImageCheckText } from './image-checks.ts';
+import { explained, forwardNames, likeDocker, withWorkdir } from './like-docker.ts';
 import { containerLogPath } from './log-file.ts';
 import { Networks, releaseNameServer } from './networks.ts';
 import {
@@ -65,6 +68,7 @@ export interface ContainersOptions extends CheckAround {
   readonly recordDirectory: string;
   readonly node: string;
   readonly onExited: (instance: InstanceId, detail: string) => void;
+  readonly onFinished: (instance: InstanceId) => void;
 }
 
 interface Definition {
@@ -77,8 +81,6 @@ const pollMs = 5;
 const settleMs = 50;
 /** Share of the stop timeout that the container has to end by itself, and share after which the stop answers. */
 const [politeShare, answerShare] = [0.8, 0.95] as const;
-/** The time that conmon has to remove a container after its end. */
-const conmonMs = 20_000;
 /** The exit code of an error in podman itself. */
 const podmanFailedCode = 125;
 
@@ -94,6 +96,8 @@ export class Containers {
   readonly #volumes = new Volumes();
   /** The volumes of containers that an earlier release has started are being renamed. */
   readonly #kept = new Map<InstanceId, Promise<void>>();
+  readonly #finishes: Finishes;
+  readonly #imageChecks = new ImageChecks();
   readonly #watches = new Map<InstanceId, () => void>();
   /** The instances whose end is a failure. */
   readonly #reported = new Set<InstanceId>();
@@ -104,6 +108,7 @@ export class Containers {
   /** Takes over the containers of an earlier run of the agent, and removes those that have ended meanwhile. */
   constructor(options: ContainersOptions) {
     this.#options = options;
+    this.#finishes = new Finishes(options.runDirectory);
     mkdirSync(options.recordDirectory, { recursive: true, mode: 0o700 });
     for (const instance of readdirSync(options.recordDirectory).map(instanceId)) {
       const record = this.#files(instance).record();
@@ -188,6 +193,8 @@ export class Containers {
     const sinceMs = Date.now();
     let record = this.#files(instance).record();
     if (record === undefined || !isRunning(record)) {
+      // An earlier agent has begun this start.
+      if (await this.#hasFinished(operation, record)) return this.#finishedStart(instance);
       const spec = (await this.#hostTrouble()) ?? withSecrets(written);
       if (typeof spec === 'string') return result('not-installed', ocf.notInstalled, spec);
       // podman would wait for a mount that hangs, and not name it.
@@ -197,9 +204,9 @@ export class Containers {
       }
       const ready = await this.#volumes.prepare(operation, spec, { until, signal });
       if ('status' in ready) return ready;
-      const run = await this.#run(operation, ready, until, signal);
+      const run = await this.#runLikeDocker(operation, ready, until, signal);
       if ('status' in run) {
-        this.#networks.forget(spec.network ?? '');
+        if (run.exitCode !== ocf.ok) this.#networks.forget(spec.network ?? '');
         void this.#remove(instance);
         return run;
       }
@@ -214,13 +221,15 @@ export class Containers {
         signal,
       };
       if (check === undefined) await pause(settleMs);
-      const problem = check && (await healthProblem(this.#options, operation, check, limits));
-      if (!isRunning(record)) return await this.#endedEarly(instance, record, sinceMs);
-      if (problem === undefined) break;
+      const problem = check && (await this.#healthProblem(operation, record, check, limits));
+      if (!isRunning(record)) return await this.#endedEarly(operation, record, sinceMs);
+      if (problem === noImageCheckText) return result('done', ocf.error, problem);
+      if (problem === undefined && written.finish !== 'required') break;
       if (signal.aborted) return result('cancelled', ocf.error, 'cancelled');
       await pause(check?.kind === 'command' ? 200 : 10);
       if (performance.now() >= until) {
-        const why = `not healthy within ${operation.timeoutMs / 1000} s: ${problem}`;
+        const within = `within ${operation.timeoutMs / 1000} s`;
+        const why = problem ? `not healthy ${within}: ${problem}` : `not finished ${within}`;
         return result('timed-out', ocf.error, why + (await this.#wrote(instance, sinceMs)));
       }
     }
@@ -234,6 +243,21 @@ export class Containers {
     return missing ?? (this.#options.gate.kind === 'control-groups' ? undefined : ownGroupsText);
   }
 
+  async #runLikeDocker(
+    operation: Operation,
+    written: RunSpec,
+    until: number,
+    signal: AbortSignal,
+  ): Promise<ContainerRecord | OperationResult> {
+    const adapted = await likeDocker(written);
+    let run = await this.#run(operation, adapted.spec, until, signal);
+    const repaired = 'status' in run ? withWorkdir(adapted.spec, run.reason) : undefined;
+    if (repaired !== undefined) run = await this.#run(operation, repaired, until, signal);
+    if ('status' in run) return { ...run, reason: explained(run.reason, written) };
+    forwardNames(operation.instance, run.id, adapted);
+    return run;
+  }
+
   /** `podman run`, in a new cell. */
   async #run(
     operation: Operation,
@@ -245,6 +269,8 @@ export class Containers {
     const { gate, launcher, node, outputDirectory, runDirectory } = this.#options;
     this.#endWatch(instance);
     await this.#remove(instance);
+    this.#finishes.forget(instance);
+    if (spec.finish !== 'never') this.#finishes.allow(operation);
     const trouble = isNamedNetwork(spec.network) && (await this.#networks.ensure(spec.network));
     if (trouble) return untouched(result('done', ocf.error, trouble));
     const cell = await makeContainerCell(gate, gateOf(operation), operation);
@@ -278,25 +304,55 @@ export class Containers {
     const id = stdout.trim().split('\n').at(-1) ?? '';
     const record = files.writeRecord(id);
     if (record === undefined) {
-      return await this.#endedEarly(instance, { id, exitDirectory: '/run/libpod/exits' }, sinceMs);
+      return await this.#endedEarly(operation, { id, exitDirectory: '/run/libpod/exits' }, sinceMs);
     }
     return isOutside(cell, record) ? result('done', ocf.error, outsideText) : record;
   }
 
   async #endedEarly(
-    instance: InstanceId,
+    operation: Operation,
     place: ExitPlace,
     sinceMs: number,
   ): Promise<OperationResult> {
-    const code = await exitCodeOf(place);
+    const { instance, parameters } = operation;
+    const code = await this.#finishes.exitCode(instance, place);
+    if (this.#finishes.isFinished(operation)) return this.#finishedStart(instance);
+    const what = parameters.finish === 'required' ? 'has failed' : 'ended immediately';
     const wrote = await this.#wrote(instance, sinceMs);
-    return result('done', ocf.error, `the container ended immediately${exitText(code)}${wrote}`);
+    return result('done', ocf.error, `the container ${what}${exitText(code)}${wrote}`);
+  }
+
+  #finishedStart(instance: InstanceId): OperationResult {
+    this.#options.onFinished(instance);
+    return finishedResult(instance);
+  }
+
+  /** `ended`: the record of its container, which does not run. */
+  async #hasFinished(operation: Operation, ended: ContainerRecord | undefined): Promise<boolean> {
+    if (ended !== undefined) await this.#judgeEnd(operation.instance, ended);
+    return this.#finishes.isFinished(operation);
+  }
+
+  async #judgeEnd(instance: InstanceId, ended: ContainerRecord): Promise<void> {
+    if (this.#finishes.isAllowed(instance)) await this.#finishes.exitCode(instance, ended);
+  }
+
+  #healthProblem(
+    operation: Operation,
+    record: ContainerRecord,
+    check: ReadyCheck,
+    limits: CheckLimits,
+  ): Promise<string | undefined> {
+    return this.#imageChecks.problem(operation.instance, record, check, (chosen) =>
+      healthProblem(this.#options, operation, chosen, limits),
+    );
   }
 
   async #stop({ instance, timeoutMs }: Operation, signal: AbortSignal): Promise<OperationResult> {
     const begun = performance.now();
     const hasTime = (share: number): boolean => performance.now() < begun + timeoutMs * share;
     this.#reported.delete(instance);
+    this.#finishes.forget(instance);
     const record = this.#files(instance).record();
     let reason = 'was not running';
     if (record !== undefined && isRunning(record)) {
@@ -331,6 +387,7 @@ export class Containers {
     const { instance, meta, timeoutMs } = operation;
     const record = this.#files(instance).record();
     if (record === undefined || !isRunning(record)) {
+      if (await this.#hasFinished(operation, record)) return finishedResult(instance);
       // A start that an earlier agent has begun may have left processes, and only a stop ends them.
       const isBegun = record === undefined && this.#startCells(instance).some(hasProcesses);
       if (isBegun) return result('done', ocf.error, 'its start was interrupted');
@@ -340,6 +397,7 @@ export class Containers {
       return result('done', ocf.error, 'conmon has ended, so the output of the container is lost');
     }
     this.#reported.add(instance);
+    if (this.#finishes.isAllowed(instance)) this.#finishes.allow(operation);
     const runs = `container ${containerName(instance)} runs`;
     const definition = definitionOf(operation);
     if (typeof definition !== 'string') {
@@ -356,7 +414,7 @@ export class Containers {
     }
     // A check that hangs counts for `fall` like any other, so it must end before the operation does.
     const limits = { timeoutMs: timeoutMs * politeShare, signal };
-    const problem = await healthProblem(this.#options, operation, definition.check, limits);
+    const problem = await this.#healthProblem(operation, record, definition.check, limits);
     if (signal.aborted) return result('cancelled', ocf.error, 'cancelled');
     const failures = problem === undefined ? 0 : (this.#failures.get(instance) ?? 0) + 1;
     this.#failures.set(instance, failures);
@@ -378,7 +436,9 @@ export class Containers {
       void this.#remove(instance);
       if (!this.#reported.has(instance)) return;
       const memory = wasOutOfMemory(record) ? '; it was out of memory' : '';
-      const code = await exitCodeOf(record);
+      const code = await this.#finishes.exitCode(instance, record);
+      if (code === 0 && this.#finishes.isAllowed(instance))
+        return this.#options.onFinished(instance);
       // A process that was killed from outside has no last words, so its recovery does not wait for them.
       const isKilled = code === undefined || code === KILLED_CODE;
       const wrote = isKilled ? '' : await this.#wrote(instance, undefined);
@@ -414,9 +474,8 @@ export class Containers {
     // Without a record `podman run` may still be at work, and would create the container after its removal.
     if (record === undefined) for (const cell of this.#startCells(instance)) cell.kill();
     if (record !== undefined && !isRunning(record)) {
-      const until = performance.now() + conmonMs;
-      const { pid, startTime } = record.conmon;
-      while (isAlive(pid, startTime) && performance.now() < until) await pause(pollMs);
+      await this.#judgeEnd(instance, record);
+      await conmonEnded(record);
     }
     if (record === undefined || existsSync(record.bundle)) {
       const name = containerName(instance);
@@ -448,6 +507,11 @@ export class Containers {
   #files(instance: InstanceId): ContainerFiles {
     return new ContainerFiles(this.#options.recordDirectory, instance);
   }
+}
+
+function finishedResult(instance: InstanceId): OperationResult {
+  const reason = `container ${containerName(instance)} has finished`;
+  return { ...result('done', ocf.ok, reason), isFinished: true };
 }
 
 function definitionOf(operation: Operation): Definition | string {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { InstanceId } from '../../../model/ids.ts';
-import { readText } from '../../../runtime/gate/proc.ts';
+import { isAlive, readText } from '../../../runtime/gate/proc.ts';
 import { pause } from '../../../runtime/resources/command.ts';
 import {
   causeInJournal,
@@ -13,7 +13,8 @@ import { journalName } from '../../../runtime/resources/service-command.ts';
 import type { ContainerRecord } from './container-files.ts';
 import { containerLogPath, readContainerLog } from './log-file.ts';
 
-export type ExitPlace = Pick<ContainerRecord, 'id' | 'exitDirectory'>;
+export type ExitPlace = Pick<ContainerRecord, 'id' | 'exitDirectory'> &
+  Partial<Pick<ContainerRecord, 'conmon'>>;
 
 /** The exit code after SIGKILL. */
 export const KILLED_CODE = 137;
@@ -21,6 +22,8 @@ export const KILLED_CODE = 137;
 const pollMs = 5;
 /** The time that conmon has to write the exit code. */
 const exitCodeMs = 100;
+/** The time that conmon has to remove a container after its end. */
+const conmonMs = 20_000;
 
 /** Undefined: conmon was killed as well, or has already removed the container. */
 export async function exitCodeOf({ id, exitDirectory }: ExitPlace): Promise<number | undefined> {
@@ -34,6 +37,14 @@ export async function exitCodeOf({ id, exitDirectory }: ExitPlace): Promise<numb
 /** Whether the kernel has killed a process of the container for lack of memory. Its cell still knows that after its end. */
 export function wasOutOfMemory({ group }: ContainerRecord): boolean {
   return /^oom_kill [1-9]/m.test(readText(join(group, '..', 'memory.events')) ?? '');
+}
+
+/** Resolves when conmon has cleaned up after the end of its container, or has had its time for that. */
+export async function conmonEnded({ conmon }: ExitPlace): Promise<void> {
+  const until = performance.now() + conmonMs;
+  while (conmon && isAlive(conmon.pid, conmon.startTime) && performance.now() < until) {
+    await pause(pollMs);
+  }
 }
 
 export function exitText(code: number | undefined): string {

@@ -50,7 +50,9 @@ export function prepareRun({ instance, node, spec, files, logPath, unlimited }: 
   });
   const aliases = isNamedNetwork(spec.network) ? [primitiveOf(instance), ...spec.aliases] : [];
   const argv = [
-    ...['podman', 'run', '--detach', '--rm', '--replace', '--quiet'],
+    ...['podman', 'run', '--detach', '--replace', '--quiet'],
+    // `Finishes` may have to ask podman for the exit code.
+    ...(spec.finish === 'never' ? ['--rm'] : []),
     // Both conmon and the container stay below the cell.
     '--cgroups=split',
     // The last value of an option counts.

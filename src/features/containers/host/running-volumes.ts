@@ -18,6 +18,9 @@ interface VolumeMount {
 /** The name that podman gives an anonymous volume. */
 const randomName = /^[\da-f]{64}$/;
 
+/** Its value is the path of a volume that stands for a directory of the container itself, and so ends with it. */
+export const scratchAnnotation = 'holdfast.scratch';
+
 /** The paths at which it has a volume only because its image says so. */
 export function imagePathsIn(
   record: ContainerRecord,
@@ -75,11 +78,13 @@ async function volume(words: readonly string[]): Promise<string> {
 
 /** From the configuration of the OCI runtime. */
 function volumesIn({ bundle }: ContainerRecord): readonly VolumeMount[] {
-  const config: { readonly mounts?: readonly Omit<VolumeMount, 'name'>[] } = JSON.parse(
-    readText(join(bundle, 'config.json')) ?? '{}',
-  );
+  const config: {
+    readonly mounts?: readonly Omit<VolumeMount, 'name'>[];
+    readonly annotations?: Readonly<Record<string, string>>;
+  } = JSON.parse(readText(join(bundle, 'config.json')) ?? '{}');
   return (config.mounts ?? []).flatMap(({ source = '', destination }) => {
     const name = /([^/]+)\/_data$/.exec(source)?.[1];
-    return name === undefined ? [] : [{ name, source, destination }];
+    const isScratch = destination === config.annotations?.[scratchAnnotation];
+    return name === undefined || isScratch ? [] : [{ name, source, destination }];
   });
 }

@@ -15,6 +15,10 @@ export const pullPolicies: readonly string[] = ['missing', 'newer', 'always', 'n
 
 type Texts = Readonly<Record<string, string>>;
 
+/** Whether a container may end with exit code 0, and whether its start waits for that. */
+export const finishWords = ['never', 'allowed', 'required'] as const;
+export type Finish = (typeof finishWords)[number];
+
 export interface PublishedPort {
   /** As `podman run --publish` takes it. */
   readonly text: string;
@@ -40,6 +44,7 @@ export interface ContainerSpec {
   readonly aliases: readonly string[];
   readonly health: string | undefined;
   readonly fall: number;
+  readonly finish: Finish;
   readonly stopSignal: string | undefined;
   readonly limits: readonly Limit[];
   readonly options: readonly string[];
@@ -75,6 +80,11 @@ export function readContainer(parameters: Texts): {
   words('health');
   const { limits, problems: limitProblems } = readLimits(parameters);
   problems.push(...limitProblems);
+  const finish = finishWords.find((word) => word === (parameters.finish ?? 'never'));
+  if (finish === undefined) {
+    const message = `must be never, allowed or required, not '${parameters.finish}'`;
+    problems.push({ key: 'finish', message });
+  }
   const spec: ContainerSpec = {
     ...{ image, pull, user, workdir, ports, network, health },
     command: words('command'),
@@ -82,6 +92,7 @@ export function readContainer(parameters: Texts): {
     volumes: words('volumes'),
     aliases: words('aliases'),
     fall: /^\d{1,4}$/.test(fall) ? Number(fall) : 0,
+    finish: finish ?? 'never',
     stopSignal: parameters['stop-signal'],
     limits,
     options: words('options'),
@@ -144,6 +155,9 @@ function* problemsOf(spec: ContainerSpec): Generator<ContainerProblem> {
   }
   if (spec.fall < 1) yield { key: 'fall', message: 'must be a whole number from 1 to 9999' };
   if (health?.trim() === '') yield { key: 'health', message: 'must not be empty' };
+  if (health !== undefined && spec.finish === 'required') {
+    yield { key: 'health', message: 'has no effect with finish: required', hint: 'remove one' };
+  }
   if (workdir?.startsWith('/') === false) {
     yield { key: 'workdir', message: `'${workdir}' is not an absolute path` };
   }

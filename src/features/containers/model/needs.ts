@@ -1,6 +1,7 @@
 import type { Texts } from '../../../model/kinds/parameters.ts';
 import type { Wanted } from '../../../model/readiness/needs.ts';
-import { readContainer } from './container.ts';
+import { isNamedNetwork, readContainer } from './container.ts';
+import { onAddresses } from './name-port.ts';
 
 declare module '../../../model/readiness/needs.ts' {
   interface NeedKinds {
@@ -24,7 +25,9 @@ export const containerNeedKinds: readonly Wanted['kind'][] = [
 ];
 
 export function containerNeeds(parameters: Texts): readonly Wanted[] {
-  const { image, pull, aliases, volumes, ports, limits } = readContainer(parameters).spec;
+  const { image, pull, aliases, volumes, ports, limits, network } = readContainer(parameters).spec;
+  // Every host has this one among the addresses that get port 53.
+  const published = isNamedNetwork(network) ? onAddresses(ports, ['127.0.0.1']) : ports;
   const need = (kind: Wanted['kind'], what: string): Wanted => ({ kind, what });
   return [
     need('program', 'podman'),
@@ -35,7 +38,7 @@ export function containerNeeds(parameters: Texts): readonly Wanted[] {
     ...volumes
       .flatMap((volume) => /^\/[^:]*(?=:)/.exec(volume) ?? [])
       .map((path) => need('file', path)),
-    ...ports
+    ...published
       .filter(({ protocol, hostPort }) => protocol === 'tcp' && !hostPort.includes('-'))
       .map(({ address = '0.0.0.0', hostPort }) => need('port', `${address}:${hostPort}`)),
   ];

@@ -1,5 +1,11 @@
 import { type KindParameter, publicCheck } from '../../../model/kinds/parameters.ts';
-import { CONTAINER_LEVEL, pullPolicies, secretPrefix, variablePrefix } from './container.ts';
+import {
+  CONTAINER_LEVEL,
+  finishWords,
+  pullPolicies,
+  secretPrefix,
+  variablePrefix,
+} from './container.ts';
 import { LIMITS_LEVEL } from './limits.ts';
 
 /** The parameters of the agent `container`. `readContainer` reads their values. */
@@ -51,6 +57,16 @@ export const containerParameters: readonly KindParameter[] = [
     summary: 'Number of consecutive failed health checks that count as a failure',
     type: 'integer',
     default: '3',
+    public: true,
+  },
+  {
+    name: 'finish',
+    summary:
+      'Whether it may end with exit code 0 (allowed), and its start waits for that (required)',
+    type: 'select',
+    values: finishWords,
+    default: 'never',
+    level: 15,
     public: true,
   },
   {
