@@ -7,12 +7,12 @@ import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { readBytes, readInput } from '../../../cli/config-input.ts';
 import { commandFeatures } from '../../../cli/feature-commands.ts';
 import { switchFlag } from '../../../cli/flags.ts';
-import { noteLines } from '../../../cli/import-notes.ts';
 import { UserError } from '../../../cli/user-error.ts';
+import { isName } from '../../../model/ids.ts';
 import { isAddress } from '../../../model/ip-address.ts';
 import { passwordOf } from '../../../model/password-of.ts';
-import { counted } from '../../../model/reason-text.ts';
 import type { ComposeWithSecrets, ImportedCompose } from '../import/compose/import-compose.ts';
+import { summaryLines } from './summary-lines.ts';
 
 /** The configuration that comes from a larger file would be too long. */
 const FILE_BYTES_MAX = 1_000_000;
@@ -24,7 +24,7 @@ export default class ImportCompose extends ClusterCommand {
   static override examples: string[] = [
     'import compose compose.yaml > cluster.yaml',
     'import compose compose.yaml --address 192.0.2.100/24 --env-file prod.env',
-    'import compose compose.yaml --store-secrets > shop.yaml',
+    'import compose compose.yaml --part shop --store-secrets > shop.yaml',
   ];
   static override args: ArgInput<{ file: string }> = {
     file: string({ description: 'Compose file; - for standard input', required: true }),
@@ -32,6 +32,7 @@ export default class ImportCompose extends ClusterCommand {
   static override flags: FlagInput<{
     address: string | undefined;
     'env-file': string | undefined;
+    part: string | undefined;
     'store-secrets': boolean;
   }> = {
     address: stringFlag({
@@ -42,12 +43,20 @@ export default class ImportCompose extends ClusterCommand {
       description: 'file of variables, instead of .env beside the file',
       helpValue: 'FILE',
     }),
+    part: stringFlag({
+      description: 'write a part with this name, which is applied beside the other resources',
+      helpValue: 'NAME',
+    }),
     'store-secrets': switchFlag('store its passwords as secrets of the cluster; on a node'),
   };
 
   async run(): Promise<ImportedCompose> {
     const { args, flags } = await this.parse(ImportCompose);
-    const { address } = flags;
+    const { address, part } = flags;
+    if (part !== undefined && !isName(part)) {
+      const hint = 'use letters, digits, `-`, `_` and `.`, at most 64';
+      throw new UserError('bad-request', `'${part}' cannot be the name of a part`, hint);
+    }
     if (address !== undefined && !isAddress(address)) {
       throw new UserError(
         'bad-request',
@@ -77,12 +86,12 @@ export default class ImportCompose extends ClusterCommand {
         readSecret,
         storesSecrets,
         address,
+        part,
       });
       if (storesSecrets) await this.#store(secrets);
       this.log(result.text.trimEnd());
-      const count = `imported: ${counted(result.containers, 'container', 'containers')}`;
-      const lines = [count, ...noteLines(result.notes, result.problems.length)];
-      if (!storesSecrets && secrets.size > 0) lines.push(storeHint);
+      const unstored = storesSecrets ? 0 : secrets.size;
+      const lines = summaryLines(result, unstored, part !== undefined);
       for (const line of lines) this.#report(line);
       return result;
     } catch (cause) {
@@ -107,8 +116,6 @@ export default class ImportCompose extends ClusterCommand {
     if (!this.jsonEnabled()) process.stderr.write(`${line}\n`);
   }
 }
-
-const storeHint = 'to store its secrets, run this on a node with --store-secrets';
 
 /** The import does not need the file, which may be on another machine or belong to root. */
 function readSecret(path: string): string | undefined {

@@ -6,12 +6,15 @@ import { Names } from '../../../../import/names.ts';
 import { type Note, Notes, type Place } from '../../../../import/notes.ts';
 import type { ConfigProblem } from '../../../../model/config-file/config-problem.ts';
 import { readConfig } from '../../../../model/config-file/read-config.ts';
+import { decisionLines } from './decision-lines.ts';
+import { ExtendedServices } from './extended-services.ts';
 import { ComposeMistake } from './mistake.ts';
 import { KnownPasswords } from './passwords.ts';
 import { type Project, sourceOf } from './project.ts';
+import { replicasOf } from './read-deploy.ts';
 import { readEnvironment } from './read-environment.ts';
 import { readService } from './read-service.ts';
-import { type Dependency, dependenciesOf, inStartOrder } from './start-order.ts';
+import { dependenciesOf, inStartOrder, orderRule } from './start-order.ts';
 import { flatHint, parseCompose, type Value } from './value.ts';
 import { interpolate, readVariables } from './variables.ts';
 
@@ -28,12 +31,16 @@ export interface ComposeInput {
   readonly storesSecrets?: boolean | undefined;
   /** A floating IP address for the services. */
   readonly address: string | undefined;
+  /** The result is this part of a configuration, and not a whole one. */
+  readonly part?: string | undefined;
 }
 
 export interface ImportedCompose {
   /** The configuration in YAML, with its comments. */
   readonly text: string;
   readonly notes: readonly Note[];
+  /** The notes that need a decision, as lines for people. */
+  readonly decisions: readonly string[];
   readonly containers: number;
   /** Problems that must be corrected by hand before the text can be applied. */
   readonly problems: readonly ConfigProblem[];
@@ -57,11 +64,11 @@ export function importCompose(input: ComposeInput): ComposeWithSecrets {
   const notes = new Notes();
   const whole = notes.at(undefined);
   const project = readProject(input, whole);
-  const all = project.root.take('services')?.entries() ?? [];
-  const surplus = all[SERVICES_MAX];
+  const surplus = project.root.take('services')?.entries()[SERVICES_MAX];
   if (surplus !== undefined) {
     throw new ComposeMistake(surplus, `it has more than ${SERVICES_MAX} services`);
   }
+  const all = new ExtendedServices(project).all();
   const names = new Names([project.name], true);
   const ids = new Map(
     all.map((service) => [service, names.another(`${project.name}-${service.key}`)]),
@@ -70,16 +77,25 @@ export function importCompose(input: ComposeInput): ComposeWithSecrets {
   const dependencies = new Map(
     all.map((service) => [service, dependenciesOf(service, placeOf(service))]),
   );
-  const awaited = [...dependencies.values()].flat();
   const services = inStartOrder(all, dependencies).filter((service) => {
-    const extended = service.take('extends');
-    if (extended !== undefined) throw extended.mistake('is not supported', flatHint);
-    const why = whyNotRun(service, project, awaited);
+    const why = whyNotRun(service, project);
     if (why !== undefined) whole.from(service).leftOut(`the service ${service.key}: ${why}`);
     return why === undefined;
   });
-  if (services.length === 0)
-    throw new ComposeMistake(project.root, 'it has no service that keeps running');
+  if (services.length === 0) throw new ComposeMistake(project.root, 'it has no service to start');
+  const awaited = services.flatMap((service) => dependencies.get(service) ?? []);
+  const ruleIds = new Names([], true);
+  const rules = services.flatMap((service) =>
+    (dependencies.get(service) ?? []).flatMap((dependency) => {
+      const other = services.find(({ key }) => key === dependency.service);
+      const [first, then] = [other && ids.get(other), ids.get(service)];
+      if (first && then) return [orderRule(first, then, dependency, ruleIds)];
+      if (dependency.isRequired) {
+        placeOf(service).decide(`it starts without ${dependency.service}, which is left out`);
+      }
+      return [];
+    }),
+  );
   const environments = services.map((service) => {
     const variables = readEnvironment(service, project, placeOf(service));
     for (const [name, value] of variables) project.passwords.learn(name, value);
@@ -87,11 +103,9 @@ export function importCompose(input: ComposeInput): ComposeWithSecrets {
   });
   learnSecrets(project, names);
   const containers = environments.map(({ service, variables }) => {
-    const isAwaited = awaited.some(
-      (it) => it.service === service.key && it.condition === 'service_healthy',
-    );
+    const conditions = awaited.flatMap((it) => (it.service === service.key ? it.condition : []));
     const place = placeOf(service);
-    const context = { project, services, names, place, variables, isAwaited };
+    const context = { project, services, names, place, variables, awaited: new Set(conditions) };
     return [ids.get(service), readService(service, context)];
   });
   const { address: ip } = input;
@@ -103,16 +117,24 @@ export function importCompose(input: ComposeInput): ComposeWithSecrets {
   const groups = { [project.name]: { members: resources.map(([id]) => id) } };
   noteProject(project, services, notes);
   const plain = stringify(
-    { cluster: project.name, resources: Object.fromEntries(resources), groups },
+    { cluster: project.name, resources: Object.fromEntries(resources), groups, rules },
     { lineWidth: 0 },
   );
   const read = readConfig(plain);
   const list = notes.list();
-  const result = { notes: list, containers: containers.length, secrets: project.secrets };
+  const result = {
+    notes: list,
+    decisions: decisionLines(list),
+    containers: containers.length,
+    secrets: project.secrets,
+  };
+  const { part } = input;
+  const named = (text: string): string =>
+    part === undefined ? text : text.replace(/^cluster: .*\n/m, stringify({ part }));
   if (read.kind === 'valid') {
     return {
       ...result,
-      text: importedText({ config: read.config, notes: list }, 'a Compose file'),
+      text: named(importedText({ config: read.config, notes: list }, 'a Compose file')),
       problems: [],
     };
   }
@@ -120,13 +142,13 @@ export function importCompose(input: ComposeInput): ComposeWithSecrets {
     ({ path, kind, text }) =>
       `# ${[...path.slice(1), kind, text].join(': ').replaceAll('\n', ' ')}\n`,
   );
-  return { ...result, text: `${comments.join('')}${plain}`, problems: read.problems };
+  return { ...result, text: `${comments.join('')}${named(plain)}`, problems: read.problems };
 }
 
 function readProject(input: ComposeInput, whole: Place): Project {
   const { text, directory, environment, variables, readFile } = input;
   const unset = (place: Place) => (name: string) =>
-    place.adapted(`the variable ${name} has no value, and counts as empty`);
+    place.decide(`the variable ${name} has no value, and counts as empty`);
   const given = (name: string): string | undefined =>
     Object.hasOwn(environment, name) ? environment[name] : undefined;
   const [budget, passwords] = [new TextBudget(), new KnownPasswords()];
@@ -144,14 +166,11 @@ function readProject(input: ComposeInput, whole: Place): Project {
     passwords.learn(name, value ?? '');
     return value;
   };
-  const root = parseCompose(text, (part, line) =>
-    interpolate(part, {
-      at: { line },
-      valueOf: valueFor,
-      onUnset: unset(whole.line(line)),
-      budget,
-    }),
-  );
+  const parse = (content: string, file: string | undefined): Value =>
+    parseCompose(content, file, (part, at) =>
+      interpolate(part, { at, valueOf: valueFor, onUnset: unset(whole.from(at)), budget }),
+    );
+  const root = parse(text, undefined);
   const included = root.kind === 'map' ? root.take('include') : undefined;
   if (included !== undefined) throw included.mistake('is not supported', flatHint);
   if (root.kind !== 'map' || root.take('services') === undefined) {
@@ -168,13 +187,14 @@ function readProject(input: ComposeInput, whole: Place): Project {
   const usable = ['', 'host', 'none', 'bridge', 'podman'].includes(name) ? `${name}app` : name;
   inFile.set('COMPOSE_PROJECT_NAME', usable);
   for (const file of overrides.filter((it) => readFile(join(directory, it)) !== undefined)) {
-    whole.leftOut(`${file}: only one file is read; ${flatHint}`);
+    whole.decide(`${file}: only one file is read; ${flatHint}`, 'left-out');
   }
   return {
     name: usable,
     root,
     directory,
     valueOf: valueFor,
+    parse,
     readFile,
     readSecret: input.readSecret ?? (() => undefined),
     budget,
@@ -196,22 +216,13 @@ function learnSecrets(project: Project, names: Names): void {
 }
 
 /** Undefined: the cluster runs it. */
-function whyNotRun(
-  service: Value,
-  project: Project,
-  awaited: readonly Dependency[],
-): string | undefined {
+function whyNotRun(service: Value, project: Project): string | undefined {
   const profiles = service.take('profiles')?.texts() ?? [];
   const active = (project.valueOf('COMPOSE_PROFILES') ?? '').split(',');
   if (profiles.length > 0 && ![...profiles, '*'].some((profile) => active.includes(profile))) {
     return `it needs a profile; import it with COMPOSE_PROFILES=${profiles[0]}`;
   }
-  const runsOnce = awaited.some(
-    (it) => it.service === service.key && it.condition === 'service_completed_successfully',
-  );
-  return runsOnce
-    ? 'it runs once, and a resource must keep running; run it by hand before the others'
-    : undefined;
+  return replicasOf(service) === 0 ? 'it has 0 replicas' : undefined;
 }
 
 function noteProject({ root, name }: Project, services: readonly Value[], notes: Notes): void {
@@ -220,7 +231,7 @@ function noteProject({ root, name }: Project, services: readonly Value[], notes:
     group.describe({
       attributes: {
         description:
-          'All run on one node and start in this order. A restart of one also restarts those after it.',
+          'All run on one node, and only the rules order them. A service that fails is restarted there;\nremove its `restarts` to move all of them after its fourth failure.',
       },
     });
   }
@@ -242,7 +253,7 @@ function noteProject({ root, name }: Project, services: readonly Value[], notes:
         ?.text()
         .match(/^(?!bridge$)/)
     )
-      group.from(network).leftOut(`the driver of the network ${network.key}`);
+      group.from(network).decide(`the driver of the network ${network.key}`, 'left-out');
     network.noteRest(
       group,
       () =>

@@ -6,7 +6,7 @@ export class ComposeMistake extends Error {
   readonly hint: string | undefined;
 
   constructor(
-    { file, line }: { readonly file?: string; readonly line: number },
+    { file, line }: { readonly file?: string | undefined; readonly line: number },
     message: string,
     hint?: string,
   ) {

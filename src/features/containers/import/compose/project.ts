@@ -13,6 +13,8 @@ export interface Project {
   /** The directory of the file, from which relative paths count. */
   readonly directory: string;
   readonly valueOf: (name: string) => string | undefined;
+  /** Reads another Compose file with the variables of the project. */
+  readonly parse: (text: string, file: string) => Value;
   /** The content of a file beside the Compose file; undefined: there is none. */
   readonly readFile: (path: string) => string | undefined;
   /** The text of a secret's file; undefined: it cannot be read here. */

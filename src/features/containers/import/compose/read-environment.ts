@@ -88,7 +88,7 @@ function variablesIn(item: Value, project: Project, place: Place): Variables {
     );
   }
   const onUnset = (name: string): void =>
-    place.from(item).adapted(`${file} uses the variable ${name}, which has no value`);
+    place.from(item).decide(`${file} uses the variable ${name}, which has no value`);
   return readVariables(file, text ?? '', {
     valueOf: project.valueOf,
     onUnset,

@@ -30,7 +30,11 @@ export function readHealth(service: Value, isAwaited: boolean, place: Place): He
   );
   if (isOff || health === undefined) return { parameters: {}, operations: {} };
   if (health === 'image')
-    place.from(check).adapted('the start fails if the image has no HEALTHCHECK');
+    place
+      .from(check)
+      .adapted(
+        'the start fails if the image has no HEALTHCHECK; podman build keeps one only with --format docker',
+      );
   const waitMs = periodMs + Number(fall) * everyMs;
   return {
     parameters: { health, ...(fall === retries || Number(fall) === 0 ? {} : { fall }) },
@@ -39,6 +43,14 @@ export function readHealth(service: Value, isAwaited: boolean, place: Place): He
       monitor: { every: durationText(everyMs), timeout: timeoutFor(limitMs) },
     },
   };
+}
+
+/** For a step whose end others await. Its start lasts until that end, for which Compose has no limit. */
+export function readStep(service: Value, place: Place): Health {
+  const check = service.take('healthcheck');
+  if (check !== undefined) place.from(check).leftOut('healthcheck: its exit code counts instead');
+  place.adapted('it runs at each start on a node, and must end within the timeout of its start');
+  return { parameters: {}, operations: { start: { timeout: '10min' } } };
 }
 
 /** The key `stop`, with which the container is killed as late as in Compose. */

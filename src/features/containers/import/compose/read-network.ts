@@ -1,5 +1,6 @@
 import type { Place } from '../../../../import/notes.ts';
 import { readPort } from '../../model/container.ts';
+import { takesNamePort } from '../../model/name-port.ts';
 import type { Project } from './project.ts';
 import type { Value } from './value.ts';
 
@@ -22,17 +23,33 @@ export function readNetwork(
   if (mode !== undefined && !isOwn) {
     place
       .from(given)
-      .leftOut(`network_mode: ${mode}: it has its own address in the network ${project.name}`);
+      .decide(
+        `network_mode: ${mode}: it has its own address and routes in the network ${project.name}`,
+        'left-out',
+      );
   }
-  const ports = (service.take('ports')?.items() ?? []).flatMap((item) => {
+  const all = (service.take('ports')?.items() ?? []).flatMap((item) => {
     const port = portOf(item, services, place.from(item));
     if (port === undefined || (mode !== 'host' && mode !== 'none')) return port ?? [];
     place.from(item).leftOut(`the port ${port}: it has no effect with network_mode: ${mode}`);
     return [];
   });
+  const ports = [...new Set(all)];
+  if (!isOwn && ports.some((text) => takesNamePort(readPort(text)))) {
+    const text = 'port 53 is published on the IPv4 addresses that the node has at the start';
+    place
+      .from(service.take('ports'))
+      .adapted(`${text}, because podman needs it on its own bridges`);
+  }
   const networks = service.take('networks');
   const written = (networks?.kind === 'map' ? networks.entries() : []).flatMap((network) => {
     const aliases = network.take('aliases')?.texts() ?? [];
+    for (const fixed of ['ipv4_address', 'ipv6_address'].flatMap(
+      (key) => network.take(key) ?? [],
+    )) {
+      const text = `its address is not ${fixed.text()}; other services must use the name ${service.key}`;
+      place.from(fixed).decide(`${fixed.key}: ${text}`, 'left-out');
+    }
     network.noteRest(place);
     return aliases;
   });
@@ -58,7 +75,10 @@ function portOf(item: Value, services: readonly Value[], place: Place): string |
   if (item.kind === 'map') item.noteRest(place);
   const hostPort = hostPortOf(port);
   if (isRandom(port) && isInUse(item, services)) {
-    place.leftOut(`the port ${inner}: it is random, and ${inner} is in use; choose another one`);
+    place.decide(
+      `the port ${inner}: it is random, and ${inner} is in use; choose another one`,
+      'left-out',
+    );
     return undefined;
   }
   if (hostPort !== outer)

@@ -47,9 +47,13 @@ export function readOptions(service: Value, project: Project, place: Place): rea
   const namespace = (value: Value): readonly string[] => {
     const mode = value.text();
     if (!mode.includes(':')) return [`=${mode}`];
-    place.from(value).leftOut(`${value.key}: ${mode}: containers share no namespaces`);
+    place.from(value).decide(`${value.key}: ${mode}: containers share no namespaces`, 'left-out');
     return [];
   };
+  const mounted = service.take('volumes_from');
+  if (mounted !== undefined) {
+    place.from(mounted).decide('volumes_from: name the volumes themselves', 'left-out');
+  }
   return [
     ...each(listed, (value) => value.texts().map((text) => `=${text}`)),
     ...each({ security_opt: 'security-opt' }, (value) =>
@@ -73,7 +77,7 @@ function securityOption(text: string, project: Project, place: Place): string {
   const [, file] = /^seccomp[:=](?!unconfined$)(.+)/.exec(text) ?? [];
   if (file === undefined) return text;
   const path = resolve(project.directory, file);
-  place.adapted(`${path} must be on each node`);
+  place.decide(`${path} must be on each node`);
   return `seccomp=${path}`;
 }
 
@@ -96,21 +100,19 @@ function hostsOf(value: Value, place: Place): readonly string[] {
       : value.texts().map((text) => text.replace('=', ':'));
   return hosts.flatMap((host) => {
     if (!host.endsWith(':host-gateway')) return host.replace(/[[\]]/g, '');
-    place.from(value).leftOut(`${host}: podman calls the host host.containers.internal`);
+    place.from(value).decide(`${host}: podman calls the host host.containers.internal`, 'left-out');
     return [];
   });
 }
 
-const limits = /^(?:mem|cpu|blkio_|pids_limit|oom_kill|cgroup_parent)/;
+const limits = /^(?:mem|cpu|blkio_|oom_kill|cgroup_parent)/;
 const reasons: Readonly<Record<string, string>> = {
-  deploy: 'one container runs, without limits; for more, see clones',
   expose: 'it has no effect: the containers of a network reach all ports of each other',
   logging: 'the output goes to the journal: holdfast logs --resource',
-  volumes_from: 'name the volumes themselves',
 };
 
 /** Why a key of a service is left out; undefined: there is nothing more to say. */
 export function reasonOf(key: string): string | undefined {
-  if (limits.test(key)) return 'containers have no limits of control groups';
+  if (limits.test(key)) return 'containers have only the limits memory, cpus and processes';
   return Object.hasOwn(reasons, key) ? reasons[key] : undefined;
 }

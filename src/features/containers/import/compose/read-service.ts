@@ -3,11 +3,14 @@ import type { Place } from '../../../../import/notes.ts';
 import { quotedWord } from '../../../../import/quoted-word.ts';
 import { isImageName } from '../../model/container.ts';
 import type { Project } from './project.ts';
+import { readDeploy } from './read-deploy.ts';
 import { type Variables, variableParameters } from './read-environment.ts';
-import { readHealth, readStop } from './read-health.ts';
+import { readHealth, readStep, readStop } from './read-health.ts';
 import { readMounts } from './read-mounts.ts';
 import { readNetwork } from './read-network.ts';
 import { readOptions, reasonOf } from './read-options.ts';
+import { readFinish } from './read-restart.ts';
+import type { Condition } from './start-order.ts';
 import type { Value } from './value.ts';
 
 type Texts = Readonly<Record<string, string>>;
@@ -18,8 +21,8 @@ export interface ServiceContext {
   readonly names: Names;
   readonly place: Place;
   readonly variables: Variables;
-  /** Another service waits until this one is healthy. */
-  readonly isAwaited: boolean;
+  /** The conditions with which other services wait for this one. */
+  readonly awaited: ReadonlySet<Condition>;
 }
 
 /** A service as an entry of `resources:`. Each of its keys is converted or named in a note. */
@@ -27,11 +30,15 @@ export function readService(
   service: Value,
   context: ServiceContext,
 ): Readonly<Record<string, unknown>> {
-  const { project, services, names, place, variables, isAwaited } = context;
+  const { project, services, names, place, variables, awaited } = context;
   const image = readImage(service, project, place);
   const { network, aliases, ports } = readNetwork(service, services, project, place);
   const { volumes, secrets, options } = readMounts(service, project, names, place);
-  const health = readHealth(service, isAwaited, place);
+  const health = awaited.has('service_completed_successfully')
+    ? readStep(service, place)
+    : readHealth(service, awaited.has('service_healthy'), place);
+  const isServer = ports.length > 0 || health.parameters.health !== undefined;
+  const finish = readFinish(service, awaited, isServer, place);
   const list = (words: readonly string[]): string | undefined =>
     words.map(quotedWord).join(' ') || undefined;
   const line = (value: Value | undefined): string | undefined =>
@@ -46,6 +53,8 @@ export function readService(
     ...variableParameters(variables, project, names, place.from(service.take('environment'))),
     ...secrets,
     ...health.parameters,
+    finish: finish === 'never' ? undefined : finish,
+    ...readDeploy(service, place),
     'stop-signal': service.take('stop_signal')?.text(),
     options: list([...readOptions(service, project, place), ...options]),
   };
@@ -54,19 +63,15 @@ export function readService(
   );
   for (const [key, text = ''] of lines) {
     if (!project.passwords.isInCommand(text)) continue;
-    place.adapted(
+    place.decide(
       `${key} seems to contain a password, which all users of the node can see: put it into env.NAME as a secret`,
     );
   }
-  const restart = service.take('restart');
-  if (restart !== undefined && !['always', 'unless-stopped'].includes(restart.text())) {
-    place
-      .from(restart)
-      .adapted(`restart: ${restart.text()}: the cluster restarts it after every end`);
-  }
   const stop = readStop(service);
   service.noteRest(place, reasonOf);
-  return { agent: 'container', with: parameters, ...health.operations, stop };
+  // As in Compose, the failures of one service neither stop nor move the others.
+  const alone = services.length > 1 ? { independent: true, restarts: 'unlimited' } : {};
+  return { agent: 'container', with: parameters, ...health.operations, stop, ...alone };
 }
 
 function readImage(service: Value, project: Project, place: Place): Texts {
@@ -84,8 +89,9 @@ function readImage(service: Value, project: Project, place: Place): Texts {
   if (build !== undefined) {
     place
       .from(build)
-      .leftOut(
-        `build: the cluster builds no images; build ${image} with podman, and load it on each node`,
+      .decide(
+        `build: the cluster builds no images; build ${image} with podman build --format docker, and load it on each node`,
+        'left-out',
       );
   } else if (!/@|:(?!latest$)[^/]+$/.test(image)) {
     place

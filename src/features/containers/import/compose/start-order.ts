@@ -1,47 +1,67 @@
+import type { Names } from '../../../../import/names.ts';
 import type { Place } from '../../../../import/notes.ts';
+import { madeId } from '../../../../model/config-file/rule-parts.ts';
 import type { Value } from './value.ts';
 
-export interface Dependency {
-  readonly service: string;
-  /** `service_started`, `service_healthy` or `service_completed_successfully`. */
-  readonly condition: string;
-  readonly isRequired: boolean;
-}
-
-const conditions: readonly string[] = [
+const conditions = [
   'service_started',
   'service_healthy',
   'service_completed_successfully',
-];
+] as const;
 
-/** Reads `depends_on` and `links`. */
+export type Condition = (typeof conditions)[number];
+
+export interface Dependency {
+  readonly service: string;
+  readonly condition: Condition;
+  readonly isRequired: boolean;
+  /** A restart of that service also restarts the one that depends on it. */
+  readonly restarts: boolean;
+}
+
+/** Reads `depends_on`, and what `links` and `volumes_from` imply. Each service occurs once. */
 export function dependenciesOf(service: Value, place: Place): readonly Dependency[] {
   const plain = (name: string): Dependency => ({
-    service: name,
+    service: name.replace(/:.*/, ''),
     condition: 'service_started',
     isRequired: true,
+    restarts: false,
   });
-  const links =
-    service
-      .take('links')
-      ?.texts()
-      .map((link) => plain(link.replace(/:.*/, ''))) ?? [];
+  const links = service.take('links')?.texts() ?? [];
+  const mounted = service.peek('volumes_from')?.texts() ?? [];
   const written = service.take('depends_on');
-  if (written?.kind !== 'map') return [...(written?.texts().map(plain) ?? []), ...links];
-  const long = written.entries().map((item) => {
-    const condition = item.take('condition')?.text() ?? 'service_started';
-    if (!conditions.includes(condition))
-      throw item.mistake(
-        `has the condition '${condition}'`,
-        `conditions: ${conditions.join(', ')}`,
-      );
-    const isRequired = item.take('required')?.flag() ?? true;
-    // A group always restarts its later members.
-    item.take('restart');
-    item.noteRest(place);
-    return { service: item.key, condition, isRequired };
-  });
-  return [...long, ...links];
+  const all = [
+    ...mounted.filter((name) => !name.startsWith('container:')).map(plain),
+    ...links.map((link) => ({ ...plain(link), restarts: true })),
+    ...(written?.kind === 'map'
+      ? written.entries().map((item) => longDependency(item, place))
+      : (written?.texts().map(plain) ?? [])),
+  ];
+  return [...new Map(all.map((it) => [it.service, it])).values()];
+}
+
+function longDependency(item: Value, place: Place): Dependency {
+  const word = item.take('condition')?.text() ?? 'service_started';
+  const condition = conditions.find((it) => it === word);
+  if (condition === undefined) {
+    throw item.mistake(`has the condition '${word}'`, `conditions: ${conditions.join(', ')}`);
+  }
+  const isRequired = item.take('required')?.flag() ?? true;
+  const restarts = item.take('restart')?.flag() ?? false;
+  item.noteRest(place);
+  return { service: item.key, condition, isRequired, restarts };
+}
+
+/** A dependency as an entry of `rules:`. `ids` gives each rule its own name, also where long names are cut. */
+export function orderRule(
+  first: string,
+  then: string,
+  { isRequired, restarts }: Dependency,
+  ids: Names,
+): unknown {
+  const id = ids.another(madeId(['order', first, then]));
+  const manner = !isRequired ? { optional: true } : restarts ? {} : { restart: false };
+  return { order: { first, then, ...manner, id } };
 }
 
 /** The services, each after those that it depends on, and otherwise as they are written. */

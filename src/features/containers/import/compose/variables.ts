@@ -3,7 +3,7 @@ import { ComposeMistake } from './mistake.ts';
 
 /** Where a text is, and the values of its variables. */
 export interface Scope {
-  readonly at: { readonly file?: string; readonly line: number };
+  readonly at: { readonly file?: string | undefined; readonly line: number };
   readonly valueOf: (name: string) => string | undefined;
   /** Called for a variable without a value and without a default. */
   readonly onUnset: (name: string) => void;

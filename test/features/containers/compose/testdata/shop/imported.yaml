@@ -1,6 +1,4 @@
 # Imported from a Compose file. Check it with `holdfast config check`.
-# left out: the service migrate: it runs once, and a resource must keep running; run it by hand before the
-#  others (line 41)
 # left out: the service debug: it needs a profile; import it with COMPOSE_PROFILES=debug (line 63)
 
 cluster: shop
@@ -29,9 +27,18 @@ resources:
     start: { timeout: 115s }
     stop: { timeout: 75s }
     monitor: { every: 5s, timeout: 5s }
+    restarts: unlimited
+    independent: true
+  # it runs at each start on a node, and must end within the timeout of its start (line 41)
+  shop-migrate:
+    agent: container
+    with: { image: registry.example/shop/app:8, command: migrate, network: shop, aliases: migrate, finish: required }
+    start: { timeout: 10min }
+    stop: { timeout: 13s }
+    restarts: unlimited
+    independent: true
   # store the secret first: holdfast secret set shop-tls-key < /srv/shop/tls.key (line 28)
   # DATABASE_PASSWORD has the same value as POSTGRES_PASSWORD, and uses its secret (line 24)
-  # left out: mem_limit: containers have no limits of control groups (line 38)
   shop-app:
     agent: container
     with:
@@ -47,8 +54,12 @@ resources:
       env.DATABASE_PASSWORD: secret://shop-postgres_password
       env.PRICE: $5
       secret.tls-key: secret://shop-tls-key
+      finish: allowed
+      memory: 1g
       options: --cap-drop=ALL --init --ulimit=nofile=1024:4096
     stop: { timeout: 13s }
+    restarts: unlimited
+    independent: true
   # /srv/shop/nginx.conf must exist on each node (line 14)
   # left out: logging: the output goes to the journal: holdfast logs --resource (line 3)
   shop-proxy:
@@ -60,9 +71,17 @@ resources:
       ports: 80:80 192.0.2.100:8443:443
       volumes: /srv/shop/nginx.conf:/etc/nginx/nginx.conf:ro
     stop: { timeout: 13s }
+    restarts: unlimited
+    independent: true
 
 groups:
-  # All run on one node and start in this order. A restart of one also restarts those after it.
-  # the networks back, front are one network, shop: each container reaches all others (line 67)
+  # All run on one node, and only the rules order them. A service that fails is restarted there;
+  # remove its `restarts` to move all of them after its fourth failure.
+  # the networks back, default, front are one network, shop: each container reaches all others (line 67)
   shop:
-    members: [shop-ip, shop-db, shop-app, shop-proxy]
+    members: [shop-ip, shop-db, shop-migrate, shop-app, shop-proxy]
+
+rules:
+  - order: { first: shop-db, then: shop-app, restart: false }
+  - order: { first: shop-migrate, then: shop-app, restart: false }
+  - order: { first: shop-app, then: shop-proxy, restart: false }
