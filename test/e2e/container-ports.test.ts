@@ -104,7 +104,9 @@ async function expectRepair(script: string): Promise<Host> {
   // The client has no route to the containers, so it answers only if their address is translated.
   const ping = 'nsenter --net --target "$(pgrep -x serve)" ping -c 1 -W 1 10.77.0.254';
   await expect.poll(async () => (await active.exec(['sh', '-c', ping])).exitCode, patience).toBe(0);
-  expect((await cluster.events(active, since)).filter(({ what }) => what.kind === 'failed')).toEqual([]);
+  expect(
+    (await cluster.events(active, since)).filter(({ what }) => what.kind === 'failed'),
+  ).toEqual([]);
   return active;
 }
 
