@@ -1,14 +1,9 @@
-import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { mkdirSync, readdirSync } from 'node:fs';
 import { gateOf } from '../../../model/gate-number.ts';
 import { type InstanceId, instanceId, isExclusive } from '../../../model/ids.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { Redactor } from '../../../model/redactor.ts';
-import { secretOfParameter } from '../../../model/secret-names.ts';
-import {
-  type CheckAround,
-  type CheckLimits,
-  instanceProblem,
-} from '../../../runtime/checks/instance-check.ts';
+import type { CheckAround, CheckLimits } from '../../../runtime/checks/instance-check.ts';
 import {
   controllersIn,
   holdContainerScope,
@@ -19,23 +14,24 @@ import type { Cell } from '../../../runtime/gate/gate.ts';
 import { isAlive } from '../../../runtime/gate/proc.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { pause, runCommand } from '../../../runtime/resources/command.ts';
-import { type ReadyCheck, readReady } from '../../../runtime/resources/process-parameters.ts';
+import type { ReadyCheck } from '../../../runtime/resources/process-parameters.ts';
 import { programTrouble } from '../../../runtime/resources/program-trouble.ts';
 import { commandResult, gateShut, ocf, result } from '../../../runtime/resources/result.ts';
 import { servicePath } from '../../../runtime/resources/service-command.ts';
-import {
-  missingSecretText,
-  storedBytes,
-  storedSecret,
-  storedSecrets,
-} from '../../../runtime/stored-secrets.ts';
+import { storedSecrets } from '../../../runtime/stored-secrets.ts';
 import { UserPaths } from '../../../runtime/user-paths/user-paths.ts';
-import { type ContainerSpec, isNamedNetwork, readContainer } from '../model/container.ts';
+import { isNamedNetwork, readContainer } from '../model/container.ts';
 import { noControllerText } from '../model/limits.ts';
-import { ContainerFiles, type ContainerRecord } from './container-files.ts';
+import type { ContainerRecord } from './container-files.ts';
+import {
+  type Definition,
+  definitionOf,
+  firstTryMs,
+  healthProblem,
+  withSecrets,
+} from './definition.ts';
 import {
   causeInOutput,
-  conmonEnded,
   type ExitPlace,
   exitText,
   KILLED_CODE,
@@ -45,6 +41,7 @@ import { isRunning, watchEnd } from './end-watch.ts';
 import { Finishes } from './finishes.ts';
 import { Forwarding } from './forwarding.ts';
 import { ImageChecks, noImageCheckText } from './image-checks.ts';
+import { KnownContainers } from './known-containers.ts';
 import { explained, forwardNames, likeDocker, withWorkdir } from './like-docker.ts';
 import { containerLogPath } from './log-file.ts';
 import { Networks, releaseNameServer } from './networks.ts';
@@ -52,8 +49,6 @@ import {
   containerName,
   hasUnifiedGroups,
   ownGroupsText,
-  podman,
-  podmanEnvironment,
   podmanError,
   unifiedGroupsText,
 } from './podman.ts';
@@ -71,18 +66,11 @@ export interface ContainersOptions extends CheckAround {
   readonly onFinished: (instance: InstanceId) => void;
 }
 
-interface Definition {
-  readonly spec: ContainerSpec;
-  readonly check: ReadyCheck | undefined;
-}
-
 const pollMs = 5;
 /** A container without a health check counts as started after this time. */
 const settleMs = 50;
 /** Share of the stop timeout that the container has to end by itself, and share after which the stop answers. */
 const [politeShare, answerShare] = [0.8, 0.95] as const;
-/** The exit code of an error in podman itself. */
-const podmanFailedCode = 125;
 
 /**
  * The agent `container` (ADR 94). `podman run` starts conmon and the container inside a cell, so both end with the gate.
@@ -97,11 +85,11 @@ export class Containers {
   /** The volumes of containers that an earlier release has started are being renamed. */
   readonly #kept = new Map<InstanceId, Promise<void>>();
   readonly #finishes: Finishes;
+  readonly #known: KnownContainers;
   readonly #imageChecks = new ImageChecks();
   readonly #watches = new Map<InstanceId, () => void>();
   /** The instances whose end is a failure. */
   readonly #reported = new Set<InstanceId>();
-  readonly #removals = new Map<InstanceId, Promise<void>>();
   /** Consecutive failures of the health check. */
   readonly #failures = new Map<InstanceId, number>();
 
@@ -109,10 +97,11 @@ export class Containers {
   constructor(options: ContainersOptions) {
     this.#options = options;
     this.#finishes = new Finishes(options.runDirectory);
+    this.#known = new KnownContainers(options.recordDirectory, options.gate, this.#finishes);
     mkdirSync(options.recordDirectory, { recursive: true, mode: 0o700 });
     for (const instance of readdirSync(options.recordDirectory).map(instanceId)) {
-      const record = this.#files(instance).record();
-      if (record === undefined) void this.#remove(instance);
+      const record = this.#known.files(instance).record();
+      if (record === undefined) void this.#known.remove(instance);
       else this.#watch(instance, record);
       // The name for the volumes of a copy is only in its operations.
       if (isExclusive(instance)) void this.#keepVolumes(instance, instance);
@@ -163,7 +152,7 @@ export class Containers {
   /** Once for each container that this agent has not started. */
   async #keepVolumes(instance: InstanceId, owner: string): Promise<void> {
     if (!this.#kept.has(instance)) {
-      const record = this.#files(instance).record();
+      const record = this.#known.files(instance).record();
       this.#kept.set(instance, record ? keepVolumes(record, owner) : Promise.resolve());
     }
     await this.#kept.get(instance);
@@ -174,7 +163,7 @@ export class Containers {
     const { action, instance, meta, parameters } = operation;
     const isAsked = action === 'start' || (action === 'monitor' && meta.interval === '0');
     const record =
-      isAsked && answer.exitCode === ocf.ok ? this.#files(instance).record() : undefined;
+      isAsked && answer.exitCode === ocf.ok ? this.#known.files(instance).record() : undefined;
     if (record === undefined || answer.status !== 'done') return answer;
     this.#volumes.started(record);
     this.#kept.set(instance, keepVolumes(record, volumeOwner(operation)));
@@ -191,7 +180,7 @@ export class Containers {
     const { instance } = operation;
     const until = performance.now() + operation.timeoutMs;
     const sinceMs = Date.now();
-    let record = this.#files(instance).record();
+    let record = this.#known.files(instance).record();
     if (record === undefined || !isRunning(record)) {
       // An earlier agent has begun this start.
       if (await this.#hasFinished(operation, record)) return this.#finishedStart(instance);
@@ -207,13 +196,13 @@ export class Containers {
       const run = await this.#runLikeDocker(operation, ready, until, signal);
       if ('status' in run) {
         if (run.exitCode !== ocf.ok) this.#networks.forget(spec.network ?? '');
-        void this.#remove(instance);
+        void this.#known.remove(instance);
         return run;
       }
       record = run;
     }
     this.#watch(instance, record);
-    await this.#forwarding.follow(instance, record, written, this.#files(instance).directory);
+    await this.#forwarding.follow(instance, record, written, this.#known.files(instance).directory);
     this.#failures.delete(instance);
     for (let tryMs = firstTryMs(check); ; tryMs = Math.max(tryMs, 2 * (Date.now() - sinceMs))) {
       const limits = {
@@ -268,7 +257,7 @@ export class Containers {
     const { instance, timeoutMs } = operation;
     const { gate, launcher, node, outputDirectory, runDirectory } = this.#options;
     this.#endWatch(instance);
-    await this.#remove(instance);
+    await this.#known.remove(instance);
     this.#finishes.forget(instance);
     if (spec.finish !== 'never') this.#finishes.allow(operation);
     const trouble = isNamedNetwork(spec.network) && (await this.#networks.ensure(spec.network));
@@ -281,7 +270,7 @@ export class Containers {
       cell.remove();
       return result('not-installed', ocf.notInstalled, noControllerText(lacking.controller));
     }
-    const files = this.#files(instance);
+    const files = this.#known.files(instance);
     files.create();
     const unlimited = await withoutProcessLimit(controllers, files.directory);
     const logPath = containerLogPath(runDirectory, instance);
@@ -329,12 +318,8 @@ export class Containers {
 
   /** `ended`: the record of its container, which does not run. */
   async #hasFinished(operation: Operation, ended: ContainerRecord | undefined): Promise<boolean> {
-    if (ended !== undefined) await this.#judgeEnd(operation.instance, ended);
+    if (ended !== undefined) await this.#finishes.judge(operation.instance, ended);
     return this.#finishes.isFinished(operation);
-  }
-
-  async #judgeEnd(instance: InstanceId, ended: ContainerRecord): Promise<void> {
-    if (this.#finishes.isAllowed(instance)) await this.#finishes.exitCode(instance, ended);
   }
 
   #healthProblem(
@@ -353,7 +338,7 @@ export class Containers {
     const hasTime = (share: number): boolean => performance.now() < begun + timeoutMs * share;
     this.#reported.delete(instance);
     this.#finishes.forget(instance);
-    const record = this.#files(instance).record();
+    const record = this.#known.files(instance).record();
     let reason = 'was not running';
     if (record !== undefined && isRunning(record)) {
       reason = 'stopped';
@@ -376,7 +361,7 @@ export class Containers {
     }
     // The caller kills what is left in the cells, and the stop fails if that is impossible. A slow podman is no reason for that.
     let isRemoved = false;
-    void this.#remove(instance).then(() => {
+    void this.#known.remove(instance).then(() => {
       isRemoved = true;
     });
     while (!isRemoved && hasTime(answerShare) && !signal.aborted) await pause(pollMs);
@@ -385,11 +370,11 @@ export class Containers {
 
   async #monitor(operation: Operation, signal: AbortSignal): Promise<OperationResult> {
     const { instance, meta, timeoutMs } = operation;
-    const record = this.#files(instance).record();
+    const record = this.#known.files(instance).record();
     if (record === undefined || !isRunning(record)) {
       if (await this.#hasFinished(operation, record)) return finishedResult(instance);
       // A start that an earlier agent has begun may have left processes, and only a stop ends them.
-      const isBegun = record === undefined && this.#startCells(instance).some(hasProcesses);
+      const isBegun = record === undefined && this.#known.startCells(instance).some(hasProcesses);
       if (isBegun) return result('done', ocf.error, 'its start was interrupted');
       return result('done', ocf.notRunning, 'not running');
     }
@@ -405,7 +390,7 @@ export class Containers {
         instance,
         record,
         definition.spec,
-        this.#files(instance).directory,
+        this.#known.files(instance).directory,
       );
     }
     const isProbe = meta.interval === '0';
@@ -433,7 +418,7 @@ export class Containers {
   #watch(instance: InstanceId, record: ContainerRecord): void {
     this.#endWatch(instance);
     const onEnd = async (): Promise<void> => {
-      void this.#remove(instance);
+      void this.#known.remove(instance);
       if (!this.#reported.has(instance)) return;
       const memory = wasOutOfMemory(record) ? '; it was out of memory' : '';
       const code = await this.#finishes.exitCode(instance, record);
@@ -458,119 +443,14 @@ export class Containers {
     this.#watches.delete(instance);
   }
 
-  /** Resolves when podman has removed the container, or has failed to. One removal at a time for each instance. */
-  #remove(instance: InstanceId): Promise<void> {
-    const removal =
-      this.#removals.get(instance) ??
-      this.#removeNow(instance).finally(() => this.#removals.delete(instance));
-    this.#removals.set(instance, removal);
-    return removal;
-  }
-
-  async #removeNow(instance: InstanceId): Promise<void> {
-    const files = this.#files(instance);
-    if (!files.exist()) return;
-    const record = files.record();
-    // Without a record `podman run` may still be at work, and would create the container after its removal.
-    if (record === undefined) for (const cell of this.#startCells(instance)) cell.kill();
-    if (record !== undefined && !isRunning(record)) {
-      await this.#judgeEnd(instance, record);
-      await conmonEnded(record);
-    }
-    if (record === undefined || existsSync(record.bundle)) {
-      const name = containerName(instance);
-      const words = ['rm', '--force', '--time=0', '--volumes', '--ignore', name];
-      const first = await podman(words);
-      // podman 5 fails at the call that finds conmon killed, and only records the end of the container.
-      const { exitCode, stderr } =
-        first.exitCode === podmanFailedCode ? await podman(words) : first;
-      if (exitCode !== 0) {
-        const why = podmanError(stderr) ?? 'podman has failed';
-        journal(
-          'warning',
-          `${instance}: the container cannot be removed: ${why}; podman rm -f ${name}`,
-        );
-        return;
-      }
-    }
-    files.remove();
-  }
-
   #wrote(instance: InstanceId, sinceMs: number | undefined): Promise<string> {
     return causeInOutput(this.#options.runDirectory, instance, sinceMs);
-  }
-
-  #startCells(instance: InstanceId): readonly Cell[] {
-    return this.#options.gate.cellsOf(instance).filter(({ name }) => name.startsWith('start-'));
-  }
-
-  #files(instance: InstanceId): ContainerFiles {
-    return new ContainerFiles(this.#options.recordDirectory, instance);
   }
 }
 
 function finishedResult(instance: InstanceId): OperationResult {
   const reason = `container ${containerName(instance)} has finished`;
   return { ...result('done', ocf.ok, reason), isFinished: true };
-}
-
-function definitionOf(operation: Operation): Definition | string {
-  const { spec, problems } = readContainer(operation.parameters);
-  const [problem] = problems;
-  if (problem !== undefined) return `${problem.key}: ${problem.message}`;
-  if (spec.image === '') return 'image is missing';
-  const check = spec.health === undefined ? undefined : healthCheck(operation, spec.health);
-  return typeof check === 'string' ? check : { spec, check };
-}
-
-/** The parameter `health` as a check on the host, or why it is invalid. */
-function healthCheck({ instance }: Operation, health: string): ReadyCheck | string {
-  const name = containerName(instance);
-  if (health === 'image') return { kind: 'command', argv: ['podman', 'healthcheck', 'run', name] };
-  const check = readReady(health, 'health');
-  if (typeof check === 'string' || check.kind !== 'command') return check;
-  return { kind: 'command', argv: ['podman', 'exec', name, ...check.argv] };
-}
-
-/** Why the container is not healthy; undefined: it is. */
-function healthProblem(
-  around: CheckAround,
-  operation: Operation,
-  check: ReadyCheck,
-  limits: CheckLimits,
-): Promise<string | undefined> {
-  // `podman exec` leaves its conmon for a moment, so the cell of the last check may remain.
-  const cells = check.kind === 'command' ? around.gate.cellsOf(operation.instance) : [];
-  for (const cell of cells) if (cell.name.startsWith('ready-')) cell.remove();
-  const manner = { environment: podmanEnvironment, reasonIn: podmanError };
-  return instanceProblem(around, operation, check, limits, manner);
-}
-
-/** The container with the values of its secrets, or which of them this node lacks. */
-function withSecrets(spec: ContainerSpec): RunSpec | string {
-  const variables = withValues(spec.variables, storedSecret);
-  if (typeof variables === 'string') return variables;
-  const secrets = withValues(spec.secrets, storedBytes);
-  return typeof secrets === 'string' ? secrets : { ...spec, variables, secrets };
-}
-
-function withValues<Value>(
-  texts: ContainerSpec['variables'],
-  stored: (name: string) => Value | undefined,
-): Record<string, string | Value> | string {
-  const values: Record<string, string | Value> = {};
-  for (const [key, text] of Object.entries(texts)) {
-    const name = secretOfParameter(text);
-    const value = name === undefined ? text : stored(name);
-    if (value === undefined) return missingSecretText(name ?? '');
-    values[key] = value;
-  }
-  return values;
-}
-
-/** The longest time of the first health check of a start. Later ones get more, so that a slow check can pass. */
-function firstTryMs(check: ReadyCheck | undefined): number {
-  return check?.kind === 'command' ? 30_000 : 2000;
 }
 
 function hasProcesses(cell: Cell): boolean {

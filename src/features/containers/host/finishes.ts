@@ -60,6 +60,11 @@ export class Finishes {
     return code;
   }
 
+  /** Resolves when a container that has ended is marked as finished, if it is. */
+  async judge(instance: InstanceId, ended: ExitPlace): Promise<void> {
+    if (this.isAllowed(instance)) await this.exitCode(instance, ended);
+  }
+
   #read(instance: InstanceId): { readonly stage: Stage; readonly incarnation: number } | undefined {
     const text = readText(this.#path(instance));
     return text === undefined ? undefined : JSON.parse(text);
