@@ -67,44 +67,32 @@ class Writer {
   }
 }
 
-/** Cuts the power of all nodes simultaneously during writes, and boots `returning`. */
-async function cutDuringWrites(base: number, returning: readonly Host[]): Promise<void> {
-  const writers = [attribute, configuration, line].map(
-    (it) => new Writer(it, cluster.running, base),
-  );
-  const isBusy = (): boolean => writers.every(({ confirmed }) => confirmed >= base + writesMin);
-  const failure = Promise.race(writers.map(({ ended }) => ended));
-  expect(await Promise.race([failure, cluster.until('all write', isBusy)])).toBeUndefined();
-  await Promise.all(cluster.nodes.map((host) => host.powerOff()));
-  await Promise.all(writers.map(({ ended }) => ended));
-  await Promise.all(returning.map((host) => host.powerOn()));
-  for (const host of returning) {
-    await cluster.until(`${host.name} is up to date`, async () => {
-      return (await cluster.client(host).config()).isCurrent;
-    });
-  }
-  for (const { change, confirmed } of writers) {
-    if (change === line) continue;
-    for (const host of returning) {
-      const found = await change.read(host);
-      console.log(
-        `${change.name}: ${confirmed - base} confirmed, ${host.name} has ${found - base}`,
-      );
-      // The write that was under way may have been made.
-      expect([confirmed, confirmed + 1], `${change.name} on ${host.name}`).toContain(found);
-    }
-  }
-  const control = writers.find(({ change }) => change === line);
-  expect(await line.read(cluster.running)).toBeLessThan(control?.confirmed ?? 0);
-}
-
-describe('a power cut during writes', () => {
+describe('a power cut of a single node during writes', () => {
   beforeAll(async () => {
     cluster = await KernelCluster.up({ name: `kernels-${process.pid % 10_000}`, hosts: 1 });
   });
   afterAll(() => cluster?.down());
 
-  it.each([1, 2])('loses unsynced data, and no confirmed change (%i)', async (round) => {
-    await cutDuringWrites(round * 1000, cluster.nodes);
+  // The second cut hits files that were recovered from the first.
+  it.each([1000, 2000])('loses unsynced data, and no confirmed change (from %i)', async (base) => {
+    const host = cluster.running;
+    const control = new Writer(line, host, base);
+    const synced = [attribute, configuration].map((change) => new Writer(change, host, base));
+    const writers = [control, ...synced];
+    const isBusy = (): boolean => writers.every(({ confirmed }) => confirmed >= base + writesMin);
+    const ends = writers.map(({ ended }) => ended);
+    expect(await Promise.race([...ends, cluster.until('all write', isBusy)])).toBeUndefined();
+    await host.powerOff();
+    await Promise.all(ends);
+    await host.powerOn();
+    await cluster.until(
+      'it is up to date',
+      async () => (await cluster.client().config()).isCurrent,
+    );
+    for (const { change, confirmed } of synced) {
+      // The write that was under way may have been made.
+      expect([confirmed, confirmed + 1], change.name).toContain(await change.read(host));
+    }
+    expect(await line.read(host)).toBeLessThan(control.confirmed);
   });
 });

@@ -124,12 +124,13 @@ export class Lab {
     const record = createRecord(plan, owner, image, images);
     try {
       const context = contextOf(record);
+      // First, because others take a lab without a switch for crashed.
+      const switchPid = await startStation(context, 'switch', undefined);
       if (image !== undefined) await makeSshKey(context.directory);
       if (image !== undefined && plan.kernels !== undefined) {
         const system = { plan, kernels: plan.kernels, image, deb: options.kernels?.deb };
         await makeKernelSystem(context.directory, system);
       }
-      const switchPid = await startStation(context, 'switch', undefined);
       const lab = new Lab(plan, context, switchPid);
       await lab.#wiring.createBridges();
       await allDone([lab.#startOutsiders(), ...lab.hosts.map((host) => host.powerOn())]);
