@@ -84,7 +84,7 @@ export class KernelCluster {
     };
     // Before the first join, because `self-stop` never grows within an incarnation.
     const roles = this.#learners.map((name) => `${name}: { role: learner }`).join(', ');
-    const file = '/root/cluster.yaml';
+    const file = '/srv/cluster.yaml';
     await first.writeFile(file, `cluster: kernels\nnodes: { ${roles} }\noptions:\n${slowOptions}`);
     await enter(first, 'init', 'kernels', '--file', file);
     await this.until('the first node has joined', () => this.#haveJoined(first, [first]));
