@@ -12,6 +12,7 @@ export interface Commit {
   readonly doneMs: number;
 }
 
+/** In the time of the hosts. */
 const answerTimeoutMs = 5000;
 const betweenMs = 20;
 const afterFailureMs = 200;
@@ -53,11 +54,11 @@ export class CommitWriter {
       if (client === undefined || client.hasEnded) client = new SqlClient(this.#lab, this.#place);
       try {
         await this.#write(client);
-        await pause(betweenMs);
+        await pause(betweenMs * this.#lab.slow);
       } catch {
         // It may have been committed all the same: nobody counts on what was not reported.
         client.close();
-        await pause(afterFailureMs);
+        await pause(afterFailureMs * this.#lab.slow);
       }
     }
     client?.close();
@@ -71,7 +72,7 @@ export class CommitWriter {
     const timeline = await client.ask(
       `insert into entries values ('${writer}', ${number})
        returning ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int`,
-      answerTimeoutMs,
+      answerTimeoutMs * this.#lab.slow,
     );
     const doneMs = performance.now();
     this.commits.push({ writer, number, timeline: Number(timeline), sentMs, doneMs });
