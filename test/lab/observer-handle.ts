@@ -185,5 +185,7 @@ export function linkOfAddress(plan: LabPlan, address: string): number {
 function ownerWatchCommand(place: ObserverPlace, address: string, link: number): string[] {
   const first = address.includes(':') ? `fd77:0:0:${link}::a0` : `10.77.${link}.160`;
   const script = labFile('owner-watch.pl');
-  return place.watchCommand(['perl', script, `net${link}`, address, '5', first, '64']);
+  // Each question costs every emulated host processor time.
+  const intervalMs = place.plan.kernels === undefined ? 5 : 100 * place.plan.kernels.slow;
+  return place.watchCommand(['perl', script, `net${link}`, address, `${intervalMs}`, first, '64']);
 }
