@@ -26,6 +26,8 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   { file: /zabbix-template\.yml$/, text: /master_item/ },
   // ip(8): how a port is put into a bridge.
   { file: /^test\/lab\//, text: /link set \S+ master / },
+  // Linux: the ports of a bond.
+  { file: /^test\/kernels\//, text: / master bond0|bonding\/active_slave/ },
   // mount_namespaces(7): a kind of propagation.
   { file: /^test\/lab\/(?:namespaces\.ts|machine\.sh)$/, text: /--propagation'?,? '?slave/ },
   // fast-check: how often a branch is taken.
