@@ -9,7 +9,7 @@ const find = (pattern: string) => globSync(pattern, { cwd: projectRoot });
 
 test('each test file belongs to exactly one kind of run', () => {
   const { quick, slow } = unitFiles();
-  const machines = find('test/machines/**/*.test.ts');
+  const machines = find('test/{machines,kernels}/**/*.test.ts');
   expect([...quick, ...slow, ...hostFiles(), ...machines].toSorted()).toEqual(
     find('test/**/*.test.ts').toSorted(),
   );
