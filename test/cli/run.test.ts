@@ -132,14 +132,15 @@ describe('a command that is followed', () => {
   });
 
   test('is ended by a restart of the agent, which is reported', async () => {
-    const file = join(directory, 'pid');
-    const command = nodeRun(
-      `[ $HOLDFAST_NODE = bravo ] || exit 0; echo $$ > ${file}; sleep 1000`,
-      () => {},
-    );
+    const { promise: followed, resolve } = Promise.withResolvers<string>();
+    const line = '[ $HOLDFAST_NODE = bravo ] || exit 0; echo $$; sleep 1000';
+    const command = nodeRun(line, (running) => {
+      const lastLine = running.get('bravo');
+      if (lastLine) resolve(lastLine);
+    });
     const results = command.run();
-    await expect.poll(() => existsSync(file) && readFileSync(file, 'utf8')).toMatch(/\d+\n/);
-    const pid = readFileSync(file, 'utf8').trim();
+    const pid = await followed;
+    expect(existsSync(`/proc/${pid}/exe`)).toBe(true);
     hosts.restart('bravo');
     await expect.poll(() => existsSync(`/proc/${pid}/exe`)).toBe(false);
     const bravo = (await results).find(({ node }) => node === 'bravo');
