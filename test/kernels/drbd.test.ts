@@ -102,13 +102,14 @@ describe("examples/drbd on Debian's kernel, while a client writes", () => {
     const [primary, peer] = await synchronizedPair();
     const after = await cluster.lastEvent(peer);
     const seen = [primary, peer].map((host) => host.kernel.console().length);
+    const resets = primary.kernel.resets().length;
     // An administrator's shell is still in the directory.
     await script(
       primary,
       `systemd-run --quiet --working-directory=/var/lib/database sleep infinity
       systemctl --no-block reboot`,
     );
-    await cluster.until('it has rebooted', () => primary.kernel.resets().length === 1);
+    await cluster.until('it has rebooted', () => primary.kernel.resets().length > resets);
 
     expect((await synchronizedPair())[0].name).toBe(peer.name);
     const kinds = (await cluster.events(after, peer)).map(({ what }) => what.kind);
