@@ -42,7 +42,7 @@ beforeAll(async () => {
   cluster = await KernelCluster.up({
     name: `drbd-${process.pid % 100_000}`,
     hosts: drbdHosts,
-    kernels: { slow: 2, disks: [drbdDisk] },
+    kernels: { disks: [drbdDisk] },
     prepare: prepareDrbd,
   });
   power = await PowerController.start(cluster.lab);
