@@ -34,7 +34,7 @@ const config = stringify({
   options: { 'loss-limit': 0 },
   resources: {
     ip: { agent: 'address', with: { ip: `${address}/24,${address6}/64` } },
-    web: container({ ports: '80', volumes: '/var/www/site:/usr/share/nginx/html' }),
+    web: container({ ports: '80', volumes: '/var/www/site:/usr/share/nginx/html:ro' }),
     log: container({
       network: 'six',
       ports: '514/udp 9000-9002:9100-9102/udp',
