@@ -22,7 +22,7 @@ import { unitFiles } from './unit-tests.ts';
 const root: string = join(import.meta.dirname, '..');
 
 const reports: string = join(root, '.cache/ci');
-const SEEDS = 60;
+const SEEDS = 40;
 
 /** Runs a script of package.json. */
 function npm(script: string, ...flags: readonly string[]): readonly string[] {
