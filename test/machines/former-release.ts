@@ -26,6 +26,7 @@ const releases: readonly string[] = [
   '6d952ebb',
   '816e21c3',
   '5ab42cbb',
+  '7db2c0f2',
 ];
 
 /** What nodes run before an upgrade: the commits or tags in `HOLDFAST_UPGRADE_FROM`, with commas, or else all releases above. */
