@@ -87,7 +87,8 @@ function ownersOf({ nodes }: ClusterConfig, members: NodeAddresses): ReadonlyMap
 /** Whether it puts an address on a network. Behind a load balancer each server has its address on the loopback device. */
 export function isFloatingAddress({ agent, parameters }: PrimitiveConfig): boolean {
   const [, deviceName] = parametersOf(agent) ?? [];
-  return deviceName !== undefined && parameters[deviceName] !== 'lo';
+  const isRouted = kindOf(agent).setsAddresses && parameters.via !== undefined;
+  return isRouted || (deviceName !== undefined && parameters[deviceName] !== 'lo');
 }
 
 function floatingOf(primitive: PrimitiveConfig): readonly FloatingAddress[] {

@@ -21,8 +21,8 @@ export function floatingFaults(
     if (!kindOf(agent).setsAddresses) return [];
     const list = readAddressList(parameters.ip ?? '');
     const taken = typeof list === 'string' ? [] : takenFaults(id, list, hosts);
-    // With a device in the configuration the host needs no network there.
-    if (taken.length > 0 || parameters.device !== undefined) return taken;
+    // With a device in the configuration, or a route to it, the host needs no network there.
+    if (taken.length > 0 || (parameters.device ?? parameters.via) !== undefined) return taken;
     // Of several the first stands for all; invalid addresses are reported when the configuration is read.
     const address = typeof list === 'string' ? undefined : list[0]?.split('/')[0];
     if (address === undefined) return [];

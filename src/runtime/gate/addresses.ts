@@ -19,6 +19,8 @@ export interface HeldAddress {
   readonly address: string;
   readonly prefix: number;
   readonly device: string;
+  /** Packets reach it by a route (`via`), so the neighbours are neither asked for it nor informed of it. */
+  readonly isRouted?: true | undefined;
 }
 
 /** An address that could not be removed, and the kernel's words. */

@@ -136,7 +136,7 @@ export class AddressAgent {
   prepare(operation: Operation): void {
     this.#readParameters(operation).then(
       (read) => {
-        if ('held' in read) this.#holders.prepare(read.held, operation);
+        if ('held' in read) this.#holders.prepare(read.held.filter(isOnLink), operation);
       },
       () => {}, // The start itself reports what is wrong.
     );
@@ -229,7 +229,7 @@ export class AddressAgent {
       devices,
     );
     if (own !== undefined) return [ocf.error, own];
-    const missing = held.filter(({ address }) => !isThere(address, devices));
+    const missing = held.filter((item) => isOnLink(item) && !isThere(item.address, devices));
     const refusal = await this.#waitUntilFree(operation, missing, signal);
     if (refusal !== undefined) return refusal;
     const { heart } = this.#options;
@@ -251,7 +251,7 @@ export class AddressAgent {
 
   #follow(held: HeldAddress, gate: GateNumber, devices: readonly Device[]): void {
     this.#watch.follow(held, gate, devices);
-    this.#conflicts.follow(held);
+    if (isOnLink(held)) this.#conflicts.follow(held);
   }
 
   /** An address of the host's own configuration among these, in words: the cluster neither sets nor removes it. */
@@ -384,9 +384,10 @@ export class AddressAgent {
     const read = readAddressParameters(instance, parameters, devices, this.#watch.held);
     const wanted = 'held' in read ? read.held : [];
     const prefixes = new Map(wanted.map(({ address, prefix }) => [address, prefix]));
+    const routed = parameters.via === undefined ? {} : { isRouted: true as const };
     for (const item of found) {
       const prefix = prefixes.get(item.address) ?? item.prefix;
-      this.#follow({ ...item, prefix }, gateFor(operation), devices);
+      this.#follow({ ...item, ...routed, prefix }, gateFor(operation), devices);
     }
   }
 
@@ -451,6 +452,10 @@ function findAddresses(
     }
   }
   return [...found.values()];
+}
+
+function isOnLink({ isRouted }: HeldAddress): boolean {
+  return isRouted !== true;
 }
 
 function isThere(address: string, devices: readonly Device[]): boolean {

@@ -62,7 +62,7 @@ function findPlace(
   devices: readonly Device[],
   networks: { readonly lit: readonly Network[]; readonly dark: readonly Network[] },
 ): HeldAddress | AddressTrouble {
-  const { ip, prefix: givenPrefix, device: givenName } = parameters;
+  const { ip, prefix: givenPrefix, device: givenName, via } = parameters;
   const read = readAddress(ip);
   if (typeof read === 'string') return wrong(read);
   const { address, prefix: prefixOfIp } = read;
@@ -82,6 +82,10 @@ function findPlace(
   const given = givenName === undefined ? undefined : findDevice(givenName, devices);
   if (givenName !== undefined && given === undefined) {
     return { reason: `this host has no device ${givenName}`, mayPass: true };
+  }
+  if (via !== undefined) {
+    const device = given?.name ?? 'lo';
+    return { instance, address, prefix: wanted ?? bits, device, isRouted: true };
   }
   const dark = nearestNetwork(address, networks.dark, given?.name);
   const near = nearestNetwork(address, networks.lit, given?.name) ?? (given && dark);

@@ -89,6 +89,7 @@ export class Announcements {
 
   announceOnce(held: readonly HeldAddress[]): void {
     for (const item of held) {
+      if (item.isRouted) continue;
       if (!this.#together.has(keyOf(item))) this.#together.set(keyOf(item), held);
       this.#queue.push(announcementOf(item, false));
     }
@@ -99,7 +100,7 @@ export class Announcements {
   remind(held: readonly HeldAddress[]): void {
     const waiting = new Set(this.#queue.map(keyOf));
     for (const item of held) {
-      if (!waiting.has(keyOf(item))) this.#queue.push(announcementOf(item, true));
+      if (!item.isRouted && !waiting.has(keyOf(item))) this.#queue.push(announcementOf(item, true));
     }
     this.#runNext();
   }

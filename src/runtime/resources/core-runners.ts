@@ -4,6 +4,7 @@ import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { journal } from '../journal.ts';
 import type { AddressAgent } from './address-agent.ts';
+import type { AddressWays } from './address-ways.ts';
 import { AgentLog, withProgramError } from './agent-log.ts';
 import type { Checks } from './check.ts';
 import type { LsbAgents } from './lsb.ts';
@@ -39,6 +40,7 @@ export interface KindRunner<Agent extends AgentSpec = AgentSpec> {
 
 export interface CoreAgents {
   readonly addresses: AddressAgent;
+  readonly ways: AddressWays;
   readonly checks: Checks;
   readonly scripts: LsbAgents;
   readonly ocfAgents: OcfAgents;
@@ -52,7 +54,7 @@ type CoreRunners = { readonly [Kind in keyof AgentSpecs]?: KindRunner<AgentSpecs
 
 /** The runners of the kinds that every node has loaded. */
 export function coreRunners(agents: CoreAgents): CoreRunners {
-  const { addresses, checks, scripts, ocfAgents, processes, units } = agents;
+  const { addresses, ways, checks, scripts, ocfAgents, processes, units } = agents;
   const agentLog = new AgentLog(journal);
   const startFailed = (instance: InstanceId, answer: OperationResult): OperationResult => {
     agentLog.startFailed(instance, answer);
@@ -60,10 +62,14 @@ export function coreRunners(agents: CoreAgents): CoreRunners {
   };
   return {
     address: {
-      perform: (operation, signal) => addresses.perform(operation, signal),
+      perform: (operation, signal) =>
+        ways.perform(operation, () => addresses.perform(operation, signal), signal),
       reportsEnds: true,
       prepare: (operation) => addresses.prepare(operation),
-      close: () => addresses.close(),
+      close() {
+        ways.close();
+        addresses.close();
+      },
     },
     check: {
       perform: (operation, signal, { program }) => checks.perform(operation, program, signal),

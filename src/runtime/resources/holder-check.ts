@@ -54,6 +54,7 @@ export class HolderCheck {
    * Checks addresses that are about to be set, all of one moment together: each one alone would take as long.
    */
   prepare(held: readonly HeldAddress[], start: Start): void {
+    if (held.length === 0) return;
     if (this.#waiting.size === 0) setImmediate(() => this.#askInAdvance());
     const patienceMs = patienceFor(start);
     this.#waiting.set(patienceMs, [...(this.#waiting.get(patienceMs) ?? []), ...held]);

@@ -10,6 +10,7 @@ import type { Device } from '../gate/devices.ts';
 import type { Cell, Gate } from '../gate/gate.ts';
 import { HangingPathError, UserPaths } from '../user-paths/user-paths.ts';
 import { AddressAgent, type HeartAddresses } from './address-agent.ts';
+import { AddressWays } from './address-ways.ts';
 import { type CheckOptions, Checks } from './check.ts';
 import { pause, tidyOutput } from './command.ts';
 import { coreRunners, type KindRunner } from './core-runners.ts';
@@ -114,13 +115,15 @@ export class Resources {
       onEvent({ kind: 'exited', instance, detail });
     const onFinished = (instance: InstanceId): void =>
       onEvent({ kind: 'finished', instance, detail: 'it has finished' });
+    const onDoubt = (instance: InstanceId, detail: string): void =>
+      onEvent({ kind: 'address-doubt', instance, detail });
     this.#addresses = new AddressAgent({
       node,
       launcher,
       heart: options.heart,
       onGone: (instance, detail) => onEvent({ kind: 'address-gone', instance, detail }),
       onRestored: (instance, detail) => onEvent({ kind: 'address-restored', instance, detail }),
-      onDoubt: (instance, detail) => onEvent({ kind: 'address-doubt', instance, detail }),
+      onDoubt,
       onPossible: (instance, detail) => onEvent({ kind: 'address-possible', instance, detail }),
       onConnections: (facts) => onEvent({ kind: 'connections', facts }),
       ...(options.networkCommand === undefined ? {} : { prefixCommand: options.networkCommand }),
@@ -134,6 +137,7 @@ export class Resources {
     });
     const core = coreRunners({
       addresses: this.#addresses,
+      ways: new AddressWays({ gate, launcher, node, runDirectory, outputDirectory, onDoubt }),
       checks,
       scripts,
       ocfAgents,

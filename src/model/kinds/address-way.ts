@@ -1,0 +1,27 @@
+import * as registry from '../../features/ways.ts';
+import type { Wanted } from '../readiness/needs.ts';
+import type { KindParameter, ParameterProblem, Texts } from './parameters.ts';
+
+/**
+ * A way by which packets find the node of a floating address, other than ARP: the parameter `via`. Such an address is routed:
+ * it is on the loopback device unless `device` names another, and the node neither asks its neighbours for it nor announces it.
+ * A feature exports its way from its `way.ts`, and the work on the host from its `way-runner.ts`. The agent and
+ * `holdfast status` load that file, so it imports only small modules.
+ */
+export interface AddressWay {
+  /** The values of `via` that it stands for. */
+  readonly names: readonly string[];
+  /** Further parameters of the address, each with its `level`. They are refused without one of `names`. */
+  readonly parameters?: readonly KindParameter[];
+  /** Mistakes in the values. Called only if `via` is one of `names`. */
+  problems?(parameters: Texts): readonly ParameterProblem[];
+  /** What a host must have for it. */
+  needs?(parameters: Texts): readonly Wanted[];
+}
+
+export const addressWays: readonly AddressWay[] = Object.values<AddressWay>(registry);
+
+/** Undefined: the address moves by ARP, or `via` is wrong. */
+export function wayOf({ via }: Texts): AddressWay | undefined {
+  return via === undefined ? undefined : addressWays.find(({ names }) => names.includes(via));
+}
