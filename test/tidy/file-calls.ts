@@ -53,6 +53,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/farms/balancer/balancer-file.ts': 7,
   'src/features/farms/balancer/farm-keeper.ts': 1,
   'src/features/farms/balancer/file-copies.ts': 9,
+  'src/features/farms/balancer/table-sharing.ts': 3,
   'src/features/farms/balancer/udp-runner.ts': 7,
   'src/features/postgresql/host/postgresql-lag.ts': 1,
   'src/features/health/host/kernel-counts.ts': 1,

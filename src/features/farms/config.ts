@@ -12,6 +12,8 @@ import { checkName, readNamed } from '../../model/config-file/texts.ts';
 import { isName } from '../../model/ids.ts';
 import { isIpv4, isIpv6 } from '../../model/ip-address.ts';
 import { complete, usualValues } from '../../model/settings/setting.ts';
+import { checkProbes } from './config/check-probes.ts';
+import { checkSticky, checkStickyPorts, stickyLevels } from './config/check-sticky.ts';
 import { checkUdp, udpLevels } from './config/check-udp.ts';
 import { farmNames, withFarms } from './config/farm-resources.ts';
 import { farmSettings } from './config/settings.ts';
@@ -20,7 +22,7 @@ import {
   balancerName,
   type FarmConfig,
   type FarmListener,
-  farmAddresses,
+  ownAddresses,
   readListener,
 } from './model.ts';
 
@@ -59,7 +61,7 @@ export const featureConfig: FeatureConfig = {
     return { file: withFarms(file, farms, root), config: farms.length === 0 ? {} : { farms } };
   },
   write: ({ farms }) => some('farms', farmsBody(farms)),
-  newerValues: udpLevels,
+  newerValues: (file) => [...udpLevels(file), ...stickyLevels(file)],
   nodePlaces: [['farms', '*', 'on']],
 };
 
@@ -67,6 +69,7 @@ export const featureConfig: FeatureConfig = {
 function readFarms(value: unknown, root: Place): readonly FarmConfig[] {
   const farms = readNamed(value, root.in('farms'), 'farm', readFarm).map(([, farm]) => farm);
   checkListeners(farms, root);
+  checkStickyPorts(farms, root);
   return farms;
 }
 
@@ -82,6 +85,8 @@ function readFarm(value: unknown, place: Place): FarmConfig | undefined {
   checkAddresses(farm, place);
   checkBackEnds(farm, place);
   checkTls(farm, place);
+  checkProbes(farm, place.in('check'));
+  checkSticky(farm, place);
   checkMode(farm, place);
   checkUdp(farm, place);
   checkFiles(farm, place);
@@ -113,7 +118,7 @@ function checkAddresses(farm: FarmConfig, place: Place): void {
     }
     known.push(found);
   }
-  const addresses = farmAddresses(farm);
+  const addresses = ownAddresses(farm);
   if (addresses.length > ADDRESSES_MAX) {
     place
       .in('listen')
@@ -126,14 +131,32 @@ function checkAddresses(farm: FarmConfig, place: Place): void {
   }
 }
 
-/** Two farms cannot have the same address: it could not follow both. */
+/** An address cannot follow two farms, and a port cannot lead to two. */
 function checkListeners(farms: readonly FarmConfig[], root: Place): void {
   const owners = new Map<string, string>();
   for (const farm of farms) {
-    for (const { host } of farmAddresses(farm)) {
-      const owner = owners.get(host);
-      if (owner === undefined) owners.set(host, farm.name);
-      else root.in('farms', farm.name, 'listen').add(`${host} is an address of the farm ${owner}`);
+    const place = root.in('farms', farm.name, 'listen');
+    const taken = (what: string): string | undefined => {
+      const owner = owners.get(what) ?? farm.name;
+      owners.set(what, owner);
+      return owner === farm.name ? undefined : owner;
+    };
+    const refused = new Set<string>();
+    for (const { host } of ownAddresses(farm)) {
+      const owner = taken(host);
+      if (owner === undefined) continue;
+      refused.add(host);
+      place.add(
+        `${host} is an address of the farm ${owner}`,
+        'to share it, set `own-addresses: false`',
+      );
+    }
+    const protocols = farm.mode !== 'udp' ? ['TCP'] : farm.alsoTcp ? ['UDP', 'TCP'] : ['UDP'];
+    for (const { host, port } of farm.listen.flatMap((text) => readListener(text) ?? [])) {
+      for (const what of protocols.map((protocol) => `${protocol} port ${port} of ${host}`)) {
+        const owner = taken(what);
+        if (owner && !refused.has(host)) place.add(`the farm ${owner} listens at ${what} too`);
+      }
     }
   }
 }
@@ -183,22 +206,8 @@ function checkTls({ tls, listen, mode }: FarmConfig, place: Place): void {
 }
 
 /** What only HTTP has. */
-function checkMode({ mode, sticky, page, clientAddress, check }: FarmConfig, place: Place): void {
-  const { http: path, host } = check;
-  if (path !== undefined && !/^\/[\x21-\x7e]{0,1000}$/.test(path)) {
-    place.in('check', 'http').add('must be a path such as /health');
-  }
-  if (host !== undefined && !/^[\w.-]{1,255}(?::\d{1,5})?$/.test(host)) {
-    place.in('check', 'host').add('must be a host name');
-  } else if (host !== undefined && path === undefined) {
-    place.in('check', 'host').addKey('has no effect without `http`');
-  }
+function checkMode({ mode, page, clientAddress }: FarmConfig, place: Place): void {
   if (mode === 'http') return;
-  if (sticky !== undefined) {
-    place
-      .in('sticky')
-      .addKey('needs `mode: http`', `\`algorithm: hash\` works for \`mode: ${mode}\``);
-  }
   if (page !== undefined) place.in('page').addKey('needs `mode: http`');
   if (clientAddress === 'header') {
     const other = mode === 'tcp' ? 'proxy-protocol' : 'source';
@@ -235,7 +244,10 @@ function farmsBody(farms: readonly FarmConfig[] = []): Plain {
 function partsOfFarm(document: Document, farm: string): readonly string[] {
   const written = document.getIn(['farms', farm, 'listen'], true);
   const listen: unknown = isSeq(written) ? written.toJSON() : [];
-  const addresses = farmAddresses({ listen: Array.isArray(listen) ? listen.map(String) : [] });
+  const addresses = ownAddresses({
+    listen: Array.isArray(listen) ? listen.map(String) : [],
+    ownAddresses: document.getIn(['farms', farm, 'own-addresses']) !== false,
+  });
   return [balancerName(farm), ...addresses.map((address) => addressName(farm, address))];
 }
 

@@ -3,7 +3,7 @@ import type { FeatureModel } from '../../model/feature-model.ts';
 import { resourceId } from '../../model/ids.ts';
 import { isIpv4, isIpv6 } from '../../model/ip-address.ts';
 import type { Complete } from '../../model/settings/setting.ts';
-import type { farmSettings } from './config/settings.ts';
+import { farmSettings } from './config/settings.ts';
 
 declare module '../../model/config.ts' {
   interface ClusterConfig {
@@ -50,9 +50,25 @@ export function farmAddresses({ listen }: Pick<FarmConfig, 'listen'>): readonly 
   return listeners.filter(({ host }, i) => listeners.findIndex((it) => it.host === host) === i);
 }
 
+/** Those of its addresses for which the farm makes resources. */
+export function ownAddresses(
+  farm: Pick<FarmConfig, 'listen' | 'ownAddresses'>,
+): readonly FarmListener[] {
+  return farm.ownAddresses === false ? [] : farmAddresses(farm);
+}
+
 /** For `mode: udp`: whether a back end counts as working if it does not refuse a datagram, because no check is configured. */
 export function isCheckedBySilence({ check }: Pick<FarmConfig, 'check'>): boolean {
-  return check.dns === undefined && check.http === undefined && check.port === undefined;
+  return (check.dns ?? checkedPath({ check }) ?? check.port) === undefined;
+}
+
+/** The path that the check asks for, by HTTP or HTTPS. */
+export function checkedPath({ check }: Pick<FarmConfig, 'check'>): string | undefined {
+  return check.http ?? check.https;
+}
+
+export function stickyPortOf({ stickyPort }: Pick<FarmConfig, 'stickyPort'>): number {
+  return stickyPort ?? farmSettings.stickyPort.default;
 }
 
 /** Names of the resources that a farm consists of. The clone of its balancers has the name of the farm. */
@@ -84,7 +100,7 @@ export function farmOf(
     const { name } = farm;
     if (resource === name) return { farm, part: 'farm' };
     if (resource === balancerName(name)) return { farm, part: 'balancer' };
-    if (farmAddresses(farm).some((item) => addressName(name, item) === resource)) {
+    if (ownAddresses(farm).some((item) => addressName(name, item) === resource)) {
       return { farm, part: 'address' };
     }
   }
@@ -105,6 +121,9 @@ export interface FarmPlace {
   readonly health: string;
   /** The back ends that are down, for the process that a reload starts. */
   readonly serverStates: string;
+  /** For `sticky: address`: the key and certificate of this balancer, and the certificates that it accepts. */
+  readonly tableKey: string;
+  readonly tableTrust: string;
   /** For `mode: udp`: the shell script that starts the balancer, the file that it follows, and its rules for nft. */
   readonly script: string;
   readonly plan: string;
@@ -123,6 +142,8 @@ export function farmPlace(farm: string): FarmPlace {
     main: `${socketDirectory}/main.sock`,
     health: `${socketDirectory}/health.sock`,
     serverStates: `${socketDirectory}/server-states`,
+    tableKey: `${directory}/balancer.pem`,
+    tableTrust: `${directory}/trusted.pem`,
     script: `${directory}/balancer.sh`,
     plan: `${directory}/balancer.json`,
     table: `${socketDirectory}/table.nft`,

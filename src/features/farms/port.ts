@@ -3,7 +3,7 @@ import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import type { Operation } from '../../model/operation.ts';
 import { journal } from '../../runtime/journal.ts';
 import type { FarmKeeper, FarmKeeperOptions } from './balancer/farm-keeper.ts';
-import { farmReports } from './node.ts';
+import { farmReports, tablePeers } from './node.ts';
 
 export const featurePort: FeaturePort = { open: farmPort };
 
@@ -20,6 +20,7 @@ function farmPort({ self, clusterId, state, ask }: PortAround): Port {
       farmReports(state())
         .find(({ name }) => name === farm)
         ?.balancers.find(({ node }) => node === self),
+    peers: (farm) => tablePeers(state(), farm, self),
     ask,
   });
 }

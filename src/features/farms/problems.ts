@@ -5,7 +5,7 @@ import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
 import { works } from '../../model/status.ts';
-import { type BackEnd, type BalancerStatus, NO_INSTANCE } from './model/farm-status.ts';
+import { type BackEnd, type BalancerStatus, NO_INSTANCE, NOT_SHARED } from './model/farm-status.ts';
 import { balancerName } from './model.ts';
 
 declare module '../../api/requests.ts' {
@@ -147,11 +147,12 @@ function ownProblems(
   { farm, node, trouble = [] }: BalancerStatus,
   isDown: boolean,
 ): readonly StatusProblem[] {
-  // The journal knows nothing about a service without instances.
-  const nextFor = (text: string): string =>
-    text.startsWith(NO_INSTANCE)
-      ? 'holdfast service list'
-      : `on ${node}: journalctl -u holdfast -e`;
+  const nextFor = (text: string): string => {
+    if (text.startsWith(NOT_SHARED)) return 'allow that port in the firewalls of the balancers';
+    // The journal knows nothing about a service without instances.
+    if (text.startsWith(NO_INSTANCE)) return 'holdfast service list';
+    return `on ${node}: journalctl -u holdfast -e`;
+  };
   return trouble.map((text) =>
     problem(
       isDown ? 'critical' : 'warning',

@@ -36,10 +36,11 @@ export const farms: Section<Balancers, Report, BalancerStatus> = {
           means: 'each with `address`, `state` and `reason`',
         },
         trouble: { listOf: shortText, optional: true },
+        certificate: { type: 'text', optional: true },
       },
       means: '`done`. Agents report their own balancers',
       text: ({ farm, node }) => `the balancer of the farm ${farm} on ${node}`,
-      write: (_state, { farm, node, backEnds, trouble }) => ({
+      write: (_state, { farm, node, backEnds, trouble, certificate }) => ({
         kind: 'append',
         command: {
           kind: 'report',
@@ -47,6 +48,7 @@ export const farms: Section<Balancers, Report, BalancerStatus> = {
           node,
           ...(backEnds === undefined ? {} : { backEnds: backEnds.slice(0, BACK_ENDS_MAX) }),
           ...(trouble === undefined ? {} : { trouble }),
+          ...(certificate === undefined ? {} : { certificate }),
         },
       }),
     }),

@@ -69,6 +69,21 @@ export async function createAuthority(
   return { certificatePem: certificate.toString('pem'), keyPem: await privatePem(keys) };
 }
 
+/** A key for both ends of TLS that no authority has signed: its peers must know the certificate itself. */
+export async function createSelfSigned(name: string): Promise<CertificateAndKey> {
+  const lib = await library();
+  const keys = await generateKeys();
+  const certificate = await lib.X509CertificateGenerator.createSelfSigned({
+    serialNumber: serialNumber(),
+    name: [{ CN: [name] }],
+    ...always,
+    signingAlgorithm,
+    keys,
+    extensions: [new lib.BasicConstraintsExtension(false, undefined, true)],
+  });
+  return { certificatePem: certificate.toString('pem'), keyPem: await privatePem(keys) };
+}
+
 export async function createRequest(node: NodeId): Promise<RequestAndKey> {
   const lib = await library();
   const keys = await generateKeys();

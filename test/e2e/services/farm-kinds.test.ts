@@ -17,7 +17,8 @@ function config(): string {
   const shop = farmConfig()
     .replace('sticky: cookie', `sticky: cookie\n    ${settings}`)
     .replace(/listen: .*/, listen);
-  return `${shop}  mail: { on: [alpha, beta], listen: ["10.77.0.103/24:2525"], to: web, mode: tcp, algorithm: hash }\n`;
+  const guest = `  guest: { on: [alpha, beta], listen: ["10.77.0.103:81"], to: web, own-addresses: false, check: { http: /, status: 200, timeout: 3s } }\n`;
+  return `${shop}${guest}  mail: { on: [alpha, beta], listen: ["10.77.0.103/24:2525"], to: web, mode: tcp, algorithm: hash }\n`;
 }
 
 describe('farms with TLS, a page and connections that are passed on', { timeout: 120_000 }, () => {
@@ -40,6 +41,7 @@ describe('farms with TLS, a page and connections that are passed on', { timeout:
   it('serve their clients', async () => {
     await expect.poll(() => ask('https://10.77.0.102/')).toMatch(/^\w+:8080 200$/);
     await expect.poll(() => ask('http://10.77.0.103:2525/')).toMatch(/^\w+:8080 200$/);
+    await expect.poll(() => ask('http://10.77.0.103:81/')).toMatch(/^\w+:8080 200$/);
     expect(await ask('http://10.77.0.101/x')).toBe('308 https://10.77.0.101/x');
   });
 

@@ -105,7 +105,7 @@ rules: [{ never: { resource: shop-192.0.2.101, node: bravo } }]
       "5 farms.shop.listen.0: '192.0.2.101/24' is no IP address with a port (such as 192.0.2.101/24:80 or [2001:db8::101]/64:80)",
       '6 farms.shop.to.0: 192.0.2.11 needs its port (such as 192.0.2.11:8080)',
       "6 farms.shop.to.1: 'web1.example:8080' has a host name, which balancers do not look up (such as 192.0.2.11:8080 or [2001:db8::11]:8080)",
-      '8 farms.shop.sticky: needs `mode: http` (`algorithm: hash` works for `mode: tcp`)',
+      '8 farms.shop.sticky: needs `mode: http` (`sticky: address` works for `mode: tcp`)',
       '9 farms.shop.tls: no address of `listen` has the port 443 (add it with the port 443 to `listen`, or set `tls: { port: … }`)',
       '9 farms.shop.tls.certificate: must be the absolute path of a file (letters, digits and `.,@%+=:~/-`)',
     ]);
@@ -113,6 +113,31 @@ rules: [{ never: { resource: shop-192.0.2.101, node: bravo } }]
       "2 farms.shop: needs the key 'on'",
       "2 farms.shop: needs the key 'listen'",
     ]);
+  });
+
+  test('settings of the table and of the check need what they are for', () => {
+    const farm = (name: string, host: number, settings: string): string =>
+      `  ${name}: { on: [alpha], listen: ["192.0.2.${host}:80"], to: web, ${settings} }\n`;
+    const farms = [
+      farm('a', 1, 'sticky: address, check: { http: /, https: / }'),
+      farm('b', 2, 'sticky: address, check: { https: /, status: ok }'),
+      farm('c', 3, 'sticky-for: 1h, check: { status: 200 }'),
+      farm('d', 4, 'sticky: address, sticky-port: 7420, mode: udp'),
+    ];
+    expect(faults(`farms:\n${farms.join('')}`)).toEqual([
+      '3 farms.a.check.https: cannot be combined with `http` (remove one of them)',
+      '4 farms.b.sticky: the farm a uses the port 7410 too (set `sticky-port: 7421`)',
+      '4 farms.b.check.status: must be statuses of HTTP (such as 200, or "200-299, 401")',
+      '5 farms.c.sticky-for: needs `sticky: address`',
+      '5 farms.c.check.status: has no effect without `http` or `https`',
+      '6 farms.d.sticky: needs `mode: http` or `mode: tcp` (`algorithm: hash` works for `mode: udp`)',
+    ]);
+  });
+
+  test('`sticky: address` is refused until all nodes know it', () => {
+    const text = `cluster: demo\n${shop}    sticky: address\n`;
+    expect(readForCluster(text, { level: 15 }).kind).not.toBe('valid');
+    expect(readForCluster(text, { level: 16 }).kind).toBe('valid');
   });
 
   test('its parts cannot be changed as if they were written by hand', () => {
@@ -130,8 +155,19 @@ groups: { site: { members: [own, shop-192.0.2.102] } }
   test('two farms cannot have the same address', () => {
     const second = shop.replace('farms:\n  shop', '  mail').replaceAll(':80,', ':25,');
     expect(faults(shop + second)).toEqual([
-      '9 farms.mail.listen: 192.0.2.101 is an address of the farm shop',
-      '9 farms.mail.listen: 192.0.2.102 is an address of the farm shop',
+      '9 farms.mail.listen: 192.0.2.101 is an address of the farm shop (to share it, set `own-addresses: false`)',
+      '9 farms.mail.listen: 192.0.2.102 is an address of the farm shop (to share it, set `own-addresses: false`)',
+    ]);
+  });
+
+  test('a farm without addresses of its own shares them, but no port', () => {
+    const guest = (settings: string): string =>
+      `${shop}  more: { on: [alpha], to: web, own-addresses: false, ${settings} }\n`;
+    const names = configOf(guest('listen: ["192.0.2.101:25"]')).resources.map(({ id }) => id);
+    expect(names.filter((id) => id.startsWith('more'))).toEqual(['more']);
+    expect(configOf(guest('listen: ["192.0.2.101:80"], mode: udp')).farms).toHaveLength(2);
+    expect(faults(guest('listen: ["192.0.2.101:80"]'))).toEqual([
+      '7 farms.more.listen: the farm shop listens at TCP port 80 of 192.0.2.101 too',
     ]);
   });
 

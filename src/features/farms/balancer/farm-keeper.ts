@@ -1,9 +1,11 @@
 import { rmSync } from 'node:fs';
+import { canonicalJson } from '../../../base/canonical-json.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Catalog } from '../../services/model/catalog.ts';
 import { NO_STATES } from '../core/balancer-view.ts';
 import { type ReportRequest, ReportSchedule } from '../core/report-schedule.ts';
+import type { TablePeers } from '../core/shared-table.ts';
 import type { BalancerStatus } from '../model/farm-status.ts';
 import { balancerName, type FarmConfig, farmPlace } from '../model.ts';
 import { saveStates } from './balancer-effects.ts';
@@ -19,6 +21,8 @@ export interface FarmKeeperOptions {
   readonly catalog: () => Promise<Catalog | undefined>;
   /** The last report of this node that the cluster has. */
   readonly reported: (farm: string) => BalancerStatus | undefined;
+  /** Undefined: the farm has no table of clients. */
+  readonly peers: (farm: FarmConfig) => TablePeers | undefined;
   /** Puts a report of this node into the log. */
   readonly ask: (request: ReportRequest) => Promise<unknown>;
 }
@@ -32,6 +36,8 @@ export class FarmKeeper {
   readonly #runners = new Map<string, Runner>();
   readonly #reports = new ReportSchedule();
   #looks = 0;
+  /** The peers of all farms at the last look. They change without the configuration. */
+  #peers: string | undefined;
 
   constructor(options: FarmKeeperOptions) {
     this.#options = options;
@@ -53,7 +59,9 @@ export class FarmKeeper {
   /** Call it every second. */
   look(): void {
     this.#looks += 1;
-    if (this.#looks % FILES_EVERY_LOOKS === 0) this.changed();
+    const peers = canonicalJson(this.#farms().flatMap((farm) => this.#options.peers(farm) ?? []));
+    if (this.#looks % FILES_EVERY_LOOKS === 0 || peers !== this.#peers) this.changed();
+    this.#peers = peers;
     for (const [farm, runner] of this.#runners) this.#report(farm, runner);
   }
 
@@ -85,7 +93,8 @@ export class FarmKeeper {
     this.#runners.set(farm.name, runner);
     const catalog = await this.#options.catalog();
     // It may have been removed meanwhile.
-    if (this.#runners.get(farm.name) === runner) await runner.follow({ ...around, farm, catalog });
+    if (this.#runners.get(farm.name) !== runner) return;
+    await runner.follow({ ...around, farm, catalog, peers: this.#options.peers(farm) });
   }
 
   #report(farm: string, runner: Runner): void {

@@ -17,6 +17,7 @@ import {
   type RunnerStatus,
   SILENT_LOOKS,
 } from './runner.ts';
+import { TableSharing } from './table-sharing.ts';
 
 /** Certificates may change, and what HAProxy refused may work now. */
 const FILES_EVERY_MS = 10_000;
@@ -24,6 +25,7 @@ const FILES_EVERY_MS = 10_000;
 /** HAProxy for one farm on this node: first its file, then the process that has read it. */
 export class HaproxyRunner implements Runner {
   readonly #place: FarmPlace;
+  readonly #sharing: TableSharing;
   readonly #clock = new AlarmClock();
   readonly #controller = new FarmController();
   readonly #driver: Driver<FarmInput, FarmEffect>;
@@ -46,6 +48,7 @@ export class HaproxyRunner implements Runner {
 
   constructor({ name }: Pick<FarmConfig, 'name'>) {
     this.#place = farmPlace(name);
+    this.#sharing = new TableSharing(this.#place);
     const text = readBalancerFile(this.#place);
     const former = text === undefined ? undefined : readFileText(text);
     this.#settings = former?.settings;
@@ -77,14 +80,17 @@ export class HaproxyRunner implements Runner {
     this.#silentLooks = backEnds === undefined ? this.#silentLooks + 1 : 0;
     const isSilent = this.#silentLooks >= SILENT_LOOKS;
     if (this.#needs === undefined || (backEnds === undefined && !isSilent)) return undefined;
+    if (this.#needs.peers !== undefined && !this.#sharing.isPrepared) return undefined;
     const trouble = this.#trouble(this.#needs);
+    const certificate = this.#needs.peers && this.#sharing.certificate;
     return {
       ...(backEnds === undefined ? {} : { backEnds }),
       ...(trouble.length === 0 ? {} : { trouble }),
+      ...(certificate === undefined ? {} : { certificate }),
     };
   }
 
-  #trouble({ farm, catalog }: FarmNeeds): readonly string[] {
+  #trouble({ farm, catalog, peers }: FarmNeeds): readonly string[] {
     const isEmpty = catalog !== undefined && wantedServers(farm, catalog).length === 0;
     return [
       ...(this.#refused === undefined
@@ -94,6 +100,7 @@ export class HaproxyRunner implements Runner {
         ? ['HAProxy cannot use the new configuration: see its log']
         : []),
       ...(isEmpty ? [emptyText(farm, this.#servers.length > 0)] : []),
+      ...(peers === undefined ? [] : this.#sharing.trouble(farm, peers)),
     ];
   }
 
@@ -131,7 +138,10 @@ export class HaproxyRunner implements Runner {
       this.#filesAt = now;
       this.#digest = await filesDigest(needs.farm);
     }
-    return settingsText(needs.farm, { ...needs, filesDigest: this.#digest });
+    const { farm, peers } = needs;
+    const isShared = peers !== undefined && (await this.#sharing.prepare(farm, peers));
+    const around = { ...needs, filesDigest: this.#digest, peers: isShared ? peers : undefined };
+    return settingsText(farm, around);
   }
 
   async #write(fresh: string, servers: readonly FarmServer[], farm: FarmConfig): Promise<void> {

@@ -1,5 +1,6 @@
 import { listText } from '../../../model/reason-text.ts';
 import type { Catalog } from '../../services/model/catalog.ts';
+import type { TablePeers } from '../core/shared-table.ts';
 import { type BalancerStatus, NO_INSTANCE } from '../model/farm-status.ts';
 import type { FarmConfig } from '../model.ts';
 
@@ -10,9 +11,11 @@ export interface FarmNeeds {
   readonly catalog: Catalog | undefined;
   readonly cluster: string;
   readonly clusterId: string;
+  /** Undefined: the farm has no table of clients. */
+  readonly peers?: TablePeers | undefined;
 }
 
-export type RunnerStatus = Pick<BalancerStatus, 'backEnds' | 'trouble'>;
+export type RunnerStatus = Pick<BalancerStatus, 'backEnds' | 'trouble' | 'certificate'>;
 
 /** The balancer of one farm on this node, as the agent sees it: HAProxy, or that for UDP. */
 export interface Runner {

@@ -78,7 +78,10 @@ export function farmNoteLines({ name, addresses, balancers }: FarmView): readonl
   const troubles = balancers.flatMap(({ node, trouble = [] }) =>
     trouble.map((text) => `${node}: ${text}`),
   );
-  return [`farm ${name}: ${where.join(', ')}`, ...troubles].map((line) => safeText(line));
+  return [
+    `farm ${name}: ${where.join(', ') || 'the cluster sets none of its addresses'}`,
+    ...troubles,
+  ].map((line) => safeText(line));
 }
 
 const moods: Readonly<Record<BackEndState, Cell['mood']>> = {

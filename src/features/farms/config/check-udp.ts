@@ -3,7 +3,7 @@ import type { NewerValue } from '../../../model/config-file/feature-config.ts';
 import { entriesOf, fieldOf } from '../../../model/config-file/fields.ts';
 import type { Place } from '../../../model/config-file/findings.ts';
 import { isIpv4, isLoopback } from '../../../model/ip-address.ts';
-import { type FarmConfig, farmAddresses } from '../model.ts';
+import { checkedPath, type FarmConfig, farmAddresses } from '../model.ts';
 
 const UDP_LEVEL = 12;
 
@@ -34,8 +34,8 @@ export function checkUdp(farm: FarmConfig, place: Place): void {
 function checkDns(name: string, { check }: FarmConfig, place: Place): void {
   if (name.length > 253 || !/^(?:\.|[\w-]{1,63}(?:\.[\w-]{1,63})*\.?)$/.test(name)) {
     place.add('must be a domain such as example.org');
-  } else if (check.http !== undefined || check.port !== undefined) {
-    place.addKey('cannot be combined with `http` or `port`', 'remove one of them');
+  } else if (checkedPath({ check }) !== undefined || check.port !== undefined) {
+    place.addKey('cannot be combined with `http`, `https` or `port`', 'remove one of them');
   }
 }
 

@@ -6,9 +6,9 @@ import {
   addressName,
   balancerName,
   type FarmConfig,
-  farmAddresses,
   farmPlace,
   farmRuleId,
+  ownAddresses,
 } from '../model.ts';
 
 /** The score is so high that two addresses are on one node only when no other is left. */
@@ -27,13 +27,14 @@ export interface FarmParts {
 }
 
 export function farmParts(farm: FarmConfig): FarmParts {
-  const { name, on, stopped, managed, maintenance } = farm;
+  const { name, on, stopped, managed, maintenance, overlap } = farm;
   const { file, main, health, script } = farmPlace(name);
   const switches = {
     ...(managed === false ? { managed } : {}),
     ...(maintenance === true ? { maintenance } : {}),
+    ...(overlap === 'allowed' ? { overlap } : {}),
   };
-  const addresses = farmAddresses(farm).map((listener) => ({
+  const addresses = ownAddresses(farm).map((listener) => ({
     id: addressName(name, listener),
     ip: listener.address,
   }));

@@ -15,6 +15,15 @@ export const farmSettings = {
     means:
       'floating addresses for clients, each with its port: `192.0.2.101/24:80`, `[2001:db8::101]/64:80`',
   },
+  ownAddresses: {
+    key: 'own-addresses',
+    type: 'flag',
+    default: true,
+    omitted: true,
+    since: 16,
+    means:
+      '`false`: the farm only listens, and [other resources set its addresses](farms.md#several-farms-on-one-address)',
+  },
   to: {
     type: 'list',
     required: true,
@@ -45,10 +54,27 @@ export const farmSettings = {
       'how a back end is chosen: the one with the fewest connections, in turn, by chance, the first one that is not full, or always the same one for the address of a client. With `mode: udp`, `leastconn` means in turn',
   },
   sticky: {
-    choice: ['cookie'] as readonly ['cookie'],
+    choice: ['cookie', 'address'],
     otherwise: 'off',
     means:
-      '`cookie`: a browser stays with its back end, also when another balancer takes over. For `mode: tcp` use `algorithm: hash`',
+      'a client stays with its back end, also when another balancer takes over. `cookie`: for browsers. `address`: by its IP address, also with `mode: tcp`',
+  },
+  stickyMs: {
+    key: 'sticky-for',
+    duration: ['1s', '7d'],
+    default: '30min',
+    omitted: true,
+    since: 16,
+    means: 'for `sticky: address`: how long a client is remembered after its last new connection',
+  },
+  stickyPort: {
+    key: 'sticky-port',
+    integer: [1, 65_535],
+    default: 7410,
+    omitted: true,
+    since: 16,
+    means:
+      'for `sticky: address`: TCP port on the first link of the nodes at which the balancers share their clients',
   },
   check: {
     map: {
@@ -58,9 +84,20 @@ export const farmSettings = {
         means:
           'path such as `/health`, which must answer an HTTP request with a status of 200 to 399',
       },
+      https: {
+        type: 'text',
+        since: 16,
+        means: 'the same with TLS. Each certificate is accepted',
+      },
+      status: {
+        type: 'word',
+        otherwise: '200-399',
+        since: 16,
+        means: 'the statuses that count as success: `200`, `"200-299, 401"`',
+      },
       host: {
         type: 'text',
-        means: 'host name in that request, for back ends that need one',
+        means: 'host name in that request and for TLS, for back ends that need one',
       },
       port: {
         integer: [1, 65_535],
@@ -73,6 +110,18 @@ export const farmSettings = {
         since: 12,
         means:
           'for `mode: udp`: a domain such as `example.org`, for which they must answer a question without SERVFAIL or REFUSED',
+      },
+      smtp: {
+        type: 'text',
+        since: 16,
+        means: 'for mail servers: the host name in a `HELO` that they must accept',
+      },
+      timeoutMs: {
+        key: 'timeout',
+        duration: ['10ms', '10min'],
+        otherwise: '`every`; `timeout.connect` for `mode: udp`',
+        since: 16,
+        means: 'time for the answer to a check',
       },
       everyMs: {
         key: 'every',
@@ -106,7 +155,7 @@ export const farmSettings = {
     type: 'list',
     default: [],
     means:
-      'addresses of back ends that get no new clients. Clients with a cookie and open connections stay (`holdfast farm drain`)',
+      'addresses of back ends that get no new clients. Sticky clients and open connections stay (`holdfast farm drain`)',
   },
   drainMs: {
     key: 'drain',
@@ -175,6 +224,14 @@ export const farmSettings = {
     integer: [1, 1_000_000],
     default: 20_000,
     means: 'connections of clients to one balancer; further ones wait',
+  },
+  overlap: {
+    choice: ['allowed', 'never'],
+    default: 'never',
+    omitted: true,
+    since: 16,
+    means:
+      '`allowed`: two nodes may have its addresses for a moment, so [one node of a pair](two-nodes.md#stateless-services) continues alone',
   },
   stopped: { type: 'flag', default: false, omitted: true, means: '`true`: it does not run' },
   managed: {

@@ -1,8 +1,12 @@
 import { textHash } from '../../../base/text-hash.ts';
 import { readAddressPort } from '../../../model/address-port.ts';
 import { durationText } from '../../../model/duration.ts';
+import { readStatuses } from '../../../model/health/health-form.ts';
 import { isName } from '../../../model/ids.ts';
-import { type FarmConfig, farmPlace, readListener } from '../model.ts';
+import { usualValues } from '../../../model/settings/setting.ts';
+import { farmSettings } from '../config/settings.ts';
+import { checkedPath, type FarmConfig, farmPlace, readListener } from '../model.ts';
+import { peersLines, type TablePeers, tableLine } from './shared-table.ts';
 import { type FarmServer, serverName } from './wanted-servers.ts';
 
 /** What a balancer must know in addition to the configuration of its farm. */
@@ -11,6 +15,8 @@ export interface FarmSurroundings {
   readonly clusterId: string;
   /** Changes with the certificates and the page: the name of the directory with their copies. */
   readonly filesDigest: string;
+  /** Undefined: the balancer shares no table. */
+  readonly peers?: TablePeers | undefined;
 }
 
 /** A back end stands below this line in each section that uses it. Everything else needs a reload. */
@@ -29,6 +35,7 @@ export function copyPath(copies: string, filesDigest: string, of: 'certificate' 
 export function settingsText(farm: FarmConfig, around: FarmSurroundings): string {
   const { name } = farm;
   const body = [
+    ...(around.peers === undefined ? [] : peersLines(farm, around.peers)),
     ...defaultsLines(farm),
     ...frontendLines(farm, around),
     ...backendLines(farm, around),
@@ -46,7 +53,7 @@ export function settingsText(farm: FarmConfig, around: FarmSurroundings): string
 
 function globalLines(
   { name, connections }: FarmConfig,
-  { cluster }: FarmSurroundings,
+  { cluster, peers }: FarmSurroundings,
   version: string,
 ): readonly string[] {
   const { admin, file, serverStates } = farmPlace(name);
@@ -64,6 +71,7 @@ function globalLines(
     '    no strict-limits',
     `    stats socket ${admin} mode 600 level admin expose-fd listeners`,
     `    server-state-file ${serverStates}`,
+    ...(peers === undefined ? [] : [`    localpeer ${peers.own.node}`]),
     '',
   ];
 }
@@ -144,7 +152,8 @@ function redirectLine(port: number): string {
  * it was made for this case.
  */
 function hasUnchecked({ check, fallback, page, mode }: FarmConfig): boolean {
-  return mode === 'http' && check.http !== undefined && fallback.length === 0 && page === undefined;
+  const hasPath = checkedPath({ check }) !== undefined;
+  return mode === 'http' && hasPath && fallback.length === 0 && page === undefined;
 }
 
 function uncheckedName(farm: string): string {
@@ -153,21 +162,25 @@ function uncheckedName(farm: string): string {
 
 function backendLines(
   farm: FarmConfig,
-  { clusterId, filesDigest }: FarmSurroundings,
+  { clusterId, filesDigest, peers }: FarmSurroundings,
 ): readonly string[] {
-  const { name, check, page, fallback } = farm;
-  const { http: path, host, port, everyMs, fall, rise } = check;
+  const { name, check, page, fallback, sticky } = farm;
+  const { https, host, port, everyMs, fall, rise } = check;
   const proxy = farm.clientAddress === 'proxy-protocol' ? ' send-proxy-v2' : '';
   const fast = time(Math.min(everyMs, 200));
-  const request = `meth GET uri ${escaped(path ?? '')}${host === undefined ? '' : ` ver HTTP/1.1 hdr Host ${host}`}`;
-  const shared = [...balanceLines(farm), ...cookieLines(farm, clusterId)];
+  const serverNameOption = host === undefined ? '' : ` check-sni ${host.split(':')[0]}`;
+  const secure = https === undefined ? '' : ` check-ssl verify none${serverNameOption}`;
+  const { stickyMs = 0 } = { ...usualValues(farmSettings), ...farm };
+  const shared = [...balanceLines(farm), ...stickyLines(farm, clusterId)];
   const watched =
-    `check${port === undefined ? '' : ` port ${port}`} inter ${time(everyMs)} fastinter ${fast} fall ${fall} rise ${rise} ` +
+    `check${port === undefined ? '' : ` port ${port}`}${secure} inter ${time(everyMs)} fastinter ${fast} fall ${fall} rise ${rise} ` +
     `observe layer4 error-limit 1 on-error mark-down${proxy}`;
   return [
     `backend ${name}`,
+    ...(sticky === 'address' ? [tableLine(time(stickyMs), peers !== undefined)] : []),
     ...shared,
-    ...(path === undefined ? [] : ['    option httpchk', `    http-check send ${request}`]),
+    ...requestLines(farm),
+    ...(check.timeoutMs === undefined ? [] : [`    timeout check ${time(check.timeoutMs)}`]),
     ...(page === undefined
       ? []
       : [
@@ -180,7 +193,9 @@ function backendLines(
       const address = readAddressPort(text);
       return address === undefined
         ? []
-        : [`    server ${FALLBACK}${i + 1} ${serverName(address)} backup`];
+        : [
+            `    server ${FALLBACK}${i + 1} ${serverName(address)} backup${sticky === 'address' ? ' non-stick' : ''}`,
+          ];
     }),
     MARK.trimEnd(),
     ...(hasUnchecked(farm)
@@ -195,6 +210,20 @@ function backendLines(
   ];
 }
 
+function requestLines({ check }: FarmConfig): readonly string[] {
+  const path = checkedPath({ check });
+  const { host, status, smtp } = check;
+  if (path === undefined) return smtp === undefined ? [] : [`    option smtpchk HELO ${smtp}`];
+  const ranges = (status === undefined ? undefined : readStatuses(status))?.map(
+    ([first, last]) => `${first}-${last}`,
+  );
+  return [
+    '    option httpchk',
+    `    http-check send meth GET uri ${escaped(path)}${host === undefined ? '' : ` ver HTTP/1.1 hdr Host ${host}`}`,
+    ...(ranges === undefined ? [] : [`    http-check expect status ${ranges.join()}`]),
+  ];
+}
+
 function balanceLines({ algorithm }: FarmConfig): readonly string[] {
   // Only with consistent hashes can back ends be added while HAProxy runs.
   return algorithm === 'hash'
@@ -202,9 +231,10 @@ function balanceLines({ algorithm }: FarmConfig): readonly string[] {
     : [`    balance ${algorithm}`];
 }
 
-/** The cookie is made of address, port and key, so each balancer finds the same back end by it. */
-function cookieLines({ name, sticky, tls }: FarmConfig, clusterId: string): readonly string[] {
-  if (sticky !== 'cookie') return [];
+/** A cookie is made of address, port and key, and the table has the name of the back end: both are the same on each balancer. */
+function stickyLines({ name, sticky, tls }: FarmConfig, clusterId: string): readonly string[] {
+  if (sticky === undefined) return [];
+  if (sticky === 'address') return [`    stick on src table ${name}`];
   const secure = tls?.redirect === true ? ' secure' : '';
   return [
     `    cookie SRV insert indirect nocache httponly${secure} dynamic`,

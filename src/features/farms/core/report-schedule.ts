@@ -36,6 +36,7 @@ export class ReportSchedule {
 }
 
 /** Only changes of a state enter the log, and no reasons that only read differently. */
-function stateText({ backEnds, trouble }: Pick<Report, 'backEnds' | 'trouble'>): string {
-  return canonicalJson([backEnds?.map(({ address, state }) => `${address} ${state}`), trouble]);
+function stateText({ backEnds, trouble, certificate }: Partial<Report>): string {
+  const states = backEnds?.map(({ address, state }) => `${address} ${state}`);
+  return canonicalJson([states, trouble, certificate]);
 }

@@ -20,6 +20,9 @@ export interface BackEnd {
 /** The beginning of the `trouble` of a balancer whose services have no working instance. */
 export const NO_INSTANCE = 'no instance of';
 
+/** The same for one that has no connection to other balancers of a farm with `sticky: address`. */
+export const NOT_SHARED = 'its clients may get other back ends after a takeover by';
+
 /** A balancer of a farm, as its node has last reported. */
 export interface BalancerStatus {
   readonly farm: string;
@@ -28,5 +31,7 @@ export interface BalancerStatus {
   readonly backEnds?: readonly BackEnd[];
   /** Why its settings are not those of the configuration, and similar problems. */
   readonly trouble?: readonly string[];
+  /** For `sticky: address`: the certificate by which the other balancers know it. Since feature level 16. */
+  readonly certificate?: string;
   readonly sinceMs: number;
 }

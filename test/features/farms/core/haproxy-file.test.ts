@@ -31,6 +31,24 @@ describe("HAProxy's file", () => {
     expectGolden(import.meta.dirname, 'tcp', whole(tcp));
   });
 
+  test('shares the table with the balancers whose certificates it has', () => {
+    const others = [
+      { node: 'bravo', host: '2001:db8::2', certificate: 'of bravo', runs: true },
+      { node: 'charlie', host: '192.0.2.3', certificate: undefined, runs: false },
+    ];
+    const peers = { own: { node: 'alpha', host: '192.0.2.1' }, others };
+    const check = 'check: { https: /readyz, host: api.example, status: "200, 401" }';
+    const farm = sampleFarm(
+      'sticky: address',
+      'sticky-for: 2h',
+      'fallback: [192.0.2.99:80]',
+      check,
+    );
+    const settings = settingsText(farm, { ...around, peers });
+    expectGolden(import.meta.dirname, 'shared', fileText(settings, servers));
+    expect(readFileText(fileText(settings, servers))).toEqual({ settings, servers });
+  });
+
   test('is read again by the next run of the agent', () => {
     const settings = settingsText(sampleFarm('check: { http: / }'), around);
     expect(readFileText(fileText(settings, servers))).toEqual({ settings, servers });

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { endText } from '../../../../base/program-end.ts';
 import type { AddressPort } from '../../../../model/address-port.ts';
+import { readStatuses } from '../../../../model/health/health-form.ts';
 import type { Finding, Question } from '../../../../model/health/question.ts';
 import { isIpv4 } from '../../../../model/ip-address.ts';
 import { ask } from '../../../../runtime/checks/ask.ts';
@@ -24,7 +25,8 @@ export async function checkBackEnd(target: AddressPort, plan: UdpPlan): Promise<
     const obstacle = forwardingObstacle(target.address);
     if (obstacle !== undefined) return obstacle;
     const question = questionOf(target, plan);
-    if (question === undefined) return await askPort(target, plan.connectMs);
+    if (question === undefined)
+      return await askPort(target, plan.check.timeoutMs ?? plan.connectMs);
     return failureOf(await ask(question), question.kind === 'dns');
   } catch (error) {
     return (error as Error).message;
@@ -32,19 +34,25 @@ export async function checkBackEnd(target: AddressPort, plan: UdpPlan): Promise<
 }
 
 /** Undefined: the farm has no check. */
-function questionOf(
-  target: AddressPort,
-  { check, connectMs: timeoutMs }: UdpPlan,
-): Question | undefined {
-  const { dns, http, host, port } = check;
+function questionOf(target: AddressPort, { check, connectMs }: UdpPlan): Question | undefined {
+  const { dns, http, https, status, host, port, timeoutMs = connectMs } = check;
   if (dns !== undefined) {
     const to = { host: target.address, port: target.port };
     // A server that works may well say that the name does not exist.
     return { kind: 'dns', to, name: dns, type: 'SOA', needs: 'verdict', timeoutMs };
   }
   const to = { host: target.address, port: port ?? target.port };
-  if (http === undefined) return port === undefined ? undefined : { kind: 'port', to, timeoutMs };
-  return { kind: 'http', to, path: http, headers: host === undefined ? {} : { host }, timeoutMs };
+  const path = http ?? https;
+  if (path === undefined) return port === undefined ? undefined : { kind: 'port', to, timeoutMs };
+  return {
+    kind: 'http',
+    to,
+    path,
+    headers: host === undefined ? {} : { host },
+    tls: https === undefined ? undefined : { name: host?.split(':')[0], trusts: 'anything' },
+    statuses: status === undefined ? undefined : readStatuses(status),
+    timeoutMs,
+  };
 }
 
 /** `isServicePort`: the port of the clients was asked, so a refusal is certain. */
