@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { placeSite } from '../bench/bench-cluster.ts';
 import { gapAfter } from '../lab/observation.ts';
+import { openPorts } from '../lab/open-ports.ts';
 import { floatingIp, TestCluster, webConfig } from './cluster.ts';
 
 /** Detection, a plan and the starts, with room for a busy machine; figures go to the bench. */
@@ -22,6 +23,11 @@ afterAll(async () => {
 });
 
 describe('two nodes without a witness', () => {
+  it('listen only at port 7400, beside their service', async () => {
+    const ports = new Set((await Promise.all(cluster.lab.hosts.map(openPorts))).flat());
+    expect(ports).toEqual(new Set(['tcp 7400', 'udp 7400', 'tcp 80']));
+  });
+
   it('serve clients while the only voter is off, and when it returns', async () => {
     const voter = await cluster.leader();
     await placeSite(cluster, true);

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { CommandResult } from '../lab/command.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
+import { openPorts } from '../lab/open-ports.ts';
 import { floatingIp, holdfast, TestPackages, until } from './machine-cluster.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -108,6 +109,7 @@ test('README: two machines get a web server with a floating IP, which survives t
   const [, yaml = ''] = /^```yaml\n(.*?)^```$/ms.exec(section) ?? [];
   expect(yaml.trimEnd().split('\n').length).toBeLessThanOrEqual(15);
   writeFileSync(join(directory, 'site.yaml'), yaml.replace(/192\.0\.2\.\d+/, floatingIp));
+  const before = (await Promise.all(lab.hosts.map(openPorts))).flat();
   const { stdout, exitCode } = await create('--accept-new-host-keys');
   expect(stdout).toContain('alpha: installed nginx');
   expect(stdout).toMatch(/^cluster shop is ready: 2 nodes\neither node may fail: .*$/m);
@@ -125,4 +127,9 @@ test('README: two machines get a web server with a floating IP, which survives t
     await host.powerOn();
   }
   expect(await holdfast(lab.host('alpha'), 'status')).toMatch(/^shop: /);
+  for (const host of lab.hosts) {
+    const added = async (): Promise<readonly string[]> =>
+      (await openPorts(host)).filter((port) => !before.includes(port));
+    await expect.poll(added, { timeout: 60_000 }).toEqual(['tcp 7400', 'tcp 80', 'udp 7400']);
+  }
 });

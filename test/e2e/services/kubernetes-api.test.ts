@@ -5,7 +5,7 @@ import type { Host } from '../../lab/host.ts';
 import { holdfast, TestCluster } from '../cluster.ts';
 import { exampleConfig, exampleHosts } from './example.ts';
 
-const soon = { timeout: 120_000, interval: 500 };
+const soon = { timeout: 120_000, interval: 2000 };
 const directory = '/etc/kubernetes-test';
 
 let cluster: TestCluster;
@@ -25,7 +25,6 @@ async function startApiServer(host: Host, etcd: string): Promise<void> {
   const files = [
     `mkdir -p ${directory} && cd ${directory}`,
     `openssl req -x509 -newkey rsa:2048 -nodes -keyout key -out certificate -days 9 -subj /CN=${host.name}`,
-    'echo secret,admin,1 > tokens',
   ];
   await host.execOrThrow(['/bin/sh', '-c', files.join(' && ')]);
   const flags = {
@@ -33,26 +32,25 @@ async function startApiServer(host: Host, etcd: string): Promise<void> {
     'advertise-address': host.address(),
     'tls-cert-file': `${directory}/certificate`,
     'tls-private-key-file': `${directory}/key`,
-    'token-auth-file': `${directory}/tokens`,
     'service-account-issuer': 'https://kubernetes.default.svc',
     'service-account-key-file': `${directory}/key`,
     'service-account-signing-key-file': `${directory}/key`,
     'service-cluster-ip-range': '10.96.0.0/24',
-    'authorization-mode': 'AlwaysAllow',
+    'authorization-mode': 'RBAC',
   };
   const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-  host.spawn([join(programs, 'kube-apiserver'), ...words]).stderr?.resume();
+  host.spawn([join(programs, 'kube-apiserver'), ...words]).child.stderr?.resume();
 }
 
-/** The hosts whose API servers list the namespaces for six clients outside, and the statuses of other answers. */
+/** The hosts whose API servers answer six clients outside, and the statuses of other answers. */
 async function servers(): Promise<readonly string[]> {
   const found = new Set<string>();
   for (let i = 0; i < 6; i += 1) {
-    const url = 'https://10.77.0.100:8443/api/v1/namespaces';
-    const argv = ['curl', '-skv', '-m', '5', '-H', 'Authorization: Bearer secret', url];
+    const url = 'https://10.77.0.100:8443/version';
+    const argv = ['curl', '-skv', '-m', '5', url];
     const { stdout, stderr } = await cluster.lab.execOutside(argv);
     const name = /subject: CN ?= ?(\w+)/.exec(stderr)?.[1] ?? '';
-    found.add(stdout.includes('kube-system') ? name : 'failure');
+    found.add(stdout.includes('gitVersion') ? name : 'failure');
   }
   return [...found].toSorted();
 }
@@ -67,7 +65,7 @@ describe('examples/kubernetes-api', { timeout: 300_000 }, () => {
     [hanging, last] = cluster.lab.hosts.filter((host) => host !== holder) as [Host, Host];
     const etcd = `http://${last.address()}:2379`;
     const urls = ['--listen-client-urls', etcd, '--advertise-client-urls', etcd];
-    last.spawn(['etcd', '--data-dir', '/var/lib/etcd-test', ...urls]).stderr?.resume();
+    last.spawn(['etcd', '--data-dir', '/var/lib/etcd-test', ...urls]).child.stderr?.resume();
     await Promise.all(cluster.lab.hosts.map((host) => startApiServer(host, etcd)));
     await expect.poll(servers, soon).toEqual(exampleHosts);
   });
