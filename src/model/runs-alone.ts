@@ -7,6 +7,9 @@ import { primitiveById } from './resources.ts';
 import { mayOverlap } from './takeover-needs.ts';
 import { ADDRESS_RULES_LEVEL, warmGroupOf } from './warm-standby.ts';
 
+/** From this feature level on, `overlap: allowed` also counts for the copies of a clone. */
+const COPIES_ALONE_LEVEL = 16;
+
 /**
  * Whether the node of a pair that has no vote may start an instance while the other one is silent.
  * `settings`: those of its resource, for callers that have them already.
@@ -20,7 +23,10 @@ export function mayRunAlone(
   if (level >= ADDRESS_RULES_LEVEL && isCheckCopy(instance, config)) return true;
   // An address of a warm standby is of no use without its servers.
   const isCovered =
-    isExclusive(instance) || warmGroupOf(config, primitiveOf(instance)) !== undefined;
+    isExclusive(instance) ||
+    warmGroupOf(config, primitiveOf(instance)) !== undefined ||
+    (level >= COPIES_ALONE_LEVEL &&
+      !isBound(instance, cloneShapeOf(config, primitiveOf(instance))));
   return isCovered && mayOverlap(settings, level);
 }
 
