@@ -1,3 +1,4 @@
 // The kinds of resources that features add: one `ResourceKind` each.
 
 export { resourceKind as containers } from './containers/kind.ts';
+export { resourceKind as notify } from './notify/kind.ts';

@@ -55,6 +55,8 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/farms/balancer/file-copies.ts': 9,
   'src/features/farms/balancer/table-sharing.ts': 3,
   'src/features/farms/balancer/udp-runner.ts': 7,
+  'src/features/notify/host/node-watch.ts': 3,
+  'src/features/notify/host/notifiers.ts': 10,
   'src/features/postgresql/host/postgresql-lag.ts': 1,
   'src/features/health/host/kernel-counts.ts': 1,
   'src/features/mirrors/port/catalogs.ts': 5,

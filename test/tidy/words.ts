@@ -60,7 +60,7 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   // keepalived: a state, and settings.
   { file: /^docs\/glossary\.md$/, text: /`MASTER`|`garp_master_/ },
   {
-    file: /^(?:(?:src|test)\/import\/keepalived\/|test\/(?:e2e|bench)\/(?:imports\/debian-)?keepalived|docs\/coming-from-keepalived)/,
+    file: /^(?:(?:src|test)\/(?:import\/keepalived|features\/notify)\/|test\/(?:e2e|bench)\/(?:imports\/(?:debian-)?)?keepalived|docs\/coming-from-keepalived|docs\/dev\/adr\/0127)/,
     text: /(?:is|notify_|_)?master(?:_|\b)|weight(?:ed)?/i,
   },
   // ocf:heartbeat:pgsql: a parameter.

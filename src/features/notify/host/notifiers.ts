@@ -1,0 +1,203 @@
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gateOf } from '../../../model/gate-number.ts';
+import type { InstanceId } from '../../../model/ids.ts';
+import type { Operation, OperationResult } from '../../../model/operation.ts';
+import { readText } from '../../../runtime/gate/proc.ts';
+import { journal } from '../../../runtime/journal.ts';
+import { runCommand } from '../../../runtime/resources/command.ts';
+import { commandResult, leaseEnded, ocf, result } from '../../../runtime/resources/result.ts';
+import type { Runner, RunnerAround } from '../../../runtime/resources/runner.ts';
+import {
+  lookUpUser,
+  servicePath,
+  userVariables,
+} from '../../../runtime/resources/service-command.ts';
+import { readNotifyParameters, scriptsOf } from '../model/parameters.ts';
+import { type State, states } from '../model/states.ts';
+import { NodeWatch } from './node-watch.ts';
+import { Notifier } from './notifier.ts';
+
+/** The longest time of a timer. keepalived never ends a script either. */
+const FOREVER_MS = 2 ** 31 - 1;
+/** Share of the stop timeout that the scripts for STOP have together. */
+const STOP_SHARE = 0.6;
+
+/** After a look at the network devices has failed. */
+const RETRY_MS = 1000;
+
+interface Followed {
+  readonly notifier: Notifier;
+  readonly unfollow: () => void;
+}
+
+/**
+ * The kind `notify`. A started instance has a file with its state, from which the next run of the agent continues at its first
+ * monitor. Scripts run in cells of the instance, so the programs that they leave running end with its stop.
+ */
+export class Notifiers implements Runner {
+  readonly #around: RunnerAround;
+  readonly #directory: string;
+  /** While this file exists no script runs, because another manager runs them. The next start removes it. */
+  readonly #quietFile: string;
+  readonly #watch: NodeWatch;
+  readonly #followed = new Map<InstanceId, Followed>();
+  /** Instances whose address another manager had on this node at the last probe. */
+  readonly #inherited = new Set<InstanceId>();
+  /** Why a script of the present state has failed. */
+  readonly #troubles = new Map<InstanceId, string>();
+
+  constructor(around: RunnerAround) {
+    this.#around = around;
+    this.#directory = join(around.runDirectory, 'notify');
+    this.#quietFile = join(around.runDirectory, 'notify-quiet');
+    this.#watch = new NodeWatch(around);
+    mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
+  }
+
+  async perform(operation: Operation): Promise<OperationResult> {
+    switch (operation.action) {
+      case 'start':
+        return await this.#start(operation);
+      case 'monitor':
+        return await this.#monitor(operation);
+      case 'stop':
+        return await this.#stop(operation);
+      case 'validate-all':
+        return result('done', ocf.ok, 'valid');
+      default:
+        return result('done', ocf.unimplemented, `notify has no operation ${operation.action}`);
+    }
+  }
+
+  close(): void {
+    for (const instance of this.#followed.keys()) void this.#unfollow(instance);
+  }
+
+  async #start(operation: Operation): Promise<OperationResult> {
+    const { instance, parameters } = operation;
+    const runAs = parameters.user === undefined ? undefined : await lookUpUser(parameters.user);
+    if (typeof runAs === 'string') return result('done', ocf.notConfigured, runAs);
+    rmSync(this.#quietFile, { force: true });
+    if (!existsSync(this.#file(instance))) {
+      // The other manager has run the script for MASTER, which may restart a service.
+      writeFileSync(this.#file(instance), (await this.#isInherited(operation)) ? 'MASTER' : '');
+      this.#inherited.delete(instance);
+    }
+    this.#follow(operation);
+    return result('done', ocf.ok, `follows ${parameters.follows}`);
+  }
+
+  async #isInherited({ instance, parameters }: Operation): Promise<boolean> {
+    const { isHolder, isForeign } = await this.#watch.facts(readNotifyParameters(parameters));
+    if (isForeign) this.#inherited.add(instance);
+    if (!isHolder) this.#inherited.delete(instance);
+    return this.#inherited.has(instance);
+  }
+
+  async #monitor(operation: Operation): Promise<OperationResult> {
+    const { instance } = operation;
+    if (!existsSync(this.#file(instance))) {
+      await this.#isInherited(operation);
+      return result('done', ocf.notRunning, 'not running');
+    }
+    const { state = 'no state yet' } = this.#follow(operation);
+    const trouble = this.#troubles.get(instance);
+    return result('done', trouble === undefined ? ocf.ok : ocf.degraded, trouble ?? state);
+  }
+
+  async #stop(operation: Operation): Promise<OperationResult> {
+    const { instance, timeoutMs, parameters } = operation;
+    if (!existsSync(this.#file(instance))) return result('done', ocf.ok, 'was not running');
+    await this.#unfollow(instance);
+    rmSync(this.#file(instance), { force: true });
+    const share = STOP_SHARE / Math.max(1, scriptsOf(parameters, 'STOP').length);
+    await this.#runScripts(operation, 'STOP', timeoutMs * share);
+    this.#troubles.delete(instance);
+    return result('done', ocf.ok, 'stopped');
+  }
+
+  #follow(operation: Operation): Notifier {
+    const { instance } = operation;
+    const known = this.#followed.get(instance)?.notifier;
+    if (known !== undefined) return known;
+    const parameters = readNotifyParameters(operation.parameters);
+    const kept = readText(this.#file(instance));
+    const notifier: Notifier = new Notifier(
+      {
+        facts: () => this.#watch.facts(parameters),
+        enter: (state) => {
+          writeFileSync(this.#file(instance), state);
+          return this.#runScripts(operation, state, FOREVER_MS);
+        },
+        failed: (error) => {
+          this.#report(instance, `the state of this node is not known: ${error}`);
+          setTimeout(() => notifier.look(), RETRY_MS).unref();
+        },
+      },
+      states.find((state) => state === kept),
+    );
+    const unfollow = this.#watch.follow(parameters, () => notifier.look());
+    this.#followed.set(instance, { notifier, unfollow });
+    notifier.look();
+    return notifier;
+  }
+
+  async #unfollow(instance: InstanceId): Promise<void> {
+    const followed = this.#followed.get(instance);
+    this.#followed.delete(instance);
+    followed?.unfollow();
+    await followed?.notifier.end();
+  }
+
+  async #runScripts(operation: Operation, state: State, timeoutMs: number): Promise<void> {
+    const { instance, parameters } = operation;
+    this.#troubles.delete(instance);
+    if (existsSync(this.#quietFile)) return;
+    journal('info', `${instance}: this node is ${state}`);
+    for (const line of scriptsOf(parameters, state)) {
+      // The instance may have stopped while a slow script ran.
+      if (state !== 'STOP' && !this.#followed.has(instance)) return;
+      const trouble = await this.#run(operation, line, state, timeoutMs).catch(String);
+      if (trouble !== undefined)
+        this.#report(instance, `its script for ${state} failed: ${trouble}`);
+    }
+  }
+
+  /** Why the script has failed; undefined: it has not. */
+  async #run(
+    operation: Operation,
+    line: string,
+    state: State,
+    timeoutMs: number,
+  ): Promise<string | undefined> {
+    const { gate, launcher, outputDirectory } = this.#around;
+    const { instance, parameters } = operation;
+    const runAs = parameters.user === undefined ? undefined : await lookUpUser(parameters.user);
+    if (typeof runAs === 'string') return runAs;
+    const cell = gate.makeCell(gateOf(operation), instance, `notify-${process.hrtime.bigint()}`);
+    if (cell === undefined) return leaseEnded;
+    const outcome = await runCommand({
+      launcher,
+      cell,
+      argv: ['/bin/sh', '-c', line],
+      runAs,
+      // The units that a script starts stay outside the cluster.
+      isMarked: false,
+      environment: { PATH: servicePath, STATE: state, ...userVariables(runAs) },
+      timeoutMs,
+      outputDirectory,
+    });
+    const { exitCode, reason } = commandResult(outcome, (code) => Math.min(code, 1), timeoutMs);
+    return exitCode === ocf.ok ? undefined : reason;
+  }
+
+  #report(instance: InstanceId, trouble: string): void {
+    if (this.#troubles.get(instance) !== trouble) journal('warning', `${instance}: ${trouble}`);
+    this.#troubles.set(instance, trouble);
+  }
+
+  #file(instance: InstanceId): string {
+    return join(this.#directory, encodeURIComponent(instance));
+  }
+}
