@@ -78,6 +78,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/history.test.ts',
   'test/e2e/imports/debian-cron.test.ts',
   'test/e2e/imports/debian-keepalived.test.ts',
+  'test/e2e/imports/keepalived-notify.test.ts',
   'test/e2e/ipmi.test.ts',
   'test/e2e/insight.test.ts',
   'test/e2e/kdump.test.ts',

@@ -26,9 +26,20 @@ test('import keepalived needs no cluster, and sums up what is different', async 
   const { out: json } = await run(`alpha=${pair}-alpha.conf`, `bravo=${pair}-bravo.conf`, '--json');
   const { notes } = JSON.parse(json) as { readonly notes: readonly Note[] };
   expect(noteLines(notes, 0)).toEqual([
-    'adapted: 1; see the comments',
     'left out: 2 (pair-alpha.conf: 3, 9, 11, 12); see the comments',
   ]);
+});
+
+test('a script beside the file becomes a warm standby with a warning, unless --keep-scripts is given', async () => {
+  const file = join(directory, 'keepalived.conf');
+  const instance =
+    'vrrp_instance VI {\nvirtual_ipaddress {\n192.0.2.1\n}\ntrack_script {\nchk\n}\n}';
+  writeFileSync(file, `vrrp_script chk {\nscript /usr/local/bin/chk.sh\n}\n${instance}`);
+  writeFileSync(join(directory, 'chk.sh'), '#!/bin/sh\npidof nginx || exit 1\n');
+  const { out } = await run(file, '--json');
+  expect(out).toContain('systemd:nginx');
+  expect(out).toContain('"needsDecision": true');
+  expect((await run('--keep-scripts', file)).out).not.toContain('systemd:nginx');
 });
 
 describe('import keepalived refuses', () => {

@@ -102,8 +102,8 @@ it('the notify script gets each state with the priority of its node', async () =
   const states = (host: Host): Promise<string> => host.readFile('/run/states').catch(() => '');
   await expect
     .poll(() => states(alpha))
-    .toMatch(/^INSTANCE VI_1 MASTER 150\nINSTANCE VI_1 BACKUP 150\n/);
+    .toMatch(/^INSTANCE VI_1 BACKUP 150\nINSTANCE VI_1 MASTER 150\nINSTANCE VI_1 FAULT 150\n/);
   await expect
     .poll(() => states(bravo))
-    .toMatch(/^INSTANCE VI_1 MASTER 100\nINSTANCE VI_1 BACKUP 100\n/);
+    .toMatch(/^INSTANCE VI_1 BACKUP 100\nINSTANCE VI_1 MASTER 100\nINSTANCE VI_1 BACKUP 100\n/);
 });

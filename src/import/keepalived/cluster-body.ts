@@ -1,12 +1,13 @@
 import { type Plain, some } from '../../model/config-file/plain.ts';
-import { durationText } from '../../model/duration.ts';
 import { Names } from '../names.ts';
-import type { Check, NodeSettings } from './node-settings.ts';
-import { type Parameters, withVariants } from './per-node.ts';
+import { type CheckResources, checkResources } from './check-resources.ts';
+import type { NodeSettings } from './node-settings.ts';
+import { faultChecks, type NotifyResource, notifyResources } from './notify-resources.ts';
 import type { Remarks } from './remarks.ts';
+import { type Server, testedServices } from './tested-services.ts';
 import { unitResources, type WrittenResource } from './unit-resources.ts';
 import { unitRules } from './unit-rules.ts';
-import { type Unit, unitsOf } from './units.ts';
+import { trackingsOf, type Unit, unitsOf } from './units.ts';
 
 export interface ClusterBody {
   /** The configuration, as it is written. */
@@ -16,8 +17,11 @@ export interface ClusterBody {
   readonly checks: number;
 }
 
-/** More than all priorities and weights together, and less than the score for a node whose device has a carrier. */
-const STAY = 50_000;
+/** More than all priorities and weights together, and less than the scores for a node on which the service works. */
+const STAY = 10_000;
+
+/** With keepalived, each node takes the addresses when it does not hear the others. */
+const overlap: Plain = { overlap: 'allowed' };
 
 /** A unit with its name and resources in the new configuration. */
 interface PlacedUnit {
@@ -25,12 +29,8 @@ interface PlacedUnit {
   readonly id: string;
   readonly parts: readonly WrittenResource[];
   readonly isGroup: boolean;
-}
-
-interface CheckResources {
-  readonly resources: readonly WrittenResource[];
-  /** The node attribute with the result, by the key of the check. It has the name of the resource. */
-  readonly attributes: ReadonlyMap<string, string>;
+  /** They are the last of its parts. */
+  readonly servers: readonly Server[];
 }
 
 export function clusterBody(nodes: readonly NodeSettings[], remarks: Remarks): ClusterBody {
@@ -39,50 +39,95 @@ export function clusterBody(nodes: readonly NodeSettings[], remarks: Remarks): C
     units.map(({ name }) => name),
     true,
   );
-  const checks = checkResources(nodes, names);
-  const placed = units.flatMap((unit): PlacedUnit[] => {
-    const id = names.of(unit.name);
-    const parts = unitResources(unit, names, remarks);
-    if (parts.length > 0) return [{ unit, id, parts, isGroup: parts[0]?.id !== id }];
-    const at = unit.members[0]?.on[0]?.value.at;
-    remarks.leftOut([], at, `vrrp_instance ${unit.name}: it has no address`);
-    return [];
-  });
+  const placed = placeUnits(units, nodes, names, remarks);
+  const checks = checkResources(placed.flatMap(neededChecks), nodes, names, remarks);
+  const notifiers = placed.flatMap(({ unit, parts }) =>
+    notifyResources(unit, parts, checks.attributes, names),
+  );
   noteMajority(nodes, remarks);
   const nodeNames = nodes.map(({ node }) => node);
-  const rules = placed.flatMap(({ unit, id }) =>
-    unitRules(unit, { resource: id, nodes: nodeNames, attributes: checks.attributes, remarks }),
-  );
+  const rules = [
+    ...placed.flatMap((it) => rulesOf(it, nodeNames, checks, remarks)),
+    ...notifiers
+      .filter((it) => it.nodes.length < nodes.length)
+      .map((it) => ({ only: { resource: it.clone, nodes: it.nodes } })),
+  ];
   const body = {
     cluster: 'keepalived',
     ...some('nodes', Object.fromEntries(nodeNames.flatMap((node) => (node ? [[node, {}]] : [])))),
-    ...resourceSections(placed, checks, names),
+    ...resourceSections(placed, checks, notifiers, names),
     ...(rules.length === 0 ? {} : { rules }),
     ...some('alerts', alertsBody(nodes, placed, remarks)),
   };
   return { body, places: placesOf(placed, checks, nodes), checks: checks.resources.length };
 }
 
+function placeUnits(
+  units: readonly Unit[],
+  nodes: readonly NodeSettings[],
+  names: Names,
+  remarks: Remarks,
+): readonly PlacedUnit[] {
+  return [...testedServices(units, nodes, remarks)].flatMap(([unit, services]): PlacedUnit[] => {
+    const id = names.of(unit.name);
+    const parts = unitResources(unit, services, names, remarks);
+    const { servers } = services;
+    if (parts.length > 0) return [{ unit, id, parts, isGroup: parts[0]?.id !== id, servers }];
+    const at = unit.members[0]?.on[0]?.value.at;
+    remarks.leftOut([], at, `vrrp_instance ${unit.name}: it has no address`);
+    return [];
+  });
+}
+
+function isReplaced({ servers }: PlacedUnit, key: string): boolean {
+  return servers.some(({ checks }) => checks.includes(key));
+}
+
+/** A check that a server has replaced still shows the notify scripts when the node is in FAULT. */
+function neededChecks(placed: PlacedUnit): readonly string[] {
+  const tracks = trackingsOf(placed.unit).flatMap(({ value }) => value.tracks);
+  const keys = tracks.map(({ check }) => check).filter((key) => !isReplaced(placed, key));
+  return [...keys, ...faultChecks(placed.unit)];
+}
+
+function rulesOf(
+  placed: PlacedUnit,
+  nodes: readonly (string | undefined)[],
+  checks: CheckResources,
+  remarks: Remarks,
+): readonly Plain[] {
+  const { unit, id, parts, servers } = placed;
+  const attributes = new Map([...checks.attributes].filter(([key]) => !isReplaced(placed, key)));
+  const checked = servers.length > 0 ? (parts[0]?.id ?? id) : id;
+  return unitRules(unit, { resource: id, checked, nodes, attributes, remarks });
+}
+
 function resourceSections(
   placed: readonly PlacedUnit[],
   checks: CheckResources,
+  notifiers: readonly NotifyResource[],
   names: Names,
 ): Plain {
+  // The stickiness of a group would count once for each member.
   const resources = placed.flatMap(({ unit, parts, isGroup }) =>
-    parts.map(({ id, body }) => [id, { ...body, ...(isGroup ? {} : stickinessOf(unit)) }] as const),
+    parts.map(({ id, body }, i) => [
+      id,
+      { ...body, ...(i === 0 ? stickinessOf(unit) : {}), ...(isGroup ? {} : overlap) },
+    ]),
   );
   const groups = placed
     .filter(({ isGroup }) => isGroup)
-    .map(({ unit, id, parts }) => {
+    .map(({ id, parts, servers }) => {
       const members = parts.map((part) => part.id);
-      return [id, { members, ...stickinessOf(unit) }] as const;
+      return [id, { members, ...overlap, ...(servers.length > 0 ? { 'warm-standby': true } : {}) }];
     });
-  const clones = checks.resources.map(
-    ({ id }) => [names.another(`${id}-clone`), { of: id }] as const,
-  );
-  const ofChecks = checks.resources.map(({ id, body }) => [id, body] as const);
+  const clones = [
+    ...checks.resources.map(({ id }) => [names.another(`${id}-clone`), { of: id }]),
+    ...notifiers.map(({ id, clone }) => [clone, { of: id, ...overlap }]),
+  ];
+  const cloned = [...checks.resources, ...notifiers].map(({ id, body }) => [id, body]);
   return {
-    ...some('resources', Object.fromEntries([...resources, ...ofChecks])),
+    ...some('resources', Object.fromEntries([...resources, ...cloned])),
     ...some('groups', Object.fromEntries(groups)),
     ...some('clones', Object.fromEntries(clones)),
   };
@@ -101,15 +146,19 @@ function placesOf(
   nodes: readonly NodeSettings[],
 ): ReadonlyMap<string, readonly string[]> {
   const places = new Map<string, readonly string[]>();
-  for (const { unit, id, isGroup } of placed) {
+  const resources = new Map(checks.attributes);
+  for (const { unit, id, parts, isGroup, servers } of placed) {
     const place = [isGroup ? 'groups' : 'resources', id];
     places.set(`vrrp_sync_group ${unit.name}`, place);
     for (const { value } of unit.members.flatMap(({ on }) => on)) {
       places.set(`vrrp_instance ${value.name}`, place);
     }
+    for (const [i, server] of servers.entries()) {
+      for (const key of server.checks) resources.set(key, parts.at(i - servers.length)?.id ?? id);
+    }
   }
   for (const [key, check] of nodes.flatMap((node) => [...node.checks])) {
-    const id = checks.attributes.get(key);
+    const id = resources.get(key);
     if (id !== undefined) places.set(check.origin, ['resources', id]);
   }
   return places;
@@ -124,9 +173,7 @@ function alertsBody(
   const [first] = mail;
   const to = [...new Set(mail.flatMap((item) => item.to))];
   if (first === undefined || to.length === 0) return {};
-  const mailed = placed.filter(({ unit: { groups, members } }) =>
-    [...groups, ...members.flatMap(({ on }) => on)].some(({ value }) => value.hasMail),
-  );
+  const mailed = placed.filter(({ unit }) => trackingsOf(unit).some(({ value }) => value.hasMail));
   if (mailed.length === 0) {
     const text = 'notification_email: keepalived sends mail only with smtp_alert, which is off';
     remarks.leftOut([], first.at, text);
@@ -138,57 +185,7 @@ function alertsBody(
 }
 
 function noteMajority(nodes: readonly NodeSettings[], remarks: Remarks): void {
-  if (nodes.length > 2) return;
-  const text =
-    'with keepalived, both nodes have the addresses while they do not hear each other. Here a majority decides, and two nodes ' +
-    'have none when one is lost: add a third machine with `role: witness`, or fence devices (docs/two-nodes.md)';
+  if (nodes.length <= 2) return;
+  const text = `with keepalived, the last node has the addresses. Here a majority of the ${nodes.length} nodes must work (docs/concepts.md)`;
   remarks.adapted([], undefined, text);
-}
-
-/** The checks that instances track, each as a resource that is to run on every node. */
-function checkResources(nodes: readonly NodeSettings[], names: Names): CheckResources {
-  const tracked = new Set(
-    nodes.flatMap(({ instances, groups }) =>
-      [...instances, ...groups].flatMap(({ tracks }) => tracks.map(({ check }) => check)),
-    ),
-  );
-  const attributes = new Map<string, string>();
-  const resources = [...tracked].flatMap((key): WrittenResource[] => {
-    const on = nodes.flatMap(({ node, checks }) => {
-      const value = checks.get(key);
-      return value === undefined ? [] : [{ node, value }];
-    });
-    const first = on[0]?.value;
-    if (first === undefined) return [];
-    // A script often has the name of its instance, which keeps it.
-    const isTaken = nodes.some((of) => isNamed(of, first.id));
-    const id = names.another(isTaken ? `${first.id}-check` : first.id);
-    attributes.set(key, id);
-    const parameters = on.map(({ node, value }) => ({ node, value: parametersOf(value, id) }));
-    return [{ id, body: { agent: 'check', ...withVariants(parameters), ...timesOf(first) } }];
-  });
-  return { resources, attributes };
-}
-
-function isNamed({ instances, groups }: NodeSettings, name: string): boolean {
-  return [...instances, ...groups].some((item) => item.name === name);
-}
-
-function parametersOf(
-  { command, needsShell, user, rise, fall }: Check,
-  attribute: string,
-): Parameters {
-  return {
-    command,
-    ...(needsShell ? { shell: 'yes' } : {}),
-    ...(user === undefined ? {} : { user }),
-    ...(rise === 1 ? {} : { rise: String(rise) }),
-    fall: String(fall),
-    attribute,
-  };
-}
-
-function timesOf({ everyMs, timeoutMs }: Check): Plain {
-  const timeout = durationText(timeoutMs);
-  return { start: { timeout }, monitor: { every: durationText(everyMs), timeout } };
 }

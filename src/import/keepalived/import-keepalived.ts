@@ -6,6 +6,7 @@ import { importedText } from '../import-text.ts';
 import { type Note, Notes } from '../notes.ts';
 import { clusterBody } from './cluster-body.ts';
 import { effectiveGroup, effectiveInstance } from './effective-tracks.ts';
+import type { KeepalivedFile } from './keepalived-file.ts';
 import { KeepalivedMistake } from './mistake.ts';
 import type { NodeSettings, SyncGroup } from './node-settings.ts';
 import { parse, type Statement } from './parse.ts';
@@ -16,15 +17,10 @@ import { NetworkReader } from './read-network.ts';
 import { type Globals, isOn, TrackingReader } from './read-tracking.ts';
 import { globalReason, reasonFor, topReasons } from './reasons.ts';
 import { Remarks } from './remarks.ts';
+import { ScriptFiles } from './scripts/script-files.ts';
 import { unitsOf } from './units.ts';
 
-/** The keepalived.conf of a node. */
-export interface KeepalivedFile {
-  /** Undefined: not named. */
-  readonly node: string | undefined;
-  readonly path: string;
-  readonly bytes: Buffer;
-}
+export type { KeepalivedFile };
 
 export interface ImportedKeepalived {
   /** The configuration in YAML, with its comments. */
@@ -34,6 +30,9 @@ export interface ImportedKeepalived {
   readonly checks: number;
   readonly rules: number;
   readonly alerts: number;
+  readonly farms: number;
+  /** The paths of the script files whose content matters. */
+  readonly scripts: readonly string[];
   /** Problems that must be corrected by hand before the text can be applied. */
   readonly problems: readonly ConfigProblem[];
 }
@@ -47,19 +46,23 @@ const understood: readonly string[] = [
 
 /** Makes one configuration of the files of all nodes. Throws a `KeepalivedMistake` where a file has a mistake. */
 export function importKeepalived(files: readonly KeepalivedFile[]): ImportedKeepalived {
-  const read = files.map((file) => readFile(file));
+  const isShared = new Set(files.map(({ bytes }) => bytes.toString('latin1'))).size === 1;
+  // Different files of the nodes themselves have the same path.
+  const prefixOf = ({ node, included }: KeepalivedFile): string =>
+    isShared || included === undefined ? '' : `${node}:`;
+  const read = files.map((file) => readFile(file, prefixOf(file)));
   const remarks = new Remarks();
   noteSkipped(
     read.map(({ skipped }) => skipped),
     remarks,
   );
-  const nodes = read.map(({ node, statements }) => readNode(node, statements, remarks));
+  const nodes = read.map(({ file, statements }) => readNode(file, statements, remarks));
   const { body, places, checks } = clusterBody(nodes, remarks);
   const notes = new Notes();
   remarks.write(
     notes,
     places,
-    files.map(({ path }) => path),
+    files.map((file) => `${prefixOf(file)}${file.path}`),
   );
   const plain = stringify(body);
   const config = readConfig(plain);
@@ -73,27 +76,29 @@ export function importKeepalived(files: readonly KeepalivedFile[]): ImportedKeep
     checks,
     rules: isValid ? config.config.rules.length : 0,
     alerts: isValid ? (config.config.alerts?.length ?? 0) : 0,
+    farms: isValid ? (config.config.farms?.length ?? 0) : 0,
+    scripts: [...new Set(nodes.flatMap(({ scriptFiles }) => [...scriptFiles.wanted]))],
     problems: isValid ? [] : config.problems,
   };
 }
 
 interface ReadFile {
-  readonly node: string | undefined;
+  readonly file: KeepalivedFile;
   readonly statements: readonly Statement[];
   readonly skipped: readonly SkippedLine[];
 }
 
-function readFile({ node, path, bytes }: KeepalivedFile): ReadFile {
-  const { lines, skipped } = readLines(path, bytes, node);
+function readFile(file: KeepalivedFile, prefix: string): ReadFile {
+  const { lines, skipped } = readLines(file, prefix);
   const statements = parse(lines);
-  const at = { file: path, line: 1 };
+  const at = { file: `${prefix}${file.path}`, line: 1 };
   const [first] = statements;
   if (first === undefined) throw new KeepalivedMistake(at, 'the file has no settings');
   if (!statements.some(isTopSetting)) {
     const problem = `'${first.name}' is no setting of keepalived, and no other line has one either`;
     throw new KeepalivedMistake(first.at, problem);
   }
-  return { node, statements, skipped };
+  return { file, statements, skipped };
 }
 
 /** Lines for certain nodes only are no loss where one of the imported nodes has them. */
@@ -115,7 +120,7 @@ function isTopSetting({ name }: Statement): boolean {
 
 /** Reads the settings of a node; settings without a counterpart become remarks. */
 function readNode(
-  node: string | undefined,
+  file: KeepalivedFile,
   statements: readonly Statement[],
   remarks: Remarks,
 ): NodeSettings {
@@ -133,7 +138,11 @@ function readNode(
     remarks.leftOut([], at, `${[name, ...values].join(' ')}: ${reason}`);
   }
   return {
-    ...{ node, checks, mail },
+    node: file.node,
+    checks,
+    mail,
+    services: file.services,
+    scriptFiles: new ScriptFiles(file),
     instances: instances.map((instance) => effectiveInstance(instance, groups, remarks)),
     groups: groups.map(effectiveGroup),
   };
@@ -176,5 +185,5 @@ function readGroup(block: Statement, globals: Globals, remarks: Remarks): SyncGr
       remarks.without(tracking.path, statement, reasonFor(statement.name));
     }
   }
-  return { ...tracking.read('GROUP', undefined), members, hasWeights };
+  return { ...tracking.read('GROUP', 0), members, hasWeights };
 }

@@ -1,4 +1,13 @@
 import type { Origin } from './mistake.ts';
+import type { ScriptFiles } from './scripts/script-files.ts';
+
+/** A systemd service that is active on a node. */
+export interface RunningService {
+  /** Without `.service`. */
+  readonly unit: string;
+  /** The TCP ports at which it listens. */
+  readonly ports: readonly number[];
+}
 
 /** The settings in the keepalived.conf of one node. */
 export interface NodeSettings {
@@ -7,6 +16,9 @@ export interface NodeSettings {
   readonly checks: ReadonlyMap<string, Check>;
   readonly instances: readonly Instance[];
   readonly groups: readonly SyncGroup[];
+  readonly scriptFiles: ScriptFiles;
+  /** Undefined: they are not known. */
+  readonly services: readonly RunningService[] | undefined;
   readonly mail: { readonly to: readonly string[]; readonly at: Origin } | undefined;
 }
 
@@ -53,6 +65,8 @@ export interface Instance extends Tracking {
   readonly staysAfterRepair: boolean;
   readonly routerId: string | undefined;
   readonly addresses: readonly Address[];
+  /** It is in FAULT while one of these has no carrier. */
+  readonly devices: readonly string[];
   /** Routes and rules. */
   readonly network: readonly NetworkEntry[];
   /** Seconds between repeated gratuitous ARP packets. */
@@ -81,11 +95,12 @@ export interface Address {
   readonly device: string | undefined;
 }
 
-/** Commands that keepalived runs at a change of the state. */
-export interface Scripts {
-  readonly master: readonly string[];
-  readonly backup: readonly string[];
+/** A command that keepalived runs at a change of the state. */
+export interface Script {
+  readonly command: string;
   readonly user: string | undefined;
-  /** The value of `$PRIORITY` in the commands. */
-  readonly priority: number | undefined;
+  readonly group: string | undefined;
 }
+
+/** Scripts by the parameter of the agent `notify` that runs them: `master`, `backup`, `fault`, `stop` or `any`. */
+export type Scripts = Readonly<Record<string, Script>>;

@@ -66,12 +66,8 @@ function scriptCheck(script: Statement, remarks: Remarks, globalUser: string | u
     const number = Number(values[0]);
     const ms = Math.round(number * 1000);
     const invalid = (): void => remarks.without([script.name, check.id], statement, invalidReason);
-    if (name === 'script') {
-      const command = values.join(' ');
-      check = { ...check, ...commandOf(command) };
-      if (mayStartPrograms(command))
-        remarks.adapted([script.name, check.id], statement.at, startsText);
-    } else if (name === 'interval' && ms >= 100) check = { ...check, everyMs: ms };
+    if (name === 'script') check = { ...check, ...commandOf(values.join(' ')) };
+    else if (name === 'interval' && ms >= 100) check = { ...check, everyMs: ms };
     else if (name === 'timeout' && ms >= 100) timeoutMs = ms;
     else if ((name === 'rise' || name === 'fall') && number >= 1 && number <= 100) {
       check = { ...check, [name]: number };
@@ -97,28 +93,7 @@ function scriptCheck(script: Statement, remarks: Remarks, globalUser: string | u
 }
 
 export const invalidReason = 'it is not known, or its value is not valid';
-export const groupReason = 'the group is that of the user';
-
-const startsText =
-  'a program that this script starts, such as a web server, belongs to the check and is killed with it on every node: ' +
-  'make it a resource of its own';
-
-/** Programs that only look, or that leave a start to systemd. */
-const testPrograms: ReadonlySet<string> = new Set(
-  'killall pidof pgrep pkill kill curl wget nc ping test [ grep systemctl true false exit'.split(
-    ' ',
-  ),
-);
-
-/** Scripts often start the service that they find dead. */
-function mayStartPrograms(command: string): boolean {
-  const line = /^\S*sh -c (['"])(.*)\1$/.exec(command)?.[2] ?? command;
-  const programs = line
-    .replace(/^[<>]\s*\/dev\/(?:tcp|udp)\/\S+/, 'true')
-    .split(/;|&&|\|+/)
-    .map((part) => /[^\s/]*(?=\s|$)/.exec(part.replace(/^[\s!]+/, ''))?.[0] ?? '');
-  return !programs.every((program) => testPrograms.has(program));
-}
+const groupReason = 'the group is that of the user';
 
 const shellSigns = /[|&;<>()$`*?~]/;
 

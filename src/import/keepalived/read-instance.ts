@@ -45,6 +45,9 @@ export function readInstance(block: Statement, globals: Globals, remarks: Remark
     const text = `preempt_delay ${delay.values[0]}: the address returns as soon as its node can have it`;
     remarks.leftOut(path, delay.at, text);
   }
+  const devices = [device, ...addresses.map((address) => address.device)].filter(
+    (name) => name !== device || find('dont_track_primary') === undefined,
+  );
   const refresh = Number(find('garp_master_refresh')?.values[0] ?? 0);
   return {
     ...tracking.read('INSTANCE', priority),
@@ -53,6 +56,7 @@ export function readInstance(block: Statement, globals: Globals, remarks: Remark
     staysAfterRepair: fixed !== undefined && !isIgnored,
     routerId: find('virtual_router_id')?.values[0],
     addresses,
+    devices: [...new Set(devices)].filter((name) => name !== undefined),
     network,
     announceS: refresh >= 1 && refresh <= 3600 ? refresh : undefined,
   };

@@ -1,7 +1,8 @@
 import { globSync, readFileSync, statSync } from 'node:fs';
-import { dirname, relative, resolve } from 'node:path';
+import { dirname, matchesGlob, relative, resolve } from 'node:path';
 import { utf16Of } from '../../model/utf16-of.ts';
 import { FILE_CHARS_MIN, grownText, TextBudget } from '../limits.ts';
+import type { KeepalivedFile } from './keepalived-file.ts';
 import { KeepalivedMistake, type Origin } from './mistake.ts';
 import { withoutComment } from './words.ts';
 
@@ -28,11 +29,11 @@ const LINE_CHARS_MIN = 100;
 
 /**
  * The lines that keepalived would see on a node, as keepalived.conf(5) describes them: `include`, `@ID`, `$NAME=VALUE`.
- * @param configId the node for which `@ID` lines count; keepalived takes its host name
+ * @param prefix is put before the names of files in messages
  */
-export function readLines(path: string, bytes: Buffer, configId: string | undefined): ReadLines {
-  const reader = new LineReader(path, configId);
-  reader.readFile(path, bytes, 0);
+export function readLines(file: KeepalivedFile, prefix: string): ReadLines {
+  const reader = new LineReader(file, prefix);
+  reader.readFile(file.path, file.bytes, 0);
   return reader;
 }
 
@@ -41,10 +42,14 @@ class LineReader implements ReadLines {
   readonly skipped: SkippedLine[] = [];
   readonly #root: string;
   readonly #configId: string | undefined;
+  readonly #included: KeepalivedFile['included'];
+  readonly #prefix: string;
   readonly #budget = new TextBudget();
   readonly #parameters = new Map<string, string>();
 
-  constructor(path: string, configId: string | undefined) {
+  constructor({ path, node, configId = node, included }: KeepalivedFile, prefix: string) {
+    this.#included = included;
+    this.#prefix = prefix;
     this.#root = path;
     this.#configId = configId;
     this.#parameters.set('_HASH', '#').set('_BANG', '!');
@@ -52,7 +57,8 @@ class LineReader implements ReadLines {
   }
 
   readFile(path: string, bytes: Buffer, depth: number): void {
-    const file = path === this.#root ? path : relative(dirname(this.#root), path);
+    const name = path === this.#root ? path : relative(dirname(this.#root), path);
+    const file = `${this.#prefix}${name}`;
     const text = decoded(bytes);
     if (text.includes('\0'))
       throw new KeepalivedMistake({ file, line: 1 }, 'this is not a text file');
@@ -79,7 +85,7 @@ class LineReader implements ReadLines {
   #include(pattern: string, directory: string, at: Origin, depth: number): void {
     if (depth >= DEPTH_MAX) throw new KeepalivedMistake(at, `${pattern} includes itself`);
     this.#count(FILE_CHARS_MIN, at);
-    const paths = globSync(pattern, { cwd: directory }).toSorted();
+    const paths = this.#matching(pattern, directory).toSorted();
     const isPattern = /[*?[{]/.test(pattern);
     if (paths.length === 0 && !isPattern) {
       throw new KeepalivedMistake(at, `there is no file ${pattern} to include`, true);
@@ -91,7 +97,18 @@ class LineReader implements ReadLines {
     }
   }
 
+  #matching(pattern: string, directory: string): readonly string[] {
+    if (this.#included === undefined) return globSync(pattern, { cwd: directory });
+    const whole = resolve(directory, pattern);
+    return [...this.#included.keys()].filter((path) => matchesGlob(path, whole));
+  }
+
   #readIncluded(path: string, at: Origin): Buffer {
+    const given = this.#included?.get(path);
+    if (given !== undefined) {
+      this.#count(FILE_CHARS_MIN + given.length, at);
+      return given;
+    }
     try {
       const status = statSync(path);
       // A device or a pipe may have no end. The error of a directory comes from the system.

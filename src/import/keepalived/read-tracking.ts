@@ -1,7 +1,7 @@
 import { quotedWord } from '../quoted-word.ts';
-import type { Check, Scripts, Track, Tracking } from './node-settings.ts';
+import type { Check, Script, Track, Tracking } from './node-settings.ts';
 import type { Statement } from './parse.ts';
-import { groupReason, invalidReason, readWeight } from './read-checks.ts';
+import { invalidReason, readWeight } from './read-checks.ts';
 import type { NetworkReader } from './read-network.ts';
 import type { Remarks } from './remarks.ts';
 
@@ -19,15 +19,13 @@ export class TrackingReader {
   readonly #globals: Globals;
   readonly #remarks: Remarks;
   readonly #tracks: Track[] = [];
-  readonly #scripts = new Map<string, string>();
-  #user: string | undefined;
+  readonly #scripts = new Map<string, Script>();
   #hasMail: boolean;
 
   constructor(owner: Statement, globals: Globals, remarks: Remarks) {
     this.#owner = owner;
     this.#globals = globals;
     this.#remarks = remarks;
-    this.#user = globals.scriptUser;
     this.#hasMail = globals.hasMail;
   }
 
@@ -44,17 +42,19 @@ export class TrackingReader {
     const { name, values } = statement;
     if (name.startsWith('track_') && statement.block.length > 0) {
       for (const item of statement.block) this.#track(name, item);
-    } else if (['notify_master', 'notify_backup', 'notify'].includes(name)) {
-      this.#scripts.set(name, values[0] ?? '');
-      if (values[1] !== undefined) this.#user = values[1];
-      if (values[2] !== undefined) this.#remarks.without(this.path, statement, groupReason);
-    } else if (name.startsWith('notify_')) {
-      const reason =
-        'a node that gives the address up runs the script for BACKUP, whatever the reason';
-      this.#remarks.without(this.path, statement, reason);
-    } else if (name === 'smtp_alert') this.#hasMail = isOn(values[0]);
+    } else if (/^notify(?:_(?:master|backup|fault|stop))?$/.test(name)) this.#script(statement);
+    else if (name === 'smtp_alert') this.#hasMail = isOn(values[0]);
     else return false;
     return true;
+  }
+
+  #script(statement: Statement): void {
+    const key = statement.name.slice('notify_'.length) || 'any';
+    const [command = '', user = this.#globals.scriptUser, group] = statement.values;
+    if (command.trim() === '') this.#remarks.without(this.path, statement, invalidReason);
+    else if (this.#scripts.has(key)) {
+      this.#remarks.without(this.path, statement, 'keepalived ignores it, because it is repeated');
+    } else this.#scripts.set(key, { command, user, group });
   }
 
   #track(kind: string, item: Statement): void {
@@ -77,22 +77,14 @@ export class TrackingReader {
     this.#tracks.push({ check: key, weight, at });
   }
 
-  /** @param priority the last argument of `notify`, if that is not the same on each node */
-  read(kind: 'GROUP' | 'INSTANCE', priority: number | undefined): Tracking {
+  /** @param priority the last argument of `notify` */
+  read(kind: 'GROUP' | 'INSTANCE', priority: number): Tracking {
     const { name } = this;
-    const general = this.#scripts.get('notify');
-    const commands = (state: 'master' | 'backup'): readonly string[] => {
-      const own = this.#scripts.get(`notify_${state}`);
-      const last = priority === undefined ? '0' : '$PRIORITY';
-      const more = `${general} ${kind} ${quotedWord(name)} ${state.toUpperCase()} ${last}`;
-      return [...(own === undefined ? [] : [own]), ...(general === undefined ? [] : [more])];
-    };
-    const scripts: Scripts = {
-      master: commands('master'),
-      backup: commands('backup'),
-      user: this.#user,
-      priority: general === undefined ? undefined : priority,
-    };
+    const scripts = Object.fromEntries(this.#scripts);
+    if (scripts.any !== undefined) {
+      const command = `${scripts.any.command} ${kind} ${quotedWord(name)} $STATE ${priority}`;
+      scripts.any = { ...scripts.any, command };
+    }
     return { name, at: this.#owner.at, tracks: this.#tracks, scripts, hasMail: this.#hasMail };
   }
 }

@@ -21,6 +21,7 @@ const reasons: readonly (readonly [reason: string, names: string])[] = [
   [device, 'use_vmac use_vmac_addr vmac_xmit_base use_ipvlan promote_secondaries'],
   ['an address leaves a device without a carrier if another node has one', 'dont_track_primary'],
   ['the node accepts packets for its floating addresses', 'no_accept'],
+  ['holdfast has no such event', 'notify_deleted notify_master_rx_lower_pri'],
   [process, 'debug kernel_rx_buf_size linkbeat_use_polling notify_priority_changes'],
 ];
 

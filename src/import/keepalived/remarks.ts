@@ -14,6 +14,7 @@ interface Remark {
   readonly at: Origin | undefined;
   /** Settings that are left out for this reason. */
   readonly name?: string;
+  readonly needsDecision?: true | undefined;
 }
 
 /** Collects notes about settings of keepalived.conf until it is known where their blocks are in the new configuration. */
@@ -22,6 +23,11 @@ export class Remarks {
 
   adapted(path: Path, at: Origin | undefined, text: string): void {
     this.#remarks.push({ path, kind: 'adapted', text, at });
+  }
+
+  /** The result does not work like the original until the user has checked or done something. */
+  decide(path: Path, at: Origin | undefined, text: string, kind: Kind = 'adapted'): void {
+    this.#remarks.push({ path, kind, text, at, needsDecision: true });
   }
 
   leftOut(path: Path, at: Origin | undefined, text: string): void {
@@ -48,7 +54,7 @@ export class Remarks {
     const names = shortNames([...files, ...placed.flatMap(({ at }) => at?.file ?? [])]);
     for (const [first, ...others] of groups.values()) {
       if (first === undefined) continue;
-      const { path, kind, text, at } = first;
+      const { path, kind, text, at, needsDecision } = first;
       const all = [first, ...others];
       const settings = [...new Set(all.flatMap(({ name }) => name ?? []))].join(', ');
       const lines = [...new Set(all.flatMap((remark) => remark.at?.line ?? []))].toSorted(
@@ -62,6 +68,7 @@ export class Remarks {
         line: lines[0],
         ...(lines.length > 1 ? { also: lines.slice(1) } : {}),
         ...(file === undefined || file === '' ? {} : { file }),
+        ...(needsDecision ? { needsDecision } : {}),
       });
     }
   }

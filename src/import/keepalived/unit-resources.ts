@@ -1,9 +1,10 @@
-import type { Plain } from '../../model/config-file/plain.ts';
+import { type Plain, unless } from '../../model/config-file/plain.ts';
 import type { Names } from '../names.ts';
-import type { Instance, NetworkEntry, Scripts } from './node-settings.ts';
+import type { Instance, NetworkEntry } from './node-settings.ts';
 import { type OfNode, type Parameters, withVariants } from './per-node.ts';
 import type { Remarks } from './remarks.ts';
-import type { SharedInstance, Unit } from './units.ts';
+import type { TestedServices } from './tested-services.ts';
+import { type SharedInstance, trackingsOf, type Unit } from './units.ts';
 
 const LOOK_S = 2;
 /** A restart of the network takes less time. After it, the cluster tries another node. */
@@ -45,34 +46,41 @@ export interface WrittenResource {
   readonly body: Plain;
 }
 
-/** The resources of a unit, in the order in which they start. */
+/** The resources of a unit, in the order in which they start. The last ones are its servers. */
 export function unitResources(
-  { name, groups, members }: Unit,
+  unit: Unit,
+  { servers, health }: TestedServices,
   names: Names,
   remarks: Remarks,
 ): readonly WrittenResource[] {
-  const parts = members.flatMap((member) => instanceResources(member, names, remarks));
-  const scripts = groups.map(({ node, value }) => ({ node, value: value.scripts }));
-  const all = [...parts, ...scriptResource(name, scripts, names)];
-  const [only] = all;
+  const { name, groups, members } = unit;
+  const parts = members.flatMap((member) => [
+    ...addressResources(member, names, remarks),
+    ...networkResource(member, names),
+  ]);
+  const [first = roleResource(unit), ...others] = parts;
+  if (first === undefined) return [];
+  const all = [
+    { id: first.id, body: { ...first.body, ...unless('health', health, undefined) } },
+    ...others,
+    ...servers.map((server) => ({
+      id: names.another(server.unit),
+      body: { agent: `systemd:${server.unit}`, ...unless('health', server.health, undefined) },
+    })),
+  ];
   // One resource needs no group, and can have the name that people know.
-  return only !== undefined && all.length === 1 && groups.length === 0
-    ? [{ ...only, id: names.of(name) }]
-    : all;
+  const isAlone = all.length === 1 && (groups.length === 0 || parts.length === 0);
+  return isAlone ? all.map(({ body }) => ({ id: names.of(name), body })) : all;
 }
 
-function instanceResources(
-  shared: SharedInstance,
-  names: Names,
-  remarks: Remarks,
-): readonly WrittenResource[] {
-  const { name, on } = shared;
-  const scripts = on.map(({ node, value }) => ({ node, value: value.scripts }));
-  return [
-    ...addressResources(shared, names, remarks),
-    ...networkResource(shared, names),
-    ...scriptResource(name, scripts, names),
-  ];
+/** Without an address, as in clouds, a process marks the node that is MASTER for the notify scripts. */
+function roleResource(unit: Unit): WrittenResource | undefined {
+  if (!hasScripts(unit)) return undefined;
+  return { id: unit.name, body: { agent: 'process', with: { command: 'sleep infinity' } } };
+}
+
+export function hasScripts(unit: Unit): boolean {
+  return trackingsOf(unit).some(({ value }) => Object.keys(value.scripts).length > 0);
 }
 
 /** One resource for the addresses of each device. */
@@ -123,37 +131,4 @@ function networkResource({ name, on }: SharedInstance, names: Names): readonly W
   }));
   const id = names.another(`${names.of(name)}-routes`);
   return [{ id, body: { agent: 'process', ...withVariants(parameters) } }];
-}
-
-/** The scripts for MASTER run when the process starts, those for BACKUP when it stops. */
-function scriptResource(
-  name: string,
-  scripts: readonly OfNode<Scripts>[],
-  names: Names,
-): readonly WrittenResource[] {
-  if (scripts.every(({ value }) => value.master.length + value.backup.length === 0)) return [];
-  const parameters = scripts.map(({ node, value: { master, backup, user, priority } }) => ({
-    node,
-    value: {
-      ...heldCommand(master, backup),
-      ...(priority === undefined ? {} : { environment: `PRIORITY=${priority}` }),
-      ...(user === undefined ? {} : { user }),
-    },
-  }));
-  const id = names.another(`${names.of(name)}-notify`);
-  return [{ id, body: { agent: 'process', ...withVariants(parameters) } }];
-}
-
-/** A process that does something when it starts and when it is stopped. */
-function heldCommand(first: readonly string[], last: readonly string[]): Parameters {
-  const lines = [
-    'stop() {',
-    ...last.map((line) => `  ${line}`),
-    '  exit 0',
-    '}',
-    'trap stop TERM',
-    ...first,
-    'while :; do sleep 3600 & wait $!; done',
-  ];
-  return { command: `${lines.join('\n')}\n`, shell: 'yes' };
 }

@@ -2,7 +2,7 @@ import type { Plain } from '../../model/config-file/plain.ts';
 import type { Track } from './node-settings.ts';
 import { byValue, type OfNode } from './per-node.ts';
 import type { Remarks } from './remarks.ts';
-import type { SharedInstance, Unit } from './units.ts';
+import { type SharedInstance, trackingsOf, type Unit } from './units.ts';
 
 /**
  * Score of one point of priority. It is more than the stickiness of 1, so that a node whose priority is higher by a single
@@ -12,6 +12,8 @@ const POINT = 10;
 
 export interface RulesFrom {
   readonly resource: string;
+  /** The resource for the rules about checks. In a warm standby a rule about the group would also stop the servers. */
+  readonly checked: string;
   readonly nodes: readonly (string | undefined)[];
   /** The attribute with the result of a check, by the key of the check. */
   readonly attributes: ReadonlyMap<string, string>;
@@ -75,8 +77,8 @@ function onlyNode(
 /** What a track does on a node, without its place in the file. */
 type Effect = Pick<Track, 'check' | 'weight'>;
 
-function checkRules({ groups, members }: Unit, from: RulesFrom): readonly Plain[] {
-  const effects = [...members.flatMap(({ on }) => on), ...groups].flatMap(({ node, value }) =>
+function checkRules(unit: Unit, from: RulesFrom): readonly Plain[] {
+  const effects = trackingsOf(unit).flatMap(({ node, value }) =>
     value.tracks.map(({ check, weight }): OfNode<Effect> => ({ node, value: { check, weight } })),
   );
   return byValue(effects).flatMap((same) => {
@@ -85,7 +87,7 @@ function checkRules({ groups, members }: Unit, from: RulesFrom): readonly Plain[
     if (attribute === undefined) return [];
     const nodes = [...new Set(same.map(({ node }) => node))];
     const some = nodes.length === from.nodes.length ? [] : nodes;
-    return [checkRule(first?.value.weight ?? noWeight, attribute, some, from.resource)];
+    return [checkRule(first?.value.weight ?? noWeight, attribute, some, from.checked)];
   });
 }
 

@@ -1,4 +1,4 @@
-import type { Instance, NodeSettings, SyncGroup } from './node-settings.ts';
+import type { Instance, NodeSettings, SyncGroup, Tracking } from './node-settings.ts';
 import type { OfNode } from './per-node.ts';
 
 /** One instance on all nodes that have it. */
@@ -32,6 +32,16 @@ export function unitsOf(nodes: readonly NodeSettings[]): readonly Unit[] {
   });
   const single = shared.filter((item) => !grouped.has(item));
   return [...units, ...single.map((item) => ({ name: item.name, groups: [], members: [item] }))];
+}
+
+/** The instances of a unit on all nodes. */
+export function instancesOf({ members }: Unit): readonly Instance[] {
+  return members.flatMap(({ on }) => on.map(({ value }) => value));
+}
+
+/** The instances and the sync group of a unit on all nodes. */
+export function trackingsOf({ members, groups }: Unit): readonly OfNode<Tracking>[] {
+  return [...members.flatMap(({ on }) => on), ...groups];
 }
 
 /** The same instance has the same name on each node, or at least the same router id on its network. */

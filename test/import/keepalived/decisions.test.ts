@@ -3,6 +3,10 @@ import type { KeepalivedFile } from '../../../src/import/keepalived/import-keepa
 import { Imported } from './imported.ts';
 import { sampleFiles } from './samples.ts';
 
+/** As with `--keep-scripts`. */
+const withScripts = (sample: string): readonly KeepalivedFile[] =>
+  sampleFiles(sample).map((file) => ({ ...file, services: [] }));
+
 describe('addresses are where keepalived would have them', () => {
   test('the node with the higher priority takes its address back', () => {
     const cluster = new Imported('pair');
@@ -32,15 +36,25 @@ describe('addresses are where keepalived would have them', () => {
   });
 
   test('a failed check with a weight lowers the priority', () => {
-    const cluster = new Imported('haproxy');
+    const cluster = new Imported(withScripts('haproxy'));
     expect(cluster.report('alpha', 'chk_haproxy', 'failed').placeOf('VI_1')).toBe('bravo');
     expect(cluster.report('bravo', 'chk_haproxy', 'failed').placeOf('VI_1')).toBe('alpha');
     expect(cluster.report('bravo', 'chk_haproxy', 'ok').placeOf('VI_1')).toBe('bravo');
     expect(cluster.report('alpha', 'chk_haproxy', 'ok').placeOf('VI_1')).toBe('alpha');
   });
 
+  test.each(['', 'nopreempt'])('a server that keeps failing loses the address: %s', (setting) => {
+    const files = sampleFiles('haproxy').map((file) => ({
+      ...file,
+      bytes: Buffer.from(file.bytes.toString().replace(/state \w+/, setting)),
+    }));
+    const cluster = new Imported(files);
+    expect(cluster.placeOf('VI_1-ip')).toBe('alpha');
+    expect(cluster.crash('haproxy', 'alpha').placeOf('VI_1-ip')).toBe('bravo');
+  });
+
   test('a check that one node tracks changes only the priority of that node', () => {
-    const [alpha, bravo] = sampleFiles('haproxy');
+    const [alpha, bravo] = withScripts('haproxy');
     if (alpha === undefined || bravo === undefined) throw new Error('the sample has two files');
     const text = bravo.bytes.toString().replace(/track_script \{[^}]*\}/, '');
     const cluster = new Imported([alpha, { ...bravo, bytes: Buffer.from(text) }]);

@@ -2,7 +2,7 @@ import {
   importKeepalived,
   type KeepalivedFile,
 } from '../../../src/import/keepalived/import-keepalived.ts';
-import { type NodeId, nodeId } from '../../../src/model/ids.ts';
+import { type InstanceId, type NodeId, nodeId, primitiveOf } from '../../../src/model/ids.ts';
 import { World } from '../../core/scheduler/world.ts';
 import { configOf, sampleFiles } from './samples.ts';
 
@@ -10,6 +10,8 @@ import { configOf, sampleFiles } from './samples.ts';
 export class Imported {
   readonly #world: World;
   readonly #checks: readonly string[];
+  /** Further starts would succeed. */
+  #hasCrashed = false;
 
   constructor(sample: string | readonly KeepalivedFile[]) {
     const files = typeof sample === 'string' ? sampleFiles(sample) : sample;
@@ -45,9 +47,28 @@ export class Imported {
     return this;
   }
 
+  /** The copy of a server on a node ends, and cannot start again. */
+  crash(server: string, name: string): this {
+    const node = nodeId(name);
+    const isIt = (it: { readonly instance: InstanceId; readonly node: NodeId }): boolean =>
+      it.node === node && primitiveOf(it.instance) === server;
+    this.#hasCrashed = true;
+    const failure = { exitCode: 1, reason: 'ended' };
+    for (const copy of this.#world.state.facts().instances.filter(isIt)) {
+      this.#world.fail(copy.instance, node, failure);
+    }
+    for (let round = 0; round < 10; round += 1) {
+      this.#world.wallMs += 1000;
+      for (const order of this.#world.giveOrders()) {
+        this.#world.answer(order, isIt(order) && order.action === 'start' ? failure : undefined);
+      }
+    }
+    return this;
+  }
+
   /** Where a resource runs after everything is done. */
   placeOf(resource: string): string | undefined {
-    this.#world.settle();
+    if (!this.#hasCrashed) this.#world.settle();
     const places = [...this.#world.running].filter((place) => place.startsWith(`${resource}@`));
     return places.map((place) => place.replace(/^.*@/, '')).join() || undefined;
   }

@@ -1,13 +1,15 @@
 import { string } from '@oclif/core/args';
-import type { ArgInput } from '@oclif/core/interfaces';
+import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type {
   ImportedKeepalived,
   KeepalivedFile,
 } from '../../../import/keepalived/import-keepalived.ts';
 import { isName } from '../../../model/ids.ts';
 import { counted } from '../../../model/reason-text.ts';
+import { safeText } from '../../../screen/safe-text.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { readBytes } from '../../config-input.ts';
+import { switchFlag } from '../../flags.ts';
 import { noteLines } from '../../import-notes.ts';
 import { UserError } from '../../user-error.ts';
 
@@ -27,10 +29,14 @@ export default class ImportKeepalived extends ClusterCommand {
       required: true,
     }),
   };
+  static override flags: FlagInput<{ 'keep-scripts': boolean }> = {
+    'keep-scripts': switchFlag('leave the services that scripts test outside the cluster'),
+  };
 
   async run(): Promise<ImportedKeepalived> {
-    const { argv } = await this.parse(ImportKeepalived);
-    const files = argv.map((word) => readFile(String(word)));
+    const { argv, flags } = await this.parse(ImportKeepalived);
+    const services = flags['keep-scripts'] ? [] : undefined;
+    const files = argv.map((word) => ({ ...readFile(String(word)), services }));
     refuseUnclearNodes(files);
     const { importKeepalived } = await import('../../../import/keepalived/import-keepalived.ts');
     const { KeepalivedMistake } = await import('../../../import/keepalived/mistake.ts');
@@ -75,14 +81,19 @@ function summaryOf({
   checks,
   rules,
   alerts,
+  farms,
   notes,
   problems,
 }: ImportedKeepalived): readonly string[] {
   const counts = [
     counted(instances, 'VRRP instance', 'VRRP instances'),
     ...(checks === 0 ? [] : [counted(checks, 'check', 'checks')]),
+    ...(farms === 0 ? [] : [counted(farms, 'farm', 'farms')]),
     ...(rules === 0 ? [] : [counted(rules, 'rule', 'rules')]),
     ...(alerts === 0 ? [] : [counted(alerts, 'alert', 'alerts')]),
   ].join(', ');
-  return [`imported: ${counts}`, ...noteLines(notes, problems.length)];
+  const decisions = notes
+    .filter(({ needsDecision }) => needsDecision)
+    .map(({ text }) => safeText(`warning: ${text}`));
+  return [`imported: ${counts}`, ...noteLines(notes, problems.length), ...decisions];
 }

@@ -1,7 +1,4 @@
 # Imported from keepalived.conf. Check it with `holdfast config check`.
-# with keepalived, both nodes have the addresses while they do not hear each other. Here a majority decides, and
-#  two nodes have none when one is lost: add a third machine with `role: witness`, or fence devices
-#  (docs/two-nodes.md)
 
 cluster: keepalived
 
@@ -17,6 +14,7 @@ resources:
   first:
     agent: address
     with: { ip: 192.0.2.1/24, device: eth0 }
+    overlap: allowed
   # left out: virtual_router_id: only for VRRP; the nodes of holdfast find each other over encrypted links of
   #  their own (active-active-alpha.conf, line 14)
   # left out: preempt_delay 30: the address returns as soon as its node can have it (active-active-alpha.conf,
@@ -24,6 +22,7 @@ resources:
   second:
     agent: address
     with: { ip: 192.0.2.2/24, device: eth0 }
+    overlap: allowed
 
 rules:
   - prefer: { resource: first, node: alpha, score: 500 }

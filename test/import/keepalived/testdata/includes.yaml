@@ -2,9 +2,6 @@
 # left out: no file matches conf.d/*.local (keepalived.conf, line 6)
 # left out: router_id, enable_script_security: an option of keepalived's own processes (keepalived.conf, lines
 #  2, 3)
-# with keepalived, both nodes have the addresses while they do not hear each other. Here a majority decides, and
-#  two nodes have none when one is lost: add a third machine with `role: witness`, or fence devices
-#  (docs/two-nodes.md)
 
 cluster: keepalived
 
@@ -19,6 +16,13 @@ resources:
   site:
     agent: address
     with: { ip: 192.0.2.20/24, device: eth0 }
+    overlap: allowed
+    health:
+      check: 443
+      every: 1s
+      timeout: 1s
+      fall: 3
+      connect-only: true
   port:
     agent: check
     with: { command: bash -c '</dev/tcp/127.0.0.1/443', fall: "1", attribute: port }

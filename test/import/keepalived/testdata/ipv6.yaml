@@ -1,7 +1,4 @@
 # Imported from keepalived.conf. Check it with `holdfast config check`.
-# with keepalived, both nodes have the addresses while they do not hear each other. Here a majority decides, and
-#  two nodes have none when one is lost: add a third machine with `role: witness`, or fence devices
-#  (docs/two-nodes.md)
 
 cluster: keepalived
 
@@ -26,6 +23,7 @@ groups:
   # left out: preferred_lft forever of 2001:db8:2::66/64: there is no counterpart (ipv6-alpha.conf, line 14)
   six:
     members: [six-ip, six-ip-eth1]
+    overlap: allowed
 
 rules:
   - prefer: { resource: six, node: alpha, score: 1000 }

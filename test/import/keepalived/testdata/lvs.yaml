@@ -3,9 +3,6 @@
 #  for UDP with nftables (lvs-alpha.conf, line 12)
 # left out: virtual_server 192.0.2.90 443: there is no load balancing by LVS; `farms:` does it with HAProxy, and
 #  for UDP with nftables (lvs-alpha.conf, line 25)
-# with keepalived, both nodes have the addresses while they do not hear each other. Here a majority decides, and
-#  two nodes have none when one is lost: add a third machine with `role: witness`, or fence devices
-#  (docs/two-nodes.md)
 
 cluster: keepalived
 
@@ -20,6 +17,7 @@ resources:
   balancer:
     agent: address
     with: { ip: 192.0.2.90/24, device: eth0 }
+    overlap: allowed
 
 rules:
   - prefer: { resource: balancer, node: alpha, score: 500 }

@@ -1,7 +1,4 @@
 # Imported from keepalived.conf. Check it with `holdfast config check`.
-# with keepalived, both nodes have the addresses while they do not hear each other. Here a majority decides, and
-#  two nodes have none when one is lost: add a third machine with `role: witness`, or fence devices
-#  (docs/two-nodes.md)
 
 cluster: keepalived
 
@@ -15,9 +12,12 @@ resources:
   nginx:
     agent: address
     with: { ip: 192.0.2.80/24, device: eth0 }
-  # a program that this script starts, such as a web server, belongs to the check and is killed with it on every
-  #  node: make it a resource of its own (nginx-alpha.conf, line 2)
+    overlap: allowed
   # left out: init_fail: the first result decides, before any address starts (nginx-alpha.conf, line 8)
+  # /etc/keepalived/check-nginx.sh was not read. With a copy beside keepalived.conf, the import sees what it tests
+  #  (nginx-alpha.conf, line 1)
+  # a program that this script starts, such as a web server, belongs to the check and is killed with it on every
+  #  node: make it a resource of its own (nginx-alpha.conf, line 1)
   nginx-check:
     agent: check
     with: { command: /etc/keepalived/check-nginx.sh --port 80, user: www-data, rise: "2", fall: "2", attribute: nginx-check }

@@ -1,7 +1,4 @@
 # Imported from keepalived.conf. Check it with `holdfast config check`.
-# with keepalived, both nodes have the addresses while they do not hear each other. Here a majority decides, and
-#  two nodes have none when one is lost: add a third machine with `role: witness`, or fence devices
-#  (docs/two-nodes.md)
 
 cluster: keepalived
 
@@ -16,7 +13,8 @@ resources:
   database:
     agent: address
     with: { ip: 198.51.100.20/26, device: ens18, announce: 60s }
-    stickiness: 50000
+    stickiness: 10000
+    overlap: allowed
 
 rules:
   - prefer: { resource: database, node: alpha, score: 10 }

@@ -1,8 +1,5 @@
 # Imported from keepalived.conf. Check it with `holdfast config check`.
 # left out: router_id, lvs_id: an option of keepalived's own processes (lines 5, 6)
-# with keepalived, both nodes have the addresses while they do not hear each other. Here a majority decides, and
-#  two nodes have none when one is lost: add a third machine with `role: witness`, or fence devices
-#  (docs/two-nodes.md)
 
 cluster: keepalived
 
@@ -13,11 +10,11 @@ resources:
   VI_1-ip-eth0:
     agent: address
     with: { ip: 192.0.2.249/32, device: eth0 }
-  chk_squid:
-    agent: check
-    with: { command: /bin/sh -c 'pidof squid | grep -q .', fall: "1", attribute: chk_squid }
-    start: { timeout: 1s }
-    monitor: { every: 1s, timeout: 1s }
+  # in place of vrrp_script chk_squid, the cluster runs squid.service on every node, and restarts it when it
+  #  fails. If squid is not this unit, import with --keep-scripts (line 9)
+  squid:
+    agent: systemd:squid
+    health: { check: pidof squid, every: 1s }
 
 groups:
   # left out: virtual_router_id, mcast_src_ip, authentication: only for VRRP; the nodes of holdfast find each
@@ -30,13 +27,9 @@ groups:
   # priority 100 of one node: the priorities of the others are missing, so no node is preferred. Import the files
   #  of all nodes together: holdfast import keepalived alpha=FILE bravo=FILE (line 13)
   VI_1:
-    members: [VI_1-ip, VI_1-ip-eth0]
-
-clones:
-  chk_squid-clone: { of: chk_squid }
-
-rules:
-  - prefer: { resource: VI_1, when: chk_squid = ok, score: 200 }
+    members: [VI_1-ip, VI_1-ip-eth0, squid]
+    overlap: allowed
+    warm-standby: true
 
 alerts:
   mail:

@@ -1,8 +1,5 @@
 # Imported from keepalived.conf. Check it with `holdfast config check`.
 # left out: router_id: an option of keepalived's own processes (pair-alpha.conf, line 3)
-# with keepalived, both nodes have the addresses while they do not hear each other. Here a majority decides, and
-#  two nodes have none when one is lost: add a third machine with `role: witness`, or fence devices
-#  (docs/two-nodes.md)
 
 cluster: keepalived
 
@@ -16,6 +13,7 @@ resources:
   VI_WEB:
     agent: address
     with: { ip: 192.0.2.10/24, device: eth0 }
+    overlap: allowed
 
 rules:
   - prefer: { resource: VI_WEB, node: alpha, score: 500 }

@@ -2,9 +2,6 @@
 # left out: notification_email_from, smtp_server, smtp_connect_timeout: mail is sent by the local sendmail: set
 #  it there (sync-group-alpha.conf, lines 6, 7, 8)
 # left out: enable_script_security: an option of keepalived's own processes (sync-group-alpha.conf, line 10)
-# with keepalived, both nodes have the addresses while they do not hear each other. Here a majority decides, and
-#  two nodes have none when one is lost: add a third machine with `role: witness`, or fence devices
-#  (docs/two-nodes.md)
 
 cluster: keepalived
 
@@ -47,28 +44,25 @@ resources:
     agent: address
     with: { ip: 10.1.0.1/16, device: eth1 }
   gateway-notify:
-    agent: process
+    agent: notify
     with:
-      command: |
-        stop() {
-          /usr/local/sbin/gateway.sh stop
-          /usr/local/sbin/log-state.sh GROUP gateway BACKUP 0
-          exit 0
-        }
-        trap stop TERM
-        /usr/local/sbin/gateway.sh start 'main line'
-        /usr/local/sbin/log-state.sh GROUP gateway MASTER 0
-        while :; do sleep 3600 & wait $!; done
-      shell: yes
+      follows: 10.1.0.1
+      master: /usr/local/sbin/gateway.sh start 'main line'
+      backup: /usr/local/sbin/gateway.sh stop
+      fault: /usr/local/sbin/gateway.sh fault
+      any: /usr/local/sbin/log-state.sh GROUP gateway $STATE 0
       user: root
+      devices: eth0,eth1
 
 groups:
   # left out: virtual_router_id: only for VRRP; the nodes of holdfast find each other over encrypted links of
   #  their own (sync-group-alpha.conf, lines 28, 44)
-  # left out: notify_fault: a node that gives the address up runs the script for BACKUP, whatever the reason
-  #  (sync-group-alpha.conf, line 20)
   gateway:
-    members: [outside-ip, outside-routes, inside-ip, gateway-notify]
+    members: [outside-ip, outside-routes, inside-ip]
+    overlap: allowed
+
+clones:
+  gateway-notify-clone: { of: gateway-notify, overlap: allowed }
 
 rules:
   - prefer: { resource: gateway, node: alpha, score: 1000 }

@@ -1,7 +1,4 @@
 # Imported from keepalived.conf. Check it with `holdfast config check`.
-# with keepalived, both nodes have the addresses while they do not hear each other. Here a majority decides, and
-#  two nodes have none when one is lost: add a third machine with `role: witness`, or fence devices
-#  (docs/two-nodes.md)
 
 cluster: keepalived
 
@@ -15,6 +12,7 @@ resources:
   router:
     agent: address
     with: { ip: 192.0.2.30/24, device: eth0 }
+    overlap: allowed
   link-eth1:
     agent: check
     with: { command: grep -qsx 1 /sys/class/net/eth1/carrier, fall: "1", attribute: link-eth1 }
