@@ -9,11 +9,11 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
  * the copy, and these lines are appended to the registries. Nothing else is changed.
  */
 const lines = {
-  'configs.ts': "export { featureConfig as files } from './files/config.ts';",
-  'sections.ts': "export { files } from './files/state.ts';",
-  'node-parts.ts': "export { featureNode as files } from './files/node.ts';",
-  'ports.ts': "export { featurePort as files } from './files/port.ts';",
-  'problems.ts': "export { featureStatus as files } from './files/problems.ts';",
+  'configs.ts': "export { featureConfig as markers } from './markers/config.ts';",
+  'sections.ts': "export { markers } from './markers/state.ts';",
+  'node-parts.ts': "export { featureNode as markers } from './markers/node.ts';",
+  'ports.ts': "export { featurePort as markers } from './markers/port.ts';",
+  'problems.ts': "export { featureStatus as markers } from './markers/problems.ts';",
 };
 /** The same for a kind of resource. */
 const kindLines = {
@@ -49,22 +49,24 @@ function run(program: string, ...args: readonly string[]): string {
 test('the examples have correct types', () => {
   const project = {
     extends: './tsconfig.json',
-    include: ['test/use-files.ts', 'test/use-ticker.ts'],
+    include: ['test/use-markers.ts', 'test/use-ticker.ts'],
   };
   writeFileSync(join(copy, 'example.json'), JSON.stringify(project));
   run(join(root, 'node_modules/.bin/tsc'), '-p', 'example.json');
 });
 
 test('one folder, one file in the simulator and five lines are enough for a feature', () => {
-  expect(JSON.parse(run(process.execPath, 'test/use-files.ts'))).toMatchObject({
+  expect(JSON.parse(run(process.execPath, 'test/use-markers.ts'))).toMatchObject({
     refused: { error: expect.stringContaining('must be the absolute path of a file') },
     applied: { error: '', exitCode: 0 },
-    before: { out: 'no file is missing\n' },
+    before: { out: 'no marker is missing\n' },
     after: { out: 'bravo: key\n' },
-    status: { out: expect.stringMatching(/bravo lacks files: key[\s\S]*holdfast file missing/) },
+    status: {
+      out: expect.stringMatching(/bravo lacks markers: key[\s\S]*holdfast marker missing/),
+    },
     port: ['gone'],
     seed: 'none',
-    seedWithBug: 'file-report',
+    seedWithBug: 'marker-report',
   });
 });
 

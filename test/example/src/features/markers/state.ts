@@ -2,33 +2,33 @@ import type { NodeId } from '../../model/ids.ts';
 import { applied, unchanged } from '../../model/outcome.ts';
 import type { Section } from '../../sections/section.ts';
 import { readRequest } from '../../sections/section-request.ts';
-import { FILES_LEVEL } from './model.ts';
+import { MARKERS_LEVEL } from './model.ts';
 
 /** The names of the files that a node lacks. It is a command of the log, and also an item of the state. */
-export interface MissingFiles {
+export interface MissingMarkers {
   readonly node: NodeId;
   readonly missing: readonly string[];
 }
 
-type Reports = Map<NodeId, MissingFiles>;
+type Reports = Map<NodeId, MissingMarkers>;
 
-export const files: Section<Reports, MissingFiles, MissingFiles> = {
-  name: 'files',
-  level: FILES_LEVEL,
+export const markers: Section<Reports, MissingMarkers, MissingMarkers> = {
+  name: 'markers',
+  level: MARKERS_LEVEL,
   requests: {
     missing: readRequest({ role: 'view', args: {}, read: (state) => [...state.values()] }),
   },
   commandLines: [
     {
-      words: 'file missing',
-      summary: 'List the files that nodes lack.',
-      examples: ['file missing'],
+      words: 'marker missing',
+      summary: 'List the markers that nodes lack.',
+      examples: ['marker missing'],
       args: [],
       request: 'missing',
       text: (_args, value) =>
-        (value as readonly MissingFiles[])
+        (value as readonly MissingMarkers[])
           .map(({ node, missing }) => `${node}: ${missing.join(', ')}`)
-          .join('\n') || 'no file is missing',
+          .join('\n') || 'no marker is missing',
     },
   ],
 
@@ -48,6 +48,6 @@ export const files: Section<Reports, MissingFiles, MissingFiles> = {
   },
 };
 
-export function isKnown(state: Reports, { node, missing }: MissingFiles): boolean {
+export function isKnown(state: Reports, { node, missing }: MissingMarkers): boolean {
   return (state.get(node)?.missing ?? []).join() === missing.join();
 }

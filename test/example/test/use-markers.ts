@@ -4,12 +4,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FeaturePorts } from '../src/daemon/feature-ports.ts';
 import type { PortAround } from '../src/daemon/port.ts';
-import { fileProtocol } from '../src/features/files/model.ts';
-import { CHECK_MS } from '../src/features/files/node.ts';
-import { files } from '../src/features/files/state.ts';
+import { markerProtocol } from '../src/features/markers/model.ts';
+import { CHECK_MS } from '../src/features/markers/node.ts';
+import { markers } from '../src/features/markers/state.ts';
 import { nodeDirectories } from '../src/model/node-directories.ts';
 import { ServedCluster } from './cli/support/served-cluster.ts';
-import { FileHost } from './sim/features/files.ts';
+import { MarkerHost } from './sim/features/markers.ts';
 import { realMachines } from './sim/real-machines.ts';
 import { runSeed } from './sim/run-seed.ts';
 
@@ -18,15 +18,15 @@ async function commands(): Promise<object> {
   const { simulation } = served.cluster;
   const apply = (path: string): Promise<object> => {
     const file = join(served.directory, 'site.yaml');
-    writeFileSync(file, `cluster: simulated\nfiles:\n  key: { path: ${path} }\n`);
+    writeFileSync(file, `cluster: simulated\nmarkers:\n  key: { path: ${path} }\n`);
     return served.run('apply', '-f', file, '--yes', '--exact');
   };
   const refused = await apply('site.key');
   const applied = await apply('/etc/site.key');
-  const before = await served.run('file', 'missing');
-  simulation.host(1).ports.of(FileHost).deleted.add('/etc/site.key');
+  const before = await served.run('marker', 'missing');
+  simulation.host(1).ports.of(MarkerHost).deleted.add('/etc/site.key');
   simulation.runFor(2 * CHECK_MS);
-  const after = await served.run('file', 'missing');
+  const after = await served.run('marker', 'missing');
   const status = await served.run('status');
   await served.stop();
   return { refused, applied, before, after, status };
@@ -37,12 +37,12 @@ function realPort(): Promise<unknown> {
   return new Promise((resolve) => {
     const around: Partial<PortAround> = {
       directories: nodeDirectories({}),
-      feed: (input) => resolve(fileProtocol.answerIn(input)),
+      feed: (input) => resolve(markerProtocol.answerIn(input)),
     };
     const here = { id: 'here', path: import.meta.filename };
     const gone = { id: 'gone', path: `${import.meta.filename}.gone` };
     const ports = new FeaturePorts(around as PortAround, () => false);
-    ports.perform(fileProtocol.call([here, gone]));
+    ports.perform(markerProtocol.call([here, gone]));
   });
 }
 
@@ -53,5 +53,5 @@ function failureOfSeed(): string {
 }
 
 const seen = { ...(await commands()), port: await realPort(), seed: failureOfSeed() };
-files.apply = () => ({ kind: 'applied', changed: false });
+markers.apply = () => ({ kind: 'applied', changed: false });
 console.log(JSON.stringify({ ...seen, seedWithBug: failureOfSeed() }));
