@@ -20,6 +20,7 @@ const entries: Readonly<Record<string, string>> = {
   coordination: 'src/features/coordination/process/main.ts',
   discovery: 'src/features/services/process/main.ts',
   'udp-balancer': 'src/features/farms/balancer/udp/main.ts',
+  'files-worker': 'src/features/files/host/files-worker.ts',
   'stand-in': 'src/stand-in/main.ts',
   'config-worker': 'src/daemon/config-worker.ts',
   'launch-worker': 'src/runtime/resources/launch-worker.ts',

@@ -49,6 +49,10 @@ type CoreQuestion =
 /** The feature level from which every program can answer a question. An older one would report a bug. */
 export const questionLevels: Readonly<Record<HostQuestion['kind'], number>> = {
   journal: 2,
+  'files-check': 16,
+  'files-texts': 16,
+  'files-tree': 16,
+  'files-pieces': 16,
   'check-up': 2,
   report: 2,
   power: 5,

@@ -1,6 +1,7 @@
 import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { allowsNode, dataTies } from '../model/local-data/data-ties.ts';
 import { easiestNode } from '../model/next-step.ts';
+import { fileLacks } from '../model/readiness/file-readiness.ts';
 import { lackNotices, lacksAbout, lacksOf, type NodeLack } from '../model/readiness/lacks.ts';
 import type { Reason } from '../model/reason.ts';
 import { chainTo } from '../model/resource-settings.ts';
@@ -9,7 +10,7 @@ import { problem, type StatusProblem } from './status-problem.ts';
 
 /** Nodes on which resources could not start if they had to. */
 export function readinessProblems(status: StatusReport): readonly StatusProblem[] {
-  return lackNotices(lacksThatMatter(status)).map(({ resource, text, next }) =>
+  return lackNotices(hostLacks(status)).map(({ resource, text, next }) =>
     problem('warning', 'node-not-ready', resource, text, next),
   );
 }
@@ -30,8 +31,13 @@ export function repairOf(causes: readonly Reason[], status: StatusReport): strin
   return lackNotices(lacks.filter(({ text }) => text === own?.text))[0]?.next;
 }
 
-/** The lacks, without resources that are stopped on purpose, have started on that node after all, or have their data elsewhere. */
+/** All that nodes lack. Those of `files` have problems of their own. */
 export function lacksThatMatter(status: StatusReport): readonly NodeLack[] {
+  return [...hostLacks(status), ...fileLacks(status, status.facts.members)];
+}
+
+/** The lacks, without resources that are stopped on purpose, have started on that node after all, or have their data elsewhere. */
+function hostLacks(status: StatusReport): readonly NodeLack[] {
   const { facts, assignments } = status;
   const lacks = lacksOf(facts.members);
   if (lacks.length === 0) return [];

@@ -13,6 +13,7 @@ import type { NodeId } from '../model/ids.ts';
 import { readDisks } from '../model/load.ts';
 import { linkAddressText } from '../model/member-links.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
+import type { OperationResult } from '../model/operation.ts';
 import { sharedWitnessesIn } from '../model/shared-witness.ts';
 import type { MemberAddress } from '../model/status.ts';
 import { DecisionKeeper } from '../runtime/decisions/decision-keeper.ts';
@@ -35,6 +36,7 @@ import { Streams } from '../runtime/net/streams.ts';
 import { LogKeyFile } from '../runtime/pki/log-key-file.ts';
 import type { LoadedCredentials } from '../runtime/pki/node-credentials.ts';
 import { Resources } from '../runtime/resources/resources.ts';
+import { ocf, result as resultOf } from '../runtime/resources/result.ts';
 import { RareJournal } from '../runtime/service/rare-journal.ts';
 import { AlarmClock } from '../runtime/time/alarm-clock.ts';
 import { everySecond, shareWakeUp } from '../runtime/time/every-second.ts';
@@ -449,11 +451,14 @@ export class Agent {
         return this.#heart.send(effect.message);
       case 'operate': {
         const { operation } = effect;
-        return this.#ports.prepare(operation, () =>
-          this.#resources.perform({ ...operation, level: this.#machine.state.level }, (result) => {
-            this.#driver.feed({ kind: 'operation-done', operation: operation.id, result });
-            this.#ports.finished(operation, result);
-          }),
+        const done = (result: OperationResult): void => {
+          this.#driver.feed({ kind: 'operation-done', operation: operation.id, result });
+          this.#ports.finished(operation, result);
+        };
+        return this.#ports.prepare(operation, (refusal) =>
+          refusal === undefined
+            ? this.#resources.perform({ ...operation, level: this.#machine.state.level }, done)
+            : done(resultOf('done', ocf.error, refusal)),
         );
       }
       case 'cancel':

@@ -13,6 +13,7 @@ import type { ClusterConfig } from '../model/config.ts';
 import type { ConfigProblem } from '../model/config-file/config-problem.ts';
 import type { PresentCluster } from '../model/config-file/read-for-cluster.ts';
 import { isOperatingChange } from '../model/operating-change.ts';
+import { namesOtherFiles } from '../model/readiness/file-readiness.ts';
 import { primitiveById } from '../model/resources.ts';
 import { namesSecret } from '../model/secret-names.ts';
 import { colourPaint, plainPaint } from '../screen/paint.ts';
@@ -278,8 +279,12 @@ export class ControlServer {
 
   /** With the role operate only switches may be changed: a resource of one's own choice could do anything as root. */
   #beyondRole(role: AccessRole, config: ClusterConfig, ifVersion: number): ApiResponse | undefined {
-    if (includesRole(role, 'configure')) return undefined;
     const present = this.#options.present?.();
+    // The nodes would read and replace those files.
+    if (role !== 'admin' && namesOtherFiles(present?.config, config)) {
+      return needsRole('admin', role, 'a change of `paths` or `exclude` in `files`');
+    }
+    if (includesRole(role, 'configure')) return undefined;
     if (present?.config === undefined || present.version !== ifVersion) {
       const message = 'this node has another version of the configuration';
       return apiError('conflict', message, 'read it again and repeat the change');

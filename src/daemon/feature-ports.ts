@@ -47,10 +47,10 @@ export class FeaturePorts {
   }
 
   /** `begin` is called before this returns, unless a port has something to prepare. */
-  prepare(operation: Operation, begin: () => void): void {
+  prepare(operation: Operation, begin: (refusal?: string) => void): void {
     const waits = this.#ports.flatMap((port) => port.prepare?.(operation) ?? []);
     if (waits.length === 0) begin();
-    else void Promise.all(waits).then(begin);
+    else void Promise.all(waits).then((ends) => begin(ends.find((end) => typeof end === 'string')));
   }
 
   finished(operation: Operation, result: OperationResult): void {

@@ -4,6 +4,7 @@ export { featureConfig as alerts } from './alerts/config.ts';
 export { featureConfig as containers } from './containers/config.ts';
 export { featureConfig as coordination } from './coordination/config.ts';
 export { featureConfig as farms } from './farms/config.ts';
+export { featureConfig as files } from './files/config.ts';
 export { featureConfig as fit } from './fit/config.ts';
 export { featureConfig as mirrors } from './mirrors/config.ts';
 export { featureConfig as postgresql } from './postgresql/config.ts';

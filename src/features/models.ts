@@ -3,6 +3,7 @@
 export { featureModel as alerts } from './alerts/model.ts';
 export { featureModel as drbd } from './drbd/model.ts';
 export { featureModel as farms } from './farms/model.ts';
+export { featureModel as files } from './files/model.ts';
 export { featureModel as libvirt } from './libvirt/model.ts';
 export { featureModel as postgresql } from './postgresql/model.ts';
 export { featureModel as tasks } from './tasks/model.ts';

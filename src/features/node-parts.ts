@@ -5,6 +5,7 @@ export { featureNode as coordination } from './coordination/node.ts';
 export { featureNode as drbd } from './drbd/node.ts';
 export { featureNode as exposed } from './exposed/node.ts';
 export { featureNode as farms } from './farms/node.ts';
+export { featureNode as files } from './files/node.ts';
 export { featureNode as fit } from './fit/node.ts';
 export { featureNode as health } from './health/node.ts';
 export { featureNode as legacy } from './legacy/node.ts';

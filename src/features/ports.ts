@@ -5,6 +5,7 @@ export { featurePort as announce } from './announce/port.ts';
 export { featurePort as coordination } from './coordination/port.ts';
 export { featurePort as exposed } from './exposed/port.ts';
 export { featurePort as farms } from './farms/port.ts';
+export { featurePort as files } from './files/port.ts';
 export { featurePort as fit } from './fit/port.ts';
 export { featurePort as health } from './health/port.ts';
 export { featurePort as libvirt } from './libvirt/port.ts';

@@ -4,6 +4,7 @@ export { alerts } from './alerts/state.ts';
 export { coordination } from './coordination/state.ts';
 export { exposed } from './exposed/state.ts';
 export { farms } from './farms/state.ts';
+export { files } from './files/state.ts';
 export { legacy } from './legacy/state.ts';
 export { mirrors } from './mirrors/state.ts';
 export { patch } from './patch/state.ts';

@@ -1,5 +1,6 @@
 import { schedule } from '../core/scheduler/schedule.ts';
 import { ClusterState } from '../core/store/cluster-state.ts';
+import { placedWith } from '../model/health/health-checks.ts';
 import {
   type InstanceId,
   instanceId,
@@ -9,8 +10,11 @@ import {
 } from '../model/ids.ts';
 import { dataNotices } from '../model/local-data/data-notices.ts';
 import type { Plan } from '../model/plan.ts';
+import { fileLacks } from '../model/readiness/file-readiness.ts';
 import { lacksAbout, lacksOf, type NodeLack } from '../model/readiness/lacks.ts';
 import type { Reason } from '../model/reason.ts';
+import { chainTo } from '../model/resource-settings.ts';
+import { primitivesOf } from '../model/resources.ts';
 import { mayRunAlone } from '../model/runs-alone.ts';
 import type { SavedState } from '../model/saved-state.ts';
 import { type Change, changesBetween, withRestarts } from './changes.ts';
@@ -152,7 +156,23 @@ function lacksFor(steps: readonly ForecastStep[], state: ClusterState): Pick<For
         primitiveOf(step.instance) === resource,
     ),
   );
-  return lacks.length > 0 ? { lacks } : {};
+  const all = [...lacks, ...fileLacksFor(steps, state)];
+  return all.length > 0 ? { lacks: all } : {};
+}
+
+/** Also the nodes that a service avoids, and the copy to which only its address moves. */
+function fileLacksFor(steps: readonly ForecastStep[], state: ClusterState): readonly NodeLack[] {
+  const { config } = state;
+  const begun = steps.flatMap(({ action, instance }) =>
+    instance !== undefined && (action === 'start' || action === 'promote')
+      ? primitiveOf(instance)
+      : [],
+  );
+  return lacksAbout(fileLacks(config, state.members()), (resource) => {
+    const top = config && chainTo(config.resources, resource).at(-1);
+    const together = config && top ? [top, ...placedWith(config, top)] : [];
+    return together.flatMap(primitivesOf).some(({ id }) => begun.includes(id));
+  });
 }
 
 /** Like the live node, it takes its peer for off, and carries out only what may overlap. */

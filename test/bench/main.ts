@@ -30,6 +30,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   'health-cost': async () => (await import('./health-cost.ts')).healthCost,
   footprint: async () => (await import('./footprint.ts')).footprint,
   addresses: async () => (await import('./addresses.ts')).addresses,
+  files: async () => (await import('./files.ts')).files,
   wake: async () => (await import('./wake.ts')).wake,
   database: async () => (await import('./database.ts')).database,
   containers: async () => (await import('./containers.ts')).containers,

@@ -137,6 +137,8 @@ const trials: Readonly<Record<string, Trial>> = {
   'farm remove': { sets: ['shop', '10.0.0.12:80'] },
   'cluster patch': { reads: ['--dry-run', 'true'] },
   rebalance: { reads: ['--dry-run'] },
+  'files diff': { elsewhere: 'agents read the files: test/e2e/files.test.ts' },
+  'files push': { elsewhere: 'as above' },
   'secret list': { reads: [] },
   'secret set': { elsewhere: 'agents pass the value on: test/e2e/secrets.test.ts' },
   'secret remove': { elsewhere: 'as above' },

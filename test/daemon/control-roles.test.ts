@@ -49,7 +49,7 @@ beforeEach(async () => {
     group: 'none',
     self: 'alpha',
     sockets: lesser.map((role) => ({ role, socket: pathOf(role), group: 'none' })),
-    present: () => ({ version: 7, config: configOf(text), level: 12 }),
+    present: () => ({ version: 7, config: configOf(text), level: 16 }),
     audit: (attempt) => attempts.push(attempt),
     handle: (request, respond) => {
       asked.push(request);
@@ -228,4 +228,15 @@ describe('the roles of the control sockets', () => {
     expect(turns).toBeGreaterThan(80);
     await slow.close();
   });
+});
+
+test('only an administrator may name the files of a resource', async () => {
+  const named = `${text}  web: { agent: "systemd:nginx", files: { paths: [/etc/nginx] } }\n`;
+  const tested = named.replace('paths: [/etc/nginx]', 'test: nginx -t');
+  const codes = [
+    configure('configure', named),
+    configure('configure', tested),
+    configure('admin', named),
+  ];
+  expect(await Promise.all(codes)).toEqual(['denied', 'done', 'done']);
 });

@@ -268,6 +268,23 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
     { kind: 'alert-failed', alert: 'ops', text: 'no such host' },
     'alert ops could not be sent: no such host',
   ],
+  'files-pushed': [
+    { kind: 'files-pushed', resource: resourceId('web'), node: alpha, by: 'ann' },
+    'ann pushes the files of web from alpha',
+  ],
+  'files-taken': [
+    { kind: 'files-taken', resource: resourceId('web'), node: alpha, text: '1 change, reloaded' },
+    'alpha has the pushed files of web: 1 change, reloaded',
+  ],
+  'files-not-taken': [
+    {
+      kind: 'files-not-taken',
+      resource: resourceId('web'),
+      node: alpha,
+      text: 'a disk is full there',
+    },
+    'the push of the files of web has failed on alpha: a disk is full there',
+  ],
   'alert-mended': [{ kind: 'alert-mended', alert: 'ops' }, 'alert ops works again'],
   'coordination-serves': [
     { kind: 'coordination-serves', node: alpha, reason: undefined },

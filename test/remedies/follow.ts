@@ -18,6 +18,10 @@ export type Advice = ({ readonly code: ProblemCode } | { readonly doctor: RegExp
   readonly env?: Readonly<Record<string, string>>;
   /** Set for a command that does not end the problem but shows more about it: what it must show. */
   readonly shows?: RegExp;
+  /** Default: 0. */
+  readonly exitCode?: number | undefined;
+  /** What the remedy asks a person to do before its command. */
+  readonly first?: (() => Promise<unknown>) | undefined;
 };
 
 const soon = { timeout: 120_000, interval: 1000 };
@@ -28,6 +32,7 @@ const PATH = `/usr/sbin:/usr/bin:/sbin:/bin:${join(projectRoot, 'bin')}`;
 export async function follow(asked: Host, advice: Advice): Promise<void> {
   const { proposes, on = [asked], shows } = advice;
   await expect.poll(() => remediesOf(asked, advice), soon).toContain(proposes);
+  await advice.first?.();
   for (const host of on) {
     const output = await typeAtTerminal(host, commandsOf(advice), advice);
     if (shows !== undefined) expect(output).toMatch(shows);
@@ -40,13 +45,13 @@ export async function follow(asked: Host, advice: Advice): Promise<void> {
 async function typeAtTerminal(
   host: Host,
   line: string,
-  { answer = '', env }: Pick<Advice, 'answer' | 'env'>,
+  { answer = '', env, exitCode: expected = 0 }: Pick<Advice, 'answer' | 'env' | 'exitCode'>,
 ): Promise<string> {
   // The answer is repeated, because some programs discard what was typed before their question.
   const script = 'while echo "$1"; do sleep 0.5; done 2>/dev/null | script -qec "$2" /dev/null';
   const options = { env: { PATH, NO_COLOR: '1', ...env }, timeoutMs: 300_000 };
   const { exitCode, stdout } = await host.exec(['sh', '-c', script, 'sh', answer, line], options);
-  expect(exitCode, `${line}\n${stdout}`).toBe(0);
+  expect(exitCode, `${line}\n${stdout}`).toBe(expected);
   return stdout.replaceAll('\r', '');
 }
 

@@ -58,6 +58,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/notify/host/node-watch.ts': 3,
   'src/features/notify/host/notifiers.ts': 10,
   'src/features/postgresql/host/postgresql-lag.ts': 1,
+  'src/features/files/host/journal-place.ts': 1,
   'src/features/health/host/kernel-counts.ts': 1,
   'src/features/mirrors/port/catalogs.ts': 5,
   'src/features/patch/port.ts': 1,

@@ -16,6 +16,7 @@ import { operationSettings } from '../settings/operations.ts';
 import { complete } from '../settings/setting.ts';
 import { writesSharedData } from '../shared-data.ts';
 import { parseShallow, tooDeepText } from '../yaml-depth.ts';
+import { refuseFiles } from './check-files.ts';
 import { refuseHealth } from './check-health.ts';
 import { checkIndependent } from './check-independent.ts';
 import { checkLeaseLost, sectionOf } from './check-lease-lost.ts';
@@ -372,6 +373,7 @@ function readResourceDefaults(value: unknown, place: Place): ResourceDefaults | 
   const when = readCondition(fields.when, place.in('when'), defaultNames);
   const meta = readMeta(fields, place);
   refuseHealth(meta, place);
+  refuseFiles(meta, place);
   return { meta, ...(when === undefined ? {} : { when }) };
 }
 

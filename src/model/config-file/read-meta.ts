@@ -2,6 +2,7 @@ import type { MetaConfig } from '../config.ts';
 import { cloneSettings } from '../settings/copies.ts';
 import { resourceSettings } from '../settings/resources.ts';
 import type { Setting } from '../settings/setting.ts';
+import { checkFiles } from './check-files.ts';
 import { checkHealth } from './check-health.ts';
 import { readSettings } from './declared-settings.ts';
 import { isRecord } from './fields.ts';
@@ -32,6 +33,7 @@ export function readMeta(fields: Readonly<Record<string, unknown>>, place: Place
   }
   if (meta.health !== undefined)
     checkHealth(meta.health, place.in('health'), isRecord(fields.health));
+  if (meta.files !== undefined) checkFiles(meta.files, place.in('files'));
   const targetRole = targetRoleOf(stopped, promoted);
   return targetRole === undefined ? meta : { targetRole, ...meta };
 }

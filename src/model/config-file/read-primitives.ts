@@ -18,6 +18,7 @@ import { featureKindsText, nativeAgents } from '../kinds/kinds.ts';
 import { operationTimeoutMs } from '../resource-settings.ts';
 import { guestSettings, monitorSettings, operationSettings } from '../settings/operations.ts';
 import { complete } from '../settings/setting.ts';
+import { refuseFiles } from './check-files.ts';
 import { refuseHealth } from './check-health.ts';
 import { readSettings } from './declared-settings.ts';
 import { describe, type FieldsOf, isRecord, readFields } from './fields.ts';
@@ -269,6 +270,7 @@ export function readVariants(
     }
     const meta = readMeta(fields, at);
     refuseHealth(meta, at);
+    refuseFiles(meta, at);
     return when === undefined ? [] : [{ when, parameters, meta }];
   });
 }

@@ -21,6 +21,8 @@ export interface Lack {
   readonly text: string;
   /** What to type or do on that host. */
   readonly fix: string;
+  /** The checks of `files` have found it. The resource may start or run all the same, and `fix` works on any node. */
+  readonly isOfFiles?: true | undefined;
 }
 
 export interface NodeLack extends Lack {
@@ -86,10 +88,10 @@ export function lackNotices(lacks: readonly NodeLack[]): readonly LackNotice[] {
   const same = Map.groupBy(lacks, ({ resources, text }) => `${resources} ${text}`);
   return [...same.values()].flatMap((group) => {
     const nodes = namesText(group.map(({ node }) => node));
-    return group.slice(0, 1).map(({ resources, text, fix }) => ({
+    return group.slice(0, 1).map(({ resources, text, fix, isOfFiles }) => ({
       resource: resources[0],
-      text: `${namesText(resources)} could not start on ${nodes}: ${text}`,
-      next: `on ${nodes}: ${fix}`,
+      text: `${namesText(resources)} ${isOfFiles ? 'is not ready' : 'could not start'} on ${nodes}: ${text}`,
+      next: isOfFiles ? fix : `on ${nodes}: ${fix}`,
     }));
   });
 }

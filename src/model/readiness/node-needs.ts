@@ -70,6 +70,14 @@ export function needsOn(config: ClusterConfig, facts: NodeFacts): readonly Need[
     });
 }
 
+/** The primitives that may never run on a node. */
+export function excludedOn(config: ClusterConfig, facts: NodeFacts): ReadonlySet<ResourceId> {
+  const own = config.nodes[facts.node];
+  if (own?.role === 'witness') return new Set(allPrimitives(config).map(({ id }) => id));
+  const attributes = { ...own?.attributes, ...facts.attributes };
+  return excludedFrom(config, namesOf(config), { ...facts, attributes });
+}
+
 function isCertain(
   { kind, what, device }: Need,
   isPrepared: boolean,

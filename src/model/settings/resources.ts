@@ -1,3 +1,4 @@
+import { fileSettings } from './files.ts';
 import { healthSettings } from './health.ts';
 
 /** Settings that primitives, groups, clones and bundles share, and that `defaults` can give all resources. */
@@ -127,6 +128,12 @@ export const resourceSettings = {
     omitted: true,
     pacemaker: 'allow-unhealthy-nodes',
     means: '`true`: it ignores the health of nodes',
+  },
+  files: {
+    map: fileSettings as typeof fileSettings,
+    since: 16,
+    means:
+      'the files and the test with which each node proves that it could take over; only for a primitive ([more](files.md))',
   },
   fit: {
     map: {

@@ -17,6 +17,7 @@ import { kindOf } from '../../../model/kinds/kinds.ts';
 import { loadAttribute, loadKinds } from '../../../model/load.ts';
 import type { OperationResult } from '../../../model/operation.ts';
 import { primitivesNamed } from '../../../model/primitives-named.ts';
+import { fileResources, filesAttribute } from '../../../model/readiness/file-readiness.ts';
 import { lacksAttribute, listensAttribute } from '../../../model/readiness/lacks.ts';
 import { primitiveById, resourceById } from '../../../model/resources.ts';
 import { ruleNames } from '../../../model/rule-names.ts';
@@ -90,6 +91,7 @@ function hasAgentAttributes(config: ClusterConfig, attributes: Attributes): bool
     ...[lacksAttribute, listensAttribute, weaknessAttribute, ...loadKinds.map(loadAttribute)],
     ...Object.keys(connectionAttributes(missingConnections(attributes))),
     ...checksByAttribute(config).keys(),
+    ...[...fileResources(config).keys()].map(filesAttribute),
   ]);
   return Object.keys(attributes).some((name) => !repeated.has(name));
 }

@@ -113,10 +113,14 @@ export function failureSince({ facts }: StatusReport, sinceMs: number): string |
   return `${primitiveOf(instance)} failed on ${node} (${action}): ${reason}`;
 }
 
-/** A patch that runs as a task is itself interrupted by a reboot, so tasks do not count. */
+/** A patch that runs as a task is itself interrupted by a reboot, so tasks do not count. Until its end, packages and their files differ. */
 function seriousProblems(status: StatusReport): readonly StatusProblem[] {
   return problemsOf(status).filter(
-    ({ severity, code }) => severity !== 'note' && !code.startsWith('task-'),
+    ({ severity, code }) =>
+      severity !== 'note' &&
+      !code.startsWith('task-') &&
+      code !== 'package-differs' &&
+      code !== 'files-differ',
   );
 }
 

@@ -1,0 +1,55 @@
+import { X509Certificate } from 'node:crypto';
+import { dirname } from 'node:path';
+import type { Certificate } from '../../model.ts';
+import type { Links } from './links.ts';
+import type { Scan } from './scan.ts';
+
+const pemBlock = /-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----/g;
+/** A file with more is a collection of authorities, and some of those have always expired. */
+const CHAIN_MAX = 5;
+
+/**
+ * Of the certificates in use, the one whose warning begins first. Former ones often remain: in a directory into which links lead,
+ * such as certbot's `archive`, only their targets count, and of several with the same names and type of key only the newest.
+ */
+export function firstCertificate(
+  { entries, contents }: Scan,
+  { inside, files }: Links,
+  warningMs: number,
+): Certificate | undefined {
+  const linkedDirectories = new Set([...inside].map((path) => dirname(path)));
+  const own = entries
+    .filter(
+      ({ kind, path }) =>
+        kind === 'file' && (inside.has(path) || !linkedDirectories.has(dirname(path))),
+    )
+    .map(({ path, content }) => [path, contents.get(content)] as const);
+  const found = [...own, ...files].flatMap(([path, bytes]) => {
+    const leaf = bytes && leafIn(bytes);
+    return leaf === undefined ? [] : { path, leaf, expiresMs: leaf.validToDate.getTime() };
+  });
+  const alike = Map.groupBy(found, ({ leaf }) =>
+    JSON.stringify([leaf.subject, leaf.subjectAltName, leaf.publicKey.asymmetricKeyType]),
+  );
+  return [...alike.values()]
+    .flatMap((group) => group.toSorted((a, b) => b.expiresMs - a.expiresMs).slice(0, 1))
+    .map(({ path, leaf, expiresMs }): Certificate => {
+      const quarterMs = Math.floor((expiresMs - leaf.validFromDate.getTime()) / 4);
+      return { path, expiresMs, warnsFromMs: expiresMs - Math.min(warningMs, quarterMs) };
+    })
+    .filter(({ warnsFromMs }) => Number.isFinite(warnsFromMs))
+    .toSorted((a, b) => a.warnsFromMs - b.warnsFromMs)[0];
+}
+
+function leafIn(bytes: Buffer): X509Certificate | undefined {
+  const blocks = bytes.includes('BEGIN CERTIFICATE')
+    ? bytes.toString('latin1').match(pemBlock)
+    : null;
+  if (blocks === null || blocks.length > CHAIN_MAX) return undefined;
+  try {
+    const leaf = new X509Certificate(blocks[0]);
+    return leaf.publicKey && leaf; // The getter throws for an unknown type of key.
+  } catch {
+    return undefined; // The service's own test reports that.
+  }
+}
