@@ -36,6 +36,9 @@ export function downProblem(status: StatusReport, member: MemberStatus): StatusP
     const text = `${node} was down when ${status.self} last had a quorum; it may have joined the others since`;
     return problem('critical', 'node-lost', node, text, look);
   }
+  if (proof === 'lease' && status.facts.disarmed?.unarmed.includes(node)) {
+    return said('. If it is only cut off, its resources keep running', look);
+  }
   if (proof === 'fencing' || proof === 'confirmed') {
     return said('; its resources have stopped there', look);
   }

@@ -51,6 +51,10 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
     const text = `${self} has just joined and has no lease yet: it starts no resources before that`;
     return [problem('note', 'lease-awaited', self, text)];
   }
+  if (facts.disarmed?.unarmed.includes(self) && !facts.disarmed.holding.includes(self)) {
+    const text = `${self} has lost its lease, and keeps its resources because the cluster is disarmed: too few voters receive its heartbeats`;
+    return [problem('critical', 'lease-lost', self, text, 'holdfast link status')];
+  }
   const own = facts.instances.filter(
     ({ instance, node }) => node === self && mustRunOnce(status, primitiveOf(instance)),
   );

@@ -8,6 +8,7 @@ import { reasonText } from '../model/reason-text.ts';
 import { settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf } from '../model/resources.ts';
 import { type InstanceStatus, works } from '../model/status.ts';
+import { endOfMaintenance } from './disarm-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { isOutdated } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
@@ -91,7 +92,7 @@ function causeOf(status: StatusReport, clone: ResourceConfig): readonly [string,
     return [`the copy on ${node} is promoted next${wait}`, why];
   }
   if (status.options.maintenance) {
-    return ['in maintenance the cluster promotes no copy', 'holdfast maintenance off'];
+    return ['in maintenance the cluster promotes no copy', endOfMaintenance(status)];
   }
   const own = assignmentsOf(status, clone);
   const refusals = notPromotedText(own);

@@ -14,6 +14,7 @@ import { type Unstoppable, unstoppable } from '../model/unstoppable.ts';
 import { placedMembers } from '../model/warm-standby.ts';
 import { behindProblems, namedCause } from './behind-problems.ts';
 import { clockProblems } from './clock-problems.ts';
+import { disarmProblems } from './disarm-problems.ts';
 import { featureStatuses } from './feature-status.ts';
 import { fencingProblems } from './fencing-problems.ts';
 import { resetProblems, weaknessProblems } from './host-problems.ts';
@@ -82,6 +83,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...quorumProblems(status),
     ...logProblems(status),
     ...haltProblems(status),
+    ...(status.facts.disarmed ? disarmProblems(status, status.facts.disarmed) : []),
     ...ownProblems(status),
     ...survivalProblems(status),
     ...promotionProblems(status),
@@ -196,7 +198,8 @@ function maintenanceProblem({ options, wallMs }: StatusReport): StatusProblem {
 
 function modeProblems(status: StatusReport): readonly StatusProblem[] {
   const { options, nodes, resources, facts, wallMs } = status;
-  const found: StatusProblem[] = options.maintenance ? [maintenanceProblem(status)] : [];
+  const found: StatusProblem[] =
+    options.maintenance && !facts.disarmed ? [maintenanceProblem(status)] : [];
   for (const name of sortedTexts(Object.keys(nodes))) {
     const node = nodes[name];
     if (node?.maintenance) {

@@ -16,6 +16,7 @@ import { primitivesOf } from '../model/resources.ts';
 import { sharedUnits } from '../model/shared-units.ts';
 import {
   type InstanceStatus,
+  isAlive,
   type MemberStatus,
   openStarts,
   runningCodes,
@@ -26,6 +27,7 @@ import { unboundServers } from '../model/warm-standby.ts';
 import { banProblems } from './ban-problems.ts';
 import { copyProblems } from './copy-problems.ts';
 import { awaitedDataRemedies, dataProblems } from './data-problems.ts';
+import { endOfMaintenance } from './disarm-problems.ts';
 import { awaitsPromotion } from './primary-problems.ts';
 import { repairOf } from './readiness-problems.ts';
 import type { StatusReport } from './requests.ts';
@@ -94,7 +96,7 @@ function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProb
     const next = `on ${node}: holdfast resource debug ${resource} monitor`;
     return [problem('warning', 'resource-degraded', instance, text, next)];
   }
-  if (failed === undefined) return [];
+  if (failed === undefined) return runsTwice(item, status) ? [startedOutside(item, status)] : [];
   if (item.assignment === undefined && runningCodes.includes(failed.exitCode)) {
     return [startedOutside(item, status)];
   }
@@ -105,6 +107,17 @@ function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProb
   return [problem('critical', 'resource-failed', instance, text, next)];
 }
 
+/** Whether an instance that the cluster does not own also runs on another member. */
+function runsTwice(item: InstanceStatus, { facts }: StatusReport): boolean {
+  if (item.outside === undefined || item.assignment !== undefined) return false;
+  const isMember = (node: NodeId): boolean =>
+    facts.members.some((member) => member.node === node && member.presence === 'joined');
+  const places = facts.instances.filter(
+    (other) => other.instance === item.instance && isAlive(other) && isMember(other.node),
+  );
+  return isMember(item.node) && places.length > 1;
+}
+
 /** To stop it there is safe: whatever else runs of it is on another node. */
 function startedOutside(
   { instance, node }: InstanceStatus,
@@ -112,7 +125,10 @@ function startedOutside(
 ): StatusProblem {
   const id = primitiveOf(instance);
   const other = facts.instances.find(
-    (item) => item.instance === instance && item.node !== node && item.assignment !== undefined,
+    (item) =>
+      item.instance === instance &&
+      item.node !== node &&
+      (item.assignment ?? item.outside) !== undefined,
   );
   const twice = other === undefined ? '' : `, and a second time on ${other.node}`;
   const text = `${instance} runs on ${node}, where the cluster has not started it${twice}`;
@@ -192,10 +208,9 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
     reported.add(unit);
     const ticket = missingTicket(reason);
     if (status.options.maintenance && ticket === undefined) {
-      const text = `${unit} does not run, and in maintenance the cluster does not start it`;
-      found.push(
-        problem('critical', 'resource-not-running', unit, text, 'holdfast maintenance off'),
-      );
+      const mode = status.facts.disarmed ? 'a disarmed' : 'in maintenance the';
+      const text = `${unit} does not run, and ${mode} cluster does not start it`;
+      found.push(problem('critical', 'resource-not-running', unit, text, endOfMaintenance(status)));
       continue;
     }
     const { statement, command, causes } =

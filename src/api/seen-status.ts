@@ -34,7 +34,8 @@ export function seenStatus(status: StatusReport): StatusReport {
 /** An older agent does not report its own resources. Without a lease it has stopped the exclusive ones. */
 function guessedOwn(status: StatusReport): OwnReport | undefined {
   const { facts, lease, raft, self, options, interim } = status;
-  if (lease.standing || raft.quorate || options.onLeaseLost === 'keep') return undefined;
+  const keeps = options.onLeaseLost === 'keep' || facts.disarmed !== undefined;
+  if (lease.standing || raft.quorate || keeps) return undefined;
   const isEnded = ({ instance }: InstanceStatus): boolean => {
     const id = primitiveOf(instance);
     const isKept = settingsOf(status, id).onLeaseLost === 'keep' || interim?.resources.includes(id);
@@ -65,7 +66,8 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
   const isOld = isOutdated(status);
   const sightOf = ({ node, presence }: MemberStatus): Sight => {
     if (node === status.self && (status.own !== undefined || presence === 'joined')) return 'known';
-    if (presence !== 'joined') return presence === 'lost' ? 'unknown' : 'gone';
+    const mayRun = presence === 'lost' || status.facts.disarmed?.unarmed.includes(node);
+    if (presence !== 'joined') return mayRun ? 'unknown' : 'gone';
     const report = stated.get(node);
     if (report !== undefined) return isCurrent(report) ? 'known' : 'unknown';
     return isOld || lacksNews(peers.get(node)) ? 'unknown' : 'known';

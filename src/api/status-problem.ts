@@ -53,6 +53,8 @@ export type CoreProblemCode =
   | 'link-down'
   | 'not-connected'
   | 'node-not-ready'
+  | 'disarmed'
+  | 'node-unarmed'
   | 'maintenance'
   | 'maintenance-late'
   | 'node-maintenance'

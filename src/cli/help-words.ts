@@ -114,6 +114,9 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'node-reset': 'a host has reset itself within the last day.',
   'host-weaker': 'a host does not allow a protection, such as real-time priority in a container.',
   maintenance: nodes.maintenance,
+  disarmed: 'no node stops its resources when it is cut off, and no node takes them over.',
+  'node-unarmed':
+    'a node that is away may run resources that the end of its lease has not stopped.',
   'maintenance-late':
     'a maintenance has exceeded its planned time, and failures are still not recovered.',
   'node-maintenance': 'a node is in maintenance.',

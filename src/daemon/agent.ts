@@ -6,6 +6,7 @@ import { unreachable } from '../base/assert.ts';
 import type { NodeEffect, NodeInput, PeerAddress } from '../core/node/node-io.ts';
 import { NodeMachine } from '../core/node/node-machine.ts';
 import type { PeerMessage } from '../core/node/peer-message.ts';
+import { seekingOf } from '../core/node/work/seeking.ts';
 import { Driver } from '../driver/driver.ts';
 import { groupOf } from '../model/access.ts';
 import type { ClusterSecrets } from '../model/command.ts';
@@ -451,13 +452,15 @@ export class Agent {
         return this.#heart.send(effect.message);
       case 'operate': {
         const { operation } = effect;
+        const { state } = this.#machine;
+        const seeks = seekingOf(state, this.#options.node.node, operation);
         const done = (result: OperationResult): void => {
           this.#driver.feed({ kind: 'operation-done', operation: operation.id, result });
           this.#ports.finished(operation, result);
         };
         return this.#ports.prepare(operation, (refusal) =>
           refusal === undefined
-            ? this.#resources.perform({ ...operation, level: this.#machine.state.level }, done)
+            ? this.#resources.perform({ ...operation, seeks, level: state.level }, done)
             : done(resultOf('done', ocf.error, refusal)),
         );
       }
@@ -496,14 +499,16 @@ export class Agent {
       case 'look-up':
         void this.#lookUp(effect.id, effect.request);
         return;
-      case 'changed':
+      case 'changed': {
         this.#ports.changed(effect.topic);
         this.#control.changed(effect.topic);
         if (effect.topic !== 'events') return;
         this.#fenceDevices.look();
         void this.#askedNodes.look(this.#machine.state);
-        if (this.#machine.state.configVersion !== this.#preparedVersion) this.#prepareUnits();
+        const { configVersion, disarmed } = this.#machine.state;
+        if (configVersion !== this.#preparedVersion || disarmed) this.#prepareUnits();
         return;
+      }
       case 'unfit':
         journal('error', `agent: ends: ${effect.reason}`);
         return this.#options.onEnd(exitUnfit);
@@ -591,9 +596,9 @@ export class Agent {
   #prepareUnits(): void {
     const incarnation = this.#openIncarnation;
     if (incarnation === undefined) return;
-    const { config, configVersion } = this.#machine.state;
-    this.#preparedVersion = configVersion;
-    if (!hasSystemd()) return;
+    const { config, configVersion, disarmed } = this.#machine.state;
+    this.#preparedVersion = disarmed === undefined ? configVersion : 0;
+    if (!hasSystemd() || disarmed !== undefined) return;
     this.#resources.prepareUnits(clusterUnits(config, incarnation)).catch((error: unknown) => {
       journal('warning', `agent: systemd units could not be prepared: ${error}`);
     });

@@ -58,7 +58,8 @@ export class FenceDevices {
 }
 
 export function dutyOf(state: NodeMachine['state'], self: NodeId): DiskDuty {
-  const place = slotPlace(state.config?.fencing, state.fencing, self);
+  const fencing = state.disarmed?.phase === 'on' ? undefined : state.config?.fencing;
+  const place = slotPlace(fencing, state.fencing, self);
   const request = state.fencing.requests.find((item) => {
     const open = item.node === self && item.phase === 'open' ? tryUnderWay(item) : undefined;
     return open !== undefined && open.device === place?.device;

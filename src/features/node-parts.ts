@@ -1,5 +1,6 @@
 // What features add to the agent's machine: one `FeatureNode` each.
 
+export { featureNode as adopt } from './adopt/node.ts';
 export { featureNode as alerts } from './alerts/node.ts';
 export { featureNode as coordination } from './coordination/node.ts';
 export { featureNode as drbd } from './drbd/node.ts';

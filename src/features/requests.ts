@@ -1,5 +1,6 @@
 // Requests of features that their sections cannot answer, declared as in api/declared. Clients load this list without the sections.
 
+export { requests as adopt } from './adopt/requests.ts';
 export { requests as alerts } from './alerts/requests.ts';
 export { requests as drbd } from './drbd/requests.ts';
 export { requests as files } from './files/requests.ts';

@@ -7,7 +7,7 @@ import { Driver } from '../driver/driver.ts';
 import { linkNumber } from '../model/member-links.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import type { MemberAddress } from '../model/status.ts';
-import { watchdogIn } from '../model/watchdog.ts';
+import { watchdogIn, watchdogVariable } from '../model/watchdog.ts';
 import { Addresses, type HeldAddress } from '../runtime/gate/addresses.ts';
 import { processesBelow } from '../runtime/gate/control-group.ts';
 import { IpBatch } from '../runtime/gate/ip-batch.ts';
@@ -390,6 +390,13 @@ export class HeartProcess {
           this.#driver.feed({ kind: 'address-done', request, error }),
         );
       }
+      case 'release-addresses':
+        return this.#addresses.release(effect.held, (error) =>
+          this.#driver.feed({ kind: 'addresses-released', error }),
+        );
+      case 'use-watchdog':
+        if (effect.on) return this.#options.watchdog.resume(process.env[watchdogVariable]);
+        return this.#options.watchdog.pause();
       case 'renew-addresses':
         return this.#addresses.renew(effect.held, effect.forMs);
       case 'remember':

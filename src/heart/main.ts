@@ -9,6 +9,7 @@ import { loadNodeFile } from '../runtime/identity/node-file.ts';
 import { journal, keepJournal } from '../runtime/journal.ts';
 import { DiskLink } from './disk-link.ts';
 import { exitConfig } from './exit-config.ts';
+import { HeartMemoryFile } from './heart-memory.ts';
 import { HeartProcess } from './heart-process.ts';
 import { HostReset } from './host-reset.ts';
 import { kernelLogVariable, logInKernel } from './kernel-log.ts';
@@ -77,7 +78,9 @@ async function begin(
 ): Promise<void> {
   const manager = new ServiceManager(process.env);
   const node = loadNodeFile(directories);
-  watchdog.arm(process.env[watchdogVariable], leftovers.areOverdue);
+  const setting = process.env[watchdogVariable];
+  if (new HeartMemoryFile(directories.run).load()?.isDisarmed) watchdog.beginPaused(setting);
+  else watchdog.arm(setting, leftovers.areOverdue);
   const resetHost = (reason: string): void => hostReset.reset(reason);
   let patience: NodeJS.Timeout | undefined;
   const heart = new HeartProcess({

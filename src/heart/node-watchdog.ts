@@ -34,6 +34,7 @@ export class NodeWatchdog {
   readonly #record: WatchdogRecord | undefined;
   #open: Watchdog | undefined;
   #isStarved = false;
+  #isPaused = false;
   /** The setting of a device that is armed at the first feed that is permitted. */
   #waiting: string | undefined;
 
@@ -61,6 +62,27 @@ export class NodeWatchdog {
     if (read(this.#note) !== setting?.device) this.#letGoNoted();
     if (setting !== undefined) this.#write(setting.device, text ?? '');
     this.#record?.watchdogIs(setting);
+  }
+
+  /** The cluster is disarmed. A device that cannot be stopped, or on which a fence disk relies, is fed as before. */
+  pause(): void {
+    this.#isPaused = true;
+    const device = this.#open?.setting.device;
+    if (device === undefined || !this.#bond.mayDisarm()) return;
+    if (!deviceFacts(device).isUnstoppable) this.disarm();
+  }
+
+  /** Arms the device again after `pause`. Throws like `arm`. */
+  resume(text: string | undefined): void {
+    const wasPaused = this.#isPaused;
+    this.#isPaused = false;
+    if (wasPaused && this.#open === undefined) this.arm(text);
+  }
+
+  /** In place of `arm` for a heart that is disarmed, unless an earlier one has left a device counting. */
+  beginPaused(text: string | undefined): void {
+    if (read(this.#note) !== undefined) this.arm(text);
+    this.pause();
   }
 
   feed(): void {

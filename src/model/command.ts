@@ -1,4 +1,5 @@
 import type { ClusterConfig } from './config.ts';
+import type { DisarmCommand } from './disarmed.ts';
 import type { LocalHappening } from './event.ts';
 import type { Eviction } from './eviction.ts';
 import type { FenceAction, FenceCause, FenceTry } from './fencing.ts';
@@ -54,6 +55,8 @@ type CoreCommand =
       readonly secrets: ClusterSecrets;
       /** The first member. */
       readonly node: NodeId;
+      /** The cluster begins disarmed, beside this manager. Since feature level 16. */
+      readonly watching?: string | undefined;
       /** The feature level that counts from the start: no older program has ever been here. Undefined: 1. */
       readonly level?: number | undefined;
     }
@@ -327,6 +330,8 @@ type CoreCommand =
     }
   /** What a node has found or decided about a check of `health:`. Since feature level 14. */
   | HealthCommand
+  /** Since feature level 16. */
+  | DisarmCommand
   /** A node has repaired a resource without a restart, such as an address that was deleted. For the history only. */
   | {
       readonly kind: 'mended';

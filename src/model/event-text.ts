@@ -1,6 +1,7 @@
 import { unreachable } from '../base/assert.ts';
 import * as features from '../features/events.ts';
 import { markText } from './behind.ts';
+import { disarmEventText } from './disarmed.ts';
 import { clockDifferenceText, spanText } from './duration.ts';
 import type {
   ClusterEvent,
@@ -35,6 +36,11 @@ export function happeningText(what: Happening): string {
       return `${what.by} stopped the whole cluster`;
     case 'cluster-starting':
       return `${what.by} started the cluster again`;
+    case 'disarmed':
+    case 'arming':
+    case 'armed':
+    case 'adopted':
+      return disarmEventText(what);
     case 'program-changed':
       return `${what.node} now runs version ${what.version}`;
     case 'links-changed':
@@ -54,8 +60,10 @@ export function happeningText(what: Happening): string {
     case 'node-joined':
       return `${what.node} joined (incarnation ${what.incarnation})`;
     case 'node-left':
+      if (what.isUnarmed) return `${what.node} left the cluster, and its resources keep running`;
       return `${what.node} left the cluster after stopping its resources`;
     case 'node-leaving':
+      if (what.isUnarmed) return `${what.node} is leaving the cluster`;
       return `${what.node} is leaving the cluster: its resources move away first`;
     case 'node-stays':
       return `${what.node} is no longer leaving: it stays in the cluster`;
@@ -78,6 +86,7 @@ export function happeningText(what: Happening): string {
     case 'events-dropped':
       return localText(what);
     case 'node-down':
+      if (what.isUnarmed) return `${what.node} is down, and its resources may still run there`;
       return `${what.node} is down: ${downText(what)}, so its resources ${what.proof === 'lease' ? 'count as' : 'have'} stopped${exceptText(what.outlasting)}`;
     case 'fence-wanted':
     case 'fence-begun':

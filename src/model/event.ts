@@ -1,3 +1,4 @@
+import type { DisarmHappening } from './disarmed.ts';
 import type { Eviction } from './eviction.ts';
 import type { FenceAction, FenceCause } from './fencing.ts';
 import type { HealthHappening } from './health/health-status.ts';
@@ -107,6 +108,7 @@ export type EventTexts<Own extends { readonly kind: string }> = {
 type CoreHappening =
   /** `report` distinguishes it from the other reports of its node. */
   | (LocalHappening & { readonly report: number })
+  | DisarmHappening
   | { readonly kind: 'cluster-created'; readonly name: string; readonly node: NodeId }
   | { readonly kind: 'node-added' | 'node-removed'; readonly node: NodeId }
   /** A join request with an expired or used token. */
@@ -120,6 +122,8 @@ type CoreHappening =
     }
   | {
       readonly kind: 'node-left' | 'node-leaving' | 'node-stays';
+      /** Its resources stay as they are. */
+      readonly isUnarmed?: true | undefined;
       readonly node: NodeId;
       readonly incarnation: number;
     }
@@ -142,6 +146,8 @@ type CoreHappening =
       readonly by?: string | undefined;
       /** Resources that may still run there, because the end of the lease does not stop them. */
       readonly outlasting?: readonly ResourceId[];
+      /** The end of the lease has stopped nothing there. */
+      readonly isUnarmed?: true | undefined;
     }
   | {
       readonly kind: 'fence-wanted';

@@ -1,6 +1,7 @@
 import type { AgentSpec } from './agent-spec.ts';
 import type { InstanceId } from './ids.ts';
 import type { DataAnswer } from './local-data/data-status.ts';
+import type { Outside, Seeking } from './outside.ts';
 
 /** The action of an agent. `monitor` without an interval is a probe. */
 export type AgentAction =
@@ -8,6 +9,9 @@ export type AgentAction =
   | 'stop'
   /** Ends what is left of an instance by force. Never an agent's own operation. */
   | 'kill'
+  /** Put what runs under the lease, and take it out of that. Neither is an agent's own operation. */
+  | 'adopt'
+  | 'release'
   | 'monitor'
   | 'promote'
   | 'demote'
@@ -58,6 +62,8 @@ export interface Operation {
   readonly traceFile?: string;
   /** The feature level of the cluster; the agent process adds it. */
   readonly level?: number | undefined;
+  /** Set if the operation may meet an instance that the cluster has not started; the agent process adds it. */
+  readonly seeks?: Seeking | undefined;
 }
 
 export interface OperationResult {
@@ -79,6 +85,8 @@ export interface OperationResult {
   readonly isFinished?: true | undefined;
   /** For a start, and for a probe that finds it running. */
   readonly data?: DataAnswer | undefined;
+  /** For a probe with `seeks`: it runs, and something else has started it. */
+  readonly outside?: Outside | undefined;
   /** Why a stop had to be forced: what the first try answered. */
   readonly forced?: string;
 }

@@ -1,10 +1,12 @@
 import type { Behind } from './behind.ts';
 import type { MonitorConfig } from './config.ts';
+import type { Disarmed } from './disarmed.ts';
 import type { Eviction } from './eviction.ts';
 import type { HealthStatus } from './health/health-status.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from './ids.ts';
 import type { DataAnswer, DataStatus } from './local-data/data-status.ts';
 import type { AgentAction } from './operation.ts';
+import type { Outside } from './outside.ts';
 import type { Reason } from './reason.ts';
 import type { LastReset } from './self-reset.ts';
 
@@ -36,6 +38,8 @@ export interface ClusterStatus {
   readonly level?: number;
   /** Set from `cluster stop` until the cluster starts again. */
   readonly halt?: HaltStatus | undefined;
+  /** Set while the end of a lease may stop nothing. Since feature level 16. */
+  readonly disarmed?: Disarmed | undefined;
 }
 
 /** A lost lease has stopped it while it was in maintenance or unmanaged. */
@@ -167,6 +171,8 @@ export interface InstanceStatus {
   readonly finishedMs?: number | undefined;
   /** The instance runs, and does not meet its conditions (`fit`). Undefined: it is fit, or has no conditions. */
   readonly unfit?: Unfit | undefined;
+  /** It is not under the lease. With an assignment, its node is taking it over. Since feature level 16. */
+  readonly outside?: Outside | undefined;
   /** A probe was requested; the instance stays owned by this node until its result. */
   readonly lookAgain?: true;
   /** Where a live migration has taken it: it runs here no more, and is to be stopped here once it runs there. */
@@ -296,6 +302,8 @@ export interface OrderAnswer {
   readonly data?: DataAnswer | undefined;
   /** For a probe: this node had started it, alone or in its former membership, so it stays where it runs. */
   readonly isOwn?: true;
+  /** For a probe: something else has started it. Since feature level 16. */
+  readonly outside?: Outside | undefined;
   readonly durationMs: number;
   /** For the history: how long the node had to wait for a leader, in ms. Since feature level 11. */
   readonly agoMs?: number;

@@ -70,6 +70,7 @@ async function makeCluster(options: InitOptions): Promise<InitReport> {
       clusterId,
       config,
       source: options.config,
+      watching: options.watching,
       secrets,
       node,
       addresses: links,
@@ -135,6 +136,7 @@ function initialState(first: {
   readonly clusterId: string;
   readonly config: ClusterConfig;
   readonly source: string | undefined;
+  readonly watching: string | undefined;
   readonly secrets: ClusterSecrets;
   readonly node: NodeId;
   readonly addresses: readonly MemberAddress[];

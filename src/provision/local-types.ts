@@ -21,6 +21,8 @@ export interface InitOptions {
   readonly config: string | undefined;
   /** Preset of the times, where `config` does not say it. */
   readonly profile: 'default' | 'fast';
+  /** The manager that runs the resources: the cluster begins disarmed. */
+  readonly watching?: string | undefined;
 }
 
 export interface InitReport {

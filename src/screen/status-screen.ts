@@ -207,7 +207,8 @@ export function failoverLine(status: StatusReport, { width, paint }: Screen): st
 }
 
 /** The times that follow from the present settings. */
-export function failoverText({ failover, options }: StatusReport): string {
+export function failoverText({ failover, options, facts }: StatusReport): string {
+  if (facts.disarmed !== undefined) return 'failover: none by holdfast, which is disarmed';
   const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
   const lost = `failover: a node is lost after ${seconds(failover.detectMs)} of silence`;
   const after =

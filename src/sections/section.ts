@@ -124,6 +124,8 @@ export interface LeaderAround {
   readonly lastEvent: number;
   /** Index of the last entry on which the scheduler may depend. */
   readonly changed: number;
+  /** Another manager runs the resources. */
+  readonly isWatching?: true | undefined;
   /** Where the scheduler would start further resources now; the present ones stay where they are. */
   place(resources: readonly PrimitiveConfig[], rules: readonly Rule[]): readonly Assignment[];
   members(): readonly MemberStatus[];

@@ -62,6 +62,17 @@ export const ofStatus: readonly RemedyCase[] = [
     config: 'options: { maintenance: true, maintenance-until: 2020-01-01T00:00:00Z }',
     proposes: 'holdfast maintenance off',
   },
+  { status: 'disarmed', cause: ['maintenance on --disarm'], proposes: 'holdfast maintenance off' },
+  {
+    status: 'node-unarmed',
+    cause: async (scene) => {
+      await scene.type('maintenance on --disarm --for 5s');
+      scene.host('charlie').powerOff();
+      scene.until('node-unarmed');
+    },
+    proposes: 'once it is off: holdfast fence confirm charlie',
+    answer: 'charlie',
+  },
   {
     status: 'node-maintenance',
     cause: ['node maintenance bravo'],

@@ -209,7 +209,7 @@ export const onHosts: readonly HostCase[] = [
   {
     screen: 'status',
     code: 'resource-started-outside',
-    everywhere: `printf '[Service]\\nExecStart=/bin/sleep 1000\\n' > /etc/systemd/system/early.service`,
+    everywhere: `printf '[Service]\\nExecStart=/bin/sleep 1000\\n' > /etc/systemd/system/early.service && { [ $(hostname) != beta ] || systemctl start early; }`,
     cause:
       'systemctl start early && holdfast maintenance on && holdfast resource create early systemd:early',
     finds: /early runs on gamma, where the cluster has not started it/,

@@ -4,6 +4,7 @@ import { unreachable } from '../../src/base/assert.ts';
 import type { AgentToHeart } from '../../src/core/membership/heart-protocol.ts';
 import type { DiskWrite, NodeEffect, NodeInput, PeerAddress } from '../../src/core/node/node-io.ts';
 import type { PeerMessage } from '../../src/core/node/peer-message.ts';
+import { seekingOf } from '../../src/core/node/work/seeking.ts';
 import type { FenceRun } from '../../src/model/fencing.ts';
 import type { NodeId } from '../../src/model/ids.ts';
 import type { HostClock } from './host-clock.ts';
@@ -13,6 +14,7 @@ import type { HostPorts } from './simulated-feature.ts';
 import { type ProcessSurroundings, SimulatedProcess } from './simulated-process.ts';
 
 export interface AgentOutlets {
+  readonly self: NodeId;
   readonly runner: ResourceRunner;
   readonly ports: HostPorts;
   send(to: NodeId, message: PeerMessage): void;
@@ -90,9 +92,12 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
       case 'heart':
         this.#outlets.toHeart(effect.message);
         break;
-      case 'operate':
-        this.#outlets.runner.operate(effect.operation);
+      case 'operate': {
+        const { state } = this;
+        const seeks = state && seekingOf(state, this.#outlets.self, effect.operation);
+        this.#outlets.runner.operate({ ...effect.operation, seeks });
         break;
+      }
       case 'cancel':
         this.#outlets.runner.cancel(effect.operation);
         break;

@@ -53,6 +53,8 @@ export class HeartProcess extends SimulatedProcess<HeartInput, HeartEffect> {
       case 'set-address':
       case 'remove-address':
       case 'renew-addresses':
+      case 'release-addresses':
+      case 'use-watchdog':
       case 'remember':
       case 'remember-lease':
       case 'remember-voter':

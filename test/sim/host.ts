@@ -119,6 +119,7 @@ export class Host {
   #agentBrokenUntil = 0;
   #boots = 0;
   #fedAtMs = 0;
+  #isWatchdogClosed = false;
   #firstOperation = 1;
   #toAgentAt = 0;
   #toHeartAt = 0;
@@ -348,6 +349,7 @@ export class Host {
       trace: (input) => this.#traceItem('heart <', input),
     });
     if (this.frozen) this.heart.stall();
+    this.#isWatchdogClosed = this.memory?.isDisarmed === true;
     this.#feedWatchdog();
     this.heart.deliver({ kind: 'wake' });
   }
@@ -361,7 +363,7 @@ export class Host {
     const boots = this.#boots;
     queue.after(watchdogMs + moreMs, () => {
       const isHungry = this.powered && this.#boots === boots && this.#fedAtMs === fedAtMs;
-      if (isHungry) this.#reset('its watchdog was not fed');
+      if (isHungry && !this.#isWatchdogClosed) this.#reset('its watchdog was not fed');
     });
   }
 
@@ -434,6 +436,16 @@ export class Host {
           effect.held.map((held) => held.instance),
           effect.forMs,
         );
+        break;
+      case 'release-addresses': {
+        const instances = effect.held.map((held) => held.instance);
+        const answer = (): HeartInput => ({ kind: 'addresses-released', error: undefined });
+        world.releaseAddresses(this.index, instances, () => this.#feedHeart(0.1, answer));
+        break;
+      }
+      case 'use-watchdog':
+        this.#isWatchdogClosed = !effect.on;
+        this.#feedWatchdog();
         break;
       case 'remember':
         this.memory = effect.memory;
@@ -537,6 +549,7 @@ export class Host {
     this.#firstOperation += 100_000;
     const surroundings = { queue: this.#world.queue, clock: this.clock, prng: this.#prng };
     const agent: AgentProcess = new AgentProcess(machine, surroundings, {
+      self: this.id,
       runner: this.#makeRunner(() => agent),
       ports: this.ports,
       send: (to, message) => {

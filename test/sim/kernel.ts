@@ -20,12 +20,15 @@ export interface RunningThing {
   /** A session manager has moved it out of the gate's control group, though it was started inside. */
   readonly escaped: boolean;
   isPromoted: boolean;
+  /** The cluster has not started it, or has released it. */
+  readonly isOutside?: true | undefined;
 }
 
 export interface KernelAddress {
   readonly instance: InstanceId;
   /** It stays when the lease ends. */
   readonly keeps: boolean;
+  /** Infinite: it has no lifetime. */
   expiresAtMs: number;
 }
 
@@ -46,6 +49,7 @@ export class HostKernel {
     const left: string[] = [];
     for (const thing of this.things.values()) if (thing.gate === gate) left.push(thing.instance);
     for (const address of this.addresses.values()) {
+      if (this.isOutside(address.instance)) continue;
       if (address.keeps === gate < 0 && address.expiresAtMs > nowMs) left.push(address.instance);
     }
     return left;
@@ -65,6 +69,22 @@ export class HostKernel {
    */
   escapedFrom(gate: number): RunningThing[] {
     return [...this.things.values()].filter((thing) => thing.gate === gate && thing.escaped);
+  }
+
+  isOutside(instance: InstanceId): boolean {
+    const isPermanent = this.addresses.get(instance)?.expiresAtMs === Number.POSITIVE_INFINITY;
+    return isPermanent || this.things.get(instance)?.isOutside === true;
+  }
+
+  /** Moves something that runs into a gate, or out of all. */
+  move(instance: InstanceId, gate: number | undefined | 'outside'): void {
+    const thing = this.things.get(instance);
+    if (thing === undefined) return;
+    const place =
+      gate === 'outside'
+        ? ({ gate: undefined, isOutside: true } as const)
+        : { gate, isOutside: undefined };
+    this.things.set(instance, { ...thing, ...place, escaped: false });
   }
 
   holds(instance: InstanceId, nowMs: number): boolean {

@@ -202,6 +202,11 @@ export class ResourceRunner {
         const runs = !acts || this.#world.setPromoted(this.#host, instance, action === 'promote');
         return error ? 1 : runs ? 0 : 7;
       }
+      case 'adopt':
+      case 'release':
+        if (!error)
+          this.#world.kernel(this.#host).move(instance, action === 'adopt' ? gate : 'outside');
+        return error ? 1 : 0;
       case 'monitor':
         if (error) return 1;
         if (this.#world.kernel(this.#host).things.get(instance)?.isPromoted) return 8;
@@ -213,11 +218,13 @@ export class ResourceRunner {
 
   #address(operation: Operation, script: OperationScript): void {
     const { instance, action } = operation;
+    // An address without a lifetime is the host's own, unless the operation looks for such.
+    const isOfHost = this.#world.kernel(this.#host).isOutside(instance) && !operation.seeks;
     if (action === 'monitor') {
       this.#later(1, () => {
-        this.#finish(operation.id, 'done', this.#isThere(instance) ? 0 : 7, '');
+        this.#finish(operation.id, 'done', this.#isThere(instance) && !isOfHost ? 0 : 7, '');
       });
-    } else if (action === 'kill') {
+    } else if (action === 'kill' || action === 'release' || (action === 'stop' && isOfHost)) {
       this.#later(1, () => this.#finish(operation.id, 'done', 0, ''));
     } else if (action === 'stop') {
       this.#later(1, () => this.#ask(operation, 'remove-address'));
@@ -294,8 +301,22 @@ export class ResourceRunner {
     this.#running.delete(id);
     const { action, instance } = running.operation;
     // Like the real runtime, which does not wait for the log.
-    if (action === 'start' && status === 'done' && exitCode === 0) this.#watched.add(instance);
+    const works = status === 'done' && (exitCode === 0 || exitCode === 8);
+    if ((action === 'start' || action === 'adopt') && works) this.#watched.add(instance);
+    if (action === 'release') this.#watched.delete(instance);
+    const { seeks } = running.operation;
+    const isOutside =
+      seeks?.isDisarmed || (seeks && this.#world.kernel(this.#host).isOutside(instance));
+    const found = action === 'monitor' && works && isOutside ? { outside: {} } : {};
     const durationMs = Math.round(this.#now() - running.startedMs);
-    this.#outlets.done(id, { status, exitCode, reason, stdout: '', stderr: '', durationMs });
+    this.#outlets.done(id, {
+      status,
+      exitCode,
+      reason,
+      stdout: '',
+      stderr: '',
+      durationMs,
+      ...found,
+    });
   }
 }

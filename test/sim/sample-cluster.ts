@@ -181,6 +181,7 @@ export function createdCluster(
   voters: readonly NodeId[],
   config: ClusterConfig,
   level: number = FEATURE_LEVEL,
+  watching?: string,
 ): () => DiskImage {
   const learners = nodes.filter((node) => !voters.includes(node));
   const commands: Command[] = [
@@ -192,6 +193,7 @@ export function createdCluster(
       secrets: { datagramKeys: [] },
       node: nodes[0] ?? nodeId('alpha'),
       level,
+      ...(watching !== undefined && { watching }),
       atMs: START_MS,
     },
   ];

@@ -285,6 +285,7 @@ export class World implements WorldView {
       const { kernel } = this.#host(host);
       const fresh = !kernel.holds(instance, this.#queue.now);
       const expiresAtMs = this.#queue.now + addressLifetimeMs();
+      if (kernel.isOutside(instance)) this.#watchExpiry(host, instance, expiresAtMs);
       kernel.addresses.set(instance, { instance, expiresAtMs, keeps });
       if (fresh) {
         this.#note(host, instance, true, 'address set');
@@ -300,6 +301,36 @@ export class World implements WorldView {
       this.#dropAddress(host, instance);
       done();
     });
+  }
+
+  /** Takes the lifetime from those that are set. */
+  releaseAddresses(host: number, instances: readonly InstanceId[], done: () => void): void {
+    this.#command(host, () => {
+      const { kernel } = this.#host(host);
+      for (const address of kernel.addresses.values()) {
+        const isMeant =
+          instances.includes(address.instance) && address.expiresAtMs > this.#queue.now;
+        if (isMeant) address.expiresAtMs = Number.POSITIVE_INFINITY;
+      }
+      done();
+    });
+  }
+
+  /** A person or another manager starts something. */
+  startOutside(host: number, instance: InstanceId, agent: AgentSpec): void {
+    const { kernel } = this.#host(host);
+    if (agent.kind !== 'address') {
+      this.start(host, instance, undefined, controlGroupOf(agent));
+      kernel.move(instance, 'outside');
+      return;
+    }
+    kernel.addresses.set(instance, {
+      instance,
+      keeps: false,
+      expiresAtMs: Number.POSITIVE_INFINITY,
+    });
+    this.#note(host, instance, true, 'address set');
+    this.judge.activated(host, instance, this.#queue.now);
   }
 
   /** An address that is gone is not set again by this. */
@@ -331,7 +362,7 @@ export class World implements WorldView {
     this.#queue.call(expiresAtMs, () => {
       const { kernel, boot: present } = this.#host(host);
       const address = kernel.addresses.get(instance);
-      if (present !== boot || address === undefined) return;
+      if (present !== boot || address === undefined || kernel.isOutside(instance)) return;
       if (address.expiresAtMs > this.#queue.now) {
         this.#watchExpiry(host, instance, address.expiresAtMs);
         return;

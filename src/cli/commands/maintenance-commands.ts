@@ -1,22 +1,37 @@
 import { string as text } from '@oclif/core/flags';
 import type { Setting } from '../../model/config-file/edit-parts.ts';
-import { changeConfig } from '../change.ts';
+import { type ChangeOptions, type ChangeResult, changeConfig } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { checkedText } from '../checked-text.ts';
 import type { CommandClass } from '../command-table.ts';
-import { durationFlag } from '../flags.ts';
+import { durationFlag, switchFlag } from '../flags.ts';
 import { endText } from '../rule-command.ts';
 
 class MaintenanceOn extends ChangeCommand {
   static override summary = 'Put the cluster into maintenance: nothing starts or stops.';
-  static override examples = ['maintenance on', "maintenance on --reason='new switch' --for=2h"];
+  static override examples = [
+    'maintenance on',
+    "maintenance on --reason='new switch' --for=2h",
+    'maintenance on --disarm --for=1h',
+  ];
   static override flags = {
     reason: text({ description: 'reason, shown by status', helpValue: 'TEXT' }),
-    for: durationFlag('for', 'planned duration; after that, status reminds you'),
+    for: durationFlag('for', 'planned duration; after that, status reminds you, and --disarm ends'),
+    disarm: switchFlag('also keep resources running on a node that loses its lease'),
   };
 
   async run(): Promise<ChangeReport> {
     const { flags } = await this.parse(MaintenanceOn);
+    if (flags.disarm) {
+      const { disarm } = await import('../disarm.ts');
+      const plan = { reason: flags.reason, forMs: flags.for };
+      const { result, notes } = await disarm(this.client, plan, changeOptions(flags));
+      const sentence =
+        'the cluster is disarmed: no node stops its resources, and none takes them over';
+      const report = this.report(result, sentence);
+      for (const note of notes) this.log(`note: ${note}`);
+      return report;
+    }
     const { setOptionSwitch } = await import('../../model/config-file/edit-config.ts');
     const { changeSettings } = await import('../../model/config-file/edit-parts.ts');
     const end = flags.for === undefined ? undefined : await endText(this.client, flags.for);
@@ -38,7 +53,7 @@ class MaintenanceOn extends ChangeCommand {
       'the cluster is in maintenance: it changes nothing until `holdfast maintenance off`',
     );
     this.log(
-      'note: a node that loses its lease, for example in a network failure, still stops its resources; it starts them again when it has a lease',
+      'note: a node that loses its lease, for example in a network failure, still stops its resources; it starts them again when it has a lease. To prevent that: holdfast maintenance on --disarm',
     );
     return report;
   }
@@ -61,7 +76,10 @@ class MaintenanceOff extends ChangeCommand {
         (left, key) => removePart(left, ['options', key]),
         setOptionSwitch(text, 'maintenance', false),
       );
-    const result = await changeConfig(this.client, 'maintenance off', edit, changeOptions(flags));
+    const end = (options: ChangeOptions): Promise<ChangeResult> =>
+      changeConfig(this.client, 'maintenance off', edit, options);
+    const { endMaintenance } = await import('../disarm.ts');
+    const result = await endMaintenance(this.client, end, changeOptions(flags));
     return this.report(result, 'the cluster is not in maintenance');
   }
 }

@@ -67,6 +67,16 @@ export function probeOperation(
   };
 }
 
+/** Puts a running instance under the lease, or takes it out of that. */
+export function handOverOperation(
+  id: number,
+  place: Pick<Order, 'instance' | 'incarnation'>,
+  work: Work,
+  action: 'adopt' | 'release',
+): Operation {
+  return operation(id, place, work, action, { timeoutMs: PROBE_TIMEOUT_MS, meta: {} });
+}
+
 /** A start that may follow soon, for agents that can prepare it. */
 export function expectedStart(instance: InstanceId, work: Work): Operation {
   const timeoutMs = work.primitive.operations.startTimeoutMs;

@@ -63,6 +63,9 @@ export class AgentDialogue {
       case 'remove-address':
         guard.removeAddress(message.request, message.held);
         break;
+      case 'disarm':
+        guard.disarm(message.on);
+        break;
       case 'put-down':
         guard.stopAll(now);
         break;
@@ -157,6 +160,7 @@ export class AgentDialogue {
       ...shutGate,
       unwatchedSince: agent.unwatchedSince,
       deadlines: guard.deadlines,
+      ...(guard.isDisarmed && { isDisarmed: true }),
     });
     guard.greet();
     views.changed();

@@ -37,6 +37,7 @@ export type HeartInput =
       readonly left: readonly string[];
     }
   | { readonly kind: 'address-done'; readonly request: number; readonly error: string | undefined }
+  | { readonly kind: 'addresses-released'; readonly error: string | undefined }
   /**
    * This process is about to end for a restart, and the next one needs time to start: asks the voters for the longest
    * lease that they may grant. Answered by `may-end`, each time.
@@ -80,6 +81,10 @@ export type HeartEffect =
     }
   | { readonly kind: 'set-address'; readonly request: number; readonly held: HeldAddress }
   | { readonly kind: 'remove-address'; readonly request: number; readonly held: HeldAddress }
+  /** Takes the lifetime from those that are set, so that they stay without a heart. Answered by `addresses-released`. */
+  | { readonly kind: 'release-addresses'; readonly held: readonly HeldAddress[] }
+  /** The watchdog is closed while the heart is disarmed. */
+  | { readonly kind: 'use-watchdog'; readonly on: boolean }
   /**
    * Renews the lifetime of the held addresses in the kernel: with the
    * shortest possible one, or one that outlasts `forMs`.
@@ -137,6 +142,8 @@ export interface HeartMemory {
   readonly retired: Incarnation;
   /** Since its boot the node has neither been a member nor continued alone. */
   readonly isUnused?: true;
+  /** The heart guards nothing. Addresses in this memory are yet to be released. */
+  readonly isDisarmed?: true | undefined;
   /**
    * The agent's last configuration, so that heartbeats continue before the
    * next agent is there; undefined if there is none.

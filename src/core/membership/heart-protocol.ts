@@ -61,6 +61,8 @@ export interface HeldAddress {
   readonly device: string;
   /** The address stays when the lease ends. */
   readonly keeps?: true | undefined;
+  /** Another program may have set it without a lifetime: it is the cluster's all the same. Since feature level 16. */
+  readonly takes?: true | undefined;
 }
 
 /** What the heart must stop of one instance when the lease ends, in addition to the control group of the gate. */
@@ -163,6 +165,8 @@ export type AgentToHeart =
       readonly held: HeldAddress;
     }
   | { readonly kind: 'remove-address'; readonly request: number; readonly held: HeldAddress }
+  /** A2, A3: the heart releases its addresses and stop plan, or ends that. Answered by `disarmed`. Since feature level 16. */
+  | { readonly kind: 'disarm'; readonly on: boolean }
   /** R12: this node wants to join again: shut the gate, stop everything, then report `all-down`. */
   | { readonly kind: 'put-down' }
   /** The agent is about to end as planned (upgrade, restart): start it again immediately, and do not count a crash. */
@@ -201,7 +205,10 @@ export type HeartToAgent =
       readonly unwatchedSince?: Instant;
       /** Absent: an older heart, which keeps none. */
       readonly deadlines?: readonly TicketDeadline[];
+      readonly isDisarmed?: true | undefined;
     }
+  /** `error`: why an address could not be made permanent. */
+  | { readonly kind: 'disarmed'; readonly on: boolean; readonly error?: string | undefined }
   /** K5: the heart has ended the incarnation, so the node has to join again. */
   | { readonly kind: 'deadline-passed'; readonly incarnation: Incarnation }
   /** The lease was gained, or has ended. Renewals are not reported. */

@@ -127,6 +127,9 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
       case 'address-done':
         guard.addressDone(input.request, input.error);
         break;
+      case 'addresses-released':
+        guard.addressesReleased(input.error);
+        break;
       case 'hand-over':
         this.#departure.handOver(now);
         break;

@@ -40,6 +40,8 @@ const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
  * or to stop, or at the deadline of a ticket (K5). A retired incarnation never gets a gate again, not even from a later run
  * of the heart (R12).
  *
+ * While it is disarmed (A2), leases and gates work as always, but it holds no address and has no stop plan.
+ *
  * Everything is saved (`remember`) before a gate opens or an address is set. So the next
  * run of the heart on this boot finds all that may be running, and continues from there.
  * `assertInvariants` checks the rules between the parts.
@@ -77,6 +79,10 @@ export class LeaseGuard {
   #connection = 0;
   #shutGate: ShutGate | undefined;
   #isUnused: boolean;
+  #arming: 'armed' | 'releasing' | 'disarmed' = 'armed';
+  /** What the agent has asked for last, until that is so. */
+  #wantsDisarmed: boolean | undefined;
+  #releaseError: string | undefined;
   #feedAt: Instant;
   /** End of the lease as last saved. */
   #remembered: Instant = longAgo;
@@ -119,6 +125,10 @@ export class LeaseGuard {
     return this.#deadlines.all;
   }
 
+  get isDisarmed(): boolean {
+    return this.#arming !== 'armed';
+  }
+
   /** The last shutting of the normal gate. */
   get shutGate(): { readonly shut?: ShutGate; readonly wasShut?: ShutGate } {
     if (this.#shutGate === undefined) return {};
@@ -142,13 +152,14 @@ export class LeaseGuard {
     }
     for (const { keeps } of this.#addresses.held) {
       const { incarnation } = keeps ? this.#keptGate : this.#gate;
-      assert(incarnation !== undefined, 'R11: addresses are inside a gate');
+      assert(incarnation !== undefined || this.isDisarmed, 'R11: addresses are inside a gate');
     }
   }
 
   /** The agent has a new connection: answers to the previous one are dropped. */
   connected(): void {
     this.#connection += 1;
+    this.#wantsDisarmed = undefined;
   }
 
   /** Reports lease and gate to a new agent. */
@@ -227,13 +238,47 @@ export class LeaseGuard {
     );
     const names = new Set(taken.map(({ instance }) => instance));
     const others = this.#inherited.filter(({ instance }) => !names.has(instance));
-    this.#inherited = [...taken, ...others];
+    this.#inherited = this.isDisarmed ? [] : [...taken, ...others];
     this.#guardedBy = this.#connection;
     this.#guards = entries;
     this.#guarded = true;
     this.remember(); // Before the agent may begin an operation.
     this.#out.toAgent({ kind: 'guarded', version });
     this.#tryOpen(now);
+  }
+
+  disarm(on: boolean): void {
+    this.#wantsDisarmed = on;
+  }
+
+  /** A stop that has begun is finished first, and so is a release. */
+  #followArming(): void {
+    const on = this.#wantsDisarmed;
+    if (on === undefined || this.#arming === 'releasing' || (on && this.isClosing)) return;
+    if (on && this.#arming === 'armed') return this.#release();
+    this.#wantsDisarmed = undefined;
+    if (!on && this.isDisarmed) {
+      this.#arming = 'armed';
+      this.#releaseError = undefined;
+      this.remember();
+      this.#out.push({ kind: 'use-watchdog', on: true });
+    }
+    this.#out.toAgent({ kind: 'disarmed', on, error: this.#releaseError });
+  }
+
+  #release(): void {
+    this.#arming = 'releasing';
+    this.#inherited = [];
+    this.remember(); // Before an address is permanent: a later run must not renew it.
+    this.#out.push({ kind: 'release-addresses', held: this.#addresses.held });
+    this.#out.push({ kind: 'use-watchdog', on: false });
+  }
+
+  addressesReleased(error: string | undefined): void {
+    this.#arming = 'disarmed';
+    this.#releaseError = error;
+    for (const keeps of [false, true]) this.#addresses.clear(keeps);
+    this.remember();
   }
 
   setDeadlines(deadlines: readonly TicketDeadline[]): void {
@@ -295,8 +340,9 @@ export class LeaseGuard {
     const { request, gate } = message;
     const keeps = gate < 0;
     const { isOpen, incarnation } = this.#gateOf(keeps);
-    if (!isOpen || incarnation !== Math.abs(gate)) {
-      this.#out.toAgent({ kind: 'address-done', request, error: 'the gate is shut' });
+    if (!isOpen || incarnation !== Math.abs(gate) || this.isDisarmed) {
+      const error = this.isDisarmed ? 'the cluster is disarmed' : 'the gate is shut';
+      this.#out.toAgent({ kind: 'address-done', request, error });
       return;
     }
     const held = keeps ? { ...message.held, keeps } : message.held;
@@ -364,6 +410,7 @@ export class LeaseGuard {
       ...(this.deadlines.length === 0 ? {} : { deadlines: this.deadlines }),
       retired: this.#gate.retired,
       ...(this.#isUnused ? { isUnused: true } : {}),
+      ...(this.isDisarmed ? { isDisarmed: true } : {}),
       configure: this.#configure,
       voters: this.#voters,
       peerRuns: this.#peerRuns,
@@ -373,6 +420,7 @@ export class LeaseGuard {
 
   /** Work that is due by time: the next stage of a stop, renewals, saving the lease, the watchdog. */
   work(now: Instant): void {
+    this.#followArming();
     for (const keeps of [false, true]) {
       const gate = this.#gateOf(keeps);
       if (now < gate.due()) continue;
@@ -403,6 +451,7 @@ export class LeaseGuard {
   }
 
   get #holdsAddresses(): boolean {
+    if (this.isDisarmed) return false;
     return this.#gate.isOpen || this.#addresses.held.some(this.#isHeld);
   }
 
@@ -484,7 +533,8 @@ export class LeaseGuard {
         const spared = groupsOf(plan.filter(isSpared));
         const { kind, signal } = action;
         const gate = gateNumber(action.incarnation, keeps);
-        const addresses = this.#addresses.held.filter((held) => (held.keeps ?? false) === keeps);
+        const all = this.isDisarmed ? [] : this.#addresses.held;
+        const addresses = all.filter((held) => (held.keeps ?? false) === keeps);
         this.#out.push({ kind, gate, signal, controlGroups, spared, addresses });
         break;
       }
@@ -523,6 +573,8 @@ export class LeaseGuard {
     this.lease.begin(memory.incarnation, 1);
     if (memory.leaseUntil !== undefined) this.lease.resume(memory.leaseUntil);
     this.#guards = memory.guards;
+    if (memory.isDisarmed) this.#arming = 'releasing';
+    if (memory.isDisarmed) this.#out.push({ kind: 'release-addresses', held: memory.addresses });
     this.#guarded = memory.gateOpen || memory.keptGateOpen;
     this.#stood = this.lease.standing(now);
     const { incarnation } = memory;
@@ -544,6 +596,7 @@ export class LeaseGuard {
 
   /** Everything that must be stopped in addition to the gate's own control group. */
   #plan(): readonly GuardEntry[] {
+    if (this.isDisarmed) return [];
     if (this.#inherited.length === 0) return this.#guards;
     const known = new Set(this.#guards.map((guard) => guard.instance));
     return [...this.#guards, ...this.#inherited.filter((guard) => !known.has(guard.instance))];

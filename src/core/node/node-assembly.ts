@@ -49,6 +49,8 @@ import { Attributes } from './work/attributes.ts';
 import { Connections } from './work/connections.ts';
 import { ExpectedStarts } from './work/expected-starts.ts';
 import { FailureTimes } from './work/failure-times.ts';
+import { Observer } from './work/observer.ts';
+import { OwnArming } from './work/own-arming.ts';
 import { OwnLoad } from './work/own-load.ts';
 import { OwnReadiness } from './work/own-readiness.ts';
 import { OwnRuns } from './work/own-runs.ts';
@@ -198,12 +200,14 @@ export class NodeAssembly {
       (context) => this.pair.mayLeave(context),
     );
     const troubles = new Troubles(now);
+    const observer = new Observer(start, this.proposals);
     this.all = [
       this.clock,
       start.isSharedWitness ? new SharedWitnessWork(this.proposals, this.reports) : this.work,
       this.interim,
       this.formerInterim,
       ...(start.isSharedWitness ? [] : [new OutsideProbes(start, this.runs, this.interim)]),
+      ...(start.isSharedWitness ? [] : [observer, new OwnArming(start, around, observer)]),
       this.runs,
       failures,
       ...featureNodes.flatMap((feature) => feature.part?.(around) ?? []),

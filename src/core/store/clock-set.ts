@@ -36,6 +36,7 @@ export function clockSet(
   state.wishes = move(state.wishes);
   state.fencing = move(state.fencing);
   state.halt = move(state.halt);
+  state.disarmed &&= moved(state.disarmed, byMs, ['untilMs']);
   state.revisions = move(state.revisions);
   state.events.splice(0, state.events.length, ...move(state.events));
   const movesEnds = state.level >= AGREED_CLOCK_LEVEL;

@@ -1,8 +1,14 @@
 import { assert } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { sortedEntries, sortedTexts } from '../../base/order.ts';
-import { type ClusterSecrets, type Command, isForSection } from '../../model/command.ts';
+import {
+  type ClusterSecrets,
+  type Command,
+  isForSection,
+  type SectionCommand,
+} from '../../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
+import { actingConfig, type Disarmed } from '../../model/disarmed.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import type { FencingStatus } from '../../model/fencing.ts';
 import type { InstanceId, NodeId } from '../../model/ids.ts';
@@ -26,6 +32,7 @@ import { clockSet } from './clock-set.ts';
 import { bootstrap, configure, wish, wishDone } from './configuration.ts';
 import { placeData, restoreData } from './data-commands.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
+import { arm, armed, disarm, followDisarmed, isUnarmed, released } from './disarming.ts';
 import { localEvents, record } from './event-log.ts';
 import { applyOfFeature } from './feature-store.ts';
 import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } from './fencing.ts';
@@ -58,6 +65,7 @@ import {
   shortenSelfStop,
 } from './members.ts';
 import { notified } from './notified.ts';
+import { adopted, isAdopting, seen } from './outside.ts';
 import { program, raiseLevel } from './program.ts';
 import type { KeptRevision } from './revisions.ts';
 import { entryOf } from './section-entry.ts';
@@ -66,7 +74,7 @@ import { sharedWitness } from './shared-witness.ts';
 import { SnapshotText } from './snapshot-text.ts';
 import { emptyState, instanceKey, type State } from './state.ts';
 import { dataOf, fromImage, fromSnapshot, stateOf, toImage, toSnapshot } from './state-data.ts';
-import { hasUnprobed, unconfirmedOf } from './unconfirmed.ts';
+import { hasUnprobed, lacksProbes, unconfirmedOf } from './unconfirmed.ts';
 
 /** From this feature level on, all nodes take the time of a voter set from its entry. */
 const TIMED_VOTERS_LEVEL = 11;
@@ -130,6 +138,26 @@ export class ClusterState {
   /** Undefined before the cluster's first command has arrived. */
   get config(): ClusterConfig | undefined {
     return this.#state.config;
+  }
+
+  /** The configuration by which the cluster acts: a disarmed one is in maintenance. */
+  get actingConfig(): ClusterConfig | undefined {
+    const { config, disarmed } = this.#state;
+    return config && actingConfig(config, disarmed);
+  }
+
+  get disarmed(): Disarmed | undefined {
+    return this.#state.disarmed;
+  }
+
+  /** Whether any instance runs outside the lease. */
+  get hasOutside(): boolean {
+    return this.#state.outside !== undefined;
+  }
+
+  /** Whether something that was found running is about to be taken over. */
+  get isAdopting(): boolean {
+    return isAdopting(this.#state);
   }
 
   get configVersion(): number {
@@ -241,6 +269,10 @@ export class ClusterState {
     return hasUnprobed(this.#state, node);
   }
 
+  lacksProbes(node: NodeId): boolean {
+    return lacksProbes(this.#state, node);
+  }
+
   /** The present definition of the resource, with the parameters that apply on that node. */
   present(instance: InstanceId, node: NodeId): PrimitiveConfig | undefined {
     return definitionOn(this.#state, instance, node);
@@ -294,15 +326,17 @@ export class ClusterState {
       kept: Object.fromEntries(sortedEntries(state.sections.of(kept))),
       level: state.level,
       halt: state.halt,
+      ...(state.disarmed && { disarmed: state.disarmed }),
     };
     return this.#facts;
   }
 
   /** Input of the scheduler at a wall-clock time; undefined before the first configuration. */
   schedulerInput(wallMs: number): Snapshot | undefined {
-    const { config, wishes } = this.#state;
+    const { actingConfig: config, wishes } = this;
     if (config === undefined) return undefined;
-    const { leaving } = this;
+    // The resources of an unarmed node stay when it leaves.
+    const leaving = this.leaving.filter((node) => !isUnarmed(this.#state, node));
     const instances = { ...this.changes(), ...unconfirmedOf(this.#state) };
     return { config, status: this.facts(), wallMs, wishes, leaving, ...instances };
   }
@@ -359,6 +393,13 @@ export class ClusterState {
       return state.sections.apply(command, entryOf(state));
     }
     this.skip(index);
+    const outcome = this.#applyCore(command);
+    if (state.disarmed !== undefined || state.outside !== undefined) followDisarmed(state);
+    return outcome;
+  }
+
+  #applyCore(command: Exclude<Command, SectionCommand>): Outcome {
+    const state = this.#state;
     switch (command.kind) {
       case 'bootstrap':
         return bootstrap(state, command);
@@ -393,6 +434,18 @@ export class ClusterState {
         return raiseLevel(state, command);
       case 'halt':
         return halt(state, command);
+      case 'disarm':
+        return disarm(state, command);
+      case 'arm':
+        return arm(state, command);
+      case 'released':
+        return released(state, command);
+      case 'armed':
+        return armed(state, command);
+      case 'seen':
+        return seen(state, command);
+      case 'adopted':
+        return adopted(state, command);
       case 'evict':
         return evict(state, command);
       case 'lost':

@@ -8,6 +8,7 @@ import { linkAddressText, numberLinks } from '../../model/member-links.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { resourceById } from '../../model/resources.ts';
 import { sharedWitnessesIn, withWitnessRole } from '../../model/shared-witness.ts';
+import { disarm } from './disarming.ts';
 import { record } from './event-log.ts';
 import { forgetChecks, noteDisks } from './fencing.ts';
 import { forgetChangedChecks, trustNode } from './health.ts';
@@ -39,7 +40,8 @@ export function bootstrap(state: State, command: Of<'bootstrap'>): Outcome {
     name: command.config.name,
     node: command.node,
   });
-  return applied;
+  const { watching: manager, node: by, atMs } = command;
+  return manager === undefined ? applied : disarm(state, { manager, by, atMs });
 }
 
 /** Replaces the configuration if it has not changed since the version that the writer saw. */

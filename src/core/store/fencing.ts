@@ -31,6 +31,7 @@ const URGED_LEVEL = 11;
 
 /** A node is to be fenced: a new request, or another series of rounds for one that was given up. */
 export function fence(state: State, command: Of<'fence'>): Outcome {
+  if (state.disarmed?.phase === 'on') return refused('unsafe', 'a disarmed cluster fences no node');
   if (levelsFor(state.config?.fencing, command.node).length === 0) {
     return refused('not-found', `no fence device can fence ${command.node}`);
   }
@@ -94,7 +95,7 @@ const fromStart = { rounds: 0, level: 0, levelFailed: false, off: [] } as const;
 
 /** A lost node is fenced automatically if that is possible, unless it was fenced already. */
 export function fenceLost(state: State, node: NodeId, incarnation: number, atMs: number): void {
-  const fencing = state.config?.fencing;
+  const fencing = state.disarmed?.phase === 'on' ? undefined : state.config?.fencing;
   if (fencing === undefined || levelsFor(fencing, node).length === 0) return;
   if (state.fencing.requests.some((request) => isProofOf(request, node, incarnation))) return;
   const cause = { kind: 'lost' } as const;

@@ -5,6 +5,7 @@ import { mayFenceFor } from '../../model/failure-fencing.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../model/ids.ts';
 import { isLasting } from '../../model/on-fail.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
+import { sightingOf } from '../../model/outside.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { primitiveById } from '../../model/resources.ts';
 import type { Failure, InstanceStatus, Order, OrderAction } from '../../model/status.ts';
@@ -26,6 +27,7 @@ import {
   succeeded,
 } from './order-result.ts';
 import { isOutdated } from './outdated-failures.ts';
+import { setSighting } from './outside.ts';
 import { endLocks } from './shutdown-locks.ts';
 import { mayRunOnce } from './single-owner.ts';
 import { fromInstanceKey, instanceKey, type State } from './state.ts';
@@ -102,6 +104,11 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
   noteDataAnswer(state, answered, command);
   const before = state.instances.get(instanceKey(answered.instance, answered.node));
   const definition = state.definitions.get(instanceKey(answered.instance, answered.node));
+  if (isFoundOutside(state, answered, before, command)) {
+    const sighting = sightingOf(answered.instance, command);
+    setSighting(state, answered.node, sighting, { order: answered.id, atMs: command.atMs });
+    return applied;
+  }
   const next = statusAfter(answered, before, command);
   if (isWithdrawn(command)) {
     if (next !== undefined && answered.action !== 'promote') setInstance(state, next);
@@ -153,6 +160,18 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
     });
   }
   return applied;
+}
+
+/** Whether a probe is about what the cluster does not own, and may take over. */
+function isFoundOutside(
+  { disarmed }: State,
+  { action }: Order,
+  before: InstanceStatus | undefined,
+  { status, outside, isOwn }: StampedAnswer,
+): boolean {
+  if (action !== 'probe' || status === 'cancelled' || before?.assignment !== undefined)
+    return false;
+  return disarmed === undefined ? outside !== undefined && !isOwn : outside !== undefined || !isOwn;
 }
 
 /**

@@ -14,7 +14,7 @@ export function noteInterrupted(state: State, status: InstanceStatus): void {
   if (status.blocked !== undefined || role === 'stopped' || assignment === undefined) return;
   // Other copies of a clone need no lease.
   if (!isExclusive(instance) && role !== 'promoted') return;
-  if (!isLeftAlone(state.config, instance, node)) return;
+  if (state.disarmed !== undefined || !isLeftAlone(state.config, instance, node)) return;
   const others = state.interrupted.filter((item) => item.instance !== instance);
   const item: Interrupted = { instance, node, assignment, isPromoted: role === 'promoted' };
   // Sorted by the order of their starts, so that each finds what it needs.
@@ -47,7 +47,7 @@ export function pruneInterrupted(state: State): void {
   );
 }
 
-function isLeftAlone(
+export function isLeftAlone(
   config: ClusterConfig | undefined,
   instance: InstanceId,
   node: NodeId,

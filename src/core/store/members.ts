@@ -13,6 +13,7 @@ import { storedTexts } from '../../model/stored-texts.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
 import { LOSSES_KEPT } from '../../model/unsteady.ts';
 import { afterJoin, tokens, tokenTrouble } from '../../sections/tokens/tokens.ts';
+import { confirmUnarmed, isUnarmed, noteArrival, noteMemberEnds } from './disarming.ts';
 import { record } from './event-log.ts';
 import { endFencing, fencedAlone, fenceLost } from './fencing.ts';
 import { joinedWhileHalted } from './halt.ts';
@@ -72,6 +73,7 @@ export function addNode(state: State, command: Of<'add-node'>): Outcome {
   });
   state.nextNumber += 1;
   if (command.isSharedWitness === true) sharedWitness(state, command);
+  noteArrival(state, command.node);
   record(state, command.atMs, { kind: 'node-added', node: command.node });
   return applied;
 }
@@ -115,6 +117,7 @@ export function join(state: State, command: Of<'join'>): Outcome {
   if (member.incarnation !== command.previous) {
     return refused('stale', `node ${command.node} asked to follow an older incarnation`);
   }
+  if (member.presence === 'joined') noteMemberEnds(state, command.node, command.atMs);
   takeStartsForDone(state, command.node);
   if (command.putDown === member.incarnation) noteAllInterrupted(state, command.node);
   forgetNode(state, command.node, (status) => isUnconfiguredCopy(state, status));
@@ -146,6 +149,7 @@ export function join(state: State, command: Of<'join'>): Outcome {
     incarnation: state.index,
     ...(isUnnoticed ? { unnoticed: member.incarnation } : {}),
   });
+  noteArrival(state, command.node);
   joinedWhileHalted(state, command.node, command.atMs);
   return applied;
 }
@@ -232,6 +236,7 @@ export function leaving(state: State, command: Of<'leaving'>): Outcome {
     kind: command.on ? 'node-leaving' : 'node-stays',
     node: command.node,
     incarnation: member.incarnation,
+    ...unarmedMark(state, command.node),
   });
   return applied;
 }
@@ -240,6 +245,7 @@ export function leaving(state: State, command: Of<'leaving'>): Outcome {
 export function leave(state: State, command: Of<'leave'>): Outcome {
   const member = current(state, command);
   if (member?.presence !== 'joined') return refused('stale', `${command.node} is no member now`);
+  noteMemberEnds(state, command.node, command.atMs);
   forgetNode(state, command.node);
   endFencing(state, command.node, storedTexts.hasLeft, command.atMs);
   setPresence(state, member, 'left', command.atMs);
@@ -248,8 +254,13 @@ export function leave(state: State, command: Of<'leave'>): Outcome {
     kind: 'node-left',
     node: command.node,
     incarnation: member.incarnation,
+    ...unarmedMark(state, command.node),
   });
   return applied;
+}
+
+function unarmedMark(state: State, node: NodeId): { readonly isUnarmed?: true } {
+  return isUnarmed(state, node) ? { isUnarmed: true } : {};
 }
 
 /** R20: the member keeps its resources until it is lost. It is marked too, so that it gets none right after its next join. */
@@ -270,7 +281,10 @@ export function lost(state: State, command: Of<'lost'>): Outcome {
   state.leaving.delete(command.node);
   endLocks(state, ({ node }) => node === command.node);
   const lossesMs = [...(member.lossesMs ?? []), command.atMs].slice(-LOSSES_KEPT);
-  setPresence(state, { ...member, lossesMs }, 'lost', command.atMs);
+  // Losses during work on the network must not move the resources away afterwards.
+  const counted = state.disarmed?.phase === 'on' ? member : { ...member, lossesMs };
+  noteMemberEnds(state, command.node, command.atMs);
+  setPresence(state, counted, 'lost', command.atMs);
   dropListener(state, command.node, command.atMs);
   record(state, command.atMs, {
     kind: 'node-lost',
@@ -303,6 +317,7 @@ export function alone(state: State, command: Of<'alone'>): Outcome {
 
 /** R7, or a confirmed fencing: nothing of the lost incarnation runs any more. */
 export function down(state: State, command: Of<'down'>): Outcome {
+  if (command.proof === 'confirmed' && confirmUnarmed(state, command.node)) return applied;
   const member = current(state, command);
   // A node that was down by time alone can be proven off later: then resources that need the proof may start elsewhere.
   const isProvenLater =
@@ -324,6 +339,7 @@ export function down(state: State, command: Of<'down'>): Outcome {
     proof: command.proof,
     by: command.by,
     ...noteOf(left),
+    ...(command.proof === 'lease' && unarmedMark(state, command.node)),
   });
   if (command.proof === 'confirmed') {
     endFencing(state, command.node, storedTexts.isConfirmed, command.atMs);

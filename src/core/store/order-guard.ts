@@ -1,11 +1,11 @@
 import { sortedTexts } from '../../base/order.ts';
 import type { NewOrder } from '../../model/command.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
-import { settingsOf } from '../../model/resource-settings.ts';
 import { promotedMaxOf } from '../../model/resources.ts';
 import type { InstanceStatus, Order } from '../../model/status.ts';
-import { mayOverlap, mayStillRun, resourceNeedsProof } from '../../model/takeover-needs.ts';
+import { whyNotWhileDisarmed } from './disarming.ts';
 import { whyNotWithData } from './local-data.ts';
+import { mayRun } from './may-run.ts';
 import { mayRunOnce } from './single-owner.ts';
 import { instanceKey, type State } from './state.ts';
 import { needsProbe } from './unconfirmed.ts';
@@ -52,7 +52,7 @@ export function whyNotOrdered(
   if (before !== undefined) return `${what}: order ${before.id} for it is not answered yet`;
   const status = state.instances.get(instanceKey(instance, node));
   if (status?.blocked !== undefined) return `${what}: it is blocked`;
-  const why = whyNotDone({ state, pending }, wanted, status);
+  const why = whyNotWhileDisarmed(state, wanted) ?? whyNotDone({ state, pending }, wanted, status);
   return why === undefined ? undefined : `${what}: ${why}`;
 }
 
@@ -172,18 +172,4 @@ function otherOwner(
   const isBeginning = ({ action }: Order): boolean =>
     action === 'start' || action === 'migrate-from';
   return pending.of(instance).find((order) => isBeginning(order) && counts(order.node))?.node;
-}
-
-/**
- * A lost node may still run it until the node is down. If the resource needs a
- * proof, being down by time alone is not enough. If it may overlap, no lost node counts.
- */
-function mayRun(state: State, node: NodeId, instance: InstanceId): boolean {
-  const member = state.members.get(node);
-  if (member === undefined || state.config === undefined) return false;
-  if (member.presence === 'joined') return true;
-  if (member.presence !== 'lost' && member.presence !== 'down') return false;
-  const resource = primitiveOf(instance);
-  if (mayOverlap(settingsOf(state.config, resource), state.level)) return false;
-  return mayStillRun(member, resource, resourceNeedsProof(state.config, resource));
 }

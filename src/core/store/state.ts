@@ -1,5 +1,6 @@
 import type { ClusterSecrets } from '../../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
+import type { Disarmed } from '../../model/disarmed.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { type FencingStatus, noFencingStatus } from '../../model/fencing.ts';
 import type { HealthStatus } from '../../model/health/health-status.ts';
@@ -46,6 +47,9 @@ export interface State {
   wishes: readonly Wish[];
   fencing: FencingStatus;
   halt: HaltStatus | undefined;
+  disarmed?: Disarmed | undefined;
+  /** The keys of the instances that have `outside`, sorted; undefined: none. */
+  outside?: readonly string[] | undefined;
   /** The cluster's feature level. */
   level: number;
   /** The states of the sections, which are nearly independent of the rest. */

@@ -15,8 +15,8 @@ import { fromInstanceKey, instanceKey, type State } from './state.ts';
 const SKIPPED_PROBES_LEVEL = 12;
 
 /** Whether any setting turns probes off, and all nodes know these settings. */
-export function skipsProbes({ config, level }: State): boolean {
-  if (config === undefined || level < SKIPPED_PROBES_LEVEL) return false;
+export function skipsProbes({ config, level, disarmed }: State): boolean {
+  if (config === undefined || disarmed !== undefined || level < SKIPPED_PROBES_LEVEL) return false;
   return (
     !config.options.probes ||
     Object.values(config.nodes).some(({ probes }) => probes === false) ||
@@ -53,7 +53,15 @@ export function unconfirmedOf(state: State): Pick<Snapshot, 'unconfirmed' | 'unp
 export function hasUnprobed(state: State, node: NodeId): boolean {
   const isUnconfirmed = (key: string): boolean =>
     !state.instances.has(key) && fromInstanceKey(key).node === node;
-  if ([...state.definitions.keys()].some(isUnconfirmed)) return true;
+  return [...state.definitions.keys()].some(isUnconfirmed) || lacksStatus(state, node);
+}
+
+/** Whether the cluster has yet to order or get the first probe of some resource on a node. */
+export function lacksProbes(state: State, node: NodeId): boolean {
+  return state.config?.nodes[node]?.role !== 'witness' && lacksStatus(state, node);
+}
+
+function lacksStatus(state: State, node: NodeId): boolean {
   if (state.config === undefined || skipsProbes(state)) return false;
   const known = new Set(state.instances.on(node).map(({ instance }) => primitiveOf(instance)));
   return allPrimitives(state.config).some(({ id }) => !known.has(id));

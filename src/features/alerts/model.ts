@@ -119,6 +119,8 @@ export function alertKindOf(what: Happening): AlertKind | undefined {
     case 'ticket-standby':
     case 'cluster-stopping':
     case 'cluster-starting':
+    case 'disarmed':
+    case 'armed':
     case 'level-raised':
     case 'node-added':
     case 'node-removed':

@@ -6,6 +6,22 @@ import { awaitsPrimaryText, needsReinitText } from './model/advice.ts';
 import { pgsqlCopy } from './model/pgsql-agent.ts';
 
 export const agentHooks: AgentHooks = {
+  /**
+   * The probe of a primary switches its replicas between synchronous and asynchronous, behind the back of the manager that
+   * decides which may be promoted. So the agent is asked without replication, and the data directory gives the role.
+   */
+  readOnlyProbe(probe, perform) {
+    const copy = pgsqlCopy(probe.agent, probe.parameters);
+    if (copy === undefined) return undefined;
+    const plain = { ...probe, parameters: { ...probe.parameters, rep_mode: 'none' } };
+    return perform(plain).then(async (answer) => {
+      if (answer.status !== 'done' || answer.exitCode !== ocf.ok) return answer;
+      const names = await new UserPaths(probe.timeoutMs).list(copy.dataDirectory);
+      const isReplica = names.includes('standby.signal') || names.includes('recovery.conf');
+      return isReplica ? answer : { ...answer, exitCode: ocf.promoted };
+    });
+  },
+
   /** Removes the lock of a former primary if the present one has all its data. */
   async beforeStart({ instance, agent, parameters, timeoutMs }, signal) {
     const copy = pgsqlCopy(agent, parameters);

@@ -13,7 +13,7 @@ const RESOURCES_MIN = 3;
 
 export const featureNode: FeatureNode = {
   report({ state }) {
-    const imbalance = state.config && imbalanceOf(state.config, state.facts());
+    const imbalance = state.actingConfig && imbalanceOf(state.actingConfig, state.facts());
     return imbalance === undefined ? {} : { imbalance };
   },
 };

@@ -53,15 +53,15 @@ class WakePort implements Port {
     this.#share.look();
   }
 
-  finished(operation: Operation, { status, exitCode }: OperationResult): void {
+  finished(operation: Operation, { status, exitCode, outside }: OperationResult): void {
     const { instance, agent, action, parameters } = operation;
-    if (!kindOf(agent).setsAddresses || action === 'validate-all') return;
+    if (!kindOf(agent).setsAddresses || action === 'validate-all' || outside) return;
     // The copies of a clone have the same address, each with connections that live.
     if (String(primitiveOf(instance)) !== instance) return;
     // The end of a lease removes addresses without a stop, so each start is a takeover.
     if (action === 'start') this.#share.release(this.#held.get(instance) ?? []);
     const isFine = exitCode === ocf.ok || exitCode === ocf.degraded;
-    const isHeld = action !== 'stop' && status === 'done' && isFine;
+    const isHeld = action !== 'stop' && action !== 'release' && status === 'done' && isFine;
     if (action === 'monitor' && isHeld === this.#held.has(instance)) return;
     if (isHeld) this.#held.set(instance, addressesIn(parameters));
     else this.#held.delete(instance);

@@ -47,6 +47,8 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
 
   /** Why the end of the lease cannot stop it. Undefined: it ends with the processes in the gate, or with its unit. */
   beyondLease?(parameters: Texts, agent: Agent): BeyondLease | undefined;
+  /** Its processes cannot leave their control groups, so a disarmed cluster cannot release them. */
+  staysInGate?(parameters: Texts, agent: Agent): boolean;
   /** The kernel removes it when the lease ends, also on a frozen host. */
   readonly expiresInKernel?: true;
   /** Whether it is known to write data that only one node at a time may write. */

@@ -26,6 +26,7 @@ export const ocf: ResourceKind<Ocf> = {
     files: [`/usr/lib/ocf/resource.d/${agent.provider}/${agent.type}`],
   }),
   beyondLease,
+  staysInGate: (parameters, { type }) => knownType(type)?.isOwnProcess?.(parameters) === true,
   writesSharedData(parameters, agent) {
     if (knownType(agent.type)?.isDatabase) return true;
     // Storage and machines that the kernel or another daemon keeps; an address does no harm.

@@ -125,6 +125,55 @@ export function settleCommands(
   });
 }
 
+/** Gives a lifetime to the permanent forms of addresses that another program has set, so that none outlasts the lease. */
+export function takeCommands(
+  taken: readonly Place[],
+  devices: readonly Device[],
+): readonly string[] {
+  return taken.flatMap(({ address }) =>
+    formsOf(address, devices)
+      .filter((form) => !isFloating(form))
+      .map(({ prefix, device }) => {
+        const life = isIPv6(address) ? 'nodad valid_lft 1 preferred_lft 0' : lifetime(1);
+        return `addr replace ${address}/${prefix} dev ${device} ${life}`;
+      }),
+  );
+}
+
+/**
+ * Makes floating addresses permanent, each with the prefix length of its network, as other programs set them. None is missing
+ * meanwhile, and none is set that was not there. The `cleanups` may fail.
+ */
+export function releaseCommands(
+  held: readonly Place[],
+  devices: readonly Device[],
+): { readonly commands: readonly string[]; readonly cleanups: readonly string[] } {
+  const present = held.flatMap(({ address, prefix }) => {
+    const forms = formsOf(address, devices);
+    const [first] = forms;
+    return first === undefined ? [] : [{ address, prefix, device: first.device, forms }];
+  });
+  const commands = present.map(({ address, prefix, device }) => {
+    const life = `valid_lft forever preferred_lft ${isIPv6(address) ? '0 nodad' : 'forever'}`;
+    return `addr replace ${address}/${prefix} dev ${device} ${life}`;
+  });
+  const others = present.flatMap(({ address, prefix, forms }) =>
+    forms
+      .filter((form) => form.prefix !== prefix)
+      .map((form) => `addr del ${address}/${form.prefix} dev ${form.device}`),
+  );
+  return { commands, cleanups: [...others, ...networksOf(present).map(forgetRoute)] };
+}
+
+function formsOf(
+  address: string,
+  devices: readonly Device[],
+): readonly (DeviceAddress & { readonly device: string })[] {
+  return devices.flatMap(({ name: device, addresses }) =>
+    addresses.filter((it) => it.address === address).map((it) => ({ ...it, device })),
+  );
+}
+
 /** Removes the route of a network in which floating addresses were alone. */
 export function forgetRoute(network: string): string {
   return `route flush to exact ${network} ${protocol}`;

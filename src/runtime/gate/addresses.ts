@@ -6,8 +6,10 @@ import {
   holdCommands,
   isDisordered,
   networksOf,
+  releaseCommands,
   reorderCommands,
   settleCommands,
+  takeCommands,
 } from './address-forms.ts';
 import { type Device, type DeviceAddress, isFloating, readDevices } from './devices.ts';
 import { type IpAnswer, IpBatch } from './ip-batch.ts';
@@ -21,6 +23,8 @@ export interface HeldAddress {
   readonly device: string;
   /** Packets reach it by a route (`via`), so the neighbours are neither asked for it nor informed of it. */
   readonly isRouted?: true | undefined;
+  /** Another program may have set it without a lifetime: it is set or removed all the same. */
+  readonly takes?: true | undefined;
 }
 
 /** An address that could not be removed, and the kernel's words. */
@@ -62,6 +66,7 @@ export class Addresses {
   readonly #ip: IpBatch;
   #settings: Setting[] = [];
   #removals: Removal[] = [];
+  #releases: { readonly held: readonly HeldAddress[]; readonly done: AddressDone }[] = [];
   /** Addresses of the last renewal, until the host was looked at after it. */
   #renewed: readonly HeldAddress[] = [];
   /** The devices that this renewal went by. */
@@ -132,6 +137,12 @@ export class Addresses {
     this.#work();
   }
 
+  /** Makes those permanent that are set, and holds them no longer. */
+  release(held: readonly HeldAddress[], done: AddressDone): void {
+    this.#releases.push({ held, done });
+    this.#work();
+  }
+
   close(): void {
     this.#ip.close();
   }
@@ -141,7 +152,23 @@ export class Addresses {
     if (this.#removals.length + this.#settings.length > 0) this.#steady.looks = 0;
     if (this.#removals.length > 0) this.#remove(this.#removals.splice(0));
     else if (this.#settings.length > 0) this.#set(this.#settings.splice(0));
+    else if (this.#releases.length > 0) this.#release();
     else this.#look();
+  }
+
+  #release(): void {
+    const releases = this.#releases.splice(0);
+    const held = releases.flatMap((release) => release.held);
+    for (const { address } of held) this.#held.delete(address);
+    this.#renewed = [];
+    this.#run(['addr show'], (look) => {
+      const { commands, cleanups } = releaseCommands(held, readDevices(look.shown));
+      this.#run([...commands, ...cleanups, 'addr show'], ({ errors, isCutOff }) => {
+        const [words] = [...errors].flatMap(([at, error]) => (at < commands.length ? error : []));
+        const error = look.isCutOff || isCutOff ? 'ip ended' : words && plain(words);
+        for (const { done } of releases) done(error);
+      });
+    });
   }
 
   /** Runs commands; queued requests follow after `done`. */
@@ -164,7 +191,8 @@ export class Addresses {
       const devices = readDevices(look.shown);
       this.#devices = devices;
       const wanted = this.#withoutLeaving(settings).filter(({ held, done }) => {
-        const device = this.#held.has(held.address) ? undefined : ownDevice(held.address, devices);
+        const isOurs = held.takes === true || this.#held.has(held.address);
+        const device = isOurs ? undefined : ownDevice(held.address, devices);
         if (device === undefined) this.#held.set(held.address, held);
         else done(`${held.address} is a static address of this host (${device})`);
         this.#asked.delete(held.address);
@@ -175,7 +203,11 @@ export class Addresses {
       const { routes } = holdCommands([...this.#held.values()], devices);
       for (const network of routes.keys()) this.#routed?.add(network);
       const order = devices.filter(isDisordered).flatMap((device) => reorderCommands(device));
-      this.#run([...commands, ...routes.values(), ...order], (answer) => {
+      const taken = takeCommands(
+        places.filter(({ takes }) => takes),
+        devices,
+      );
+      this.#run([...commands, ...taken, ...routes.values(), ...order], (answer) => {
         for (const [at, setting] of wanted.entries()) this.#answer(setting, answer, at);
       });
     });
@@ -209,6 +241,7 @@ export class Addresses {
   #remove(removals: readonly Removal[]): void {
     const all = removals.flatMap(({ held }) => held);
     const leaving = new Set(all.map(({ address }) => address));
+    for (const held of all) if (held.takes) this.#held.set(held.address, held);
     this.#run(['addr show'], (look) => {
       const devices = readDevices(look.shown);
       const order = devices

@@ -95,6 +95,16 @@ export class Descendants {
     return [...running].filter((unit) => !others.has(unit));
   }
 
+  /**
+   * Forgets the systemd units that these operations have started, or their processes: they end with no gate any more.
+   * @returns the names of those units
+   */
+  forget(what: 'units' | 'processes', isMeant: (trace: Trace) => boolean): readonly string[] {
+    const traces = this.#traces((trace) => isUnit(trace) === (what === 'units') && isMeant(trace));
+    for (const trace of traces) rmSync(join(this.#directory, fileOf(trace)), { force: true });
+    return traces.filter(isUnit).map(({ session }) => session);
+  }
+
   #living(traces: readonly Trace[]): ReadonlyMap<number, Trace> {
     const found = new Map(processesOfUnits(traces.filter(isUnit)));
     const marked = new Map(traces.map((trace) => [trace.session, trace]));

@@ -5,6 +5,7 @@ import { readAddressList } from '../../model/address-list.ts';
 import { type GateNumber, gateNumber } from '../../model/gate-number.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
+import type { Outside } from '../../model/outside.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { type Device, findDevice, isFloating } from '../gate/devices.ts';
 import { IpBatch } from '../gate/ip-batch.ts';
@@ -24,6 +25,7 @@ import { ConnectionWatch } from './connection-watch.ts';
 import { HolderCheck } from './holder-check.ts';
 import { HostDevices } from './host-devices.ts';
 import type { Launcher } from './launcher.ts';
+import { type OutsideAddresses, outsideAddresses } from './outside-addresses.ts';
 import { ocf, result } from './result.ts';
 
 /**
@@ -128,8 +130,9 @@ export class AddressAgent {
 
   async perform(operation: Operation, signal?: AbortSignal): Promise<OperationResult> {
     const begun = performance.now();
-    const [exitCode, reason, status] = await this.#answer(operation, signal);
-    return result(status ?? 'done', exitCode, reason, performance.now() - begun);
+    const [exitCode, reason, status, outside] = await this.#answer(operation, signal);
+    const answer = result(status ?? 'done', exitCode, reason, performance.now() - begun);
+    return outside === undefined ? answer : { ...answer, outside };
   }
 
   /** The start of these addresses follows soon: the network is asked now whether another host has them. */
@@ -175,6 +178,9 @@ export class AddressAgent {
     switch (operation.action) {
       case 'stop':
         return await this.#stop(operation);
+      case 'release':
+        this.#forget(operation.instance);
+        return [ocf.ok, 'the heart releases it'];
       case 'monitor':
         return await this.#monitor(operation);
       case 'start': {
@@ -228,13 +234,16 @@ export class AddressAgent {
       held.map(({ address }) => address),
       devices,
     );
-    if (own !== undefined) return [ocf.error, own];
+    const takes = outsideOf(operation, devices) && ({ takes: true } as const);
+    if (own !== undefined && takes === undefined) return [ocf.error, own];
     const missing = held.filter((item) => isOnLink(item) && !isThere(item.address, devices));
     const refusal = await this.#waitUntilFree(operation, missing, signal);
     if (refusal !== undefined) return refusal;
     const { heart } = this.#options;
     const gate = gateFor(operation);
-    const errors = await Promise.all(held.map((item) => heart.setAddress(item, gate)));
+    const errors = await Promise.all(
+      held.map((item) => heart.setAddress({ ...item, ...takes }, gate)),
+    );
     const failed = errors.findIndex((error) => error !== undefined);
     const first = held[Math.max(0, failed)];
     if (first === undefined) return [ocf.notConfigured, 'ip is missing'];
@@ -311,23 +320,24 @@ export class AddressAgent {
    * since their start. The heart is asked for each, also for those that are not there at this moment: it may be about to
    * renew them.
    */
-  async #stop({ instance, parameters }: Operation): Promise<Answer> {
+  async #stop(operation: Operation): Promise<Answer> {
+    const { instance, parameters } = operation;
     const addresses = addressesOf(parameters);
     // Only for the text of the answer: the heart itself decides which address it may remove. So an unreadable list does
     // not let a stop fail, in contrast to a start or a monitor.
     const devices = await this.#devices.look().catch(() => []);
-    const own = typeof addresses === 'string' ? undefined : this.#ownOfHost(addresses, devices);
-    const followed = this.#watch.forget(instance);
-    for (const held of followed) this.#conflicts.forget(held);
-    clearInterval(this.#periodic.get(instance));
-    this.#periodic.delete(instance);
-    this.#announcements.cancel(instance);
+    const takes = outsideOf(operation, devices) && ({ takes: true } as const);
+    const own =
+      typeof addresses === 'string' || takes ? undefined : this.#ownOfHost(addresses, devices);
+    const followed = this.#forget(instance);
     if (typeof addresses === 'string') return [ocf.ok, `was not set: ${addresses}`];
     const { heart } = this.#options;
     const errors = await Promise.all(
       addresses.map((address) => {
         const known = followed.find((held) => held.address === address);
-        return heart.removeAddress(known ?? { instance, address, prefix: 32, device: 'lo' });
+        return heart.removeAddress(
+          known ?? { instance, address, prefix: 32, device: 'lo', ...takes },
+        );
       }),
     );
     const failed = errors.findIndex((error) => error !== undefined);
@@ -335,13 +345,34 @@ export class AddressAgent {
     return [ocf.ok, own ?? `${nameOf(addresses)} is not set`];
   }
 
+  /** @returns the addresses of an instance that are followed no longer */
+  #forget(instance: InstanceId): readonly HeldAddress[] {
+    const followed = this.#watch.forget(instance);
+    for (const held of followed) this.#conflicts.forget(held);
+    clearInterval(this.#periodic.get(instance));
+    this.#periodic.delete(instance);
+    this.#announcements.cancel(instance);
+    return followed;
+  }
+
   async #monitor(operation: Operation): Promise<Answer> {
     const { instance, parameters } = operation;
     const addresses = addressesOf(parameters);
     if (typeof addresses === 'string') return [ocf.notConfigured, addresses];
     let devices = await this.#devices.look();
+    const outside = outsideOf(operation, devices);
+    if (outside !== undefined) {
+      const { addresses: found, obstacle } = outside;
+      return [
+        ocf.ok,
+        `${nameOf(found)} is set`,
+        'done',
+        obstacle === undefined ? {} : { obstacle },
+      ];
+    }
     const own = this.#ownOfHost(addresses, devices);
     if (own !== undefined) return [ocf.notRunning, own];
+    if (operation.seeks?.isDisarmed) return [ocf.notRunning, `${nameOf(addresses)} is not set`];
     let found = findAddresses(instance, addresses, devices);
     if (found.length < addresses.length && this.#watch.isFollowing(instance)) {
       await this.#watch.restore(instance);
@@ -431,6 +462,16 @@ function addressesOf(parameters: Readonly<Record<string, string>>): readonly str
   return wrong ?? read.flatMap((item) => (typeof item === 'string' ? [] : [item.address]));
 }
 
+function outsideOf(
+  { parameters, seeks }: Operation,
+  devices: readonly Device[],
+): OutsideAddresses | undefined {
+  const addresses = addressesOf(parameters);
+  if (seeks === undefined || typeof addresses === 'string') return undefined;
+  const device = parameters.device ?? (parameters.via === undefined ? undefined : 'lo');
+  return outsideAddresses(addresses, device, devices, seeks);
+}
+
 function nameOf(addresses: readonly string[]): string {
   const [first = 'nothing'] = addresses;
   return addresses.length < 2 ? first : `${first} and ${addresses.length - 1} more`;
@@ -467,7 +508,12 @@ function refused({ reason, mayPass }: AddressTrouble): Answer {
   return [mayPass ? ocf.error : ocf.notConfigured, reason];
 }
 
-type Answer = readonly [exitCode: number, reason: string, status?: OperationResult['status']];
+type Answer = readonly [
+  exitCode: number,
+  reason: string,
+  status?: OperationResult['status'],
+  outside?: Outside,
+];
 
 /** The heart holds addresses of clones inside a gate, too. */
 function gateFor({ incarnation, keeps }: Pick<Operation, 'incarnation' | 'keeps'>): GateNumber {

@@ -13,6 +13,11 @@ export interface AgentHooks {
    * @returns whether it had work, whose time counts for the start; or the result of a start that must not begin
    */
   beforeStart?(start: Operation, signal: AbortSignal): Promise<boolean | OperationResult>;
+  /** In place of a probe that would change the host, while another program may be in charge. Undefined: another agent. */
+  readOnlyProbe?(
+    probe: Operation,
+    perform: (operation: Operation) => Promise<OperationResult>,
+  ): Promise<OperationResult> | undefined;
   /** What this host lacks, for each of the `needKinds` of the agent. Changes nothing. */
   readonly lacks?: {
     readonly [Kind in Need['kind']]?: (need: Need) => Promise<Omit<Lack, 'resources'> | undefined>;

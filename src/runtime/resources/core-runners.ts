@@ -5,6 +5,7 @@ import type { Operation, OperationResult } from '../../model/operation.ts';
 import { journal } from '../journal.ts';
 import type { AddressAgent } from './address-agent.ts';
 import type { AddressWays } from './address-ways.ts';
+import { agentHooks } from './agent-hooks.ts';
 import { AgentLog, withProgramError } from './agent-log.ts';
 import type { Checks } from './check.ts';
 import type { LsbAgents } from './lsb.ts';
@@ -19,6 +20,8 @@ export interface KindRunner<Agent extends AgentSpec = AgentSpec> {
   perform(operation: Operation, signal: AbortSignal, agent: Agent): Promise<OperationResult>;
   /** It reports the end of its instances by itself. */
   readonly reportsEnds?: boolean;
+  /** It carries out `adopt` and `release` by itself. Otherwise `Resources` moves the processes of the instance. */
+  readonly handsOver?: boolean;
   unwatch?(instance: InstanceId): void;
   close?(): void;
   /** An operation will follow soon. */
@@ -62,9 +65,14 @@ export function coreRunners(agents: CoreAgents): CoreRunners {
   };
   return {
     address: {
-      perform: (operation, signal) =>
-        ways.perform(operation, () => addresses.perform(operation, signal), signal),
+      perform(asked, signal) {
+        // The start of an address that is set changes only its lifetime.
+        const operation: Operation =
+          asked.action === 'adopt' ? { ...asked, action: 'start' } : asked;
+        return ways.perform(operation, () => addresses.perform(operation, signal), signal);
+      },
       reportsEnds: true,
+      handsOver: true,
       prepare: (operation) => addresses.prepare(operation),
       close() {
         ways.close();
@@ -86,6 +94,12 @@ export function coreRunners(agents: CoreAgents): CoreRunners {
       perform(operation, signal, agent) {
         const perform = (next: Operation): Promise<OperationResult> =>
           ocfAgents.perform(next, agent, signal);
+        if (operation.seeks?.isReadOnly && operation.action === 'monitor') {
+          const own = agentHooks.flatMap(
+            (hooks) => hooks.readOnlyProbe?.(operation, perform) ?? [],
+          );
+          if (own[0] !== undefined) return own[0];
+        }
         if (operation.action !== 'start') return perform(operation);
         const hasLeftovers = (): boolean => agents.hasLeftovers(operation.instance);
         return startByAgent(operation, { perform, hasLeftovers, signal });
@@ -95,7 +109,9 @@ export function coreRunners(agents: CoreAgents): CoreRunners {
       startFailed,
       ended(operation, { stderr }) {
         // A parameter check of people has its answer on their screen.
-        if (operation.action !== 'validate-all') agentLog.ended(operation, stderr);
+        // Regular probes would fill the journal with the same lines.
+        if (operation.action !== 'validate-all' && !operation.seeks?.isReadOnly)
+          agentLog.ended(operation, stderr);
       },
     },
     process: {
@@ -105,6 +121,7 @@ export function coreRunners(agents: CoreAgents): CoreRunners {
     systemd: {
       perform: (operation, signal, { unit }) => units.perform(operation, unit, signal),
       reportsEnds: true,
+      handsOver: true,
       kill: (operation, { unit }) => units.perform(operation, unit),
       controlGroups: ({ unit }) => units.controlGroups(unit),
       close: () => units.close(),

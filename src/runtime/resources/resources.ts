@@ -6,8 +6,11 @@ import type { AgentSpec } from '../../model/agent-spec.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import { declaredMetadata, kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
+import { staysInGate } from '../../model/outside.ts';
 import type { Device } from '../gate/devices.ts';
 import type { Cell, Gate } from '../gate/gate.ts';
+import { Origins } from '../gate/origins.ts';
+import { signalProcess } from '../gate/proc.ts';
 import { HangingPathError, UserPaths } from '../user-paths/user-paths.ts';
 import { AddressAgent, type HeartAddresses } from './address-agent.ts';
 import { AddressWays } from './address-ways.ts';
@@ -15,6 +18,7 @@ import { type CheckOptions, Checks } from './check.ts';
 import { pause, tidyOutput } from './command.ts';
 import { coreRunners, type KindRunner } from './core-runners.ts';
 import type { AgentPlaces } from './find-agents.ts';
+import type { HandOver } from './hand-over.ts';
 import { KnownServices } from './known-services.ts';
 import { LateRunner } from './late-runner.ts';
 import { Launcher } from './launcher.ts';
@@ -77,6 +81,9 @@ export class Resources {
   readonly #log = new OperationLog();
   readonly #underWay = new Map<number, AbortController>();
   readonly #turns = new Turns();
+  readonly #runDirectory: string;
+  readonly #origins: Origins;
+  #loadedHandOver: Promise<HandOver> | undefined;
 
   constructor(options: ResourcesOptions) {
     const { gate, runDirectory, node, places, onEvent } = options;
@@ -89,6 +96,8 @@ export class Resources {
     this.#launcher = launcher;
     this.#gate = gate;
     this.#outputDirectory = outputDirectory;
+    this.#runDirectory = runDirectory;
+    this.#origins = new Origins(runDirectory);
     removeStaleOutput(outputDirectory, gate);
     const ocfAgents = new OcfAgents({
       gate,
@@ -305,14 +314,29 @@ export class Resources {
 
   async #perform(operation: Operation, signal: AbortSignal): Promise<OperationResult> {
     const { action, instance, agent } = operation;
-    if (action === 'stop' || action === 'kill') this.unwatch(instance);
+    if (action === 'stop' || action === 'kill' || action === 'release') this.unwatch(instance);
     if (action === 'kill') return await this.#kill(operation);
     const runner = this.#runnerOf(agent);
+    if ((action === 'adopt' || action === 'release') && !runner.handsOver) {
+      const moved = await (await this.#handOver())[action](operation);
+      if (action === 'adopt' && moved.exitCode === ocf.ok) await this.#watch(operation);
+      return moved;
+    }
+    if (action === 'start') this.#noteOrigin(operation, 'own');
     const answer = await runner.perform(operation, signal, agent);
     const { exitCode, status } = answer;
     const works = status === 'done' && working.includes(exitCode);
+    if (works && action === 'monitor' && this.#isOutside(operation)) {
+      const outside = runner.handsOver ? {} : await (await this.#handOver()).examine(operation);
+      return { ...answer, outside };
+    }
+    if (answer.outside !== undefined) return answer;
+    if (action === 'monitor' && exitCode === ocf.notRunning) this.#noteOrigin(operation, undefined);
+    if (works && action === 'monitor' && !operation.seeks) this.#noteOrigin(operation, 'own');
+    if (works && action === 'release') this.#noteOrigin(operation, undefined);
     if (action === 'start' && !works) return runner.startFailed?.(instance, answer) ?? answer;
     if (action === 'stop' && works) {
+      this.#noteOrigin(operation, undefined);
       this.#systemd.abandon(this.#gate.releaseUnits(instance));
       return await this.#endLeftovers(operation, answer);
     }
@@ -323,6 +347,34 @@ export class Resources {
     return works && this.#isOutOfReach(operation)
       ? { ...answer, exitCode: ocf.error, reason: outOfReach }
       : answer;
+  }
+
+  /** An address shows by its lifetime who has set it. */
+  #noteOrigin({ instance, agent }: Operation, origin: 'own' | undefined): void {
+    if (!kindOf(agent).setsAddresses) this.#origins.set(instance, origin);
+  }
+
+  /** Whether what a probe has found running is not the cluster's. What a former membership has left running is restarted. */
+  #isOutside(operation: Operation): boolean {
+    const { instance, agent, seeks } = operation;
+    if (seeks === undefined || kindOf(agent).setsAddresses || staysInGate(operation)) return false;
+    return (
+      seeks.isDisarmed || (this.#origins.of(instance) !== 'own' && !this.#hasLeftovers(instance))
+    );
+  }
+
+  #handOver(): Promise<HandOver> {
+    this.#loadedHandOver ??= import('./hand-over.ts').then(
+      ({ HandOver }) =>
+        new HandOver({
+          gate: this.#gate,
+          runDirectory: this.#runDirectory,
+          origins: this.#origins,
+          metadata: (agent) => this.metadata(agent),
+          abandon: (units) => this.#systemd.abandon(units),
+        }),
+    );
+    return this.#loadedHandOver;
   }
 
   /**
@@ -355,7 +407,9 @@ export class Resources {
    * elsewhere: they end.
    */
   async #endLeftovers(operation: Operation, answer: OperationResult): Promise<OperationResult> {
-    const { instance } = operation;
+    const { instance, seeks } = operation;
+    const released = seeks === undefined ? [] : (await this.#handOver()).released(instance);
+    for (const pid of released) signalProcess(pid, 'SIGKILL');
     const escaped = this.#gate.escaped(instance);
     const cells = [...this.#gate.cellsOf(instance), ...(escaped === undefined ? [] : [escaped])];
     const filled = cells.filter((cell) => !cell.remove());

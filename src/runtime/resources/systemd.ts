@@ -170,6 +170,18 @@ export class SystemdUnits {
         }
         case 'monitor':
           return await this.#monitor(operation, unit, path, patience);
+        case 'adopt':
+          return await this.#adopt(operation, unit, path, patience);
+        case 'release': {
+          this.#followed.delete(path);
+          await this.#unwatch(path);
+          const parts = await this.#bus.partsOf(
+            await this.#bus.unitState(path, patience),
+            patience,
+          );
+          await this.#protection.free(unit, parts, patience);
+          return [ocf.ok, `${unit} is released`];
+        }
         case 'validate-all':
           return (await this.#doubt(unit, path, patience)) ?? [ocf.ok, 'valid'];
         default:
@@ -235,6 +247,19 @@ export class SystemdUnits {
     return [ocf.ok, `${unit} is active`];
   }
 
+  /** The heart knows its control group by now. If the unit has ended meanwhile, the next monitor reports that. */
+  async #adopt(
+    operation: Operation,
+    unit: string,
+    path: string,
+    patience: Patience,
+  ): Promise<Answer> {
+    const state = await this.#bus.unitState(path, patience);
+    const parts = await this.#bus.partsOf(state, patience);
+    await this.#protection.permit(unit, state, parts, gateOf(operation), patience);
+    return [ocf.ok, `${unit} is under the lease`];
+  }
+
   async #stop(
     operation: Operation,
     unit: string,
@@ -286,7 +311,7 @@ export class SystemdUnits {
     const { activeState, subState } = state;
     if (working.includes(activeState)) {
       this.#groups.note(unit, state);
-      await this.#follow(path, operation.instance, unit);
+      if (!operation.seeks?.isDisarmed) await this.#follow(path, operation.instance, unit);
       return [ocf.ok, `${unit} is active (${subState})`];
     }
     if (!isDown(state)) return [ocf.error, `${unit} is ${activeState} (${subState})`];

@@ -107,6 +107,16 @@ export class UnitProtection {
     if (isChanged) await this.#reload(patience);
   }
 
+  /** The cluster is disarmed: the unit and its parts are the administrator's, or another manager's, until the next `prepare`. */
+  async free(unit: string, parts: readonly UnitState[], patience: Patience): Promise<void> {
+    const { ties } = this.#options;
+    this.#known = undefined;
+    this.#ruled.delete(unit);
+    const tied = [unit, ...parts.map(({ id }) => id)].filter((name) => ties.hasAddition(name));
+    for (const name of tied) ties.untie(name);
+    if (tied.length > 0 || this.#isStale) await this.#reload(patience);
+  }
+
   /** These units, which resource agents have started, run on for others: their starts depend on no gate any more. */
   abandon(units: readonly string[]): void {
     const { ties } = this.#options;

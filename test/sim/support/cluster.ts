@@ -40,6 +40,8 @@ export interface ClusterShape {
   readonly nodes?: number;
   /** The feature level of the cluster, if its nodes have just been upgraded. */
   readonly level?: number | undefined;
+  /** The manager that the cluster watches from its first start. */
+  readonly watching?: string | undefined;
   readonly sites?: Sites;
   readonly driftMax?: number;
   /** Otherwise the wall clocks differ by seconds, anew after each boot. */
@@ -99,7 +101,13 @@ export class Cluster {
           return realMachines.node({ ...start, isSharedWitness });
         },
       },
-      image: createdCluster(names, firstVoters(names, protection), config, shape.level),
+      image: createdCluster(
+        names,
+        firstVoters(names, protection),
+        config,
+        shape.level,
+        shape.watching,
+      ),
       observers: [
         ...(shape.twoHistories === true ? [] : [log]),
         this.takeover,

@@ -18,13 +18,21 @@ export default class ClusterInit extends ClusterCommand {
     name: string({ description: 'name of the cluster', required: true }),
   };
   static override flags: FlagInput<
-    LocalFlags & { file: string | undefined; profile: 'default' | 'fast' }
+    LocalFlags & {
+      file: string | undefined;
+      profile: 'default' | 'fast';
+      watching: 'keepalived' | 'pacemaker' | undefined;
+    }
   > = {
     file: text({ char: 'f', description: 'configuration file for the new cluster' }),
     profile: option({
       description: 'preset of the timeouts; fast: a node is lost after 150 ms of silence',
       options: ['default', 'fast'] as const,
       default: 'default',
+    })(),
+    watching: option({
+      description: 'the manager that runs the resources now: the cluster only watches it',
+      options: ['keepalived', 'pacemaker'] as const,
     })(),
     ...localFlags(),
   };
@@ -43,8 +51,14 @@ export default class ClusterInit extends ClusterCommand {
       await refuseLateProblems(String(flags.file), file, undefined);
     }
     const { initCluster } = await localProvision();
-    const { profile } = flags;
-    const report = await initCluster({ ...local, name: args.name, config: file?.text, profile });
+    const { profile, watching } = flags;
+    const report = await initCluster({
+      ...local,
+      name: args.name,
+      config: file?.text,
+      profile,
+      watching,
+    });
     this.log(
       report.changed ? `cluster ${report.cluster} is created` : 'unchanged: it exists already',
     );

@@ -290,8 +290,8 @@ export class InterimWork implements NodePart {
     return wasMember && state.halt === undefined ? this.#host.membership.waitsSince : undefined;
   }
 
-  #hasWork({ state: { config, level } }: NodeContext): boolean {
-    if (config === undefined) return false;
+  #hasWork({ state: { config, level, disarmed } }: NodeContext): boolean {
+    if (config === undefined || disarmed !== undefined) return false;
     return [...this.#settingsIn(config).values()].some((settings) => mayOverlap(settings, level));
   }
 
@@ -367,8 +367,11 @@ export class InterimWork implements NodePart {
     if (interim === undefined) return;
     const assumed = { ...context, state: interim.state, now: context.now, wallMs: context.wallMs };
     switch (effect.kind) {
-      case 'answer':
-        return this.#reports.answer(effect, assumed);
+      case 'answer': {
+        // Without a quorum nothing is adopted: what was found running is restarted.
+        const result = { ...effect.result, outside: undefined };
+        return this.#reports.answer({ ...effect, result }, assumed);
+      }
       case 'degraded':
         return this.#reports.degraded(effect, interim.incarnation, assumed);
       case 'finished':

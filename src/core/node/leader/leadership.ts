@@ -3,6 +3,7 @@ import type { Command } from '../../../model/command.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
+import type { PlannedAction } from '../../../model/plan.ts';
 import { allPrimitives } from '../../../model/resources.ts';
 import { SAVED_FORMAT } from '../../../model/saved-state.ts';
 import type { RaftConfiguration } from '../../raft/entry.ts';
@@ -235,7 +236,10 @@ export class Decisions {
     for (const note of plan.copyNotes ?? []) {
       this.#append({ kind: 'keep-attribute', ...note, by: 'the cluster' }, context);
     }
-    const isWithheld = startsWithoutSource(context);
+    const lacksSource = startsWithoutSource(context);
+    const { isAdopting } = context.state;
+    const isWithheld = (action: PlannedAction): boolean =>
+      (isAdopting && action.action !== 'probe') || lacksSource(action);
     // The source may be heard again without any new fact in the log.
     if (plan.actions.some(isWithheld))
       this.#lookAt = earliest(this.#lookAt, later(context, WITHHELD_LOOK_MS));

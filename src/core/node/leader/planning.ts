@@ -15,7 +15,8 @@ export function planNow(context: NodeContext): Planned | undefined {
   const input = snapshotNow(context);
   if (input === undefined) return undefined;
   const plan = schedule(input);
-  return { plan, settled: isSettled(plan) };
+  const { isAdopting, disarmed } = context.state;
+  return { plan, settled: isSettled(plan) && !isAdopting && disarmed?.phase !== 'ending' };
 }
 
 /**

@@ -50,7 +50,7 @@ export class SectionController implements NodePart {
 
   advance(context: NodeContext): void {
     const { state, now, wallMs, isLeading } = context;
-    const { config, lastEvent } = state;
+    const { actingConfig: config, lastEvent } = state;
     if (!isLeading || config === undefined) {
       this.#leading.clear();
       return;
@@ -64,6 +64,7 @@ export class SectionController implements NodePart {
       lastEvent,
       level: state.level,
       changed: state.changed,
+      ...(state.disarmed?.manager !== undefined && { isWatching: true }),
       place: (resources, rules) => {
         const snapshot = snapshotNow(context);
         return snapshot === undefined ? [] : placeBeside(snapshot, resources, rules);
@@ -105,7 +106,7 @@ export class SectionController implements NodePart {
 
   /** How this node, as the leader, handles a client's request for a change. */
   plan(request: SectionChange, { state, wallMs }: NodeContext): Next {
-    const { config } = state;
+    const { actingConfig: config } = state;
     if (config === undefined) return refuse('unavailable', 'the cluster is not set up yet');
     if (request.kind === 'restore-section') return restored(request);
     const { by } = request;

@@ -4,6 +4,7 @@ import type { Prng } from '../../../base/prng.ts';
 import { type FencedFailure, failuresToFence } from '../../../model/failure-fencing.ts';
 import {
   type FenceRunResult,
+  type FencingConfig,
   isBeingFenced,
   isProofOf,
   noFencing,
@@ -80,7 +81,7 @@ export class FenceController implements NodePart {
 
   #reportFacts(context: NodeContext): void {
     const { state, wallMs, now, incarnation } = context;
-    const fencing = state.config?.fencing ?? noFencing;
+    const fencing = usedFencing(state);
     const { raceRequest: race } = this.#pair;
     const members = state.members();
     const basis = [fencing, state.fencing, members, incarnation, race];
@@ -101,7 +102,7 @@ export class FenceController implements NodePart {
     const { state, self, now, incarnation } = context;
     const isFenced = isBeingFenced(state.fencing, self, incarnation);
     const facts = {
-      fencing: state.config?.fencing ?? noFencing,
+      fencing: usedFencing(state),
       incarnation: isFenced ? 0 : incarnation,
       attributes: state.member(self)?.attributes,
     };
@@ -161,7 +162,7 @@ export class FenceController implements NodePart {
   }
 
   #failures({ state }: NodeContext): readonly FencedFailure[] {
-    const { config, changed } = state;
+    const { actingConfig: config, changed } = state;
     const [known, at] = this.#stops.of ?? [];
     if (known !== state || at !== changed) {
       const found = config === undefined ? [] : failuresToFence(config, state.facts());
@@ -250,4 +251,9 @@ export class FenceController implements NodePart {
       context.now,
     );
   }
+}
+
+/** A disarmed cluster runs no fence agent, not even for a check. */
+function usedFencing({ config, disarmed }: ClusterState): FencingConfig {
+  return (disarmed?.phase === 'on' ? undefined : config?.fencing) ?? noFencing;
 }

@@ -217,6 +217,7 @@ export class PairController implements NodePart {
     if (isHeard(context, peer)) this.#eviction = this.#stuck?.eviction;
     const mayFence =
       facts.isWanted &&
+      state.disarmed?.phase !== 'on' &&
       incarnation > 0 &&
       !facts.isClaiming &&
       this.#pair.state(now) === 'held' &&

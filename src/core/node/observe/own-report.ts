@@ -16,7 +16,7 @@ import type { OwnWork } from '../work/own-work.ts';
 import { LATE_MS } from './waiting-starts.ts';
 
 /** The commands that say what runs on this node. */
-const newsKinds: readonly Command['kind'][] = ['result', 'failure', 'section'];
+const newsKinds: readonly Command['kind'][] = ['result', 'failure', 'section', 'seen'];
 
 /** The parts of a node that know more about its resources than the log. */
 export interface OwnSources {
@@ -107,6 +107,7 @@ function seen(
     assignment: item?.assignment,
     failed: found?.action === 'stop' ? undefined : found,
     blocked: found?.action === 'stop' ? found : undefined,
+    ...(role !== 'stopped' && item?.outside && { outside: item.outside }),
     sinceMs,
   };
 }

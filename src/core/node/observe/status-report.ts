@@ -59,7 +59,7 @@ export function statusReport(
 ): StatusReport {
   const { state, view } = context;
   const planned = planNow(context);
-  const options = state.config?.options ?? defaultOptions;
+  const options = state.actingConfig?.options ?? defaultOptions;
   const metrics = [...state.sections.all].flatMap(
     ({ section, state: own }) => section.metrics?.(own) ?? [],
   );

@@ -282,7 +282,7 @@ function confirmCommand({ node, by }: Of<'fence-confirm'>, { state }: NodeContex
     return refuse('unsafe', `${node} is a working member: it is not off`, hint);
   }
   const isDoubted = presence === 'lost' || (presence === 'down' && proof === 'lease');
-  if (!isDoubted) return unchanged(state.index);
+  if (!isDoubted && !state.disarmed?.unarmed.includes(node)) return unchanged(state.index);
   return append({ kind: 'down', node, incarnation, proof: 'confirmed', by });
 }
 

@@ -56,7 +56,7 @@ export function dutiesOf(
     const { instance, role, assignment, failed } = status;
     const found = assignment === undefined ? undefined : work(instance);
     if (assignment === undefined || found === undefined) return [];
-    if (role === 'stopped' || status.blocked !== undefined) return [];
+    if (role === 'stopped' || status.blocked !== undefined || status.outside) return [];
     // During a live migration neither node monitors the instance: one has given it away, the other has not taken it
     // over yet.
     if (status.arrivingFrom !== undefined || status.migratedTo !== undefined) return [];
@@ -64,7 +64,7 @@ export function dutiesOf(
     const known = { isDegraded, isFinished: status.finishedMs !== undefined };
     return [{ instance, work: found, role, assignment, ...known, failed: failed !== undefined }];
   });
-  const absent = state.level < FOUND_LEVEL ? [] : absentFrom(own, work);
+  const absent = state.level < FOUND_LEVEL || state.disarmed ? [] : absentFrom(own, work);
   const notices = noticesFor(state, self, owned);
   return { incarnation, ...gate, operationsMax, orders, owned, absent, notices };
 }
@@ -226,11 +226,17 @@ export function roleAfter(
   { state, self }: Pick<NodeContext, 'state' | 'self'>,
 ): InstanceRole {
   if (stopped === 'nothing' || role === 'stopped') return role;
+  if (isReleased(state, instance, self)) return role;
   if (stopped === 'everything') return 'stopped';
   const work = workOf(state, instance, self);
   if (work === undefined || !isBound(instance, work.shape)) return role;
   if (beyondLease(work.primitive) !== undefined || (stopped === 'gate' && work.isKept)) return role;
   return work.isOnlyDemoted ? 'started' : 'stopped';
+}
+
+function isReleased(state: ClusterState, instance: InstanceId, self: NodeId): boolean {
+  const status = state.instance(instance, self);
+  return status?.outside !== undefined || (!!state.disarmed && status?.assignment === undefined);
 }
 
 /** Whether the end of the lease ends the instance, or its role. */

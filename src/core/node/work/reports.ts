@@ -48,6 +48,7 @@ export class Reports {
         ...(result.reloadable === undefined ? {} : { reloadable: result.reloadable }),
         ...(result.data && context.state.level >= DATA_LEVEL ? { data: result.data } : {}),
         ...(isOwn && order.action === 'probe' ? { isOwn } : {}),
+        ...(result.outside && { outside: result.outside }),
         ...(fences === undefined ? {} : { fences }),
         durationMs: Math.round(result.durationMs),
         atMs: context.wallMs,

@@ -146,6 +146,8 @@ export class AlertNotifier implements SectionLeader<AlertStates, AlertProgress> 
     const { alert, running, dueAt } = course;
     if (running !== undefined || (dueAt !== undefined && now < dueAt)) return undefined;
     course.dueAt = undefined;
+    // The other manager sends its own alerts.
+    if (facts.isWatching) course.handled = facts.lastEvent;
     if (course.handled >= facts.lastEvent) return undefined;
     const events = this.#pending(course, facts);
     const [first] = events;

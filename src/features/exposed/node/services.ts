@@ -25,6 +25,7 @@ export function servicesIn(state: ClusterState): readonly Service[] {
   const steady = instances.filter(
     (it) =>
       works(it) &&
+      it.outside === undefined &&
       state.member(it.node)?.presence === 'joined' &&
       !changing.has(`${it.instance} ${it.node}`),
   );

@@ -242,7 +242,7 @@ export class CheckWork {
   #rule(state: ClusterState, context: NodeContext): Wanted | undefined {
     const { self, now, wallMs } = context;
     const watch = this.#watches.get('own');
-    if (watch === undefined || state.config === undefined) return undefined;
+    if (watch === undefined || state.actingConfig === undefined) return undefined;
     const { target, series } = watch;
     // The reports of a node that is behind may be old. A worker of a large cluster has no contact with other workers.
     const isWorking = (node: typeof self): boolean =>
@@ -251,7 +251,7 @@ export class CheckWork {
       self,
       now,
       wallMs,
-      config: state.config,
+      config: state.actingConfig,
       check: this.#check,
       status: this.#status,
       placement: this.#placement,

@@ -1,6 +1,7 @@
 import { sortedTexts } from '../../../base/order.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
+import { actingConfig } from '../../../model/disarmed.ts';
 import { unfitText } from '../../../model/fitness.ts';
 import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
@@ -75,7 +76,8 @@ export function ticketFacts(
   const running = new Set(using.filter(works).map(({ instance }) => primitiveOf(instance)));
   const isMissing = (id: ResourceId): boolean => !running.has(id) && isWanted(config, id, users);
   const isComplete = ![...users.keys()].some(isMissing);
-  const obstacle = obstacleOf(config, facts, users);
+  const acting = actingConfig(config, facts.disarmed);
+  const obstacle = obstacleOf(acting, facts, users);
   const gaveUpMs = state.sections.of(sites).records.get(ticket)?.gaveUpMs;
   const hasGivenUp = gaveUpMs !== undefined && Math.abs(wallMs - gaveUpMs) < GAVE_UP_MS;
   const unfit =
@@ -89,7 +91,7 @@ export function ticketFacts(
     local,
     times,
     isActive: using.length > 0 || outlasts || facts.orders.some((it) => beginsUse(users, it)),
-    isFailing: local === 'granted' && !isComplete && !config.options.maintenance,
+    isFailing: local === 'granted' && !isComplete && !acting.options.maintenance,
     isBusy: facts.orders.some(({ instance }) => users.has(primitiveOf(instance))),
     canRun: obstacle === undefined,
     readiness: {

@@ -400,6 +400,8 @@ export class ClusterVoter {
         const error = 'a witness has no addresses';
         return this.#heart.feed({ kind: 'address-done', request: effect.request, error });
       }
+      case 'release-addresses':
+        return this.#heart.feed({ kind: 'addresses-released', error: undefined });
       case 'remember':
         return this.#memory.store(effect.memory);
       case 'remember-voter':
@@ -417,6 +419,7 @@ export class ClusterVoter {
       case 'open-gate':
       case 'renew-addresses':
       case 'feed-watchdog':
+      case 'use-watchdog':
       case 'outage-announced':
       case 'reset-host':
         return;

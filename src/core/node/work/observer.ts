@@ -1,0 +1,185 @@
+import { Basis } from '../../../base/basis.ts';
+import { addMs, earliest, type Instant, latest, msBetween } from '../../../base/instant.ts';
+import type { ClusterConfig } from '../../../model/config.ts';
+import { DISARM_LEVEL } from '../../../model/disarmed.ts';
+import type { InstanceId } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
+import type { OperationResult } from '../../../model/operation.ts';
+import {
+  isInMaintenance,
+  isNews,
+  isUnwatched,
+  type Sighting,
+  sightingOf,
+} from '../../../model/outside.ts';
+import { settingsOf } from '../../../model/resource-settings.ts';
+import { allPrimitives } from '../../../model/resources.ts';
+import type { InstanceStatus } from '../../../model/status.ts';
+import { probeOperation } from '../../executor/operations.ts';
+import type { ClusterState } from '../../store/cluster-state.ts';
+import type { NodeContext } from '../context.ts';
+import type { PendingProposals } from '../log/pending-proposals.ts';
+import type { NodeStart } from '../node-io.ts';
+import type { NodePart } from '../node-part.ts';
+import { workOf } from './duties.ts';
+
+/** Time between two probes of an instance; of an address; and for each address, if there are many. */
+const PROBE_MS = 2000;
+const ADDRESS_MS = 250;
+const EACH_ADDRESS_MS = 25;
+/** After a probe that runs a program, the next one waits this many times as long, up to `PROBE_MS`. */
+const REST_FACTOR = 3;
+/** Number of such probes at a time, so that one that hangs does not hold up the others; and for the last round. */
+const [PROGRAMS_MAX, LAST_PROGRAMS_MAX] = [2, 8] as const;
+/** Ids of operations differ from those of other parts. */
+const FIRST_ID = 2 ** 42;
+
+interface Observed {
+  readonly isInstant: boolean;
+  dueAt: Instant;
+  /** The result of a probe that began in the present round. */
+  sighting: Sighting | undefined;
+}
+
+interface Probe {
+  readonly instance: InstanceId;
+  readonly isInstant: boolean;
+  readonly round: number | undefined;
+  readonly begunAt: Instant;
+}
+
+/**
+ * Probes the instances that no monitor watches, while a person or another manager may start and stop them: in maintenance, and
+ * while the cluster is disarmed. That also goes on without a quorum.
+ */
+export class Observer implements NodePart {
+  readonly #proposals: PendingProposals;
+  readonly #basis = new Basis();
+  readonly #probes = new Map<number, Probe>();
+  #observed = new Map<InstanceId, Observed>();
+  #nextId: number;
+  #restUntil: Instant | undefined;
+  /** The index of the phase `ending`, and the incarnation: each begins a new round. */
+  #round: number | undefined;
+
+  constructor({ firstOperation }: NodeStart, proposals: PendingProposals) {
+    this.#nextId = FIRST_ID + firstOperation;
+    this.#proposals = proposals;
+  }
+
+  /** A3: what all probes have found that began since the cluster is being armed; undefined: some are missing. */
+  get lastRound(): readonly Sighting[] | undefined {
+    const found = [...this.#observed.values()].flatMap(({ sighting }) => sighting ?? []);
+    return this.#round !== undefined && found.length === this.#observed.size ? found : undefined;
+  }
+
+  deadline(): Instant | undefined {
+    let first: Instant | undefined;
+    for (const [instance, observed] of this.#observed) {
+      first = earliest(first, this.#dueAt(instance, observed));
+    }
+    return first;
+  }
+
+  /** Undefined: it waits for the end of a probe. */
+  #dueAt(instance: InstanceId, { isInstant, dueAt, sighting }: Observed): Instant | undefined {
+    let programs = 0;
+    for (const probe of this.#probes.values()) {
+      if (probe.instance === instance) return undefined;
+      if (!probe.isInstant) programs += 1;
+    }
+    if (isInstant) return dueAt;
+    const isAwaited = this.#round !== undefined && sighting === undefined;
+    if (programs >= (isAwaited ? LAST_PROGRAMS_MAX : PROGRAMS_MAX)) return undefined;
+    return isAwaited ? dueAt : latest(dueAt, this.#restUntil ?? dueAt);
+  }
+
+  advance(context: NodeContext): void {
+    const { state, self, incarnation, now } = context;
+    if (this.#basis.isNew(state, state.changed, incarnation)) this.#follow(context);
+    for (const [instance, observed] of [...this.#observed]) {
+      const dueAt = this.#dueAt(instance, observed);
+      if (dueAt === undefined || dueAt > now) continue;
+      // The instance that has waited longest is the next.
+      this.#observed.delete(instance);
+      const work = workOf(state, instance, self);
+      if (work === undefined) continue;
+      this.#observed.set(instance, observed);
+      const id = this.#nextId++;
+      const { isInstant } = observed;
+      this.#probes.set(id, { instance, isInstant, round: this.#round, begunAt: now });
+      const operation = probeOperation(id, { instance, incarnation }, work);
+      context.emit({ kind: 'operate', operation });
+    }
+  }
+
+  #follow({ state, self, incarnation, now }: NodeContext): void {
+    const { disarmed } = state;
+    const round = disarmed?.phase === 'ending' ? disarmed.index + incarnation : undefined;
+    const before = round === this.#round ? this.#observed : new Map<InstanceId, Observed>();
+    this.#round = round;
+    const wanted = new Map<InstanceId, Observed>();
+    for (const { instance } of observedOn(state, self)) {
+      const agent = workOf(state, instance, self)?.primitive.agent;
+      if (agent === undefined) continue;
+      const isInstant = kindOf(agent).isInstant === true;
+      const dueAt = round === undefined ? addMs(now, isInstant ? ADDRESS_MS : PROBE_MS) : now;
+      wanted.set(instance, { isInstant, dueAt, sighting: undefined });
+    }
+    const staying = [...before].filter(([instance]) => wanted.has(instance));
+    this.#observed = new Map([...staying, ...[...wanted].filter(([id]) => !before.has(id))]);
+  }
+
+  operationEnded(id: number, result: OperationResult, context: NodeContext): void {
+    const probe = this.#probes.get(id);
+    this.#probes.delete(id);
+    const observed = probe && this.#observed.get(probe.instance);
+    if (probe === undefined || observed === undefined || probe.round !== this.#round) return;
+    const { now } = context;
+    const addressMs = Math.max(ADDRESS_MS, EACH_ADDRESS_MS * this.#observed.size);
+    observed.dueAt = addMs(now, probe.isInstant ? addressMs : PROBE_MS);
+    const restMs = Math.min(PROBE_MS, REST_FACTOR * msBetween(probe.begunAt, now));
+    if (!probe.isInstant) this.#restUntil = addMs(now, restMs);
+    if (result.status === 'cancelled') return;
+    observed.sighting = sightingOf(probe.instance, result);
+    this.#report(observed.sighting, context);
+  }
+
+  #report(sighting: Sighting, { state, self: node, incarnation, wallMs, now }: NodeContext): void {
+    const { instance } = sighting;
+    const isKnown = (known: ClusterState): boolean =>
+      known.member(node)?.incarnation !== incarnation ||
+      !isNews(known.instance(instance, node), sighting);
+    this.#proposals.drop(`seen ${instance}`); // Only the newest report counts.
+    if (isKnown(state)) return;
+    const command = { kind: 'seen', node, incarnation, sighting, atMs: wallMs } as const;
+    this.#proposals.add(`seen ${instance}`, command, isKnown, now);
+  }
+}
+
+function observedOn(state: ClusterState, self: NodeContext['self']): readonly InstanceStatus[] {
+  const { actingConfig: config, level, hasOutside } = state;
+  if (config === undefined || level < DISARM_LEVEL) return [];
+  if (!hasOutside && !hasMaintenance(config)) return [];
+  const { orders, interrupted = [] } = state.facts();
+  const isBusy = ({ instance }: InstanceStatus): boolean =>
+    orders.some(
+      (order) => order.instance === instance && [order.node, order.peer].includes(self),
+    ) || interrupted.some((item) => item.instance === instance);
+  const isLeftAlone = ({ instance, outside, failed }: InstanceStatus): boolean =>
+    isInMaintenance(config, instance, self) || (outside !== undefined && failed === undefined);
+  return state.instancesOn(self).filter((it) => isUnwatched(it) && isLeftAlone(it) && !isBusy(it));
+}
+
+const maintained = new WeakMap<ClusterConfig, boolean>();
+
+/** Computed once for each configuration: there may be thousands of resources. */
+function hasMaintenance(config: ClusterConfig): boolean {
+  const found =
+    maintained.get(config) ??
+    (config.options.maintenance ||
+      Object.values(config.nodes).some((node) => node.maintenance) ||
+      allPrimitives(config).some(({ id }) => settingsOf(config, id).maintenance));
+  maintained.set(config, found);
+  return found;
+}

@@ -1,0 +1,38 @@
+import { DISARM_LEVEL } from '../../../model/disarmed.ts';
+import { isExclusive, type NodeId } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
+import type { Operation } from '../../../model/operation.ts';
+import { isInMaintenance, isUnwatched, type Seeking } from '../../../model/outside.ts';
+import type { ClusterState } from '../../store/cluster-state.ts';
+
+/** How an operation on this node treats what the cluster has not started; undefined: it knows nothing of that. */
+export function seekingOf(
+  state: ClusterState,
+  self: NodeId,
+  operation: Operation,
+): Seeking | undefined {
+  const { config, level, disarmed } = state;
+  if (config === undefined || level < DISARM_LEVEL || !seeks(state, self, operation)) {
+    return undefined;
+  }
+  const status = state.instance(operation.instance, self);
+  const isObserved = status !== undefined && isInMaintenance(config, operation.instance, self);
+  return {
+    isDisarmed: disarmed !== undefined || status?.outside !== undefined,
+    isReadOnly: disarmed === undefined ? isObserved : disarmed.phase === 'on',
+    links: state.member(self)?.addresses.map(({ host }) => host) ?? [],
+  };
+}
+
+function seeks(state: ClusterState, self: NodeId, operation: Operation): boolean {
+  const { instance, action, meta, agent } = operation;
+  const status = state.instance(instance, self);
+  if (['adopt', 'stop', 'kill'].includes(action)) return status?.outside !== undefined;
+  if (action !== 'monitor' || meta.interval !== '0') return false;
+  if (status?.assignment !== undefined && !status.outside && !isUnwatched(status)) return false;
+  if (!kindOf(agent).setsAddresses || !isExclusive(instance)) return true;
+  // Beside an owner, an address that the host has set itself is not the cluster's to remove.
+  return !state
+    .members()
+    .some(({ node }) => node !== self && state.instance(instance, node)?.assignment !== undefined);
+}

@@ -1,0 +1,284 @@
+/*
+ * Instances that run outside the lease, and their adoption:
+ *
+ *   found (no assignment) --all is probed, no maintenance--> assigned --`adopted`--> an ordinary instance
+ *         \--an obstacle, or it runs on another node too--> failed: it is stopped, and started again
+ */
+
+import { sortedTexts } from '../../base/order.ts';
+import type { Command } from '../../model/command.ts';
+import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
+import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
+import { isNews, type Sighting, staysInGate } from '../../model/outside.ts';
+import { listText } from '../../model/reason-text.ts';
+import { primitiveById, promotedMaxOf } from '../../model/resources.ts';
+import {
+  type Failure,
+  type InstanceStatus,
+  isAlive,
+  promotionAttribute,
+} from '../../model/status.ts';
+import { storedTexts } from '../../model/stored-texts.ts';
+import { definitionOn } from './definition-on.ts';
+import { record } from './event-log.ts';
+import { uncheckedCopy } from './fitness.ts';
+import { isLeftAlone } from './interrupted.ts';
+import { mayRun } from './may-run.ts';
+import { instanceKey, type State } from './state.ts';
+import { lacksProbes } from './unconfirmed.ts';
+
+type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
+
+function outsideOf({ outside = [], instances }: State): readonly InstanceStatus[] {
+  return outside.flatMap((key) => instances.get(key) ?? []).filter((it) => it.outside);
+}
+
+/**
+ * A5: whether a node runs something outside the lease that the cluster would start elsewhere after its loss. What a person has
+ * started beside an armed cluster, and the cluster does not take over, was never protected.
+ */
+export function runsOutside(state: State, node: NodeId): boolean {
+  return outsideOf(state).some(({ instance, role, failed, outside, node: place }) => {
+    if (place !== node || (!isExclusive(instance) && role !== 'promoted')) return false;
+    const isTakenOver = failed === undefined || outside?.isFromDisarmed === true;
+    return (
+      state.disarmed !== undefined || (isTakenOver && !isLeftAlone(state.config, instance, node))
+    );
+  });
+}
+
+/** The cluster is armed again. */
+export function noteArmed(state: State): void {
+  for (const status of outsideOf(state)) {
+    put(state, { ...status, outside: { ...status.outside, isFromDisarmed: true } });
+  }
+}
+
+/** Whether something is about to be taken over. A plan made before that would be for other facts. */
+export function isAdopting(state: State): boolean {
+  if (state.outside === undefined || state.disarmed !== undefined) return false;
+  return outsideOf(state).some(
+    ({ instance, node, failed, assignment }) =>
+      failed === undefined &&
+      isWorking(state, node) &&
+      (assignment !== undefined || !isLeftAlone(state.config, instance, node)),
+  );
+}
+
+function isWorking({ members }: State, node: NodeId): boolean {
+  const member = members.get(node);
+  return member?.presence === 'joined' && member.behind === undefined;
+}
+
+function put(state: State, status: InstanceStatus): void {
+  const key = instanceKey(status.instance, status.node);
+  state.instances.set(key, status);
+  if (status.role === 'stopped' || state.probedOnly.delete(key)) state.definitions.delete(key);
+  if (status.outside === undefined || state.outside?.includes(key)) return;
+  state.outside = sortedTexts([...(state.outside ?? []), key]);
+}
+
+function stoppedStatus(instance: InstanceId, node: NodeId, sinceMs: number): InstanceStatus {
+  const unowned = { assignment: undefined, failed: undefined, blocked: undefined };
+  return { instance, node, role: 'stopped', ...unowned, sinceMs };
+}
+
+/** Records what a probe has found. `order`: 0 if the node has probed without one. */
+export function setSighting(
+  state: State,
+  node: NodeId,
+  { instance, role, failedWith: exitCode, obstacle, reloadable }: Sighting,
+  { order, atMs }: { readonly order: number; readonly atMs: number },
+): void {
+  const key = instanceKey(instance, node);
+  const before = state.instances.get(key);
+  // Only what the cluster has released is known to run with an older definition.
+  if (before?.outside === undefined) state.definitions.delete(key);
+  const isSameRole = before?.role === role && isAlive(before);
+  const status = stoppedStatus(instance, node, isSameRole ? before.sinceMs : atMs);
+  const failed: Failure | undefined =
+    exitCode === undefined
+      ? undefined
+      : { instance, node, action: 'monitor', exitCode, reason: obstacle ?? '', atMs };
+  const outside = { ...(obstacle !== undefined && { obstacle }) };
+  const running = { ...status, role, failed, outside, ...(reloadable && { reloadable }) };
+  put(state, role === 'stopped' ? status : running);
+  if (isSameRole) return;
+  const probe = { order, action: 'probe', instance, node, durationMs: 0 } as const;
+  record(state, atMs, { kind: 'done', ...probe, outcome: role });
+}
+
+export function noteSighting(
+  state: State,
+  node: NodeId,
+  sighting: Sighting,
+  atMs: number,
+): boolean {
+  const { instance } = sighting;
+  const isOrdered = [...state.orders.values()].some(
+    (order) => order.instance === instance && (order.node === node || order.peer === node),
+  );
+  if (isOrdered || !isNews(state.instances.get(instanceKey(instance, node)), sighting))
+    return false;
+  setSighting(state, node, sighting, { order: 0, atMs });
+  return true;
+}
+
+export function seen(state: State, { node, incarnation, sighting, atMs }: Of<'seen'>): Outcome {
+  const member = state.members.get(node);
+  if (member?.presence !== 'joined' || member.incarnation !== incarnation) return unchanged;
+  return noteSighting(state, node, sighting, atMs) ? applied : unchanged;
+}
+
+export function adopted(state: State, command: Of<'adopted'>): Outcome {
+  const { instance, node, incarnation, assignment, obstacle, atMs } = command;
+  const status = state.instances.get(instanceKey(instance, node));
+  if (state.members.get(node)?.incarnation !== incarnation) return unchanged;
+  if (status?.assignment !== assignment || !status.outside || status.failed) return unchanged;
+  if (obstacle !== undefined) {
+    refuse(state, status, obstacle);
+    return applied;
+  }
+  const { outside: _, ...inside } = status;
+  put(state, inside);
+  record(state, atMs, { kind: 'adopted', instance, node });
+  return applied;
+}
+
+/** While the cluster is disarmed no node owns anything, except what an order is still changing or cannot be released. */
+export function disownAll(state: State): void {
+  const ordered = new Set(
+    [...state.orders.values()].map((it) => instanceKey(it.instance, it.node)),
+  );
+  for (const [key, status] of [...state.instances]) {
+    const { node, role, assignment, outside, blocked, failed } = status;
+    if (role === 'stopped' || (assignment === undefined && outside !== undefined)) continue;
+    const isMoving = (status.migratedTo ?? status.arrivingFrom) !== undefined;
+    if (blocked !== undefined || isMoving || ordered.has(key)) continue;
+    if (state.members.get(node)?.presence !== 'joined') continue;
+    const definition = state.definitions.get(key);
+    if (definition !== undefined && staysInGate(definition)) continue;
+    const { degraded: _, unfit: __, ...rest } = status;
+    const found = failed === undefined ? {} : { obstacle: failed.reason };
+    put(state, { ...rest, assignment: undefined, outside: found });
+  }
+}
+
+/** Decides about each instance that was found, as soon as that is possible. */
+export function followOutside(state: State): void {
+  if (state.outside === undefined) return;
+  let isProbed: boolean | undefined;
+  // All are judged by the same facts, so that two of one instance both fail.
+  const found = outsideOf(state).filter(({ assignment }) => assignment === undefined);
+  for (const status of found) {
+    const { instance, node, failed } = status;
+    const key = instanceKey(instance, node);
+    if (!state.definitions.has(key) && !primitiveById(state.config, primitiveOf(instance))) {
+      state.instances.delete(key);
+      continue;
+    }
+    if (state.members.get(node)?.presence !== 'joined') continue;
+    if (failed === undefined) forgetDeadOwners(state, status);
+    if (state.disarmed !== undefined || isLeftAlone(state.config, instance, node)) continue;
+    const obstacle = obstacleOf(state, status);
+    if (obstacle === undefined) isProbed ??= isAllProbed(state);
+    if (obstacle === undefined && !isProbed) continue;
+    const definition = state.definitions.get(key) ?? definitionOn(state, instance, node);
+    if (definition !== undefined) state.definitions.set(key, definition);
+    if (obstacle === undefined) assign(state, status);
+    else if (failed === undefined) refuse(state, status, obstacle);
+  }
+  const keys = outsideOf(state).map(({ instance, node }) => instanceKey(instance, node));
+  state.outside = keys.length === 0 ? undefined : keys;
+}
+
+/** A person has moved it in maintenance: its end on the former node was no failure. */
+function forgetDeadOwners(state: State, { instance, node }: InstanceStatus): void {
+  if (!isExclusive(instance) || !isLeftAlone(state.config, instance, node)) return;
+  for (const other of othersOf(state, instance, node)) {
+    const isDead = other.assignment !== undefined && other.blocked === undefined && !isAlive(other);
+    if (isDead) put(state, stoppedStatus(instance, other.node, other.failed?.atMs ?? state.lastMs));
+  }
+}
+
+function othersOf(state: State, instance: InstanceId, node: NodeId): readonly InstanceStatus[] {
+  return state.members.list
+    .flatMap((other) => state.instances.get(instanceKey(instance, other.node)) ?? [])
+    .filter((status) => status.node !== node && status.role !== 'stopped');
+}
+
+function isAllProbed(state: State): boolean {
+  for (const { action, node } of state.orders.values()) {
+    if (action === 'probe' && isWorking(state, node)) return false;
+  }
+  return !state.members.list.some(({ node }) => isWorking(state, node) && lacksProbes(state, node));
+}
+
+/** Why an instance that was found needs a restart; undefined: it can be taken over. */
+function obstacleOf(state: State, status: InstanceStatus): string | undefined {
+  const { instance, node, role, outside, failed } = status;
+  if (failed !== undefined || outside?.obstacle !== undefined) {
+    return outside?.obstacle ?? failed?.reason;
+  }
+  const orders = [...state.orders.values()];
+  const counts = (other: { readonly node: NodeId }): boolean =>
+    other.node !== node && mayRun(state, other.node, instance);
+  const nodesOf = (items: readonly { readonly node: NodeId }[]): readonly NodeId[] =>
+    sortedTexts(new Set([node, ...items.filter(counts).map((item) => item.node)]));
+  const starts = orders.filter((order) => order.instance === instance && order.action === 'start');
+  const places = nodesOf([...othersOf(state, instance, node), ...starts]);
+  if (places.length > 1) return `it runs on ${listText(places)}`;
+  if (role !== 'promoted') return undefined;
+  const id = primitiveOf(instance);
+  const holders = nodesOf([
+    ...[...state.instances.values()].filter(
+      (other) => other.role === 'promoted' && primitiveOf(other.instance) === id,
+    ),
+    ...orders.filter((order) => order.action === 'promote' && primitiveOf(order.instance) === id),
+  ]);
+  const isTooMany = holders.length > promotedMaxOf(state.config, id);
+  return isTooMany ? `it is promoted on ${listText(holders)}` : undefined;
+}
+
+/** The assignment takes the number of an order, so that it is newer than all before. */
+function assign(state: State, status: InstanceStatus): void {
+  const { instance, node, role } = status;
+  put(state, uncheckedCopy(state, { ...status, assignment: state.nextOrder }));
+  state.nextOrder += 1;
+  // The proof that a former owner is off does not last beyond its next join, which forgets this record too.
+  for (const other of othersOf(state, instance, node)) {
+    state.instances.delete(instanceKey(instance, other.node));
+    state.definitions.delete(instanceKey(instance, other.node));
+  }
+  if (role === 'promoted') keepPromoted(state, status);
+}
+
+/** Many agents set the score only in their start or promotion. Without one the copy would be demoted. */
+function keepPromoted(state: State, { instance, node }: InstanceStatus): void {
+  const name = promotionAttribute(primitiveOf(instance));
+  const member = state.members.get(node);
+  if (member === undefined || member.attributes?.[name] !== undefined) return;
+  const scores = state.members.list.map(({ attributes }) => Number(attributes?.[name]));
+  const score = String(Math.max(1, ...scores.filter(Number.isFinite)));
+  state.members.set(node, { ...member, attributes: { ...member.attributes, [name]: score } });
+}
+
+/** Like any instance that was found running, it needs a repair, and that is no failure that counts. */
+function refuse(state: State, status: InstanceStatus, obstacle: string): void {
+  const { instance, node, role } = status;
+  const { lastMs: atMs } = state;
+  const what = {
+    instance,
+    node,
+    action: 'monitor',
+    exitCode: role === 'promoted' ? 8 : 0,
+  } as const;
+  const failed = { ...what, reason: storedTexts.isFound, atMs };
+  put(state, {
+    ...status,
+    assignment: undefined,
+    failed,
+    outside: { ...status.outside, obstacle },
+  });
+  record(state, atMs, { kind: 'failed', ...what, text: `${storedTexts.isFound}; ${obstacle}` });
+}

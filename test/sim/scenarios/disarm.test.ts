@@ -1,0 +1,197 @@
+import { describe, expect, it } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
+import type { Host } from '../host.ts';
+import { services, statusOf } from '../support/cluster.ts';
+import { Disarmable, resources } from '../support/disarmed.ts';
+
+const manager = 'pacemaker';
+const allOn = (node: string): readonly string[] => [`db ${node}`, `vip ${node}`, `web ${node}`];
+
+/** The lease ends what runs on a host, and other hosts take it over. */
+function expectProtected(cluster: Disarmable, owner: Host = cluster.ownerOf('web')): void {
+  expect(cluster.outside()).toEqual([]);
+  cluster.faults.isolate(owner.index);
+  cluster.until(() =>
+    services.every((it) => cluster.ownersOf(it).some((at) => at !== owner.index)),
+  );
+  expect(cluster.simulation.world.running(owner.index)).toEqual([]);
+}
+
+function codesOn(cluster: Disarmable, host: Host): readonly string[] {
+  return problemsOf(statusOf(cluster, host)).map(({ code }) => code);
+}
+
+describe('a cluster that watches another manager', () => {
+  it.each(['none', 'fencing', 'watchdog', 'pair'] as const)(
+    'changes nothing from its first start on, whatever is cut: %s',
+    (protection) => {
+      const nodes = protection === 'pair' ? 2 : 3;
+      const cluster = new Disarmable({ watching: manager, protection, nodes }).startBeside();
+      expect(cluster.places()).toEqual(allOn('alpha'));
+      expect(codesOn(cluster, cluster.host(1))).toContain('disarmed');
+      for (const host of [0, 1]) {
+        const heal = cluster.faults.isolate(host);
+        cluster.run(12_000);
+        heal();
+        cluster.run(5000);
+      }
+      cluster.host(0).killHeart(8000);
+      cluster.run(15_000);
+      expect(cluster.changes.byCluster).toEqual([]);
+      expect(cluster.changes.inWorld).toHaveLength(3);
+      expect(cluster.places()).toEqual(allOn('alpha'));
+    },
+  );
+
+  it('shows where the other manager has moved the services, and takes them over there', () => {
+    const cluster = new Disarmable({ watching: manager }).startBeside();
+    cluster.stopByHand(cluster.host(0));
+    cluster.startByHand(cluster.host(1));
+    cluster.run(5000);
+    expect(cluster.places()).toEqual(allOn('bravo'));
+    // The last move is newer than any probe.
+    cluster.stopByHand(cluster.host(1));
+    cluster.startByHand(cluster.host(2));
+    cluster.changes.clear();
+    expect(cluster.request({ kind: 'arm' })).toMatchObject({ kind: 'error' });
+    cluster.arm(manager);
+    cluster.untilWhole(5000);
+    expect(cluster.changes.inWorld).toEqual([]);
+    expectProtected(cluster);
+  });
+
+  it('says beforehand that a service on two nodes is restarted', () => {
+    const cluster = new Disarmable({ watching: manager }).startBeside();
+    cluster.simulation.world.excuse = (_host, instance) => instance === 'db';
+    cluster.startByHand(cluster.host(1), ['db']);
+    cluster.run(5000);
+    const answer = cluster.request({ kind: 'adoption' });
+    const found = answer?.kind === 'adoption' ? answer.adoption.found : [];
+    expect(found.filter(({ obstacle }) => obstacle !== undefined)).toEqual(
+      ['alpha', 'bravo'].map((node) => {
+        return { instance: 'db', node, role: 'started', obstacle: 'it runs on alpha and bravo' };
+      }),
+    );
+    cluster.changes.clear();
+    cluster.arm(manager);
+    cluster.untilWhole(10_000);
+    expect(cluster.changes.inWorld.map((it) => it.replace(/ on \d/, ''))).toEqual([
+      'db: stop',
+      'db: stop',
+      'db: start',
+    ]);
+  });
+
+  it('gives the services back as they run, and needs no heart for them', () => {
+    const cluster = new Disarmable({ protection: 'watchdog' }).start();
+    cluster.changes.clear();
+    cluster.disarm({ manager });
+    expect(cluster.outside()).toEqual(services);
+    for (const host of cluster.simulation.hosts) host.killHeart(60_000);
+    cluster.run(20_000);
+    expect(cluster.changes.inWorld).toEqual([]);
+  });
+});
+
+describe('a service that runs before it is configured', () => {
+  it('is taken over without a restart', () => {
+    const cluster = new Disarmable({ resources: [] }).start();
+    cluster.startByHand(cluster.host(2));
+    cluster.changes.clear();
+    cluster.configure(() => ({ resources }));
+    cluster.untilWhole(5000);
+    expect(cluster.changes.inWorld).toEqual([]);
+    expectProtected(cluster);
+  });
+});
+
+describe('a service that a person moves in maintenance', () => {
+  it('is shown at its new place, and stays there', () => {
+    const cluster = new Disarmable().start();
+    const set = (maintenance: boolean): unknown =>
+      cluster.configure(({ options }) => ({ options: { ...options, maintenance } }));
+    set(true);
+    const from = cluster.ownerOf('db');
+    const to = cluster.otherThan(from);
+    cluster.stopByHand(from, ['db']);
+    cluster.startByHand(to, ['db']);
+    cluster.run(6000);
+    expect(cluster.places()[0]).toBe(`db ${to.id}`);
+    cluster.changes.clear();
+    set(false);
+    cluster.untilWhole(5000);
+    expect(cluster.changes.inWorld).toEqual([]);
+    expectProtected(cluster, to);
+  });
+});
+
+describe('a disarmed cluster', () => {
+  it('keeps all running while the only switch is away, and is armed by its time only with a quorum', () => {
+    const cluster = new Disarmable({ protection: 'watchdog' }).start();
+    cluster.changes.clear();
+    cluster.disarm({ forMs: 10_000 });
+    const heals = [0, 1].map((link) => cluster.faults.cutLink(link));
+    cluster.run(30_000);
+    expect(cluster.simulation.hosts.map((it) => cluster.disarmed(it)?.phase)).toEqual([
+      'on',
+      'on',
+      'on',
+    ]);
+    for (const heal of heals) heal();
+    cluster.until(() => cluster.disarmed() === undefined);
+    cluster.untilWhole(5000);
+    expect(cluster.changes.inWorld).toEqual([]);
+    expectProtected(cluster);
+  });
+
+  it('takes nothing from a node that is cut off at the end of the time', () => {
+    const cluster = new Disarmable().start();
+    const owner = cluster.ownerOf('web');
+    cluster.changes.clear();
+    cluster.disarm({ forMs: 5000 });
+    const heal = cluster.faults.isolate(owner.index);
+    cluster.run(30_000);
+    expect(cluster.disarmed()).toMatchObject({ phase: 'ending', unarmed: [owner.id] });
+    expect(codesOn(cluster, cluster.otherThan(owner))).toContain('node-unarmed');
+    heal();
+    cluster.until(() => cluster.disarmed() === undefined);
+    cluster.untilWhole(5000);
+    expect(cluster.changes.inWorld).toEqual([]);
+  });
+
+  it.each(['none', 'fencing'] as const)(
+    'recovers a lost node at its end once it is proven off: %s',
+    (protection) => {
+      const cluster = new Disarmable({ protection }).start();
+      const owner = cluster.ownerOf('web');
+      cluster.disarm();
+      if (protection === 'none') owner.powerOff();
+      else cluster.faults.isolate(owner.index);
+      cluster.run(8000);
+      expect(cluster.changes.byCluster.filter((it) => it.startsWith('fence'))).toEqual([]);
+      cluster.arm();
+      if (protection === 'none') {
+        cluster.run(8000);
+        expect(cluster.ownersOf('web')).toEqual([]);
+        expect(cluster.request({ kind: 'fence-confirm', node: owner.id })?.kind).toBe('done');
+      }
+      cluster.until(() => cluster.ownersOf('web').some((host) => host !== owner.index), 30_000);
+    },
+  );
+
+  it('lets a node that has missed the entry stop its resources, and starts them when it is armed', () => {
+    const cluster = new Disarmable().start();
+    const owner = cluster.ownerOf('web');
+    const heal = cluster.faults.isolate(owner.index);
+    cluster.until(() =>
+      cluster.reports().some((it) => it?.self !== owner.id && it?.raft.role === 'leader'),
+    );
+    cluster.request({ kind: 'disarm' }, cluster.otherThan(owner));
+    cluster.run(8000);
+    expect(cluster.simulation.world.running(owner.index)).toEqual([]);
+    heal();
+    cluster.run(5000);
+    cluster.arm();
+    cluster.untilWhole(10_000);
+  });
+});
