@@ -20,10 +20,8 @@ export function departureEffect(
   const from = arrivalIn(targetPast, source);
   const hasSourceChanged = ranAfter(pastOn(source), operation, true);
   const hasTargetChanged = hasNewerState(targetPast, operation, from, true);
-  if (hasSourceChanged && hasTargetChanged) return {};
-  if (succeeded(from) !== undefined) {
-    return hasSourceChanged ? {} : { role: 'stopped', migration: { kind: 'dangling' } };
-  }
+  if (hasSourceChanged && (hasTargetChanged || from !== undefined)) return {};
+  if (succeeded(from) !== undefined) return { role: 'stopped', migration: { kind: 'dangling' } };
   const target = hasTargetChanged ? undefined : operation.migrateTarget;
   if (from !== undefined && from.status !== statuses.pending) {
     return { role: 'started', migration: { kind: 'not-arrived', target } };
@@ -66,7 +64,7 @@ function failedToArrive(
   const past = pastOn(operation.migrateSource);
   if (past.length === 0) return undefined;
   const departure = succeeded(
-    past.find((item) => item.task === 'migrate_to' && (item.migrateTarget ?? node) === node),
+    soleRecord(past, (item) => item.task === 'migrate_to' && (item.migrateTarget ?? node) === node),
   );
   const isOver =
     departure === undefined
@@ -76,9 +74,22 @@ function failedToArrive(
 }
 
 function arrivalIn(past: Past, source: string): OperationHistory | undefined {
-  return past.find(
+  return soleRecord(
+    past,
     (item) => item.task === 'migrate_from' && (item.migrateSource ?? source) === source,
   );
+}
+
+/**
+ * Pacemaker goes by a record of the other half of a migration only if there is exactly one. A failed half has two, and so
+ * counts as a later operation on its node: the resource is then recovered from the node whose records come first.
+ */
+function soleRecord(
+  past: Past,
+  isMeant: (operation: OperationHistory) => boolean,
+): OperationHistory | undefined {
+  const found = past.filter(isMeant);
+  return found.length === 1 ? found[0] : undefined;
 }
 
 function succeeded(operation: OperationHistory | undefined): OperationHistory | undefined {
@@ -96,7 +107,8 @@ function isNewer(a: OperationHistory, b: OperationHistory, onSameNode: boolean):
 function ranAfter(past: Past, operation: OperationHistory, onSameNode: boolean): boolean {
   return past.some(
     (item) =>
-      ['start', 'stop', 'promote', 'demote'].includes(item.task) &&
+      item !== operation &&
+      ['start', 'stop', 'promote', 'demote', 'migrate_to', 'migrate_from'].includes(item.task) &&
       item.status !== statuses.pending &&
       isNewer(item, operation, onSameNode),
   );

@@ -7,7 +7,7 @@ import type { Board } from './board.ts';
 import { compatibleInstance } from './compatible-instance.ts';
 import { unplaceAll } from './place-resource.ts';
 import { ABSENT, type ScoreRow } from './rows.ts';
-import { isBlockedAnywhere, soleLocation, stateOf } from './view.ts';
+import { instancesOf, isBlockedAnywhere, locationOf, soleLocation, stateOf } from './view.ts';
 
 /** Applies a colocation to the dependent: to its scores, or, once it has a node, to its role. */
 export function applyColocation(
@@ -144,11 +144,11 @@ function applyToPriority(
 ): void {
   const host = hostOf(board, dependent);
   const other = hostOf(board, primary);
-  if (host === undefined || other === undefined) return;
+  if (host === undefined) return;
   const unit = board.of(promotedUnit(roleResource(dependent)));
   const { attribute, score, primaryRole } = colocation;
   const values = board.valuesOf(attribute);
-  if (values[host.index] !== values[other.index]) {
+  if (other === undefined || values[host.index] !== values[other.index]) {
     if (score >= INFINITE && colocation.dependentRole === roles.promoted) {
       unit.priority = -INFINITE;
     }
@@ -290,9 +290,33 @@ function promoteWith(
   colocation: Colocation,
 ): void {
   const unit = board.of(promotedUnit(dependent));
-  const instance = compatibleInstance(board, dependent, clone, colocation.primaryRole, false);
-  if (instance !== undefined) unit.priority = addScores(unit.priority, colocation.score);
-  else if (colocation.score >= INFINITE) unit.priority = -INFINITE;
+  const node = board.nextNodeOf(dependent);
+  const values = board.valuesOf(colocation.attribute);
+  const isBeside = (instance: Resource): boolean => {
+    const other = soleLocation(board, instance, false);
+    return (
+      node !== undefined &&
+      other !== undefined &&
+      values[other.index] === values[node.index] &&
+      stateOf(board, instance, false) === colocation.primaryRole &&
+      !isBlockedAnywhere(board, instance)
+    );
+  };
+  if (board.childrenOf(clone).some(isBeside)) {
+    unit.priority = addScores(unit.priority, colocation.score);
+  } else if (colocation.score >= INFINITE) unit.priority = -INFINITE;
+}
+
+/** Whether a copy may not be promoted, because it must be with a clone or bundle that will have no copy there. */
+export function lacksPrimary(board: Board, instance: Resource, colocation: Colocation): boolean {
+  const { primary, dependentRole, score, attribute } = colocation;
+  if (dependentRole !== roles.promoted || score < INFINITE) return false;
+  if (!isCollective(primary) || board.of(primary).isUnassigned) return false;
+  const host = hostOf(board, instance.children[0] ?? instance);
+  const values = board.valuesOf(attribute);
+  return !instancesOf(board, primary)
+    .flatMap((copy) => locationOf(board, copy, false))
+    .some(({ index }) => host !== undefined && values[index] === values[host.index]);
 }
 
 /** The container of a resource that runs inside one. */

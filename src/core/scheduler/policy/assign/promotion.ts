@@ -5,7 +5,7 @@ import type { Node, Resource } from '../read/cluster.ts';
 import { primitivesIn } from '../read/tree.ts';
 import { roles } from '../roles.ts';
 import { addScores, INFINITE } from '../scores.ts';
-import { applyColocation } from './apply-colocation.ts';
+import { applyColocation, lacksPrimary } from './apply-colocation.ts';
 import type { Board } from './board.ts';
 import { hasInfluence, withColocatedScores } from './colocated-scores.ts';
 import { compareInstances } from './compare-instances.ts';
@@ -55,6 +55,7 @@ function setPriority(board: Board, clone: Resource, instance: Resource): void {
     if (item.dependentRole >= roles.unpromoted) {
       applyColocation(board, instance, item.primary, item);
     }
+    if (lacksPrimary(board, instance, item)) state.priority = -INFINITE;
   }
   if (barFor(board, instance, chosen) !== undefined) state.priority = -INFINITE;
   state.sortIndex = next === roles.promoted ? INFINITE : state.priority;
@@ -90,7 +91,6 @@ function sortByPromotion(board: Board, clone: Resource): void {
     if (own.sortIndex < 0 || node === undefined) continue;
     state.row[node.index] = addScores(own.sortIndex, state.row[node.index] ?? 0);
   }
-  for (const item of board.colocations.own(clone, 'thisWith')) applyToDependent(board, clone, item);
   for (const item of board.colocations.own(clone, 'withThis')) applyToPrimary(board, clone, item);
   if (board.constraints.notPromotable.has(clone)) {
     for (let i = 0; i < state.row.length; i += 1) {
@@ -113,13 +113,6 @@ function sortByPromotion(board: Board, clone: Resource): void {
 function openPlace(board: Board, clone: Resource, instance: Resource): Node | undefined {
   const node = placeOf(board, instance);
   return node !== undefined && isOpen(board.rowOf(clone), node) ? node : undefined;
-}
-
-function applyToDependent(board: Board, clone: Resource, item: Colocation): void {
-  if (item.dependentRole !== roles.promoted || item.score < INFINITE) return;
-  const scoring = { source: item.primary, colocation: item, factor: 1, selection: {} };
-  const state = board.of(clone);
-  state.row = withColocatedScores(board, state.row, scoring) ?? state.row;
 }
 
 function applyToPrimary(board: Board, clone: Resource, item: Colocation): void {

@@ -16,12 +16,19 @@ export function banFullNodes(board: Board, resource: Resource): Node | undefined
   const needed = new Map<string, number>();
   for (const other of together) addUtilization(board, other, together, needed);
   const { row } = board.of(resource);
+  const isRoomier = (node: Node, other: Node): boolean => {
+    // One node may have more memory and the other more processors. A move to a node with the same room gains nothing.
+    const order =
+      compareCapacities(board, node, other) ||
+      coverage(board, other, needed) - coverage(board, node, needed);
+    return order === 0 ? resource.runningOn.includes(node) : order < 0;
+  };
   let roomiest: Node | undefined;
   let isRoom = false;
   for (const node of board.cluster.nodes) {
     if (!board.mayRunOn(row, node)) continue;
     if (shortage(board, node, needed) === undefined) isRoom = true;
-    if (roomiest === undefined || compareCapacities(board, node, roomiest) < 0) roomiest = node;
+    if (roomiest === undefined || isRoomier(node, roomiest)) roomiest = node;
   }
   const own = isRoom ? needed : utilizationOf(resource);
   for (const node of board.cluster.nodes) {
@@ -36,6 +43,15 @@ export function banFullNodes(board: Board, resource: Resource): Node | undefined
     });
   }
   return isRoom ? undefined : roomiest;
+}
+
+/** The share of the needs that a node can meet, by the attribute that it lacks most: 1 is all. */
+function coverage(board: Board, node: Node, needs: ReadonlyMap<string, number>): number {
+  const capacity = board.capacities[node.index];
+  const shares = [...needs].map(([name, needed]) =>
+    needed > 0 ? (capacity?.get(name) ?? 0) / needed : 1,
+  );
+  return Math.min(1, ...shares);
 }
 
 function utilizationOf(resource: Resource): ReadonlyMap<string, number> {
@@ -79,12 +95,22 @@ function addUtilization(
     }
     return;
   }
-  const parts =
-    resource.kind === 'group' ? resource.children : instancesOf(board, resource).slice(0, 1);
+  const parts = resource.kind === 'group' ? resource.children : uncountedCopy(board, resource, all);
   for (const part of parts) {
     if (board.of(part).isUnassigned && !all.includes(part))
       addUtilization(board, part, all, needed);
   }
+}
+
+/** The copy of a clone or bundle that stands for it on a node: the one that is being placed, or else the first one. */
+function uncountedCopy(
+  board: Board,
+  collective: Resource,
+  all: readonly Resource[],
+): readonly Resource[] {
+  const copies = instancesOf(board, collective);
+  const present = copies.filter((copy) => [copy, ...copy.children].some((it) => all.includes(it)));
+  return present.length > 0 ? present : copies.slice(0, 1);
 }
 
 /** A resource and all that must run on the same node. */
