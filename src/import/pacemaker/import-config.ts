@@ -84,7 +84,7 @@ export function importConfig(cib: Element, nowS: number, use: ImportUse): Import
   const texts = sets.always;
   const { defaults, cloneDefaults } = defaultsFrom(configuration, texts, source);
   const nodes = nodesFrom(section('nodes'), source);
-  const from = { ...source, defaults, cloneDefaults };
+  const from = { ...source, defaults, cloneDefaults, isForCluster: use === 'cluster' };
   const templates = templatesFrom(section('resources'), from);
   const resources = resourcesFrom(section('resources'), from);
   const own = namesOf(resources);

@@ -1,3 +1,4 @@
+import { unusable } from '../../model/agents/unusable-agents.ts';
 import { speaksOfTime } from '../../model/condition.ts';
 import type {
   DefaultsConfig,
@@ -22,6 +23,8 @@ export interface ResourcesFrom extends Source {
   readonly defaults: DefaultsConfig;
   /** Settings of clones that are not set at a clone itself. */
   readonly cloneDefaults: Texts;
+  /** False: it is for a simulation of the original, which keeps every resource. */
+  readonly isForCluster: boolean;
 }
 
 /** A resource of its own, or part of something whose parameters it has as well, innermost first. */
@@ -50,6 +53,18 @@ export function primitiveFrom(
   const parameters = mergeParameters([own, ...inherited]);
   const textsOf = (pairs: Texts): Texts =>
     from.isWritten ? parametersFrom(base.agent, pairs, parameters, place) : pairs;
+  const against = from.isForCluster
+    ? unusable({ agent: base.agent, parameters: parameters.always })
+    : undefined;
+  if (against !== undefined) {
+    const text = `resource ${written} cannot work: ${against.why}; instead: ${against.instead}`;
+    if (against.isBooth) {
+      notes.at(element).decide(text, 'left-out');
+      return undefined;
+    }
+    // It stays, because resources that depend on it must not start without it.
+    place.decide(text);
+  }
   const variants = [
     ...parameters.sometimes.flatMap(({ when, pairs }) => {
       if (!speaksOfTime(when)) return [{ when, parameters: textsOf(pairs), meta: {} }];
@@ -131,13 +146,17 @@ export function metaVariants(metas: PairSets, place: Place): readonly VariantCon
 
 function guestFrom(
   { always: meta, lines }: PairSets,
-  { nodeNames }: Source,
+  { index, nodeNames }: Source,
   place: Place,
 ): GuestConfig | undefined {
   const name = meta['remote-node'];
   if (name === undefined) return undefined;
   const line = lines.get('remote-node') ?? 0;
-  const node = nodeNames.define(name, { line }, () => place.line(line));
+  // A guest has its capacity and attributes from an entry among the nodes.
+  const isListed = index.get(name)?.attributes.type === 'remote';
+  const node = isListed
+    ? nodeNames.of(name)
+    : nodeNames.define(name, { line }, () => place.line(line));
   const port = Number.parseInt(meta['remote-port'] ?? '', 10) || 0;
   const address = meta['remote-addr'];
   const migrate = truth(meta['remote-allow-migrate']);

@@ -1,4 +1,5 @@
 import { LineCounter, parseDocument } from 'yaml';
+import { unusable } from '../agents/unusable-agents.ts';
 import type { ClusterConfig } from '../config.ts';
 import { allPrimitives } from '../resources.ts';
 import type { ConfigProblem } from './config-problem.ts';
@@ -26,6 +27,7 @@ export function configRemarks(
   }
   const late = [
     ...notRunYet(config),
+    ...unusableResources(config),
     ...unprovenFencing(config),
     ...unwatchedRoutes(config),
     ...featureHazards(config),
@@ -38,6 +40,14 @@ export function configRemarks(
   noteStrangeTargets(config, findings);
   for (const feature of featureConfigs) feature.remark?.(config, findings);
   return findings.list();
+}
+
+function unusableResources(config: ClusterConfig): readonly LateProblem[] {
+  return allPrimitives(config).flatMap((primitive) => {
+    const { why, instead: hint } = unusable(primitive) ?? {};
+    if (why === undefined || hint === undefined) return [];
+    return [{ path: ['resources', primitive.id, 'agent'], message: `cannot work: ${why}`, hint }];
+  });
 }
 
 /** Nodes need not be written down; but where others are, one that is not is probably a mistake. */

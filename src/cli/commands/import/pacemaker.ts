@@ -51,6 +51,7 @@ function remarks(result: ImportedCib, file: string): readonly string[] {
   const isWhole = notes.every(({ kind }) => kind === 'comment');
   return [
     safeText(`imported: ${parts}${isWhole ? ', all with a counterpart' : ''}`),
+    ...notes.flatMap(({ needsDecision, text }) => (needsDecision ? [safeText(`! ${text}`)] : [])),
     ...lines,
     safeText(triedText(result, file)),
   ];
