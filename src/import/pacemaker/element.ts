@@ -9,6 +9,14 @@ export interface Element {
   readonly comments?: readonly string[];
   /** Parts of the original that this form of it does not show. */
   readonly lacks?: string;
+  /** Of the root: what the reader of a script has to say about single commands. */
+  readonly remarks?: readonly Remark[] | undefined;
+}
+
+export interface Remark {
+  readonly kind: 'adapted' | 'left-out';
+  readonly text: string;
+  readonly line: number;
 }
 
 /** Name of what stands between elements, where only elements belong. Its text is the attribute `text`. */

@@ -8,6 +8,7 @@ import type { Note } from '../notes.ts';
 import { childNamed, childrenNamed, type Element } from './element.ts';
 import { importConfig } from './import-config.ts';
 import { parseCib } from './parse-cib.ts';
+import type { MetadataOf } from './pcs-script/cib-draft.ts';
 import { policyInput } from './read-cib.ts';
 import { namesOf } from './resource-names.ts';
 
@@ -32,9 +33,9 @@ export interface ImportedCib {
   readonly nextActions: number | undefined;
 }
 
-/** Imports a Pacemaker configuration, and tries whether it still means the same. */
-export function importCib(text: string, nowS: number): ImportedCib {
-  const cib = parseCib(text);
+/** Imports a Pacemaker configuration, and tries whether it still means the same. Only a script of pcs needs `metadataOf`. */
+export function importCib(text: string, nowS: number, metadataOf?: MetadataOf): ImportedCib {
+  const cib = parseCib(text, metadataOf);
   const { config, notes } = importConfig(cib, nowS, 'cluster');
   const yaml = importedText({ config, notes });
   const read = readConfig(yaml);

@@ -206,6 +206,7 @@ function noteSimulated(config: ClusterConfig, { index, notes }: Source): void {
 function noteAllParts(cib: Element, source: Source): void {
   const root = { ...cib, children: cib.children.filter(({ name }) => name !== 'status') };
   visit(root, source.notes.at(root), source);
+  for (const remark of cib.remarks ?? []) source.notes.add({ path: [], ...remark });
 }
 
 function visit(element: Element, above: Place, source: Source): void {

@@ -5,6 +5,8 @@ import { childNamed, type Element } from './element.ts';
 import { NotCib } from './not-cib.ts';
 import { parseXml, XmlError } from './parse-xml.ts';
 import { readPcs } from './pcs/read-pcs.ts';
+import type { MetadataOf } from './pcs-script/cib-draft.ts';
+import { readScript } from './pcs-script/read-script.ts';
 
 /** The parts of a configuration that `cibadmin --scope` prints. */
 const sections: ReadonlySet<string> = new Set([
@@ -20,12 +22,13 @@ const sections: ReadonlySet<string> = new Set([
 ]);
 
 /** The root of a Pacemaker configuration, `<cib>`. Throws NotCib where the text is none. */
-export function parseCib(written: string): Element {
+export function parseCib(written: string, metadataOf: MetadataOf = () => undefined): Element {
   // Colours come along when a terminal is recorded.
   const text = written.includes('\u001b') ? stripVTControlCharacters(written) : written;
   const format = foreignFormat(text);
   if (format === 'crmsh') return readCrm(text);
   if (format === 'pcs') return readPcs(text);
+  if (format === 'pcs-script') return readScript(text, metadataOf);
   const root = parseDocument(text);
   if (root.name === 'cib') {
     if (childNamed(root, 'configuration') !== undefined) return root;

@@ -122,6 +122,7 @@ const foreignWords: Readonly<Record<ForeignFormat, string>> = {
   cib: 'this is a Pacemaker configuration (XML)',
   crmsh: 'this is what `crm configure show` prints, a Pacemaker configuration',
   pcs: 'this is what `pcs config` prints, a Pacemaker configuration',
+  'pcs-script': 'this is a script of pcs commands, a Pacemaker configuration',
 };
 
 /** What YAML allows and no command could change afterwards. Returns whether there is any. */

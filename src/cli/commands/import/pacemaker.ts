@@ -10,7 +10,7 @@ import { readPacemaker } from '../../pacemaker-input.ts';
 export default class ImportPacemaker extends ClusterCommand {
   static override summary = 'Convert a Pacemaker configuration to YAML.';
   static override description =
-    'Reads the CIB, packed or not, and the texts of crmsh and pcs. Comments mark every difference, with its line in the original.';
+    'Reads the CIB, packed or not, the texts of crmsh and pcs, and scripts of pcs commands. Comments mark every difference, with its line in the original.';
   static override examples: string[] = [
     'import pacemaker cib.xml > cluster.yaml',
     'import pacemaker pe-input-12.bz2 > cluster.yaml',
@@ -19,7 +19,7 @@ export default class ImportPacemaker extends ClusterCommand {
   static override args: ArgInput<{ file: string }> = {
     file: string({
       description:
-        'output of cibadmin --query, crm configure show or pcs config; - for standard input',
+        'output of cibadmin --query, crm configure show or pcs config, or a script; - for standard input',
       required: true,
     }),
   };
@@ -27,8 +27,11 @@ export default class ImportPacemaker extends ClusterCommand {
   async run(): Promise<ImportedCib> {
     const { args } = await this.parse(ImportPacemaker);
     const { importCib } = await import('../../../import/pacemaker/import-cib.ts');
+    const { installedMetadata } = await import('../../installed-metadata.ts');
     const nowS = Math.floor(Date.now() / 1000);
-    const result = await readPacemaker(args.file, (text) => importCib(text, nowS));
+    const result = await readPacemaker(args.file, (text) =>
+      importCib(text, nowS, installedMetadata),
+    );
     this.log(result.text.trimEnd());
     if (!this.jsonEnabled())
       for (const line of remarks(result, args.file)) process.stderr.write(`${line}\n`);

@@ -1,0 +1,144 @@
+import type { CibDraft, Draft, PcsCommand } from './cib-draft.ts';
+import { clausesOf, isPair, type Pairs, pairsOf, required, wordsAfter } from './pcs-words.ts';
+import { ruleOf } from './rule-words.ts';
+
+function nodeNamed(draft: CibDraft, uname: string): Draft {
+  const nodes = draft.section('nodes');
+  const found = nodes.children.find(({ attributes }) => attributes.uname === uname);
+  return found ?? draft.put(nodes, draft.make('node', { id: uname, uname }));
+}
+
+function setProperties(draft: CibDraft, pairs: Pairs): void {
+  draft.setPairs(draft.section('crm_config'), 'cluster_property_set', pairs);
+}
+
+/** `NAME NODE [addr=…] … [transport …]`; before version 0.10: `--name NAME NODE[,ADDRESS] …`. */
+const setup: PcsCommand = (draft, words, { options }) => {
+  const [first] = clausesOf(words, ['transport', 'totem', 'quorum']);
+  const names = (first?.words ?? []).filter((word) => !isPair(word));
+  const name = options.get('--name') ?? required(names.shift(), 'the name of the cluster');
+  setProperties(draft, { 'cluster-name': name });
+  for (const node of names) nodeNamed(draft, node.replace(/,.*/, ''));
+};
+
+function switchNodes(pairs: Pairs): PcsCommand {
+  return (draft, names, { options }) => {
+    const all = options.has('--all') ? draft.section('nodes').children : [];
+    if (names.length === 0 && !options.has('--all')) {
+      draft.remark('left-out', 'a command for the node on which the script runs: name that node');
+    }
+    for (const node of [...all, ...names.map((name) => nodeNamed(draft, name))]) {
+      draft.setPairs(node, 'instance_attributes', pairs);
+    }
+  };
+}
+
+function setOfNode(setName: string): PcsCommand {
+  return (draft, [name = '', ...words]) => {
+    if (words.length > 0) draft.setPairs(nodeNamed(draft, name), setName, pairsOf(words));
+  };
+}
+
+function defaultsCommands(command: string, section: string): Readonly<Record<string, PcsCommand>> {
+  const update: PcsCommand = (draft, words) =>
+    draft.setPairs(draft.section(section), 'meta_attributes', pairsOf(words));
+  return {
+    [command]: update,
+    [`${command} update`]: update,
+    [`${command} set create`](draft, words): void {
+      const at = words.includes('rule') ? words.indexOf('rule') : words.length;
+      const clauses = clausesOf(words.slice(0, at), ['meta']);
+      const rules = at === words.length ? [] : [ruleOf(draft, words.slice(at + 1), {})];
+      const set = draft.make('meta_attributes', pairsOf(wordsAfter(clauses, '')), rules);
+      draft.setIn(set, pairsOf(wordsAfter(clauses, 'meta')));
+      draft.put(draft.section(section), set);
+    },
+    [`${command} set update`]: (draft, [id, , ...words]) =>
+      draft.setIn(draft.get(id, ['meta_attributes']), pairsOf(words)),
+    [`${command} set delete`]: removing('meta_attributes'),
+  };
+}
+
+function removing(kind: string): PcsCommand {
+  return (draft, ids) => {
+    for (const id of ids) draft.remove(draft.get(id, [kind]));
+  };
+}
+
+/** `alpha`, `node%alpha`, `regexp%^a` or `attrib%rack=1`. */
+function targetOf(word: string): Pairs {
+  const [, kind, text = ''] = /^(?:(node|regexp|attrib|)%)?(.*)$/.exec(word) ?? [];
+  if (kind === 'regexp') return { 'target-pattern': text };
+  if (kind !== 'attrib') return { target: text };
+  const [name = '', value = ''] = Object.entries(pairsOf([text]))[0] ?? [];
+  return { 'target-attribute': name, 'target-value': value };
+}
+
+function removeLevels(draft: CibDraft, wanted: Pairs): void {
+  for (const level of draft.section('fencing-topology').children) {
+    const isMeant = Object.entries(wanted).every(([key, value]) => level.attributes[key] === value);
+    if (isMeant) draft.remove(level);
+  }
+}
+
+/** An alert or a recipient: its settings, then `options` and `meta`. */
+function addWithOptions(
+  draft: CibDraft,
+  parent: Draft,
+  name: string,
+  id: string,
+  words: readonly string[],
+): void {
+  const clauses = clausesOf(words, ['options', 'meta']);
+  const made = draft.make(name, { id: draft.freeId(id), ...pairsOf(wordsAfter(clauses, '')) });
+  draft.setPairs(made, 'instance_attributes', pairsOf(wordsAfter(clauses, 'options')));
+  draft.setPairs(made, 'meta_attributes', pairsOf(wordsAfter(clauses, 'meta')));
+  draft.put(parent, made);
+}
+
+export const clusterCommands: Readonly<Record<string, PcsCommand>> = {
+  'cluster setup': setup,
+  'cluster node add': (draft, [name]) => void nodeNamed(draft, required(name, 'the node')),
+  'cluster node delete': (draft, [name]) =>
+    draft.remove(nodeNamed(draft, required(name, 'the node'))),
+  'cluster standby': switchNodes({ standby: 'on' }),
+  'cluster unstandby': switchNodes({ standby: '' }),
+  'node standby': switchNodes({ standby: 'on' }),
+  'node unstandby': switchNodes({ standby: '' }),
+  'node maintenance': switchNodes({ maintenance: 'on' }),
+  'node unmaintenance': switchNodes({ maintenance: '' }),
+  'node attribute': setOfNode('instance_attributes'),
+  'node utilization': setOfNode('utilization'),
+  'property set'(draft, words, around): void {
+    const node = around.options.get('--node');
+    if (node === undefined) setProperties(draft, pairsOf(words));
+    else setOfNode('instance_attributes')(draft, [node, ...words], around);
+  },
+  'property unset': (draft, names) => setProperties(draft, pairsOf(names.map((it) => `${it}=`))),
+  ...defaultsCommands('resource defaults', 'rsc_defaults'),
+  ...defaultsCommands('resource op defaults', 'op_defaults'),
+  'stonith level add'(draft, [index, target = '', ...words]): void {
+    const devices = words.filter((word) => !isPair(word)).join(',');
+    const level = draft.make('fencing-level', { index, ...targetOf(target), devices });
+    draft.put(draft.section('fencing-topology'), level);
+  },
+  'stonith level delete'(draft, [index = '', ...words]): void {
+    const [target] = words.filter((word) => word !== 'target');
+    removeLevels(draft, { index, ...(target === undefined ? {} : targetOf(target)) });
+  },
+  'stonith level clear'(draft, words): void {
+    const [target] = words.filter((word) => word !== 'target');
+    removeLevels(draft, target === undefined ? {} : targetOf(target));
+  },
+  'tag create'(draft, [id, ...names]): void {
+    const members = names.map((name) => draft.make('obj_ref', { id: name }));
+    draft.put(draft.section('tags'), draft.make('tag', { id }, members));
+  },
+  'tag delete': removing('tag'),
+  'alert create': (draft, words) =>
+    addWithOptions(draft, draft.section('alerts'), 'alert', 'alert', words),
+  'alert delete': removing('alert'),
+  'alert recipient add': (draft, [id, ...words]) =>
+    addWithOptions(draft, draft.get(id, ['alert']), 'recipient', `${id}-recipient`, words),
+  'alert recipient delete': removing('recipient'),
+};
