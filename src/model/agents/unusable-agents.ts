@@ -46,17 +46,17 @@ const byName: ReadonlyMap<string, Unusable> = new Map([
   ['azure-events-az', azure],
 ]);
 
+const agentPattern = /^(?:ocf:([^:]+)|systemd|lsb):([^@]*?)(?:@.*|\.service)?$/;
+
 /** Undefined: nothing is known against the resource. */
 export function unusable({ agent, parameters }: Subject): Unusable | undefined {
-  const [kind, ...parts] = agentName(agent).split(':');
-  const name = (parts.at(-1) ?? '').replace(/(?:@.*|\.service)$/, '');
-  if (kind === 'check' || kind === 'fence') return undefined;
+  const [, provider, name = ''] = agentPattern.exec(agentName(agent)) ?? [];
   const { fstype, options = '', vg_access_mode: access = '' } = parameters;
   const isLocked =
     (name === 'Filesystem' && fstype === 'gfs2' && !options.includes('lock_nolock')) ||
     (name === 'LVM-activate' && /^(?:lvmlockd|clvmd)$/.test(access));
   if (isLocked) return locks;
   // The script of this name starts the cluster stack of OCFS2, and these daemons also work with sanlock.
-  const mayBeOwn = kind !== 'ocf' && /^(?:o2cb|lvmlock)/.test(name);
+  const mayBeOwn = provider === undefined && /^(?:o2cb|lvmlock)/.test(name);
   return mayBeOwn ? undefined : byName.get(name);
 }

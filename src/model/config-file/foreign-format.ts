@@ -9,7 +9,7 @@ const pcsLine =
 
 /** A call of pcs, also after a prompt or through a variable; not in a comment, a text or a value of YAML. */
 const pcsCall =
-  /^(?:[ \t]*(?:\[[^\]\n]*\]|[\w.-]+@[^\s#$]*) ?[#$] |[^#:'"\n]{0,200}?)(?:\bpcs|\$\{?(?:pcs|PCS)\w*\}?)\s+(?:(?:-f\s+\S+|--\S+|\\)\s+){0,5}(?:resource|stonith|constraint|property|cluster)\s/m;
+  /^(?:[ \t]*(?:\[[^\]\n]*\]|[\w.-]+@[^\s#$]*) ?[#$] |[^#:'"\n]{0,200}?)(?:\bpcs|\$\{?(?:pcs|PCS)\w*\}?)\s+(?:(?:-f\s+\S+|--\S+|\\)\s+){0,5}(?:resource|constraint|property|cluster)\s/m;
 
 /** The format of another program that a text has; undefined: it may be a configuration of holdfast. */
 export function foreignFormat(text: string): ForeignFormat | undefined {

@@ -73,20 +73,24 @@ export function addAdvised(draft: CibDraft, resource: Draft, around: Around): vo
   }
 }
 
-/** What Pacemaker says about units and init scripts. */
-function serviceAdvice(timeout: string, interval: string): readonly Pairs[] {
-  return [
-    { name: 'start', timeout },
-    { name: 'stop', timeout },
-    { name: 'monitor', timeout, interval },
-  ];
-}
+/** What Pacemaker advises for units and init scripts: the timeout, and the interval of the monitor. */
+const serviceTimes: ReadonlyMap<string, readonly [string, string]> = new Map([
+  ['systemd', ['100s', '60s']],
+  ['service', ['100s', '60s']],
+  ['lsb', ['15s', '15s']],
+]);
 
 function adviceFor(draft: CibDraft, agent: Pairs, { metadataOf }: Around): readonly Pairs[] {
-  const { class: standard, provider = '', type = '' } = agent;
-  if (standard === 'systemd' || standard === 'service') return serviceAdvice('100s', '60s');
-  if (standard === 'lsb') return serviceAdvice('15s', '15s');
-  if (standard !== 'ocf') return [];
+  const { class: standard = '', provider, type = '' } = agent;
+  const [timeout, interval] = serviceTimes.get(standard) ?? [];
+  if (timeout !== undefined && interval !== undefined) {
+    return [
+      { name: 'start', timeout },
+      { name: 'stop', timeout },
+      { name: 'monitor', timeout, interval },
+    ];
+  }
+  if (provider === undefined) return [];
   const actions = actionsIn(metadataOf(provider, type));
   if (actions !== undefined) return actions;
   draft.remark(
