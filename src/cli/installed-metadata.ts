@@ -1,22 +1,20 @@
-import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { runProgram } from '../programs/run-program.ts';
 
 const TIMEOUT_MS = 10_000;
-const plainName = /^\w[\w.-]*$/;
-const known = new Map<string, string | undefined>();
+const agentPath = /^\w[\w.-]*\/\w[\w.-]*$/;
 
-/** The XML that an OCF agent of this host prints about itself; undefined: it is not installed, or fails. */
-export function installedMetadata(provider: string, type: string): string | undefined {
-  if (!plainName.test(provider) || !plainName.test(type)) return undefined;
+/** The XML that OCF agents of this host print about themselves, by `PROVIDER/TYPE`. Those that are missing or fail are left out. */
+export async function installedMetadata(
+  agents: Iterable<string>,
+): Promise<ReadonlyMap<string, string>> {
   const root = process.env.OCF_ROOT ?? '/usr/lib/ocf';
-  const path = join(root, 'resource.d', provider, type);
-  if (known.has(path)) return known.get(path);
-  const { status, stdout } = spawnSync(path, ['meta-data'], {
-    env: { ...process.env, OCF_ROOT: root },
-    stdio: ['ignore', 'pipe', 'ignore'],
-    encoding: 'utf8',
-    timeout: TIMEOUT_MS,
-  });
-  known.set(path, status === 0 ? stdout : undefined);
-  return known.get(path);
+  const found = new Map<string, string>();
+  for (const agent of agents) {
+    if (!agentPath.test(agent)) continue;
+    const argv = [join(root, 'resource.d', agent), 'meta-data'];
+    const end = await runProgram(argv, { env: { OCF_ROOT: root }, timeoutMs: TIMEOUT_MS });
+    if (end.exitCode === 0) found.set(agent, end.stdout);
+  }
+  return found;
 }

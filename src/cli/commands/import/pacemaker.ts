@@ -26,17 +26,28 @@ export default class ImportPacemaker extends ClusterCommand {
 
   async run(): Promise<ImportedCib> {
     const { args } = await this.parse(ImportPacemaker);
-    const { importCib } = await import('../../../import/pacemaker/import-cib.ts');
-    const { installedMetadata } = await import('../../installed-metadata.ts');
-    const nowS = Math.floor(Date.now() / 1000);
-    const result = await readPacemaker(args.file, (text) =>
-      importCib(text, nowS, installedMetadata),
-    );
+    const result = await readPacemaker(args.file, await importer());
     this.log(result.text.trimEnd());
     if (!this.jsonEnabled())
       for (const line of remarks(result, args.file)) process.stderr.write(`${line}\n`);
     return result;
   }
+}
+
+/** A script of pcs is read twice: the first time shows which agents it needs the advice of. */
+async function importer(): Promise<(text: string) => ImportedCib | Promise<ImportedCib>> {
+  const { importCib } = await import('../../../import/pacemaker/import-cib.ts');
+  const nowS = Math.floor(Date.now() / 1000);
+  const withAdvice = async (text: string, agents: Iterable<string>): Promise<ImportedCib> => {
+    const { installedMetadata } = await import('../../installed-metadata.ts');
+    const found = await installedMetadata(agents);
+    return importCib(text, nowS, (provider, type) => found.get(`${provider}/${type}`));
+  };
+  return (text) => {
+    const agents = new Set<string>();
+    const first = importCib(text, nowS, (provider, type) => void agents.add(`${provider}/${type}`));
+    return agents.size === 0 ? first : withAdvice(text, agents);
+  };
 }
 
 /** A summary of the import in a few lines: the comments in the text say more. */
