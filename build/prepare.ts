@@ -11,6 +11,7 @@ export type DebianPackage =
   | 'binutils'
   | 'binutils-aarch64-linux-gnu'
   | 'binutils-x86-64-linux-gnu'
+  | 'bird2'
   | 'bridge-utils'
   | 'busybox-static'
   | 'chromium'
@@ -19,6 +20,7 @@ export type DebianPackage =
   | 'createrepo-c'
   | 'cron'
   | 'conntrack'
+  | 'conntrackd'
   | 'curl'
   | 'dbus'
   | 'debootstrap'
@@ -114,6 +116,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   binutils: ['strip'],
   'binutils-aarch64-linux-gnu': ['aarch64-linux-gnu-strip'],
   'binutils-x86-64-linux-gnu': ['x86_64-linux-gnu-strip'],
+  bird2: ['bird', 'birdc'],
   'bridge-utils': ['brctl'],
   'busybox-static': ['/usr/share/doc/busybox-static'],
   chromium: ['chromium'],
@@ -122,6 +125,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'createrepo-c': ['createrepo_c'],
   cron: ['cron'],
   conntrack: ['conntrack'],
+  conntrackd: ['conntrackd'],
   curl: ['curl'],
   dbus: ['dbus-daemon'],
   debootstrap: ['debootstrap'],
@@ -363,6 +367,9 @@ export const fileAndQueuePackages: readonly DebianPackage[] = [
   'rabbitmq-server',
 ];
 
+/** For tests of addresses with `via: bgp`, and of gateways. */
+export const routerPackages: readonly DebianPackage[] = ['bird2', 'conntrack', 'conntrackd'];
+
 /** For tests of the agent `container`. */
 export const containerPackages: readonly DebianPackage[] = [
   'aardvark-dns',
@@ -391,6 +398,8 @@ export const modelPackages: readonly DebianPackage[] = ['spin', 'gcc', 'libc6-de
 
 /** Units that come with a package under other names. */
 const broughtUnits: Readonly<Partial<Record<DebianPackage, readonly string[]>>> = {
+  bird2: ['bird.service'],
+  conntrackd: ['conntrackd.service'],
   'libvirt-daemon-system': ['libvirtd.service', 'libvirt-guests.service'],
   'rabbitmq-server': ['epmd.socket'],
 };
