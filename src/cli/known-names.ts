@@ -29,6 +29,10 @@ export function checkChangeable(config: ClusterConfig, resource: string): void {
   const [owner] = featureModels.flatMap((feature) => feature.ownerOf?.(config, resource) ?? []);
   if (owner === undefined) return;
   const { kind, key, name } = owner;
+  if (name === undefined) {
+    const hint = 'change that in the configuration';
+    throw new UserError('unsafe', `${resource} belongs to the ${kind} \`${key}\``, hint);
+  }
   const hint = `change \`${key}: ${name}:\` in the configuration, or act on ${name} as a whole`;
   throw new UserError('unsafe', `${resource} belongs to the ${kind} ${name}`, hint);
 }

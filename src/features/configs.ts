@@ -1,6 +1,7 @@
 // The keys of the configuration file that features have: one `FeatureConfig` each. This file loads zod and yaml.
 
 export { featureConfig as alerts } from './alerts/config.ts';
+export { featureConfig as bgp } from './bgp/config.ts';
 export { featureConfig as containers } from './containers/config.ts';
 export { featureConfig as coordination } from './coordination/config.ts';
 export { featureConfig as farms } from './farms/config.ts';

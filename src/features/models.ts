@@ -1,6 +1,7 @@
 // What the configuration of a feature means for the rest: one `FeatureModel` each. Most features need none.
 
 export { featureModel as alerts } from './alerts/model.ts';
+export { featureModel as bgp } from './bgp/model.ts';
 export { featureModel as drbd } from './drbd/model.ts';
 export { featureModel as farms } from './farms/model.ts';
 export { featureModel as files } from './files/model.ts';

@@ -2,6 +2,7 @@
 
 export { featureNode as adopt } from './adopt/node.ts';
 export { featureNode as alerts } from './alerts/node.ts';
+export { featureNode as bgp } from './bgp/node.ts';
 export { featureNode as coordination } from './coordination/node.ts';
 export { featureNode as drbd } from './drbd/node.ts';
 export { featureNode as exposed } from './exposed/node.ts';

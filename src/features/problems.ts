@@ -1,6 +1,7 @@
 // The parts of features in the status report, with their problems: one `FeatureStatus` each.
 
 export { featureStatus as alerts } from './alerts/problems.ts';
+export { featureStatus as bgp } from './bgp/problems.ts';
 export { featureStatus as coordination } from './coordination/problems.ts';
 export { featureStatus as drbd } from './drbd/problems.ts';
 export { featureStatus as exposed } from './exposed/problems.ts';

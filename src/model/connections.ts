@@ -1,5 +1,7 @@
 import { sortedBy } from '../base/order.ts';
+import type { PrimitiveConfig } from './config.ts';
 import type { ResourceId } from './ids.ts';
+import { wayOf } from './kinds/address-way.ts';
 
 /**
  * The connections that a floating address needs, as each node reports them in its own attributes. An attribute is set
@@ -21,6 +23,8 @@ export interface MissingConnection {
   readonly device: string | undefined;
   /** The resources that need it; undefined: all floating addresses. */
   readonly resources: readonly ResourceId[] | undefined;
+  /** In place of a device: what the way of an address (`via`) needs, such as `BGP session`. */
+  readonly what?: string | undefined;
 }
 
 export const reachAttribute = 'reach';
@@ -60,4 +64,15 @@ export function missingConnections(attributes: Attributes = {}): readonly Missin
   return sortedBy(missing, ({ state, device }) =>
     device === undefined ? `${state} 2` : `${state} 1 ${device}`,
   );
+}
+
+/** The same for what the ways of these floating addresses need. */
+export function missingWays(
+  addresses: readonly Pick<PrimitiveConfig, 'id' | 'parameters'>[],
+  attributes: Attributes,
+): readonly MissingConnection[] {
+  return addresses.flatMap(({ id, parameters }) => {
+    const missing = wayOf(parameters)?.missing?.(parameters, attributes);
+    return missing === undefined ? [] : [{ ...missing, device: undefined, resources: [id] }];
+  });
 }

@@ -27,6 +27,8 @@ export interface FeatureModel extends Ranked {
   unpromotable?(snapshot: Snapshot): readonly Unpromotable[];
   /** Whether an attribute only describes the present, so that it is not restored from a backup. */
   isPassingAttribute?(name: string): boolean;
+  /** Whether its part of the agent sets this attribute again after each join. */
+  isRepeatedAttribute?(name: string): boolean;
   /** Whether nodes measure what this resource uses of their capacity. */
   hasMeasuredUses?(
     config: Pick<ClusterConfig, 'resources' | 'defaults'>,
@@ -49,7 +51,8 @@ export interface ResourceOwner {
   readonly kind: string;
   /** Its key in the file: `farms`. */
   readonly key: string;
-  readonly name: string;
+  /** Undefined: the key as a whole makes the resource. */
+  readonly name?: string | undefined;
 }
 
 export interface FeatureSecrets {

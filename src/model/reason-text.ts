@@ -54,10 +54,12 @@ const texts: Texts = {
   'node-leaving': ({ node }) => `${node} is leaving the cluster`,
   'node-maintenance': ({ node }) => `${node} is in maintenance`,
   'node-health': ({ node, attribute, value }) => `the health of ${node} is ${value} (${attribute})`,
-  'not-connected': ({ node, device }) =>
-    device === undefined
+  'not-connected': ({ node, device, what }) => {
+    if (what !== undefined) return `${node} has no ${what}`;
+    return device === undefined
       ? `${node} does not reach the addresses in reach`
-      : `no carrier on ${device} of ${node}`,
+      : `no carrier on ${device} of ${node}`;
+  },
   unanswered: ({ resource, node, text }) => `${resource} did not answer on ${node} (${text})`,
   'not-ready': ({ node, resource, text }) => `${node} is not ready for ${resource} (${text})`,
   'not-joined': ({ node }) => `${node} is not online`,

@@ -233,6 +233,8 @@ export type Reason =
       readonly node: NodeId;
       /** The device without a carrier; undefined: the addresses of the option `reach` do not answer. */
       readonly device: string | undefined;
+      /** In place of both: what the way of the address needs, such as `BGP session`. Since feature level 16. */
+      readonly what?: string | undefined;
       readonly score: number;
     }
   /** The service, or its copy, did not answer its check on the node. The other nodes have the score. */

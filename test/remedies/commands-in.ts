@@ -12,7 +12,7 @@ export const VALUE = '§';
 const programs: ReadonlySet<string> = new Set([
   ...['systemctl', 'timedatectl', 'hostnamectl', 'journalctl', 'systemd-machine-id-setup'],
   ...['apt', 'apt-get', 'dnf', 'zypper', 'nft', 'ip', 'ss', 'sysctl', 'podman', 'drbdadm'],
-  ...['df', 'du', 'ps', 'rm', 'mkdir', 'chmod'],
+  ...['df', 'du', 'ps', 'rm', 'mkdir', 'chmod', 'birdc'],
 ]);
 
 /** The source files in a folder of `src`. */

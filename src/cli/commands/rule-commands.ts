@@ -260,8 +260,9 @@ class RuleDelete extends ChangeCommand {
       const { rules } = config;
       const maker = rule === undefined ? undefined : madeNames(config).get(rule);
       if (maker !== undefined) {
-        const message = `rule ${rule} belongs to a ${maker}, which needs it`;
-        throw new UserError('unsafe', message, `holdfast ${maker} list`);
+        const isKey = maker.startsWith('key ');
+        const message = `rule ${rule} belongs to ${isKey ? 'the' : 'a'} ${maker}, which needs it`;
+        throw new UserError('unsafe', message, isKey ? undefined : `holdfast ${maker} list`);
       }
       if (rule === undefined) {
         return rules

@@ -14,6 +14,7 @@ import type { PendingProposals } from './log/pending-proposals.ts';
 import type { HeartDeadlines } from './members/heart-deadlines.ts';
 import type { Next } from './next-command.ts';
 import type { NodePart } from './node-part.ts';
+import type { Attributes } from './work/attributes.ts';
 import type { Reports } from './work/reports.ts';
 
 /** What a feature adds to the agent's machine. Only `part` has memory; the other methods read the applied state. */
@@ -41,6 +42,8 @@ export interface PartAround {
   readonly proposals: PendingProposals;
   /** Puts facts about the instances on this node into the log. */
   readonly reports: Reports;
+  /** Puts facts about this node into the log, until its incarnation ends. */
+  readonly attributes: Pick<Attributes, 'setOwn'>;
   readonly currentReads: CurrentReads;
   /** Whether processes may start: the gate of the incarnation is open, and the heart knows how to stop them. */
   readonly mayStart: (incarnation: number) => boolean;

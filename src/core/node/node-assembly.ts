@@ -175,6 +175,7 @@ export class NodeAssembly {
     const around: PartAround = {
       proposals: this.proposals,
       reports: this.reports,
+      attributes: this.attributes,
       currentReads: this.currentReads,
       mayStart: (incarnation) => this.gates.isOpen(incarnation) && this.heartLink.isGuarded,
       rejoin: (incarnation, context) => this.membership.rejoin(incarnation, context),

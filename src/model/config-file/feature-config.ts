@@ -45,6 +45,8 @@ interface CommonKey {
   readonly key: keyof ClusterConfig;
   /** The feature level from which every node can read it; absent: it is in the first release. */
   readonly level?: number;
+  /** The names of the resources and rules that the key makes as a whole; they are not written into the file. */
+  makes?(config: ClusterConfig): readonly string[];
 }
 
 /** A key with a map of named things, such as `tasks:`. */
@@ -120,11 +122,14 @@ export const resourceLikeKeys: readonly string[] = namedKeys
 
 /** The names of the resources and rules that features make, each with the word for its maker: `farm`. */
 export function madeNames(config: ClusterConfig): ReadonlyMap<string, string> {
-  return new Map(
-    namedKeys.flatMap(({ each, consistsOf }) =>
+  return new Map([
+    ...namedKeys.flatMap(({ each, consistsOf }) =>
       [...(consistsOf?.names(config) ?? [])].map((name) => [name, each] as const),
     ),
-  );
+    ...featureKeys.flatMap(({ key, makes }) =>
+      (makes?.(config) ?? []).map((name) => [name, `key \`${key}\``] as const),
+    ),
+  ]);
 }
 
 export function featureHazards(config: ClusterConfig): readonly LateProblem[] {

@@ -1,4 +1,5 @@
 import * as registry from '../../features/ways.ts';
+import type { ConnectionState } from '../connections.ts';
 import type { Wanted } from '../readiness/needs.ts';
 import type { KindParameter, ParameterProblem, Texts } from './parameters.ts';
 
@@ -17,6 +18,11 @@ export interface AddressWay {
   problems?(parameters: Texts): readonly ParameterProblem[];
   /** What a host must have for it. */
   needs?(parameters: Texts): readonly Wanted[];
+  /** What a node with these attributes lacks for the address, such as `BGP session`. The address prefers other nodes then. */
+  missing?(
+    parameters: Texts,
+    attributes: Texts,
+  ): { readonly state: ConnectionState; readonly what: string } | undefined;
 }
 
 export const addressWays: readonly AddressWay[] = Object.values<AddressWay>(registry);

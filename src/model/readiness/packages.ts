@@ -1,8 +1,10 @@
 /** Debian packages of well-known services, by the names of their programs and units. */
 const packages: Readonly<Record<string, string>> = {
   apache2: 'apache2',
+  bird: 'bird2',
   caddy: 'caddy',
   conntrack: 'conntrack',
+  conntrackd: 'conntrackd',
   dnsmasq: 'dnsmasq',
   docker: 'docker.io',
   dovecot: 'dovecot-core',
@@ -30,6 +32,8 @@ const packages: Readonly<Record<string, string>> = {
 /** Units that these packages start by themselves, and that would take the ports of the program that the cluster runs. */
 const rivals: Readonly<Record<string, string>> = {
   apache2: 'apache2',
+  bird: 'bird',
+  conntrackd: 'conntrackd',
   haproxy: 'haproxy',
   mysqld_safe: 'mariadb',
   nginx: 'nginx',

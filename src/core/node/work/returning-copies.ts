@@ -11,6 +11,7 @@ import { cloneShapeOf, isBound } from '../../../model/clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { connectionAttributes, missingConnections } from '../../../model/connections.ts';
 import type { Happening } from '../../../model/event.ts';
+import { featureModels } from '../../../model/feature-model.ts';
 import { fitResources } from '../../../model/fitness.ts';
 import { type InstanceId, isExclusive, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
@@ -93,7 +94,9 @@ function hasAgentAttributes(config: ClusterConfig, attributes: Attributes): bool
     ...checksByAttribute(config).keys(),
     ...[...fileResources(config).keys()].map(filesAttribute),
   ]);
-  return Object.keys(attributes).some((name) => !repeated.has(name));
+  return Object.keys(attributes).some(
+    (name) => !repeated.has(name) && !featureModels.some((it) => it.isRepeatedAttribute?.(name)),
+  );
 }
 
 /**

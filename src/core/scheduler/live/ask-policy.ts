@@ -1,4 +1,8 @@
-import { type MissingConnection, missingConnections } from '../../../model/connections.ts';
+import {
+  type MissingConnection,
+  missingConnections,
+  missingWays,
+} from '../../../model/connections.ts';
 import { featureModels } from '../../../model/feature-model.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
@@ -411,7 +415,8 @@ function unprobedNodes(situation: Situation, ties: Ties, unit: Unit): readonly N
  */
 function connectionWishes(situation: Situation): readonly BanInput[] {
   const missing = situation.nodes.map(({ attributes }) => missingConnections(attributes));
-  if (missing.every((list) => list.length === 0)) return [];
+  const isRouted = situation.parts.some(({ primitive }) => primitive.parameters.via !== undefined);
+  if (!isRouted && missing.every((list) => list.length === 0)) return [];
   return situation.units.flatMap((unit) => wishesOf(situation, unit, missing));
 }
 
@@ -427,9 +432,10 @@ function wishesOf(
   const here = new Set(
     addresses.flatMap(({ instances }) => instances.flatMap((instance) => currentPlaces(instance))),
   );
-  const ids = addresses.map(({ primitive }) => primitive.id);
+  const primitives = addresses.map(({ primitive }) => primitive);
+  const ids = primitives.map(({ id }) => id);
   const lacks = missing.map((list, node) =>
-    list.find(
+    [...list, ...missingWays(primitives, nodes[node]?.attributes ?? {})].find(
       ({ state, resources }) =>
         // An unsteady node keeps the address, and does not get it.
         (state === 'down' || !here.has(node)) &&
@@ -439,9 +445,15 @@ function wishesOf(
   const without = nodes.filter(({ index, refusal }) => refusal === undefined && lacks[index]);
   const worst = without.find(({ index }) => here.has(index)) ?? without[0];
   if (worst === undefined) return [];
-  const device = lacks[worst.index]?.device;
+  const { device, what } = lacks[worst.index] ?? {};
   const score = CONNECTED_SCORE;
-  const reason: Reason = { rule: 'not-connected', node: worst.id, device, score };
+  const reason: Reason = {
+    rule: 'not-connected',
+    node: worst.id,
+    device,
+    score,
+    ...(what && { what }),
+  };
   return nodes.flatMap(({ index, id: node }) =>
     lacks[index] === undefined
       ? [{ resource: first.primitive.id, node, score, reason, isHabit: true }]

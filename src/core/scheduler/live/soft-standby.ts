@@ -5,7 +5,7 @@
  */
 
 import { conditionNames } from '../../../model/condition.ts';
-import { missingConnections } from '../../../model/connections.ts';
+import { missingConnections, missingWays } from '../../../model/connections.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import type { Snapshot } from '../../../model/plan.ts';
@@ -107,7 +107,7 @@ function isLastResort(situation: Situation, { primitive }: Part, index: number):
     (limit) => limit.kind === 'ban' && limit.primitive === primitive.id && limit.node === id,
   );
   if (isBanned || !kindOf(primitive.agent).setsAddresses) return isBanned;
-  return missingConnections(attributes).some(
+  return [...missingConnections(attributes), ...missingWays([primitive], attributes)].some(
     ({ state, resources }) => state === 'down' && (resources?.includes(primitive.id) ?? true),
   );
 }

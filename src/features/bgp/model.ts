@@ -1,0 +1,61 @@
+import type { FeatureModel } from '../../model/feature-model.ts';
+import type { Complete } from '../../model/settings/setting.ts';
+import type { peerSettings } from './config/settings.ts';
+
+declare module '../../model/config.ts' {
+  interface ClusterConfig {
+    /** The routers that get the addresses with `via: bgp`. The clone of BIRD is among the other resources. */
+    readonly bgp?: readonly PeerConfig[];
+  }
+}
+
+/** One entry of `bgp:`, with its defaults. */
+export interface PeerConfig extends Complete<typeof peerSettings> {
+  readonly name: string;
+}
+
+export const BGP_LEVEL = 16;
+
+/** The clone that runs BIRD, and its primitive. */
+export const birdClone = 'bgp';
+export const birdResource = 'bgp-bird';
+
+/** The same on every node, because the configuration has these paths. They are in memory: the file contains passwords. */
+export const birdDirectory = '/run/holdfast/bgp';
+export const birdFile: string = `${birdDirectory}/bird.conf`;
+export const birdSocket: string = `${birdDirectory}/bird.ctl`;
+/** BIRD reads packets from the network as this user of its package. */
+export const birdUser = 'bird';
+
+export type Family = 'ipv4' | 'ipv6';
+export const families: readonly Family[] = ['ipv4', 'ipv6'];
+
+export function familyOf(address: string): Family {
+  return address.includes(':') ? 'ipv6' : 'ipv4';
+}
+
+export function familyText(family: Family): string {
+  return family === 'ipv4' ? 'IPv4' : 'IPv6';
+}
+
+export function peersOf(peers: readonly PeerConfig[], node: string): readonly PeerConfig[] {
+  return peers.filter(({ nodes }) => nodes?.includes(node) ?? true);
+}
+
+/** The attribute in which a node reports its sessions (`Speaker`). */
+export const speakerAttribute = 'bgp';
+
+/** The attribute that is `up` or `unsteady` while a node has a session of this family. A node that has just joined has none. */
+export function sessionAttribute(family: Family): string {
+  return `bgp-${family}`;
+}
+
+const ownAttributes: readonly string[] = [speakerAttribute, ...families.map(sessionAttribute)];
+
+export const featureModel: FeatureModel = {
+  ownerOf: ({ bgp }, resource) =>
+    bgp !== undefined && [birdClone, birdResource].includes(resource)
+      ? { kind: 'key', key: 'bgp' }
+      : undefined,
+  isRepeatedAttribute: (name) => ownAttributes.includes(name),
+};

@@ -1,0 +1,56 @@
+import type { ClusterState } from '../../../core/store/cluster-state.ts';
+import type { ClusterConfig, ResourceConfig } from '../../../model/config.ts';
+import { isFloatingAddress } from '../../../model/config-file/check-addresses.ts';
+import { copyKey, leftOutCopies, unfitText } from '../../../model/fitness.ts';
+import { type HealthCheck, healthChecks, placedWith } from '../../../model/health/health-checks.ts';
+import { currentSightings, healthOf, isFailing } from '../../../model/health/health-status.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { settingsOf } from '../../../model/resource-settings.ts';
+import { primitivesOf } from '../../../model/resources.ts';
+import { type InstanceStatus, works } from '../../../model/status.ts';
+
+/** What answers at an anycast address: the other members of its clone, and of the clones that are placed with it. */
+export function serversOf(config: ClusterConfig, top: ResourceConfig): readonly ResourceId[] {
+  if (top.kind !== 'clone') return [];
+  return [top, ...placedWith(config, top).filter(({ kind }) => kind === 'clone')]
+    .flatMap(primitivesOf)
+    .filter((it) => !isFloatingAddress(it) && settingsOf(config, it.id).independent !== true)
+    .map(({ id }) => id);
+}
+
+export function copyOn(
+  state: ClusterState,
+  node: NodeId,
+  server: ResourceId,
+): InstanceStatus | undefined {
+  return state.instancesOn(node).find((it) => primitiveOf(it.instance) === server && works(it));
+}
+
+export function checksOf(config: ClusterConfig, server: ResourceId): readonly HealthCheck[] {
+  return healthChecks(config).filter((check) => check.server === server);
+}
+
+/**
+ * Why the copy of a server on a node must get no clients, as a clause; undefined: nothing is known against it. It does not matter
+ * whether other copies are better, because another cluster may announce the same address.
+ */
+export function faultOf(state: ClusterState, node: NodeId, server: ResourceId): string | undefined {
+  const copy = copyOn(state, node, server);
+  if (copy === undefined || state.config === undefined) return `${server} does not run`;
+  const facts = state.facts();
+  const isStopping = facts.orders.some(
+    (order) => order.node === node && order.instance === copy.instance && order.action === 'stop',
+  );
+  if (isStopping) return `${server} is stopping`;
+  const unfit = leftOutCopies(facts).get(copyKey(copy));
+  if (unfit !== undefined) return `${server} is not fit: ${unfitText(unfit)}`;
+  const fails = ({ subject }: HealthCheck): boolean => {
+    const status = healthOf(facts, subject);
+    // A check that has never passed may be wrong.
+    return currentSightings(status, facts).some(
+      (it) =>
+        it.by === node && it.node === node && isFailing(it) && status?.passed.includes(it.vantage),
+    );
+  };
+  return checksOf(state.config, server).some(fails) ? `${server} does not answer` : undefined;
+}
