@@ -107,6 +107,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/services/farm-load.test.ts',
   'test/e2e/services/farm-sticky.test.ts',
   'test/e2e/services/farm-udp.test.ts',
+  'test/e2e/services/firewall-pair.test.ts',
   'test/e2e/services/haproxy-pair.test.ts',
   'test/e2e/services/kubernetes-api.test.ts',
   'test/e2e/services/many-addresses.test.ts',

@@ -7,6 +7,7 @@ export { featureConfig as coordination } from './coordination/config.ts';
 export { featureConfig as farms } from './farms/config.ts';
 export { featureConfig as files } from './files/config.ts';
 export { featureConfig as fit } from './fit/config.ts';
+export { featureConfig as gateways } from './gateways/config.ts';
 export { featureConfig as mirrors } from './mirrors/config.ts';
 export { featureConfig as postgresql } from './postgresql/config.ts';
 export { featureConfig as secrets } from './secrets/config.ts';

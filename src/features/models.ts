@@ -5,6 +5,7 @@ export { featureModel as bgp } from './bgp/model.ts';
 export { featureModel as drbd } from './drbd/model.ts';
 export { featureModel as farms } from './farms/model.ts';
 export { featureModel as files } from './files/model.ts';
+export { featureModel as gateways } from './gateways/model.ts';
 export { featureModel as libvirt } from './libvirt/model.ts';
 export { featureModel as postgresql } from './postgresql/model.ts';
 export { featureModel as tasks } from './tasks/model.ts';

@@ -8,9 +8,10 @@ import { linkNumber } from '../model/member-links.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import type { MemberAddress } from '../model/status.ts';
 import { watchdogIn, watchdogVariable } from '../model/watchdog.ts';
-import { Addresses, type HeldAddress } from '../runtime/gate/addresses.ts';
+import type { HeldAddress } from '../runtime/gate/addresses.ts';
 import { processesBelow } from '../runtime/gate/control-group.ts';
 import { IpBatch } from '../runtime/gate/ip-batch.ts';
+import { MacAddresses } from '../runtime/gate/mac-addresses.ts';
 import { openGates } from '../runtime/gate/open-gates.ts';
 import { describeProcess } from '../runtime/gate/proc.ts';
 import type { NodeFile } from '../runtime/identity/node-file.ts';
@@ -86,7 +87,7 @@ export class HeartProcess {
   readonly #stops: LateStops;
   readonly #gate;
   // Renewals and removals cannot wait for a turn on a busy processor.
-  readonly #addresses = new Addresses(new IpBatch(inRealTime(['ip'])));
+  readonly #addresses = new MacAddresses(new IpBatch(inRealTime(['ip'])));
   readonly #datagrams: Datagrams;
   readonly #batches = new PacketBatches();
   readonly #keys = new Map<string, DatagramKey>();

@@ -38,6 +38,7 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
   'node-health': 'mode',
   'not-connected': 'mode',
   'not-ready': 'mode',
+  'return-after': 'none',
   'not-joined': 'mode',
   'remote-offline': 'mode',
   witness: 'mode',

@@ -1,7 +1,7 @@
 import { sortedBy } from '../base/order.ts';
 import type { PrimitiveConfig } from './config.ts';
 import type { ResourceId } from './ids.ts';
-import { wayOf } from './kinds/address-way.ts';
+import { addressWays, wayOf } from './kinds/address-way.ts';
 
 /**
  * The connections that a floating address needs, as each node reports them in its own attributes. An attribute is set
@@ -32,6 +32,12 @@ const carrierPrefix = 'carrier-';
 const addressesPrefix = 'addresses-';
 
 type Attributes = Readonly<Record<string, string>>;
+
+/** Whether a change of this attribute means that a connection has gone or come back. */
+export function isConnectionAttribute(name: string): boolean {
+  const isOfWay = addressWays.some(({ attributes }) => attributes?.includes(name));
+  return name === reachAttribute || name.startsWith(carrierPrefix) || isOfWay;
+}
 
 export function connectionAttributes(missing: readonly MissingConnection[]): Attributes {
   return Object.fromEntries(

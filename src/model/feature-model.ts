@@ -1,6 +1,6 @@
 import { inRankOrder, type Ranked } from '../base/ranked.ts';
 import * as registry from '../features/models.ts';
-import type { ClusterConfig, PrimitiveConfig } from './config.ts';
+import type { ClusterConfig, PrimitiveConfig, Settings } from './config.ts';
 import type { NodeId, ResourceId } from './ids.ts';
 import type { Snapshot } from './plan.ts';
 import type { Reason } from './reason.ts';
@@ -27,6 +27,8 @@ export interface FeatureModel extends Ranked {
   unpromotable?(snapshot: Snapshot): readonly Unpromotable[];
   /** Whether an attribute only describes the present, so that it is not restored from a backup. */
   isPassingAttribute?(name: string): boolean;
+  /** Its cloned primitives that prepare a node for this one. `return-after` counts from their start there. */
+  standbys?(primitive: PrimitiveConfig, settings: Settings): readonly ResourceId[];
   /** Whether its part of the agent sets this attribute again after each join. */
   isRepeatedAttribute?(name: string): boolean;
   /** Whether nodes measure what this resource uses of their capacity. */

@@ -61,6 +61,7 @@ const steps: Steps = {
   'not-connected': nodeStatus,
   unanswered: ({ resource }) => look(`logs --resource=${resource}`),
   'not-ready': nodeStatus,
+  'return-after': nodeStatus,
   'not-joined': nodeStatus,
   'remote-offline': ({ connection }) => look(`why ${connection}`),
   witness: nodeStatus,

@@ -2,6 +2,7 @@ import { sortedTexts } from '../base/order.ts';
 import { markText } from './behind.ts';
 import { inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
+import { durationText } from './duration.ts';
 import { type NodeId, primitiveOf } from './ids.ts';
 import type { OrderedAction, Reason, ReasonOf } from './reason.ts';
 import { shownFailure } from './stored-texts.ts';
@@ -60,6 +61,8 @@ const texts: Texts = {
       ? `${node} does not reach the addresses in reach`
       : `no carrier on ${device} of ${node}`;
   },
+  'return-after': ({ node, afterMs }) =>
+    `${node} has not been back for ${durationText(afterMs)} yet (return-after)`,
   unanswered: ({ resource, node, text }) => `${resource} did not answer on ${node} (${text})`,
   'not-ready': ({ node, resource, text }) => `${node} is not ready for ${resource} (${text})`,
   'not-joined': ({ node }) => `${node} is not online`,

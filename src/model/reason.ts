@@ -237,6 +237,13 @@ export type Reason =
       readonly what?: string | undefined;
       readonly score: number;
     }
+  /** The node has not been back for `return-after`. The other nodes have the score. Since feature level 16. */
+  | {
+      readonly rule: 'return-after';
+      readonly node: NodeId;
+      readonly afterMs: number;
+      readonly score: number;
+    }
   /** The service, or its copy, did not answer its check on the node. The other nodes have the score. */
   | {
       readonly rule: 'unanswered';

@@ -134,6 +134,8 @@ export interface MemberStatus {
    * (`promotionAttribute`).
    */
   readonly attributes?: Readonly<Record<string, string>>;
+  /** When each of them was last set or removed, in a cluster with `return-after`. Since feature level 16. */
+  readonly changes?: Readonly<Record<string, { readonly atMs: number }>> | undefined;
 }
 
 export interface MemberAddress {

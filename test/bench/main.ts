@@ -6,6 +6,7 @@ import {
   demoPackages,
   machinePackages,
   prepareAsRoot,
+  routerPackages,
   testPackages,
   zookeeperPackages,
 } from '../../build/prepare.ts';
@@ -31,6 +32,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   footprint: async () => (await import('./footprint.ts')).footprint,
   addresses: async () => (await import('./addresses.ts')).addresses,
   files: async () => (await import('./files.ts')).files,
+  routes: async () => (await import('./routes.ts')).routes,
   wake: async () => (await import('./wake.ts')).wake,
   database: async () => (await import('./database.ts')).database,
   containers: async () => (await import('./containers.ts')).containers,
@@ -65,6 +67,7 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   pair: [...demoPackages, 'keepalived'],
   partial: [...machinePackages, ...containerPackages, 'keepalived'],
   containers: [...demoPackages, ...containerPackages],
+  routes: [...demoPackages, ...routerPackages],
   shutdown: machinePackages,
   boot: machinePackages,
   agents: machinePackages,

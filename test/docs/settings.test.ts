@@ -1,8 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { peerSettings } from '../../src/features/bgp/config/settings.ts';
 import { coordinationSettings } from '../../src/features/coordination/config/settings.ts';
 import { farmSettings } from '../../src/features/farms/config/settings.ts';
+import { syncSettings } from '../../src/features/gateways/model.ts';
 import { mirrorSettings } from '../../src/features/mirrors/model.ts';
 import { discoverySettings } from '../../src/features/services/config/discovery-settings.ts';
 import { serviceSettings } from '../../src/features/services/config/settings.ts';
@@ -34,6 +36,8 @@ const tables: Readonly<Record<string, Settings>> = {
   sites: siteSettings,
   tickets: ticketSettings,
   mirrors: mirrorSettings,
+  bgp: peerSettings,
+  conntrackd: syncSettings,
 };
 
 function row([key, setting]: readonly [string, Setting]): string {

@@ -35,19 +35,17 @@ async function problems(): Promise<readonly string[]> {
 
 /** Both families are announced by one node, which answers there. */
 async function untilServed(by: (name: string) => boolean): Promise<Host> {
-  const seen = async (): Promise<readonly string[]> => [
-    ...new Set([
-      String(await routed.announcers(routedIp)),
-      String(await routed.announcers(routedIp6)),
-    ]),
-  ];
+  let name = '';
+  const seen = async (): Promise<readonly string[]> => {
+    const addresses = [routedIp, routedIp6];
+    const routes = await Promise.all(addresses.map((address) => routed.announcers(address)));
+    name = routes[0]?.[0] ?? '';
+    const answers = name === '' ? [] : await Promise.all(addresses.map((it) => answerAt(it)));
+    return [...routes.map(String), ...answers];
+  };
   await expect
     .poll(seen, patience)
-    .toSatisfy(([name = '', ...more]) => more.length === 0 && all.includes(name) && by(name));
-  const [name = ''] = await seen();
-  for (const address of [routedIp, routedIp6]) {
-    await expect.poll(() => answerAt(address), patience).toBe(name);
-  }
+    .toSatisfy((names) => name !== '' && by(name) && names.every((it: string) => it === name));
   return cluster.host(name);
 }
 
@@ -58,7 +56,9 @@ function sessionEnds(): number {
 
 /** The number of withdrawals that the router has received. */
 async function withdrawals(): Promise<number> {
-  const counts = (await routed.ask('show', 'protocols', 'all')).matchAll(/Import withdraws: +(\d+)/g);
+  const counts = (await routed.ask('show', 'protocols', 'all')).matchAll(
+    /Import withdraws: +(\d+)/g,
+  );
   return [...counts].reduce((sum, [, count]) => sum + Number(count), 0);
 }
 
@@ -123,7 +123,7 @@ describe('an address with via: bgp', { timeout: 240_000 }, () => {
     expect(await untilServed(() => true)).toBe(second);
   });
 
-  it('is stopped before BIRD on a standby, and comes back without a restart after BIRD has died', async () => {
+  it('is stopped before BIRD on a standby, and comes back after BIRD has died', async () => {
     await routed.untilConnected();
     const first = await cluster.activeHost('ip');
     const before = await cluster.lastEvent();
@@ -176,8 +176,17 @@ describe('an address with via: bgp', { timeout: 240_000 }, () => {
     await alpha.execOrThrow(['mkdir', '/run/holdfast/bgp/bird.conf.new']);
     const { four, six } = routed.peers;
     await routed.configureRouter('multihop 2;');
-    await cluster.configure(routedSite({ four: `${four}, multihop: 2`, six: `${six}, multihop: 2` }));
-    await expect.poll(problems, patience).toContainEqual(expect.stringMatching(/^bgp-refused.*alpha/));
+    await cluster.configure(
+      routedSite({ four: `${four}, multihop: 2`, six: `${six}, multihop: 2` }),
+    );
+    // These hosts have no journal.
+    await follow(alpha, {
+      code: 'bgp-refused',
+      proposes: 'on alpha: journalctl -u holdfast -e',
+      on: [],
+      shows: /./,
+    });
+    expect(alpha.unitLog('holdfast')).toContain('BIRD does not accept its file');
     await alpha.execOrThrow(['rmdir', '/run/holdfast/bgp/bird.conf.new']);
     const bfd = async (): Promise<number> =>
       (await routed.ask('show', 'bfd', 'sessions')).match(/--- +Up/g)?.length ?? 0;
@@ -213,7 +222,9 @@ groups:
     await gamma.execOrThrow(['rm', '/run/sick']);
     await expect.poll(announcers, patience).toEqual(all);
     const answers = new Set<string>();
-    await expect.poll(async () => answers.add(await answerAt(anycastIp, 81)).size, patience).toBe(3);
+    await expect
+      .poll(async () => answers.add(await answerAt(anycastIp, 81)).size, patience)
+      .toBe(3);
     expect([...answers].toSorted()).toEqual(all);
   });
 

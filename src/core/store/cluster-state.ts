@@ -531,7 +531,8 @@ export class ClusterState {
       halt: stop,
     };
     for (const [node, { attributes: _, keeps: __, outlasting: ___, ...member }] of members) {
-      view.#state.members.set(node, member);
+      const { changes: ____, ...shared } = member;
+      view.#state.members.set(node, shared);
     }
     tokens.load(view.sections.of(tokens), tokens.save(this.sections.of(tokens)));
     return view.snapshot();

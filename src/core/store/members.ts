@@ -8,6 +8,7 @@ import { applied, type Outcome, refused, unchanged } from '../../model/outcome.t
 import { outlasting } from '../../model/outlasting.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { allPrimitives, primitiveById } from '../../model/resources.ts';
+import { delaysFailbacks } from '../../model/return-after.ts';
 import type { InstanceStatus, MemberStatus } from '../../model/status.ts';
 import { storedTexts } from '../../model/stored-texts.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
@@ -185,7 +186,9 @@ export function attribute(state: State, command: Of<'attribute'>): Outcome {
   if (member.attributes?.[name] === value) return unchanged;
   const { [name]: _, ...others } = member.attributes ?? {};
   const attributes = value === undefined ? others : { ...others, [name]: value };
-  state.members.set(member.node, { ...member, attributes });
+  const isTimed = state.config !== undefined && delaysFailbacks(state.config);
+  const changes = isTimed && { changes: { ...member.changes, [name]: { atMs: command.atMs } } };
+  state.members.set(member.node, { ...member, attributes, ...changes });
   return applied;
 }
 

@@ -1,4 +1,5 @@
 import type { FeatureModel } from '../../model/feature-model.ts';
+import { resourceId } from '../../model/ids.ts';
 import type { Complete } from '../../model/settings/setting.ts';
 import type { peerSettings } from './config/settings.ts';
 
@@ -57,5 +58,6 @@ export const featureModel: FeatureModel = {
     bgp !== undefined && [birdClone, birdResource].includes(resource)
       ? { kind: 'key', key: 'bgp' }
       : undefined,
+  standbys: ({ parameters }) => (parameters.via === 'bgp' ? [resourceId(birdResource)] : []),
   isRepeatedAttribute: (name) => ownAttributes.includes(name),
 };

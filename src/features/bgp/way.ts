@@ -1,6 +1,6 @@
 import { readAddressList } from '../../model/address-list.ts';
 import type { AddressWay } from '../../model/kinds/address-way.ts';
-import { familyOf, sessionAttribute } from './model.ts';
+import { families, familyOf, sessionAttribute } from './model.ts';
 
 export const addressWay: AddressWay = {
   names: ['bgp'],
@@ -9,6 +9,7 @@ export const addressWay: AddressWay = {
     device === 'lo'
       ? []
       : [{ key: 'device', message: 'an address with `via: bgp` is on lo', hint: 'remove it' }],
+  attributes: families.map(sessionAttribute),
   missing({ ip = '' }, attributes) {
     const list = readAddressList(ip);
     const needed = new Set(typeof list === 'string' ? [] : list.map(familyOf));

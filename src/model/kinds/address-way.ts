@@ -18,6 +18,8 @@ export interface AddressWay {
   problems?(parameters: Texts): readonly ParameterProblem[];
   /** What a host must have for it. */
   needs?(parameters: Texts): readonly Wanted[];
+  /** The attributes of nodes that `missing` reads. */
+  readonly attributes?: readonly string[];
   /** What a node with these attributes lacks for the address, such as `BGP session`. The address prefers other nodes then. */
   missing?(
     parameters: Texts,

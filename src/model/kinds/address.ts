@@ -2,6 +2,7 @@ import { didYouMean } from '../../base/nearest-word.ts';
 import { readAddressList } from '../address-list.ts';
 import type { AgentSpecs } from '../agent-spec.ts';
 import { shown } from '../config-file/shown.ts';
+import { deviceParameters, deviceProblems } from './address-device.ts';
 import { addressWays, wayOf } from './address-way.ts';
 import type { ResourceKind } from './kind.ts';
 import type { ParameterProblem, Texts } from './parameters.ts';
@@ -32,6 +33,7 @@ export const address: ResourceKind<AgentSpecs['address']> = {
         'Time between repeated announcements (gratuitous ARP), in addition to those at each change',
       public: true,
     },
+    ...deviceParameters,
     {
       name: 'via',
       summary: 'How packets find the node, where ARP does not reach',
@@ -42,7 +44,11 @@ export const address: ResourceKind<AgentSpecs['address']> = {
     },
     ...addressWays.flatMap(({ parameters = [] }) => parameters),
   ],
-  problems: (parameters) => [...ipProblems(parameters), ...wayProblems(parameters)],
+  problems: (parameters) => [
+    ...ipProblems(parameters),
+    ...deviceProblems(parameters),
+    ...wayProblems(parameters),
+  ],
   needs(parameters) {
     const { ip = '', device, prefix, via } = parameters;
     if (via === undefined) return [{ kind: 'address', what: ip, device, prefix }];

@@ -32,6 +32,23 @@ export const resourceSettings = {
     pacemaker: 'resource-stickiness',
     means: 'score for staying on its node',
   },
+  returnAfterMs: {
+    key: 'return-after',
+    duration: ['1s', '1d'],
+    otherwise: 'none; `10s` with `keep-connections`',
+    since: 16,
+    means:
+      'delay before a failback: it returns to a node that it prefers only after that node has been back for this time ([more](gateways.md#a-delay-before-a-failback))',
+  },
+  keepConnections: {
+    key: 'keep-connections',
+    type: 'flag',
+    default: false,
+    omitted: true,
+    since: 16,
+    means:
+      '`true`, for a floating address or its group: connections through NAT and a stateful firewall survive a failover ([more](gateways.md#connections-through-nat))',
+  },
   restarts: {
     integer: [0, 1_000_000],
     words: ['unlimited'],

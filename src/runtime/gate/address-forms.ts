@@ -17,6 +17,8 @@ export interface Place {
   readonly address: string;
   readonly prefix: number;
   readonly device: string;
+  /** For IPv4. */
+  readonly label?: string | undefined;
 }
 
 export interface Holding {
@@ -45,7 +47,7 @@ export function holdCommands(
   const own = new Set(devices.flatMap(networksOfHost));
   const routes = new Map<string, string>();
   const seen = new Set<string>();
-  const commands = held.map(({ address, prefix, device: asked }) => {
+  const commands = held.map(({ address, prefix, device: asked, label }) => {
     const device = findDevice(asked, devices)?.name ?? asked;
     if (isIPv6(address)) {
       return `addr replace ${address}/${prefix} dev ${device} nodad valid_lft ${seconds} preferred_lft 0`;
@@ -53,7 +55,7 @@ export function holdCommands(
     const network = networkOn(device, address, prefix);
     if (own.has(network)) {
       const broadcast = prefix < 31 ? 'brd + ' : '';
-      return `addr replace ${address}/${prefix} dev ${device} ${broadcast}${lifetime(seconds)}`;
+      return `addr replace ${address}/${prefix} dev ${device} ${broadcast}${labelled(label)}${lifetime(seconds)}`;
     }
     if (prefix < 32 && !seen.has(network)) {
       seen.add(network);
@@ -62,7 +64,7 @@ export function holdCommands(
       const route = `route replace ${network} src ${source} metric 1000000 ${protocol}`;
       if (source !== undefined) routes.set(network, route);
     }
-    return `addr replace ${address}/32 dev ${device} ${lifetime(seconds)}`;
+    return `addr replace ${address}/32 dev ${device} ${labelled(label)}${lifetime(seconds)}`;
   });
   return { commands, routes };
 }
@@ -96,6 +98,10 @@ export function networksOf(held: readonly Place[]): readonly string[] {
   return held
     .filter(hasNetwork)
     .map(({ address, prefix, device }) => networkOn(device, address, prefix));
+}
+
+function labelled(label: string | undefined): string {
+  return label === undefined ? '' : `label ${label} `;
 }
 
 /** Preferred for a second at most, which shows who has set an address (`isFloating`). */
@@ -199,9 +205,12 @@ export function reorderCommands(
   const found = older.filter((it) => disordered.has(key(it)));
   const floating = found.filter(isFloating);
   return [
-    ...floating.flatMap(({ address }) =>
-      leaving.has(address) ? [] : [`addr replace ${address}/32 dev ${name} ${lifetime(1)}`],
-    ),
+    ...floating.flatMap(({ address, label }) => {
+      const own = labelled(label === name ? undefined : label);
+      return leaving.has(address)
+        ? []
+        : [`addr replace ${address}/32 dev ${name} ${own}${lifetime(1)}`];
+    }),
     ...floating.map(({ address, prefix }) => `addr del ${address}/${prefix} dev ${name}`),
     ...found.filter((it) => !isFloating(it)).map((own) => addCommand(name, own)),
   ];

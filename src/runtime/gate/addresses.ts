@@ -21,6 +21,9 @@ export interface HeldAddress {
   readonly address: string;
   readonly prefix: number;
   readonly device: string;
+  /** Set if `device` is a macvlan that moves with the address (`mac-addresses.ts`). */
+  readonly virtualMac?: { readonly mac: string; readonly parent: string } | undefined;
+  readonly label?: string | undefined;
   /** Packets reach it by a route (`via`), so the neighbours are neither asked for it nor informed of it. */
   readonly isRouted?: true | undefined;
   /** Another program may have set it without a lifetime: it is set or removed all the same. */

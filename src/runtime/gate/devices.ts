@@ -27,11 +27,16 @@ export interface Device {
   readonly isUp: boolean;
   readonly hasCarrier: boolean;
   readonly addresses: readonly DeviceAddress[];
+  readonly mac?: string | undefined;
+  /** The device below a macvlan or a VLAN. */
+  readonly parent?: string | undefined;
 }
 
 /** The form in which `ip -json address show` prints a device; the empty objects are addresses that were not asked for. */
 interface Printed {
   readonly ifname?: string;
+  readonly address?: string;
+  readonly link?: string;
   readonly altnames?: readonly string[];
   readonly flags?: readonly string[];
   readonly addr_info?: readonly Partial<PrintedAddress>[];
@@ -64,6 +69,8 @@ export function readDevices(shown: readonly unknown[]): readonly Device[] {
         isUp: flags.includes('UP'),
         hasCarrier: flags.includes('LOWER_UP'),
         addresses: found.flatMap(readAddress),
+        mac: printed.address,
+        parent: printed.link,
       },
     ];
   });

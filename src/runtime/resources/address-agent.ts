@@ -6,12 +6,14 @@ import { type GateNumber, gateNumber } from '../../model/gate-number.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { Outside } from '../../model/outside.ts';
+import { virtualMacOf } from '../../model/virtual-mac.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { type Device, findDevice, isFloating } from '../gate/devices.ts';
 import { IpBatch } from '../gate/ip-batch.ts';
 import {
   type AddressParameters,
   type AddressTrouble,
+  onParent,
   readAddress,
   readAddressParameters,
   readAnnounce,
@@ -139,7 +141,8 @@ export class AddressAgent {
   prepare(operation: Operation): void {
     this.#readParameters(operation).then(
       (read) => {
-        if ('held' in read) this.#holders.prepare(read.held.filter(isOnLink), operation);
+        if ('held' in read)
+          this.#holders.prepare(read.held.filter(isOnLink).map(onParent), operation);
       },
       () => {}, // The start itself reports what is wrong.
     );
@@ -284,7 +287,7 @@ export class AddressAgent {
   ): Promise<Answer | undefined> {
     const patienceMs = operation.meta.takeover === 'yes' ? formerOwnerMs : 0;
     const until = performance.now() + Math.min(patienceMs, operation.timeoutMs);
-    for (let asked = missing; asked.length > 0; ) {
+    for (let asked = missing.map(onParent); asked.length > 0; ) {
       const holders = await this.#holders.find(asked, operation);
       if (signal?.aborted) return [ocf.error, 'cancelled', 'cancelled'];
       asked = asked.filter((item) => holders.has(item.address));
@@ -390,7 +393,7 @@ export class AddressAgent {
     const [first] = found;
     if (first === undefined) return [ocf.notRunning, `${nameOf(addresses)} is not set`];
     if (lost.length > 0) return [ocf.error, `${nameOf(lost)} is not set`];
-    const { device: given } = parameters;
+    const given = virtualMacOf(parameters)?.device ?? parameters.device;
     const wanted = given === undefined ? undefined : (findDevice(given, devices)?.name ?? given);
     const misplaced = found.find(({ device }) => device !== (wanted ?? device));
     if (misplaced !== undefined) {
@@ -414,11 +417,11 @@ export class AddressAgent {
   ): void {
     const read = readAddressParameters(instance, parameters, devices, this.#watch.held);
     const wanted = 'held' in read ? read.held : [];
-    const prefixes = new Map(wanted.map(({ address, prefix }) => [address, prefix]));
+    const byAddress = new Map(wanted.map((item) => [item.address, item]));
     const routed = parameters.via === undefined ? {} : { isRouted: true as const };
     for (const item of found) {
-      const prefix = prefixes.get(item.address) ?? item.prefix;
-      this.#follow({ ...item, ...routed, prefix }, gateFor(operation), devices);
+      const held = { ...item, ...routed, ...byAddress.get(item.address), device: item.device };
+      this.#follow(held, gateFor(operation), devices);
     }
   }
 

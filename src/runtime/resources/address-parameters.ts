@@ -3,6 +3,7 @@ import { readAddressList } from '../../model/address-list.ts';
 import { parseDuration } from '../../model/duration.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import { networkOf } from '../../model/networks.ts';
+import { virtualMacOf } from '../../model/virtual-mac.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { type Device, findDevice, isFloating } from '../gate/devices.ts';
 
@@ -35,17 +36,34 @@ export function readAddressParameters(
   if (typeof announceMs === 'string') return wrong(announceMs);
   const list = readAddressList(parameters.ip ?? '');
   if (typeof list === 'string') return wrong(list);
+  const virtual = virtualMacOf(parameters)?.device;
+  const real = devices.filter(({ name }) => name !== virtual);
   const networks = {
-    lit: distinctNetworks([...placesOn(devices, true), ...others]),
-    dark: distinctNetworks(placesOn(devices, false)),
+    lit: distinctNetworks([...placesOn(real, true), ...others.map(onParent)]),
+    dark: distinctNetworks(placesOn(real, false)),
   };
   const held: HeldAddress[] = [];
   for (const ip of list) {
     const found = findPlace(instance, { ...parameters, ip }, devices, networks);
     if ('reason' in found) return found;
-    held.push(found);
+    held.push(withDevice(found, parameters));
   }
   return { held, announceMs };
+}
+
+/** The address with its label, and on the device of its virtual MAC. */
+function withDevice(held: HeldAddress, parameters: Readonly<Record<string, string>>): HeldAddress {
+  const { label } = parameters;
+  const labelled = label === undefined ? held : { ...held, label };
+  const virtual = virtualMacOf(parameters);
+  if (virtual === undefined) return labelled;
+  const virtualMac = { mac: virtual.mac, parent: held.device };
+  return { ...labelled, device: virtual.device, virtualMac };
+}
+
+/** The address on the device that has the cable, which is there also while its virtual MAC is on another node. */
+export function onParent(held: HeldAddress): HeldAddress {
+  return held.virtualMac === undefined ? held : { ...held, device: held.virtualMac.parent };
 }
 
 /** The interval is at most once a second: more often has no use. */

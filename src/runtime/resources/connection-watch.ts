@@ -2,7 +2,7 @@ import type { ConnectionFacts, ConnectionNeeds } from '../../core/node/node-io.t
 import { instanceId, type ResourceId } from '../../model/ids.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import type { Device } from '../gate/devices.ts';
-import { readAddressParameters } from './address-parameters.ts';
+import { onParent, readAddressParameters } from './address-parameters.ts';
 import type { HostDevices } from './host-devices.ts';
 import { ReachWatch } from './reach-watch.ts';
 
@@ -78,7 +78,7 @@ export class ConnectionWatch {
     const resources = new Map<string, ResourceId[]>();
     for (const { resource, parameters } of this.#needs.addresses) {
       const places = held.get(instanceId(resource)) ?? placesFor(resource, parameters, devices);
-      for (const device of new Set(places.map((place) => place.device))) {
+      for (const device of new Set(places.map((place) => onParent(place).device))) {
         resources.set(device, [...(resources.get(device) ?? []), resource]);
       }
     }

@@ -33,6 +33,7 @@ import { dataBans } from './data-bans.ts';
 import { healthWishes } from './health-wishes.ts';
 import { Names } from './names.ts';
 import { readinessWishes } from './readiness-wishes.ts';
+import { returnWishes } from './return-wishes.ts';
 import { statusPart } from './status-part.ts';
 import { unpromotableCopies } from './unfit-copies.ts';
 import { warmWishes } from './warm-addresses.ts';
@@ -103,9 +104,12 @@ export function askPolicy(
     );
     const early = movesTooEarly(situation, ties, placements, held);
     if (early.size === 0) {
-      const times = [config, warmWishes(situation), healthWishes(situation)].flatMap(
-        ({ recheckAtMs }) => recheckAtMs ?? [],
-      );
+      const times = [
+        config,
+        warmWishes(situation),
+        healthWishes(situation),
+        returnWishes(situation),
+      ].flatMap(({ recheckAtMs }) => recheckAtMs ?? []);
       const recheckAtMs = times.length === 0 ? undefined : Math.min(...times);
       return { decision, names, placements, moves, waiting, copies, recheckAtMs };
     }
@@ -171,6 +175,7 @@ function inputFor(
       ...readinessWishes(situation),
       ...warmWishes(situation).bans,
       ...healthWishes(situation).bans,
+      ...returnWishes(situation).bans,
       ...wishes,
     ],
   };

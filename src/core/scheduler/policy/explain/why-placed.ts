@@ -145,6 +145,7 @@ function strengthOf(reason: Reason): number {
     case 'not-connected':
     case 'unanswered':
     case 'not-ready':
+    case 'return-after':
       return reason.score;
     case 'warm-standby':
       return reason.score ?? 0;

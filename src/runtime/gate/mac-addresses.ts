@@ -1,0 +1,157 @@
+import { writeFileSync } from 'node:fs';
+import { isIPv6 } from 'node:net';
+import { type AddressDone, Addresses, type HeldAddress, type LeftAddress } from './addresses.ts';
+import { type Device, readDevices } from './devices.ts';
+import type { IpAnswer, IpBatch } from './ip-batch.ts';
+import { readText } from './proc.ts';
+
+/**
+ * Floating addresses, also those with a virtual MAC. Its macvlan device is made before the first of its addresses is set, and
+ * deleted after the last one is removed, so it ends with the lease too.
+ *
+ * On a host whose processes stand still the addresses expire, and the device stays. It has nothing to answer for then, so the
+ * switches learn the new place from the next owner.
+ */
+export class MacAddresses extends Addresses {
+  readonly #ip: IpBatch;
+  /** The addresses with a virtual MAC that are set, or are about to be. */
+  readonly #users = new Map<string, HeldAddress>();
+  /** The devices that are being made, by name and family: hundreds of addresses may wait for one. */
+  readonly #making = new Map<string, Promise<string | undefined>>();
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(ip: IpBatch) {
+    super(ip);
+    this.#ip = ip;
+  }
+
+  override set(held: HeldAddress, done: AddressDone): void {
+    if (held.virtualMac === undefined) return super.set(held, done);
+    this.#users.set(held.address, held);
+    const ended: AddressDone = (error) => {
+      if (error === undefined) return done(undefined);
+      if (this.#users.get(held.address) === held) this.#users.delete(held.address);
+      void this.#inTurn(() => this.#deleteUnused([held])).then(() => done(error));
+    };
+    void this.#made(held).then((error) => {
+      if (!this.#users.has(held.address)) done('it was taken away again');
+      else if (error === undefined) super.set(held, ended);
+      else ended(error);
+    });
+  }
+
+  override removeAll(
+    held: readonly HeldAddress[],
+    done: (left: readonly LeftAddress[]) => void,
+  ): void {
+    // A restarted agent does not know the device of an address.
+    const known = held.map((item) => this.#users.get(item.address) ?? item);
+    const virtual = known.filter(({ virtualMac }) => virtualMac !== undefined);
+    if (virtual.length === 0) return super.removeAll(held, done);
+    for (const { address } of virtual) this.#users.delete(address);
+    super.removeAll(held, (left) => {
+      void this.#inTurn(() => this.#deleteUnused(virtual)).then((more) => done([...left, ...more]));
+    });
+  }
+
+  #made(held: HeldAddress): Promise<string | undefined> {
+    const key = `${held.device} ${isIPv6(held.address)}`;
+    const making =
+      this.#making.get(key) ??
+      this.#inTurn(() => {
+        this.#making.delete(key);
+        return this.#make(held);
+      });
+    this.#making.set(key, making);
+    return making;
+  }
+
+  /** A device that is there already is used, also one that keepalived has made. The result is an error. */
+  async #make(held: HeldAddress): Promise<string | undefined> {
+    const { device, virtualMac: { mac, parent } = { mac: '', parent: '' } } = held;
+    const found = (await this.#macvlans())?.find(({ name }) => name === device);
+    if (found === undefined) {
+      const add = `link add ${device} link ${parent} address ${mac} type macvlan mode private`;
+      const error = errorOf(await this.#run([add]));
+      if (error !== undefined) return `the macvlan device cannot be made on ${parent}: ${error}`;
+      // With IPv6 it would send reports of multicast groups, from which switches learn.
+      setOption(`ipv6/conf/${device}/disable_ipv6`, '1');
+    } else if (found.mac !== mac || found.parent !== parent) {
+      return `that device has ${found.mac} on ${found.parent}, not ${mac} on ${parent}: set another mac-device`;
+    }
+    configure(device, parent, isIPv6(held.address));
+    const up = [`link set dev ${device} up`];
+    if (errorOf(await this.#run(up)) === undefined) return undefined;
+    this.#ip.restart(); // It remembers the number of a device that another program has deleted.
+    return errorOf(await this.#run(up));
+  }
+
+  /** The result has the addresses whose MAC may still be in use. */
+  async #deleteUnused(held: readonly HeldAddress[]): Promise<readonly LeftAddress[]> {
+    const used = new Set([...this.#users.values()].map(({ device }) => device));
+    const unused = held.filter(({ device }) => !used.has(device));
+    if (unused.length === 0) return [];
+    const isMeant = ({ name, mac, parent }: Device): boolean =>
+      unused.some(
+        ({ device, virtualMac: own }) =>
+          device === name && own?.mac === mac && own?.parent === parent,
+      );
+    const names = (await this.#macvlans())?.filter(isMeant).map(({ name }) => name);
+    const answer = names && (await this.#run(names.map((name) => `link set dev ${name} down`)));
+    const error = answer === undefined ? 'ip ended' : errorOf(answer);
+    // The kernel needs tens of milliseconds to delete a device. One that is down does no harm meanwhile.
+    this.#ip.post((names ?? []).map((name) => `link del dev ${name}`));
+    return error === undefined ? [] : unused.map((item) => ({ held: item, error }));
+  }
+
+  /** Undefined: ip(8) has ended before its answer. */
+  async #macvlans(): Promise<readonly Device[] | undefined> {
+    const { shown, isCutOff } = await this.#run(['addr show type macvlan']);
+    return isCutOff ? undefined : readDevices(shown);
+  }
+
+  #run(commands: readonly string[]): Promise<IpAnswer> {
+    return new Promise((resolve) => this.#ip.run(commands, resolve));
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const turn = this.#last.then(work);
+    this.#last = turn;
+    return turn;
+  }
+}
+
+function errorOf({ errors }: IpAnswer): string | undefined {
+  return [...errors.values()][0]?.replace(/^(?:RTNETLINK answers|Error): /, '');
+}
+
+/** By default Linux answers ARP for each of its addresses on each device, so clients would learn both MAC addresses. */
+function configure(device: string, parent: string, hasIpv6: boolean): void {
+  if (option(`ipv4/conf/${parent}/arp_ignore`) === '0') {
+    setOption(`ipv4/conf/${parent}/arp_ignore`, '1');
+  }
+  // The requests of the parent must not name a floating address as their sender.
+  setOption(`ipv4/conf/${parent}/arp_announce`, '2');
+  setOption(`ipv4/conf/${device}/arp_ignore`, '1');
+  // The answers to what comes in here leave by the parent.
+  setOption(`ipv4/conf/${device}/rp_filter`, '2');
+  if (option(`ipv4/conf/${parent}/forwarding`) === '1') {
+    setOption(`ipv4/conf/${device}/forwarding`, '1');
+  }
+  if (!hasIpv6) return;
+  for (const name of ['accept_ra', 'accept_dad', 'disable_ipv6']) {
+    setOption(`ipv6/conf/${device}/${name}`, '0');
+  }
+}
+
+function option(path: string): string | undefined {
+  return readText(`/proc/sys/net/${path}`)?.trim();
+}
+
+function setOption(path: string, value: string): void {
+  try {
+    if (option(path) !== value) writeFileSync(`/proc/sys/net/${path}`, value);
+  } catch {
+    // A kernel without IPv6, or a container that may not change it: the address works all the same.
+  }
+}
