@@ -94,7 +94,7 @@ function controlFile(options: DebOptions, installed: number): string {
     // they survive `apt-get autoremove` where an earlier version has recommended them. Ubuntu has split them in two.
     [
       'Suggests',
-      'resource-agents, resource-agents-base, resource-agents-extra, fence-agents, haproxy',
+      'resource-agents, resource-agents-base, resource-agents-extra, fence-agents, haproxy, bird2 | bird3, conntrackd',
     ],
     ['Section', 'admin'],
     ['Priority', 'optional'],

@@ -136,7 +136,7 @@ function routeProblems(
     const more = whys.length > 1 ? ` (and on ${whys.length - 1} more)` : '';
     const text = `no BGP peer has the ${route} of ${resource}, so clients do not reach it: ${whys[0]}${more}`;
     const isOfSession = first.runs && !first.withheld.some((it) => it.resource === resource);
-    const next = isOfSession ? sessionsCommand(first.node) : 'holdfast events';
+    const next = isOfSession ? sessionsCommand(first.node) : 'holdfast status --all';
     return [problem('critical', 'bgp-no-route', resource, text, next)];
   });
 }

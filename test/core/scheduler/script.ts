@@ -29,7 +29,7 @@ import { World } from './world.ts';
  *   lose|down|leave|join|leaving|stay alpha
  *   behind alpha, caught-up alpha          the leader's mark; its cause is the disk
  *   option maintenance|opt-in|no-maintenance, option stickiness 0, option shutdown-lock 60
- *   primitive web [address] [restarts=1] [never-forgets] [stickiness=5] [priority=1] [stopped] [unmanaged] [maintenance] [independent] [on-fail=stop]
+ *   primitive web [address] [bgp] [return-after=30] [restarts=1] [never-forgets] [stickiness=5] [priority=1] [stopped] [unmanaged] [maintenance] [independent] [on-fail=stop]
  *   group site ip web [stopped …]          of primitives given before
  *   clone proxies proxy [max=2] [per-node=2] [together] [unique] [promotable] [keep-promoted] [replace-after=60]     of a primitive or group given before
  *   set web stopped …            changes the meta of a resource; `set web` alone takes that back
@@ -483,7 +483,7 @@ export function primitiveConfig(id: string, words: readonly string[] = []): Prim
     kind: 'primitive',
     id: resourceId(id),
     agent: { kind: words.includes('address') ? 'address' : 'process' },
-    parameters: {},
+    parameters: words.includes('bgp') ? { ip: '203.0.113.5', via: 'bgp' } : {},
     operations: { startTimeoutMs: 20_000, stopTimeoutMs: 20_000, monitors: monitorsOf(words) },
     meta: metaOf(words),
   };
@@ -501,6 +501,7 @@ function metaOf(words: readonly string[]): MetaConfig {
     const found = words.find((word) => word.startsWith(`${key}=`));
     return found === undefined ? undefined : Number(found.slice(key.length + 1));
   };
+  const returnAfter = number('return-after');
   return {
     ...defaultMeta,
     ...(words.includes('stopped') ? { targetRole: 'stopped' } : {}),
@@ -511,6 +512,7 @@ function metaOf(words: readonly string[]): MetaConfig {
     priority: number('priority'),
     stickiness: number('stickiness'),
     restarts: number('restarts'),
+    ...(returnAfter === undefined ? {} : { returnAfterMs: returnAfter * 1000 }),
     ...(words.includes('never-forgets') ? { failureWindowMs: FOREVER_MS } : {}),
     ...(words.includes('keep-promoted')
       ? { fit: { check: 'true', everyMs: 1000, forMs: 0, demote: false } }
