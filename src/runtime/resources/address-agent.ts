@@ -471,8 +471,11 @@ function outsideOf(
 ): OutsideAddresses | undefined {
   const addresses = addressesOf(parameters);
   if (seeks === undefined || typeof addresses === 'string') return undefined;
-  const device = parameters.device ?? (parameters.via === undefined ? undefined : 'lo');
-  return outsideAddresses(addresses, device, devices, seeks);
+  const virtual = virtualMacOf(parameters);
+  const device =
+    virtual?.device ?? parameters.device ?? (parameters.via === undefined ? undefined : 'lo');
+  const marks = { mac: virtual?.mac, label: parameters.label };
+  return outsideAddresses(addresses, device, devices, seeks, marks);
 }
 
 function nameOf(addresses: readonly string[]): string {

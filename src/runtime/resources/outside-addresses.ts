@@ -9,16 +9,23 @@ export interface OutsideAddresses {
   readonly obstacle: string | undefined;
 }
 
+/** The virtual MAC and the label that the resource has. */
+interface Marks {
+  readonly mac?: string | undefined;
+  readonly label?: string | undefined;
+}
+
 /**
  * Finds floating addresses that another program has set, or that the cluster has released. Undefined: there is none, or one is
  * the host's own, which the cluster neither sets nor removes.
- * @param givenDevice the parameter `device`
+ * @param givenDevice the parameter `device`, or the device of the virtual MAC
  */
 export function outsideAddresses(
   wanted: readonly string[],
   givenDevice: string | undefined,
   devices: readonly Device[],
   seeks: Seeking,
+  marks: Marks = {},
 ): OutsideAddresses | undefined {
   // An address on the loopback device is for a balancer in front of the host, unless the resource names that device.
   const meant = devices.filter(({ isLoopback, name }) => !isLoopback || name === givenDevice);
@@ -28,7 +35,9 @@ export function outsideAddresses(
       .map((form) => ({ device, form })),
   );
   if (found.length === 0) return undefined;
-  if (found.some(({ device, form }) => isOfHost(form, device, wanted, seeks))) return undefined;
+  // The device of a virtual MAC has no address of the host.
+  const others = found.filter(({ device }) => marks.mac === undefined || device.mac !== marks.mac);
+  if (others.some(({ device, form }) => isOfHost(form, device, wanted, seeks))) return undefined;
   const addresses = [...new Set(found.map(({ form }) => form.address))];
   const missing = wanted.find((address) => !addresses.includes(address));
   const name = givenDevice && (findDevice(givenDevice, devices)?.name ?? givenDevice);
@@ -37,7 +46,21 @@ export function outsideAddresses(
     missing === undefined
       ? misplaced && `${misplaced.form.address} is on ${misplaced.device.name}, not on ${name}`
       : `${missing} is not set`;
-  return { addresses, obstacle };
+  const [unlike] = found.flatMap(({ device, form }) => differenceOf(form, device, marks) ?? []);
+  return { addresses, obstacle: obstacle ?? unlike };
+}
+
+/** The kernel changes neither of these while the address is set. */
+function differenceOf(
+  form: DeviceAddress,
+  device: Device,
+  { mac, label }: Marks,
+): string | undefined {
+  if (mac !== undefined && device.mac !== mac) {
+    return `${form.address} has the MAC address ${device.mac}, not ${mac}`;
+  }
+  const isOther = label !== undefined && form.label !== undefined && form.label !== label;
+  return isOther ? `${form.address} has the label ${form.label}, not ${label}` : undefined;
 }
 
 /** An address of a link or from DHCP. In an armed cluster also one without which its device would have none. */

@@ -26,7 +26,7 @@ let alpha: Host;
 let bravo: Host;
 
 beforeAll(async () => {
-  await prepareAsRoot({ packages: routerPackages });
+  await prepareAsRoot({ packages: [...routerPackages, 'keepalived'] });
   pair = await FirewallPair.up('routes-gw', config, ['charlie']);
   cluster = pair.cluster;
   [alpha, bravo] = [cluster.host('alpha'), cluster.host('bravo')];
@@ -130,6 +130,34 @@ describe('examples/firewall-pair', { timeout: 240_000 }, () => {
     await cluster.until('no warning', (status) =>
       problemsOf(status).every(({ code }) => code !== 'connections-not-kept'),
     );
+  });
+
+  it('takes the device and the address of keepalived over, and leaves a foreign device alone', async () => {
+    const vrrp = `vrrp_instance old { state MASTER; interface net0; virtual_router_id 51; priority 255; advert_int 1
+use_vmac; virtual_ipaddress { 10.77.0.110/24 label vrrp.51:old } }`;
+    await alpha.writeFile('/etc/old.conf', vrrp.replaceAll(/; |(?<=\{) | (?=\})/g, '\n'));
+    await alpha.startUnit({ name: 'old', argv: ['keepalived', '-nlP', '-f', '/etc/old.conf'] });
+    const shown = async (): Promise<string> =>
+      (await alpha.exec(['ip', '-o', '-4', 'address', 'show', 'dev', 'vrrp.51'])).stdout;
+    await expect.poll(shown, patience).toContain('10.77.0.110');
+    const [index] = (await shown()).split(':');
+    // On any other signal it removes both.
+    const end =
+      'kill -STOP $(cat /run/keepalived.pid); kill -KILL $(cat /run/vrrp.pid /run/keepalived.pid)';
+    await alpha.execOrThrow(['sh', '-c', end]);
+    const parameters = 'mac: "00:00:5e:00:01:33", mac-device: vrrp.51, label: "vrrp.51:old"';
+    const more = `  old: { agent: address, with: { ip: 10.77.0.110/24, device: net0, ${parameters} } }
+  wrong: { agent: address, with: { ip: 10.77.0.111/24, mac: virtual, mac-device: net1 } }\ngroups:`;
+    await cluster.configure(config.replace('groups:', more));
+    await expect
+      .poll(shown, patience)
+      .toMatch(new RegExp(`^${index}: .*vrrp.51:old.*valid_lft 1sec`));
+    await cluster.until('the start fails', ({ facts }) =>
+      facts.failures.some(({ reason }) => reason.includes('macvlan device cannot be made')),
+    );
+    await cluster.configure(config);
+    await untilThrough(alpha);
+    expect(await alpha.execOrThrow(['ip', 'address', 'show', 'net1'])).toContain(alpha.address(1));
   });
 
   it('works with three nodes, where the MAC addresses end with the lease', async () => {
