@@ -39,6 +39,7 @@ import { resourceProblems } from './resource-problems.ts';
 import { seenStatus } from './seen-status.ts';
 import { type ProblemCode, problem, type Severity, type StatusProblem } from './status-problem.ts';
 import { twoNodeText } from './two-node-report.ts';
+import { updateProblems } from './update-problems.ts';
 
 const severities: readonly Severity[] = ['critical', 'warning', 'note'];
 
@@ -93,6 +94,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...missingNodeProblems(status),
     ...fencingProblems(status),
     ...featureStatuses.flatMap((feature) => feature.problems(status)),
+    ...updateProblems(status),
     ...readinessProblems(status),
     ...resourceProblems(status),
     ...linkProblems(status),

@@ -12,6 +12,7 @@ import type { DecisionSummary, SavedState } from '../model/saved-state.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
 import type { LastReset } from '../model/self-reset.ts';
 import type { ClusterStatus, MemberAddress } from '../model/status.ts';
+import type { UpdateProgress } from '../model/updates/update-status.ts';
 import type { DeclaredRequest } from './declared/declared.ts';
 import type { FencingReport } from './fencing-report.ts';
 import type { BegunCommand } from './host-commands.ts';
@@ -348,6 +349,8 @@ export interface StatusReport {
   readonly metrics?: readonly SectionMetric[];
   /** No order in flight and nothing left to order. */
   readonly settled: boolean;
+  /** Where each of `facts.updates` stands, and which revision each of its copies has. */
+  readonly updates?: readonly UpdateProgress[] | undefined;
   /** Whether this node's program may end without costing the others their quorum. */
   readonly mayStop: boolean;
   /** A reset of this host that the log does not have yet. */

@@ -1,5 +1,6 @@
 import { isAtRisk } from '../api/present-survival.ts';
 import type { StatusReport } from '../api/requests.ts';
+import { updateProblems } from '../api/update-problems.ts';
 import { ClusterError } from '../client/cluster-error.ts';
 import type { ConfigAnswer } from '../client/control-client.ts';
 import type { ClusterConfig } from '../model/config.ts';
@@ -105,7 +106,10 @@ export abstract class ApplyCommand extends ChangeCommand {
     const after = isSame ? undefined : kept.config;
     const preview =
       after === undefined ? noPreview : await this.#preview(present, after, status, flags);
-    const report = await this.#write(kept, present, { status, name, flags, preview });
+    const { part } = input;
+    const names = part === undefined ? undefined : Object.values(wanted.parts?.[part] ?? {}).flat();
+    if (isSame && flags.wait === undefined) this.doubt(stoppedUpdates(status, names));
+    const report = await this.#write(kept, present, { status, name, flags, preview, names });
     const own = kept.settings.filter(whole.concerns);
     for (const setting of own) this.log(safeText(`unchanged: ${keptText(setting)}`));
     if (report.dryRun && report.changed) this.#next(flags, present.version, report);
@@ -159,6 +163,7 @@ export abstract class ApplyCommand extends ChangeCommand {
       readonly name: string;
       readonly flags: ApplyFlags & ChangeFlags;
       readonly preview: ApplyPreview;
+      readonly names: readonly string[] | undefined;
     },
   ): Promise<ChangeReport> {
     const { status, name, flags, preview } = work;
@@ -168,7 +173,7 @@ export abstract class ApplyCommand extends ChangeCommand {
     const dryRun = flags['dry-run'];
     const what = `${APPLIED}${name}`;
     const mustNote = isNews && isCurrent && !dryRun;
-    const options = { ...changeOptions(flags), isFile: true };
+    const options = { ...changeOptions(flags), isFile: true, names: work.names };
     const result =
       isSame && !mustNote
         ? await finish(this.client, { changed: false }, options)
@@ -220,6 +225,13 @@ function checkName(
     `${file} is for cluster '${wanted.name}', and this is '${name}'`,
     `write 'cluster: ${name}' into the file, or add --rename to rename this cluster; a file with 'part: NAME' in place of 'cluster' keeps its other resources`,
   );
+}
+
+/** The configuration is that of the file, and still does not run. */
+function stoppedUpdates(status: StatusReport, names?: readonly string[]): readonly string[] {
+  return updateProblems(status)
+    .filter(({ code, about = '' }) => code === 'update-stopped' && (names?.includes(about) ?? true))
+    .map(({ text, about }) => `${text}. To try again: holdfast resource cleanup ${about}`);
 }
 
 function ignoredRoles({ nodes }: ClusterConfig, { facts }: StatusReport): readonly string[] {

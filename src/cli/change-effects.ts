@@ -64,8 +64,9 @@ export class ChangeEffects {
 
   /** Whether nothing is pending, except further attempts to repair what was broken before. */
   get isSettled(): boolean {
-    const { settled, actions } = this.#now;
+    const { settled, actions, updates = [] } = this.#now;
     if (settled) return true;
+    if (updates.some(({ isActive }) => isActive)) return false;
     const others = new Set<string>();
     const isOther = (action: PlannedAction): boolean =>
       this.#brokenPlaces.has(placeOf(action)) ||

@@ -15,6 +15,8 @@ export interface ChangeOptions {
   readonly mustRun?: string;
   /** The change applies a whole file. */
   readonly isFile?: boolean;
+  /** The names in that file, if it is only a part of the configuration. */
+  readonly names?: readonly string[] | undefined;
   /** The end that the change sets was computed from `--for`. */
   readonly isTimed?: boolean | undefined;
 }
@@ -123,14 +125,14 @@ export async function generatedText(config: ClusterConfig): Promise<string> {
 export async function makeChange(
   client: ControlClient,
   write: () => Promise<Done>,
-  { waitMs, dryRun, mustRun, isFile }: ChangeOptions,
+  { waitMs, dryRun, mustRun, isFile, names }: ChangeOptions,
 ): Promise<ChangeResult> {
   const before = waitMs === undefined || dryRun ? undefined : await client.status();
   const { changed, index = 0, steps: plan = [], notRunning = [] } = await write();
   const result = { changed, dryRun, index, plan, notRunning };
   if (before === undefined || waitMs === undefined) return { ...result, status: undefined };
   const { waitForResult } = await import('./wait-for-result.ts');
-  const written = { before, index, changed, waitMs, mustRun, isFile };
+  const written = { before, index, changed, waitMs, mustRun, isFile, names };
   return { ...result, status: await waitForResult(client, written) };
 }
 

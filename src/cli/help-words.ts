@@ -103,6 +103,9 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'not-promoted':
     'copies of a promotable clone run, and none is promoted: a database without a primary.',
   'copies-differ': 'a clone with data has more or fewer copies than it should have.',
+  'update-running': 'the copies of a resource get a change or a restart, one after the other.',
+  'update-waits': 'a change cannot reach the next copy now, for example the last one that works.',
+  'update-stopped': 'a copy has failed after a change or a restart, so the others do not get it.',
   'agent-down': 'the agent of a node does not answer, or restarts; its resources keep running.',
   'link-down': 'a network path to a node is down; other paths work.',
   'not-connected':

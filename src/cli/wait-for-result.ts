@@ -10,6 +10,7 @@ import { ChangeEffects, type Shortfall } from './change-effects.ts';
 import { commandFeatures } from './feature-commands.ts';
 import { withCauses } from './missing-resources.ts';
 import type { RelationBranch } from './render/relation-lines.ts';
+import { checkUpdates, UpdateWatch } from './update-watch.ts';
 import { UserError } from './user-error.ts';
 import { waitForAnswers } from './wait-for-answers.ts';
 import { pendingError, poll } from './wait-until-settled.ts';
@@ -26,6 +27,8 @@ export interface Written {
   readonly mustRun?: string | undefined;
   /** The change applies a whole file, so it also waits for services that an earlier command has only just switched on. */
   readonly isFile?: boolean | undefined;
+  /** The names in that file, if it is only a part of the configuration. */
+  readonly names?: readonly string[] | undefined;
 }
 
 /** More names than these are counted only. */
@@ -43,14 +46,13 @@ export async function waitForResult(
   client: ControlClient,
   written: Written,
 ): Promise<StatusReport> {
-  const { before, index, waitMs, mustRun, isFile = false } = written;
-  const endsAt = performance.now() + waitMs;
+  const { before, waitMs, mustRun, isFile = false } = written;
   const effectsIn = (status: StatusReport) => new ChangeEffects(before, status, mustRun);
-  const settled = await poll(
-    client,
-    waitMs,
-    (now) => (now && now.raft.appliedIndex >= index && effectsIn(now).isSettled ? now : undefined),
-    (now) => lateError(now, waitMs, now && effectsIn(now).failures.at(-1)),
+  const { settled, endsAt } = await untilSettled(client, written, effectsIn);
+  checkUpdates(
+    before,
+    settled,
+    (resource) => isFile && (written.names?.includes(resource) ?? true),
   );
   const status = await afterDelays(client, settled, effectsIn, endsAt);
   const { shortfalls } = effectsIn(status);
@@ -65,6 +67,31 @@ export async function waitForResult(
   const isNamed = mustRun !== undefined && partsOf(status, mustRun).includes(first.resource);
   const head = written.changed && !isNamed ? 'the change was made, but ' : '';
   throw new UserError('unsatisfied', `${head}${text}${othersText(shortfalls)}`, hint);
+}
+
+/** The time begins again with each copy of an update, because a large clone needs any time. `endsAt`: of `performance.now`. */
+async function untilSettled(
+  client: ControlClient,
+  { index, waitMs }: Written,
+  effectsIn: (status: StatusReport) => ChangeEffects,
+): Promise<{ readonly settled: StatusReport; readonly endsAt: number }> {
+  const watch = new UpdateWatch();
+  const look = (now: StatusReport | undefined): StatusReport | 'progress' | undefined => {
+    if (now === undefined || now.raft.appliedIndex < index) return undefined;
+    if (watch.see(now)) return 'progress';
+    return effectsIn(now).isSettled ? now : undefined;
+  };
+  try {
+    for (;;) {
+      const endsAt = performance.now() + waitMs;
+      const settled = await poll(client, waitMs, look, (now) =>
+        lateError(now, waitMs, now && effectsIn(now).failures.at(-1)),
+      );
+      if (settled !== 'progress') return { settled, endsAt };
+    }
+  } finally {
+    watch.end();
+  }
 }
 
 /**

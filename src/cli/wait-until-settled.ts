@@ -1,5 +1,6 @@
 import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
+import { updateProblems } from '../api/update-problems.ts';
 import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import { nextTryText } from '../model/next-try.ts';
@@ -147,6 +148,8 @@ function pendingTexts(status: StatusReport): readonly string[] {
     if (blockedBy === undefined) return [actionText(action)];
     return blockedBy.rule === 'backs-off' ? [actionText(action) + nextTryText(blockedBy)] : [];
   });
+  const updates = updateProblems(status).filter(({ code }) => code === 'update-running');
+  texts.push(...updates.map(({ text }) => text));
   if (texts.length > 0) return texts;
   return [
     status.settled

@@ -80,6 +80,8 @@ function pastText(reason: Reason, before: readonly Happening[]): string {
       return `${reason.node} had the lowest load`;
     case 'config-changed':
       return `the configuration of ${reason.resource} was changed`;
+    case 'update':
+      return `${reason.resource} was updated on ${reason.node}`;
     case 'intended-stop':
       return `${reason.resource} was stopped and started again`;
     case 'stop-all':

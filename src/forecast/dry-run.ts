@@ -6,6 +6,7 @@ import type { ClusterConfig } from '../model/config.ts';
 import type { Outcome } from '../model/outcome.ts';
 import type { Plan, Snapshot } from '../model/plan.ts';
 import { type MemberStatus, NOT_RUNNING, type Order } from '../model/status.ts';
+import { updateOf } from '../model/updates/update-status.ts';
 import { type DownProof, downProofOf } from './down-proof.ts';
 import type { StepLog } from './steps.ts';
 
@@ -35,7 +36,7 @@ export class DryRun {
   input(): Snapshot {
     const input = this.state.schedulerInput(this.wallMs);
     assert(input !== undefined, 'forecast: an image has a configuration');
-    return input;
+    return input.status.updates === undefined ? input : { ...input, isForecast: true };
   }
 
   apply(command: Unstamped<Command>): Outcome {
@@ -47,6 +48,7 @@ export class DryRun {
   hasNews(plan: Plan): boolean {
     return (
       plan.wishesDone.length > 0 ||
+      plan.updateCommands !== undefined ||
       this.#provable().length > 0 ||
       !this.state.orders().next().done ||
       this.#orders(plan).length > 0
@@ -57,6 +59,7 @@ export class DryRun {
   doRound(plan: Plan, round: number, log: StepLog): void {
     const { state } = this;
     for (const order of [...state.orders()]) this.#finish(order, true, round, log);
+    for (const command of plan.updateCommands ?? []) this.apply(command);
     const orders = this.#orders(plan);
     if (orders.length > 0) this.apply({ kind: 'order', decision: round, orders });
     for (const order of [...state.orders()]) this.#finish(order, false, round, log);
@@ -74,7 +77,7 @@ export class DryRun {
 
   /** Equal texts: nothing has changed that the scheduler could see. */
   situation(): string {
-    const { members, instances } = this.state.facts();
+    const { members, instances, updates } = this.state.facts();
     return JSON.stringify([
       members.map(({ node, presence }) => [node, presence]),
       instances.map(({ instance, node, role, failed, blocked }) => [
@@ -85,6 +88,7 @@ export class DryRun {
         blocked !== undefined,
       ]),
       this.state.changes(),
+      updates?.map(({ turns, passed, skipped }) => [turns, passed, skipped]),
       this.state.leaving,
       this.state.wishes.map(({ id }) => id),
     ]);
@@ -122,6 +126,10 @@ export class DryRun {
     const nodes = this.state.order(id)?.untold ?? [];
     if (nodes.length > 0)
       this.apply({ kind: 'told', type: 'post', orders: [id], nodes, late: false });
+    const { unfit, assignment } = this.state.instance(instance, node) ?? {};
+    // An update goes on only when its copy is fit.
+    if (unfit && assignment !== undefined && updateOf(this.state.facts(), instance))
+      this.apply({ kind: 'fitness', node, incarnation, instance, assignment, unfit: undefined });
     log.done({ action, node, instance, underWay, proof: undefined, reason }, round);
   }
 }

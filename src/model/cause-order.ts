@@ -93,6 +93,7 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
   'new-member': 'none',
   'should-run': 'none',
   'restart-asked': 'none',
+  update: 'mode',
   'moved-by-hand': 'none',
   'config-changed': 'none',
   balance: 'none',

@@ -17,6 +17,7 @@ import type {
   OrderAnswer,
   Unfit,
 } from './status.ts';
+import type { UpdateCommand } from './updates/update-status.ts';
 
 /** The feature level from which on ends follow a step of the clock too, and the leader's clock needs the agreement of others. */
 export const AGREED_CLOCK_LEVEL = 13;
@@ -258,8 +259,12 @@ type CoreCommand =
       readonly wish:
         | { readonly kind: 'move'; readonly resource: ResourceId; readonly to: NodeId }
         | { readonly kind: 'restart'; readonly resource: ResourceId };
+      /** For a restart: all copies at the same time, whatever `update:` says. Since feature level 16. */
+      readonly isTogether?: true | undefined;
       readonly by: string;
     }
+  /** Since feature level 16. */
+  | UpdateCommand
   | { readonly kind: 'wish-done'; readonly id: number; readonly fulfilled: boolean }
   | { readonly kind: 'order'; readonly decision: number; readonly orders: readonly NewOrder[] }
   | ({ readonly kind: 'result' } & OrderAnswer)

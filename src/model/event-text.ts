@@ -16,6 +16,7 @@ import { healthEventText } from './health/health-text.ts';
 import { listText, reasonText } from './reason-text.ts';
 import { selfResetText } from './self-reset.ts';
 import { shownFailure, shownText } from './stored-texts.ts';
+import { updateEventText } from './updates/update-text.ts';
 
 /** The sentence of an event: the same in `events`, in the log and in tests. */
 export function eventText(event: ClusterEvent): string {
@@ -132,6 +133,11 @@ export function happeningText(what: Happening): string {
     case 'answered':
     case 'brake-released':
       return healthEventText(what);
+    case 'update-turn':
+    case 'update-passed':
+    case 'update-halted':
+    case 'update-ended':
+      return updateEventText(what);
     case 'mended':
       return `${what.instance} was repaired on ${what.node}: ${what.text}`;
     case 'asked':

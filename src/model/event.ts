@@ -8,6 +8,7 @@ import type { BehindCause } from './progress.ts';
 import type { Reason } from './reason.ts';
 import type { SelfReset } from './self-reset.ts';
 import type { InstanceRole, NoticeType, OrderAction } from './status.ts';
+import type { UpdateHappening } from './updates/update-status.ts';
 
 /** One line of the cluster's history. Made from the committed log, so it is the same on every node. */
 export interface ClusterEvent {
@@ -259,6 +260,7 @@ type CoreHappening =
       readonly text: string | undefined;
     }
   | HealthHappening
+  | UpdateHappening
   /** A running resource was repaired without a restart. */
   | {
       readonly kind: 'mended';

@@ -118,6 +118,7 @@ const steps: Steps = {
   'new-member': none,
   'should-run': none,
   'restart-asked': none,
+  update: none,
   'moved-by-hand': none,
   'config-changed': none,
   balance: none,

@@ -2,6 +2,7 @@ import type { ClusterConfig } from './config.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { Reason, ReasonOf } from './reason.ts';
 import type { ClusterStatus, OrderAction } from './status.ts';
+import type { InstanceRevision, UpdateCommand, UpdateProgress } from './updates/update-status.ts';
 
 /** What the scheduler decides from: equal snapshots give equal plans. */
 export interface Snapshot {
@@ -17,6 +18,10 @@ export interface Snapshot {
   readonly changed?: readonly InstanceId[];
   /** Instances that run with other parameters, all of which their agents take over without a restart. */
   readonly reloads?: readonly InstanceId[];
+  /** The instances of resources with an update. Only those in their turn are among `changed` and `reloads`. */
+  readonly revisions?: readonly InstanceRevision[] | undefined;
+  /** Updates wait for no time and no check. */
+  readonly isForecast?: boolean | undefined;
   /**
    * Set only if settings turn probes off: instances without a status that the cluster may have started on a node. They are
    * probed in spite of these settings.
@@ -60,6 +65,9 @@ export interface Plan {
   readonly bans: readonly FailureBan[];
   /** What the cluster is to remember about copies with data; absent: nothing new. */
   readonly copyNotes?: readonly CopyNote[];
+  /** Where each update stands, and the entries for its next steps; absent: there are none. */
+  readonly updates?: readonly UpdateProgress[] | undefined;
+  readonly updateCommands?: readonly UpdateCommand[] | undefined;
   /** When the plan may change without any new fact (a failure is forgotten, a ban ends); wall clock, ms. */
   readonly recheckAtMs: number | undefined;
 }

@@ -26,7 +26,11 @@ const texts: Texts = {
   'intended-role': ({ resource }) => `${resource} is set to run unpromoted`,
   'stop-all': () => 'all resources are set to stopped (stop-all)',
   removed: ({ resource }) => `${resource} is no longer in the configuration`,
-  'restart-asked': ({ resource }) => `a restart of ${resource} was requested`,
+  'restart-asked': ({ resource, secret }) =>
+    secret === undefined
+      ? `a restart of ${resource} was requested`
+      : `the secret ${secret} of ${resource} has a new value`,
+  update: ({ resource, node }) => `${resource} is being updated on ${node}`,
   'moved-by-hand': ({ resource, to }) => `a move of ${resource} to ${to} was requested`,
   'config-changed': ({ resource }) => `the configuration of ${resource} has changed`,
   balance: ({ node }) => `${node} has the lowest load`,

@@ -135,7 +135,19 @@ export type Reason =
       readonly to: NodeId;
       readonly because: Reason | undefined;
     }
-  | { readonly rule: 'restart-asked'; readonly resource: ResourceId }
+  /** With `secret`: not by a user, but by the new value of that secret. */
+  | {
+      readonly rule: 'restart-asked';
+      readonly resource: ResourceId;
+      readonly secret?: string | undefined;
+    }
+  /** The copy on the node has its turn in an update, so addresses and the promoted role keep away from it. */
+  | {
+      readonly rule: 'update';
+      readonly resource: ResourceId;
+      readonly node: NodeId;
+      readonly score: number;
+    }
   | { readonly rule: 'moved-by-hand'; readonly resource: ResourceId; readonly to: NodeId }
   | { readonly rule: 'config-changed'; readonly resource: ResourceId }
   | {

@@ -9,6 +9,7 @@ import type { AgentAction } from './operation.ts';
 import type { Outside } from './outside.ts';
 import type { Reason } from './reason.ts';
 import type { LastReset } from './self-reset.ts';
+import type { UpdateStatus } from './updates/update-status.ts';
 
 /** What happened: facts of the committed log, the same on every node. Wall-clock times are for display. */
 export interface ClusterStatus {
@@ -34,6 +35,8 @@ export interface ClusterStatus {
   readonly health?: readonly HealthStatus[] | undefined;
   /** Which nodes have the data of resources. Since feature level 15. */
   readonly data?: DataStatus | undefined;
+  /** Changes that reach the copies of a resource one after the other. Since feature level 16. */
+  readonly updates?: readonly UpdateStatus[] | undefined;
   /** The cluster's feature level: a program that knows less cannot take part. Undefined: 1. */
   readonly level?: number;
   /** Set from `cluster stop` until the cluster starts again. */

@@ -9,6 +9,7 @@ export const eventMoods: Partial<Readonly<Record<Happening['kind'], Mood>>> = {
   'contact-lost': 'bad',
   'lease-ended': 'bad',
   failed: 'bad',
+  'update-halted': 'bad',
   'alone-failed': 'bad',
   'alone-started': 'good',
   resumed: 'good',

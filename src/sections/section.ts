@@ -3,7 +3,7 @@ import type { Prng } from '../base/prng.ts';
 import type { SectionKind } from '../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig, Rule } from '../model/config.ts';
 import type { ClusterEvent, Happening } from '../model/event.ts';
-import type { NodeId } from '../model/ids.ts';
+import type { NodeId, ResourceId } from '../model/ids.ts';
 import type { Outcome } from '../model/outcome.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { PortAnswer, PortCall } from '../model/port-protocol.ts';
@@ -52,6 +52,13 @@ export interface Section<
   configured?(state: State, entry: SectionEntry): void;
   /** The feature level has risen from `from` to at least that of the section. Returns whether the state has changed. */
   raised?(state: State, from: number, entry: SectionEntry): boolean;
+  /** Why clients cannot use the copy of these primitives on a node, as far as the section knows. An update waits for that. */
+  doubt?(
+    state: State,
+    primitives: readonly ResourceId[],
+    node: NodeId,
+    entry: SectionEntry,
+  ): string | undefined;
   /** A node is no member any more. */
   removed?(state: State, node: NodeId): void;
   /** Memory and deadlines of the leader: made when a node begins to lead, dropped when it stops leading. */
@@ -85,6 +92,9 @@ export interface SectionEntry {
   members(): readonly MemberStatus[];
   /** Adds a line to the history of the cluster. */
   record(what: Happening): void;
+  /** A secret of these primitives has a new value. Their copies restart in turn, each when its node holds the value. */
+  secretChanged(secret: string, users: readonly ResourceId[]): void;
+  secretHeld(secret: string, node: NodeId): void;
 }
 
 export interface SectionBackup {

@@ -225,6 +225,13 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
     },
     'site answers on alpha, after 1.2 s without answers',
   ],
+  'update-turn': [{ kind: 'update-turn', resource: resourceId('webs'), node: alpha }, 'the update of webs begins on alpha'],
+  'update-passed': [{ kind: 'update-passed', resource: resourceId('webs'), node: alpha }, 'the update of webs is done on alpha'],
+  'update-halted': [
+    { kind: 'update-halted', resource: resourceId('webs'), text: 'web died on alpha', isBack: true },
+    'the update of webs has stopped, and goes back: web died on alpha',
+  ],
+  'update-ended': [{ kind: 'update-ended', resource: resourceId('webs') }, 'the update of webs is finished'],
   'brake-released': [
     { kind: 'brake-released', resource: resourceId('site'), node: alpha },
     'site on alpha is restarted or moved again if it stops answering',

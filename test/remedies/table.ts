@@ -7,6 +7,7 @@
 import { ofData } from './of-data.ts';
 import { ofHealth } from './of-health.ts';
 import { ofStatus } from './of-status.ts';
+import { ofUpdates } from './of-updates.ts';
 import { ofDoctor, ofWhy } from './of-why.ts';
 import type { RemedyCase } from './scene.ts';
 
@@ -16,6 +17,7 @@ export const inSimulation: readonly RemedyCase[] = [
   ...ofStatus,
   ...ofHealth,
   ...ofData,
+  ...ofUpdates,
   ...ofWhy,
   ...ofDoctor,
 ];
@@ -46,13 +48,14 @@ export const testedElsewhere: readonly {
     code: 'fence-order',
     proposes: 'on beta: systemctl stop holdfast && systemctl start holdfast',
   },
+  { file: 'test/sim/scenarios/updates.test.ts', proposes: 'holdfast config rollback 41' },
   { file: 'test/e2e/restricted-host.test.ts', code: 'host-weaker', proposes: 'HOLDFAST_RESET' },
   { file: 'test/e2e/watchdogs.test.ts', proposes: 'holdfast fence test --measure alpha' },
   { file: 'test/machines/postgresql.test.ts', proposes: 'holdfast resource reinit postgres' },
 ];
 
 /** Problems that propose no command, and end by themselves. */
-export const withoutRemedy: readonly string[] = ['lease-awaited'];
+export const withoutRemedy: readonly string[] = ['lease-awaited', 'update-running'];
 
 /** The words with which a remedy begins if it is a sentence. Any other first word is taken for a program. */
 export const openingWords: readonly string[] = [

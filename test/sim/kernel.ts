@@ -22,6 +22,8 @@ export interface RunningThing {
   isPromoted: boolean;
   /** The cluster has not started it, or has released it. */
   readonly isOutside?: true | undefined;
+  /** The parameter `version` with which it was started. */
+  version?: string | undefined;
 }
 
 export interface KernelAddress {

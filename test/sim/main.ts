@@ -69,6 +69,7 @@ function fixedOptions(options: SimOptions): string[] {
   if (options.protection !== undefined) fixed.push(`--protection ${options.protection}`);
   if (options.screensEveryMs !== 'usual') fixed.push(`--screens ${options.screensEveryMs}`);
   if (options.witness) fixed.push('--witness');
+  if (options.hasUpdates) fixed.push('--updates');
   if (options.profile !== undefined) fixed.push(`--profile ${options.profile}`);
   return fixed;
 }

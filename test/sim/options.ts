@@ -15,6 +15,7 @@ export interface SimOptions extends PlanWishes {
   readonly minutes: number | undefined;
   /** Mean time between two looks at the screens of all nodes, in ms. */
   readonly screensEveryMs: number | 'usual';
+  readonly hasUpdates: boolean;
   readonly jobs: number;
   readonly json: boolean;
   readonly trace: boolean;
@@ -29,7 +30,7 @@ export interface SimOptions extends PlanWishes {
 export const usage = `npm run sim -- [--seeds N] [--seed FIRST] [--nodes 1..50] [--profile storm|calm|loss|night]
                 [--hours H] [--minutes M] [--kinds NAME,NAME] [--protection none|lease|fencing|keep|watchdog]
                 [--sites N,N,… [--rtt MS]]
-                [--witness] [--screens MS] [--jobs J] [--json] [--trace] [--freeze] [--stop] [--bugs] [--bug NAME]
+                [--witness] [--updates] [--screens MS] [--jobs J] [--json] [--trace] [--freeze] [--stop] [--bugs] [--bug NAME]
                 coordination [--seeds N] [--seed FIRST] [--trace] [--bugs]
                 tasks [--seeds N | --dues N] [--seed FIRST] [--jobs J] [--trace]
 
@@ -41,6 +42,7 @@ Runs whole clusters in virtual time, each under one seed. A failing seed prints 
   --protection  what take-overs need: time, or fence devices; keep: a lost lease stops nothing;
              watchdog: time, and watchdogs that reset their hosts
   --witness  the last of three nodes is a witness (otherwise in every other seed)
+  --updates  storms in which users change and restart clones, also to broken versions
   --screens  mean time between two comparisons of status, why, timeline, check and metrics with what really runs
   --hours    continue until this number of virtual hours is simulated
   --minutes  continue for this time
@@ -76,6 +78,7 @@ export function readOptions(args: readonly string[]): SimOptions | string {
         bugs: { type: 'boolean' },
         bug: { type: 'string' },
         witness: { type: 'boolean' },
+        updates: { type: 'boolean' },
       },
     });
     const sites = sitesOf(values.sites, values.rtt);
@@ -85,7 +88,8 @@ export function readOptions(args: readonly string[]): SimOptions | string {
     if (nodes !== undefined && (nodes < 1 || nodes > 50)) return '--nodes must be from 1 to 50';
     const screensEveryMs = numberOf(values.screens, 'screens') ?? 'usual';
     if (screensEveryMs !== 'usual' && screensEveryMs < 10) return '--screens must be at least 10';
-    const profile = values.profile;
+    const profile = values.profile ?? (values.updates ? 'storm' : undefined);
+    if (values.updates && profile !== 'storm') return '--updates needs the profile storm';
     if (profile !== undefined && !isProfile(profile)) return `no profile ${profile}`;
     const protection = values.protection;
     if (protection !== undefined && !isProtection(protection)) {
@@ -102,6 +106,7 @@ export function readOptions(args: readonly string[]): SimOptions | string {
       profile,
       protection,
       witness: values.witness,
+      hasUpdates: values.updates ?? false,
       kinds,
       hours: numberOf(values.hours, 'hours'),
       minutes: numberOf(values.minutes, 'minutes'),

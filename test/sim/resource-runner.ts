@@ -6,6 +6,7 @@ import type { InstanceId } from '../../src/model/ids.ts';
 import type { Operation, OperationResult } from '../../src/model/operation.ts';
 import { type AgentQuality, drawOperation, type OperationScript } from './operation-script.ts';
 import { between } from './random-streams.ts';
+import { DIES_AFTER_MS, flawOf } from './updates/versions.ts';
 import { controlGroupOf, type HostListener, type World } from './world.ts';
 
 /** An address that still answers elsewhere is waited for this long when its owner was lost. */
@@ -13,6 +14,8 @@ const DUPLICATE_WAIT_MS = 2200;
 const DUPLICATE_ASK_MS = 100;
 /** How long an answer counts that was asked for in advance. */
 const PREPARED_MS = 3000;
+
+const brokenVersion = { exitCode: 1, reason: 'this version is broken' };
 
 /** On the first link. */
 const FLOATING_DEVICE = 'net0';
@@ -90,7 +93,8 @@ export class ResourceRunner {
     this.#later(operation.timeoutMs, () => {
       this.#finish(operation.id, 'timed-out', 1, 'no answer within its timeout');
     });
-    const broken = this.#quality().broken?.(operation);
+    const fails = operation.action === 'start' && flawOf(operation.parameters.version) === 'fails';
+    const broken = fails ? brokenVersion : this.#quality().broken?.(operation);
     if (broken !== undefined) {
       const { exitCode, reason } = broken;
       this.#later(script.durationMs, () => {
@@ -183,7 +187,7 @@ export class ResourceRunner {
 
   /** What the operation does to the world, and its exit code; undefined: the gate was shut. */
   #effect(operation: Operation, script: OperationScript): number | undefined {
-    const { instance, action, agent } = operation;
+    const { instance, action } = operation;
     const { outcome } = script;
     const gate = gateOf(operation);
     if (gate !== undefined && !this.#world.kernel(this.#host).isOpen(gate)) return undefined;
@@ -191,7 +195,7 @@ export class ResourceRunner {
     const error = outcome === 'fail' || outcome === 'fail-late';
     switch (action) {
       case 'start':
-        if (acts) this.#world.start(this.#host, instance, gate, controlGroupOf(agent));
+        if (acts) this.#start(operation, gate);
         return error ? 1 : 0;
       case 'stop':
       case 'kill':
@@ -214,6 +218,19 @@ export class ResourceRunner {
       default:
         return 0;
     }
+  }
+
+  #start({ instance, agent, parameters: { version } }: Operation, gate: number | undefined): void {
+    const running = () => this.#world.kernel(this.#host).things.get(instance);
+    const isNew = running() === undefined;
+    this.#world.start(this.#host, instance, gate, controlGroupOf(agent));
+    const thing = running();
+    if (thing === undefined || !isNew) return;
+    thing.version = version;
+    if (flawOf(version) !== 'dies') return;
+    this.#world.onHost(this.#host, DIES_AFTER_MS, () => {
+      if (running() === thing) this.#world.kill(this.#host, instance, true);
+    });
   }
 
   #address(operation: Operation, script: OperationScript): void {

@@ -31,10 +31,11 @@ export async function runMany(
     if (onResult(result)) isEnough = true;
   };
   const { nodes, profile, protection, witness, kinds, freeze, screensEveryMs, jobs } = options;
-  const { sites } = options;
+  const { sites, hasUpdates } = options;
   const wishes = {
     nodes,
     sites,
+    hasUpdates,
     profile,
     protection,
     witness,

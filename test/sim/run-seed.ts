@@ -49,6 +49,8 @@ import { type Protection, Simulation } from './simulation.ts';
 import { longestRoundTripMs, type Sites, withSites } from './sites.ts';
 import { ANSWER_AGE_MS } from './truth/reality.ts';
 import { type KnownCase, WrongScreens } from './truth/wrong-screens.ts';
+import { UpdateChecker } from './updates/update-checker.ts';
+import { UpdateLoad, withUpdates } from './updates/update-load.ts';
 import { Workload } from './workload.ts';
 
 /** Time within which the whole cluster must run after its first start, in ms. */
@@ -85,6 +87,8 @@ export interface RunOptions extends PlanWishes {
   readonly machines: Machines;
   /** Whether the cluster has tasks; undefined: in every third seed. */
   readonly hasTasks?: boolean;
+  /** Whether users change and restart clones during the faults; undefined: they do not. */
+  readonly hasUpdates?: boolean | undefined;
   /** Whether the wall clocks of the hosts agree; undefined: the seed draws. */
   readonly hasNtp?: boolean | undefined;
   /** Length of the profile `night`, in ms; undefined: an hour. */
@@ -145,6 +149,7 @@ class Run {
   readonly #screens: WrongScreens;
   readonly #workload: Workload;
   readonly #sections: SectionLoad;
+  readonly #updates: UpdateLoad | undefined;
   /** Undefined: the configuration has no services. */
   readonly #services: ServiceDrill | undefined;
   readonly #takeoverMs: number[] = [];
@@ -164,12 +169,13 @@ class Run {
     const resources = drawResources(
       prng,
       hasOverlap,
-      options.warmStandby ?? forkPrng(seed, 'warm').chance(0.3),
+      options.hasUpdates || (options.warmStandby ?? forkPrng(seed, 'warm').chance(0.3)),
     );
     const guarded = protect(sampleConfig(resources), protection, names);
     const plain = this.#plan.profile === 'loss' ? withoutFenceLimit(guarded, size) : guarded;
     const hasWitness = options.witness ?? forkPrng(seed, 'witness').chance(0.5);
-    const whole = hasWitness ? withWitness(plain, names) : plain;
+    const voting = hasWitness ? withWitness(plain, names) : plain;
+    const whole = options.hasUpdates ? withUpdates(voting, names, seed) : voting;
     const hasTasks = !isNight && (options.hasTasks ?? seed % 3 === 0);
     const hasServices = !isNight && (options.services ?? forkPrng(seed, 'services').chance(0.25));
     const sample: ClusterConfig = {
@@ -201,6 +207,7 @@ class Run {
       screens,
     };
     this.#truth = options.screensEveryMs === undefined ? undefined : new TruthChecker(parts);
+    const updates = options.hasUpdates ? new UpdateChecker(parts.simulation) : undefined;
     this.#simulation = new Simulation({
       seed,
       nodes: size,
@@ -208,7 +215,7 @@ class Run {
       image: createdCluster(names, firstVoters(names, protection), this.#config),
       observers: [
         ...[this.#log, this.#takeover, this.#calm, this.#tasks, new DecisionChecker()],
-        ...[this.#services, this.#truth].filter((observer) => observer !== undefined),
+        ...[this.#services, this.#truth, updates].filter((observer) => observer !== undefined),
       ],
       driftMax: this.#plan.driftMax,
       trace: options.trace,
@@ -224,6 +231,7 @@ class Run {
     const writesEveryMs = between(forkPrng(seed, 'load'), 1000, 15_000);
     this.#workload = new Workload(this.#simulation, writesEveryMs);
     this.#sections = new SectionLoad(this.#simulation);
+    this.#updates = updates && new UpdateLoad(this.#simulation);
   }
 
   result(): RunResult {
@@ -298,6 +306,7 @@ class Run {
     const { profile } = this.#plan;
     const storm = new Storm(simulation, this.#plan);
     if (profile === 'storm') this.#workload.begin();
+    this.#updates?.begin();
     this.#sections.begin();
     this.#calm.arm(profile === 'calm');
     // R8: hearts that have just started promise nothing, so no node can be declared lost yet.
@@ -343,6 +352,7 @@ class Run {
     this.#sections.end();
     storm.heal();
     for (const { ports } of this.#simulation.hosts) ports.settle();
+    if (this.#updates?.finish(() => this.#tidy()) === false) return false;
     return this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'healed');
   }
 

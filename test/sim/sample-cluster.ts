@@ -13,10 +13,12 @@ import {
   type PrimitiveConfig,
   type ResourceConfig,
   type Rule,
+  UNLIMITED,
 } from '../../src/model/config.ts';
 import { noFencing } from '../../src/model/fencing.ts';
 import { type LinkId, linkId, type NodeId, nodeId, resourceId } from '../../src/model/ids.ts';
 import { complete } from '../../src/model/settings/setting.ts';
+import { updateSettings } from '../../src/model/settings/update.ts';
 import { VOTERS_MAX } from '../../src/model/survival.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import { createdImage, type DiskImage } from './disk-image.ts';
@@ -150,6 +152,9 @@ export function cachesClone(): ResourceConfig {
   };
 }
 
+/** Only runs with updates restart copies one after the other (`updates/update-load.ts`). */
+const together: MetaConfig = { update: complete(updateSettings, { copiesMax: UNLIMITED }) };
+
 /** The resources of a run: the group, which may overlap and have a warm standby, two single ones, and sometimes a clone. */
 export function drawResources(
   prng: Prng,
@@ -157,7 +162,7 @@ export function drawResources(
   isWarm = false,
 ): readonly ResourceConfig[] {
   const resources: ResourceConfig[] = [
-    frontGroup(mayOverlap ? { overlap: 'allowed' } : {}, isWarm),
+    frontGroup({ ...(mayOverlap && { overlap: 'allowed' }), ...(isWarm && together) }, isWarm),
     primitive('db', { kind: 'process' }, { restarts: prng.integer(0, 3) }),
     primitive('backup', { kind: 'systemd', unit: 'backup' }),
   ];

@@ -14,8 +14,12 @@ export const resourceRequests = {
   restart: {
     route: 'POST /v1/resources/{resource}/restart',
     role: 'operate',
-    args: { resource: { type: 'resource' } },
-    text: ({ resource }: Values): string => `restart ${resource}`,
+    args: {
+      resource: { type: 'resource' },
+      together: { type: 'flag', optional: true, means: 'all copies at the same time' },
+    },
+    text: ({ resource, together }: Values): string =>
+      `restart ${resource}${together === true ? ', all copies together' : ''}`,
   },
   cleanup: {
     route: 'POST /v1/cleanup',

@@ -6,6 +6,7 @@ import { lackLines, lacksAbout } from '../../model/readiness/lacks.ts';
 import { chainTo } from '../../model/resource-settings.ts';
 import { primitivesOf } from '../../model/resources.ts';
 import { banId } from '../../model/rule-names.ts';
+import { UPDATE_LEVEL } from '../../model/updates/update-rules.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
 import { askResource } from '../ask-resource.ts';
 import { changeConfig, type Done } from '../change.ts';
@@ -50,17 +51,27 @@ class ResourceStop extends ResourceCommand {
 
 class ResourceRestart extends ResourceCommand {
   static override summary = 'Restart a resource on its node.';
+  static override description = 'Copies restart one after the other.';
   static override examples = ['resource restart web --wait'];
+  static override flags = { together: switchFlag('restart all copies at the same time') };
 
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(ResourceRestart);
     const { resource } = args;
     const options = changeOptions(flags);
     const wish = { kind: 'restart', resource: resourceId(resource) } as const;
+    // An older cluster does that in any case, and its agent would refuse the argument.
+    const together =
+      flags.together && ((await this.client.status()).facts.level ?? 1) >= UPDATE_LEVEL;
     const ask = () =>
       options.dryRun
-        ? previewCommand(this.client, { kind: 'wish', wish, by: '' })
-        : this.client.ask('restart', { resource });
+        ? previewCommand(this.client, {
+            kind: 'wish',
+            wish,
+            isTogether: together || undefined,
+            by: '',
+          })
+        : this.client.ask('restart', { resource, ...(together && { together }) });
     const result = await askResource(this.client, resource, ask, options);
     return this.report(result, `${resource} is restarted`);
   }

@@ -17,6 +17,7 @@ import type { Verdict } from './live/verdict.ts';
 import { lockEndMs, nodeAt, partOf } from './situation.ts';
 import { afterNeeds } from './topology.ts';
 import type { Instance, Span } from './units.ts';
+import { planUpdates } from './updates/plan-updates.ts';
 
 /** The waits between actions; there are no others. */
 type Waits = Pick<Drafts, 'before' | 'blocked'>;
@@ -35,17 +36,20 @@ export function schedule(snapshot: Snapshot): Plan {
   const considered = consider(snapshot);
   const { situation, written } = considered;
   const { notes } = considered.answer.copies;
+  const actions = sequenceActions(planActions(considered)).map((action) =>
+    action.action === 'probe' ? action : written(action),
+  );
+  const updates = snapshot.status.updates && planUpdates(considered, snapshot, actions);
   return {
     assignments: situation.instances.map((instance) => assignmentOf(considered, instance)),
-    actions: sequenceActions(planActions(considered)).map((action) =>
-      action.action === 'probe' ? action : written(action),
-    ),
+    actions,
     wishesDone: written(wishesDone(considered)),
     bans: situation.limits.flatMap(({ kind, reason }) =>
       kind === 'ban' && isFailureBan(reason) ? [reason] : [],
     ),
     ...(notes.length === 0 ? {} : { copyNotes: notes }),
-    recheckAtMs: recheckAt(considered),
+    ...updates,
+    recheckAtMs: recheckAt(considered, updates?.recheckAtMs),
   };
 }
 
@@ -73,7 +77,10 @@ function assignmentOf(
 }
 
 /** When a new plan is needed because of the time: a failure or a rule expires, or a date is reached. */
-function recheckAt({ situation, answer }: Considered): number | undefined {
+function recheckAt(
+  { situation, answer }: Considered,
+  updateMs: number | undefined,
+): number | undefined {
   const { limits, locks, options } = situation;
   const times = limits.map((limit) => limit.untilMs);
   if (options.shutdownLockMs < FOREVER_MS) {
@@ -82,7 +89,7 @@ function recheckAt({ situation, answer }: Considered): number | undefined {
   for (const { refusal } of situation.nodes) {
     if (refusal?.rule === 'node-unsteady') times.push(refusal.untilMs);
   }
-  for (const atMs of [answer.recheckAtMs, answer.copies.recheckAtMs]) {
+  for (const atMs of [answer.recheckAtMs, answer.copies.recheckAtMs, updateMs]) {
     if (atMs !== undefined) times.push(atMs);
   }
   return times.length === 0 ? undefined : Math.min(...times);

@@ -25,6 +25,7 @@ import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../.
 import type { Snapshot, Wish } from '../../model/plan.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { ClusterStatus, Failure, Interrupted, ShutdownLock } from '../../model/status.ts';
+import type { InstanceRevision } from '../../model/updates/update-status.ts';
 import { type Facts, isActive, isUnprobed, type Local, readFacts } from './facts.ts';
 import type { FailureFacts, FailureLimit } from './failure-limits.ts';
 import { limitsOf } from './failures.ts';
@@ -45,13 +46,15 @@ export interface Situation extends Units {
   /** Shutdown locks that have not ended. */
   readonly locks: readonly ShutdownLock[];
   readonly interrupted: readonly Interrupted[];
-  readonly facts: FailureFacts & Pick<ClusterStatus, 'members' | 'level' | 'health' | 'data'>;
+  readonly facts: FailureFacts &
+    Pick<ClusterStatus, 'members' | 'level' | 'health' | 'data' | 'updates' | 'halt'>;
   readonly lasting: LastingFailures;
   /** Bans and pauses that follow from failures at present. */
   readonly limits: readonly FailureLimit[];
   readonly wishes: readonly Wish[];
   readonly changed: ReadonlySet<InstanceId>;
   readonly reloads: ReadonlySet<InstanceId>;
+  readonly revisions: readonly InstanceRevision[];
   /** Instances on nodes where the configuration has no place for them. */
   readonly orphans: readonly Orphan[];
 }
@@ -90,6 +93,7 @@ export function readSituation(snapshot: Snapshot): Situation {
     wishes: snapshot.wishes,
     changed: new Set(snapshot.changed ?? []),
     reloads: new Set(snapshot.reloads ?? []),
+    revisions: snapshot.revisions ?? [],
     orphans: findOrphans(units, nodes, facts),
   };
   return { ...situation, limits: limitsOf(situation) };

@@ -10,6 +10,7 @@ import { releaseBrakes } from './health.ts';
 import { UNFINISHED_MIGRATION_LEVEL } from './migrations.ts';
 import { endLocks } from './shutdown-locks.ts';
 import type { State } from './state.ts';
+import { tryUpdateAgain } from './updates/update-causes.ts';
 
 type Asked = Extract<Command, { kind: 'cleanup' | 'refresh' }>;
 
@@ -26,8 +27,9 @@ export function cleanup(state: State, command: Asked): Outcome {
   );
   const isTrusted = forgetLosses(state, command);
   const isReleased = releaseBrakes(state, command);
+  const isRetried = tryUpdateAgain(state, command.resource);
   const isChanged = forgetFailures(state, command) || isUnlocked || isTrusted || isReleased;
-  return isChanged ? noted(state, command) : unchanged;
+  return isChanged || isRetried ? noted(state, command) : unchanged;
 }
 
 /**

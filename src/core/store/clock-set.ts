@@ -33,6 +33,7 @@ export function clockSet(
   state.failures = move(state.failures);
   state.locks = move(state.locks);
   state.health &&= move(state.health);
+  state.updates &&= move(state.updates);
   state.wishes = move(state.wishes);
   state.fencing = move(state.fencing);
   state.halt = move(state.halt);

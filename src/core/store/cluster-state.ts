@@ -22,6 +22,7 @@ import type {
   MemberStatus,
   Order,
 } from '../../model/status.ts';
+import { updateOf } from '../../model/updates/update-status.ts';
 import { type Digest, shownConfig } from '../../model/witness-view.ts';
 import { kept } from '../../sections/kept/kept.ts';
 import { tickets } from '../../sections/tickets/tickets.ts';
@@ -75,6 +76,8 @@ import { SnapshotText } from './snapshot-text.ts';
 import { emptyState, instanceKey, type State } from './state.ts';
 import { dataOf, fromImage, fromSnapshot, stateOf, toImage, toSnapshot } from './state-data.ts';
 import { hasUnprobed, lacksProbes, unconfirmedOf } from './unconfirmed.ts';
+import { instanceRevisions, isChangedNow } from './updates/instance-revisions.ts';
+import { followDoubts, restartTurnTimes, updateSteps } from './updates/update-turns.ts';
 
 /** From this feature level on, all nodes take the time of a voter set from its entry. */
 const TIMED_VOTERS_LEVEL = 11;
@@ -278,11 +281,12 @@ export class ClusterState {
     return definitionOn(this.#state, instance, node);
   }
 
-  /** Running instances whose agent or parameters differ from the present configuration. */
-  changes(): Required<Pick<Snapshot, 'changed' | 'reloads'>> {
+  /** Running instances whose agent or parameters differ from the present configuration; of an update those in their turn. */
+  changes(): Required<Pick<Snapshot, 'changed' | 'reloads'>> & Pick<Snapshot, 'revisions'> {
     const changed: InstanceId[] = [];
     const reloads: InstanceId[] = [];
     for (const { instance, node, assignment, reloadable } of this.facts().instances) {
+      if (updateOf(this.#state, instance) !== undefined) continue;
       const running = assignment === undefined ? undefined : this.definition(instance, node);
       const wanted = running && definitionOn(this.#state, instance, node);
       if (running === undefined || wanted === undefined || running === wanted) continue;
@@ -290,7 +294,12 @@ export class ClusterState {
       if (change === 'restart') changed.push(instance);
       if (change === 'reload') reloads.push(instance);
     }
-    return { changed, reloads };
+    if (this.#state.updates === undefined) return { changed, reloads };
+    const revisions = instanceRevisions(this.#state, this.facts().instances);
+    for (const { instance, isReload } of revisions.filter((it) => isChangedNow(this.#state, it))) {
+      (isReload ? reloads : changed).push(instance);
+    }
+    return { changed, reloads, revisions };
   }
 
   /** Attributes that agents keep for a node, or for the whole cluster. */
@@ -322,6 +331,7 @@ export class ClusterState {
       interrupted: state.interrupted,
       ...(state.health && { health: state.health }),
       ...(state.data && { data: state.data }),
+      ...(state.updates && { updates: state.updates.map(({ definitions: _, ...it }) => it) }),
       tickets: sortedEntries(state.sections.of(tickets)).map(([, status]) => status),
       kept: Object.fromEntries(sortedEntries(state.sections.of(kept))),
       level: state.level,
@@ -390,7 +400,11 @@ export class ClusterState {
     if (isForSection(command)) {
       if (state.sections.sectionOf(command).released?.isForScheduler === true) this.skip(index);
       else this.#moveTo(index);
-      return state.sections.apply(command, entryOf(state));
+      const { updates } = state;
+      const outcome = state.sections.apply(command, entryOf(state));
+      followDoubts(state);
+      if (state.updates !== updates) [this.#changed, this.#facts] = [index, undefined];
+      return outcome;
     }
     this.skip(index);
     const outcome = this.#applyCore(command);
@@ -409,6 +423,7 @@ export class ClusterState {
           node: command.node,
           term: command.term,
         });
+        restartTurnTimes(state);
         return applied;
       case 'clock-set':
         return clockSet(state, command);
@@ -476,6 +491,8 @@ export class ClusterState {
         return wish(state, command);
       case 'wish-done':
         return wishDone(state, command);
+      case 'update':
+        return updateSteps(state, command);
       case 'order':
         return order(state, command);
       case 'result':

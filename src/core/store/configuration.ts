@@ -21,6 +21,7 @@ import { keepRevision, noteKept } from './revisions.ts';
 import { entryOf } from './section-entry.ts';
 import type { State } from './state.ts';
 import { noteTimedEnds } from './timed-ends.ts';
+import { followConfiguration, restartInTurns, restartTogether } from './updates/update-causes.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
@@ -59,6 +60,7 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
     noteKept(state, command.kept);
     return unchanged;
   }
+  const former = { ...state };
   const before = state.config;
   state.config = config;
   state.configSource = command.source;
@@ -68,7 +70,8 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
   noteTimedEnds(state, before, command.isTimed === true);
   recallCopies(state, command.atMs);
   forgetLeftovers(state);
-  forgetOutdatedFailures(state, before);
+  followConfiguration(state, former);
+  forgetOutdatedFailures(state, former);
   forgetChangedChecks(state, before);
   pruneInterrupted(state);
   pruneData(state);
@@ -96,6 +99,20 @@ export function wish(state: State, command: Of<'wish'>): Outcome {
     return refused('not-found', `there is no resource ${asked.resource}`);
   }
   if (asked.kind === 'move') trustNode(state, asked.resource, asked.to);
+  if (command.isTogether) restartTogether(state, asked.resource);
+  const mayTakeTurns = asked.kind === 'restart' && !command.isTogether;
+  if (!mayTakeTurns || !restartInTurns(state, asked.resource)) addWish(state, asked);
+  record(state, command.atMs, {
+    kind: 'asked',
+    by: command.by,
+    what: asked.kind,
+    resource: asked.resource,
+    node: asked.kind === 'move' ? asked.to : undefined,
+  });
+  return applied;
+}
+
+function addWish(state: State, asked: Of<'wish'>['wish']): void {
   const id = state.nextWish;
   state.nextWish += 1;
   const others = state.wishes.filter(
@@ -107,14 +124,6 @@ export function wish(state: State, command: Of<'wish'>): Outcome {
       ? { kind: 'move', id, resource: asked.resource, to: asked.to }
       : { kind: 'restart', id, resource: asked.resource, afterOrder: state.nextOrder - 1 },
   ];
-  record(state, command.atMs, {
-    kind: 'asked',
-    by: command.by,
-    what: asked.kind,
-    resource: asked.resource,
-    node: asked.kind === 'move' ? asked.to : undefined,
-  });
-  return applied;
 }
 
 export function wishDone(state: State, command: Of<'wish-done'>): Outcome {

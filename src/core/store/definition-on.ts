@@ -3,16 +3,27 @@ import type { PrimitiveConfig } from '../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { parametersOn } from '../../model/resource-settings.ts';
 import { primitiveById } from '../../model/resources.ts';
+import { copyOf, revisionOf, updateOf } from '../../model/updates/update-status.ts';
 import { kept } from '../../sections/kept/kept.ts';
 import type { State } from './state.ts';
+import { asOfRevision } from './updates/stored-update.ts';
 
-/** The configured definition of an instance on a node, with the parameters that apply there. */
+/**
+ * The definition with which an instance starts on a node, with the parameters that apply there. During an update it is that
+ * of the revision of its copy, or of the given one.
+ */
 export function definitionOn(
   state: State,
   instance: InstanceId,
   node: NodeId,
+  revision?: number,
 ): PrimitiveConfig | undefined {
-  const primitive = primitiveById(state.config, primitiveOf(instance));
+  const configured = primitiveById(state.config, primitiveOf(instance));
+  const update = updateOf(state, instance);
+  const primitive =
+    configured && update
+      ? asOfRevision(configured, update, revision ?? revisionOf(update, copyOf(instance)))
+      : configured;
   if (primitive?.variants === undefined) return primitive;
   const parameters = parametersOn(primitive, node, {
     ...state.config?.nodes[node]?.attributes,

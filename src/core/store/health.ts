@@ -17,6 +17,7 @@ import { resourceContains } from '../../model/resources.ts';
 import { type Failure, works } from '../../model/status.ts';
 import { record } from './event-log.ts';
 import { instanceKey, type State } from './state.ts';
+import { noteUpdateCheck } from './updates/update-turns.ts';
 
 type Report<News = HealthNews> = HealthCommand & { readonly news: News; readonly atMs: number };
 type Down = IncidentNews & { readonly kind: 'down' };
@@ -28,6 +29,7 @@ export function health(state: State, command: Report): Outcome {
   const isCurrent = member?.presence === 'joined' && member.incarnation === incarnation;
   const check = checkIn(state.config, resource);
   if (!isCurrent || check === undefined || configVersion !== state.configVersion) return unchanged;
+  if (noteUpdateCheck(state, command)) return applied;
   const next = statusAfter(state, healthOf(state, resource) ?? firstStatus(check), command);
   if (next === undefined) return unchanged;
   const facts = { members: state.members.list };
@@ -53,6 +55,7 @@ function statusAfter(
   command: Report,
 ): HealthStatus | undefined {
   const { node, incarnation, news } = command;
+  if (news.kind === 'answers') return undefined;
   if (news.kind === 'passed') {
     const { passed } = status;
     return passed.includes(news.vantage)

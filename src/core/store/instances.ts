@@ -32,6 +32,7 @@ import { endLocks } from './shutdown-locks.ts';
 import { mayRunOnce } from './single-owner.ts';
 import { fromInstanceKey, instanceKey, type State } from './state.ts';
 import { keepUnconfirmed, skipsProbes } from './unconfirmed.ts';
+import { noteUpdateFailure } from './updates/update-turns.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
@@ -135,10 +136,12 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
       ? failureOf(answered, command)
       : (after.failed ?? after.blocked);
   if (failure !== undefined && failure !== before?.failed) {
+    recordFailure(state, failure, command);
+    if (answered.action !== 'probe' && command.status !== 'refused')
+      noteUpdateFailure(state, failure, after.assignment ?? answered.id);
     // An instance that was found running needs a repair; it is not a failure that counts.
     if (answered.action !== 'probe' || failure.check === 'probe')
       addFailure(state, failure, definition);
-    recordFailure(state, failure, command);
     voidAfter(state, answered, failure);
   } else {
     if (isBeginning(answered.action)) {
@@ -207,8 +210,9 @@ export function failure(state: State, command: Of<'failure'>): Outcome {
   const found = marked(state, what, command);
   if (command.byLease === true) noteInterrupted(state, status);
   setInstance(state, { ...status, failed: found });
-  addFailure(state, found, state.definitions.get(instanceKey(instance, node)));
   recordFailure(state, found, command);
+  if (command.byLease !== true) noteUpdateFailure(state, found, status.assignment);
+  addFailure(state, found, state.definitions.get(instanceKey(instance, node)));
   return applied;
 }
 

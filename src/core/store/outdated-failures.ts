@@ -1,6 +1,6 @@
 /** Failures belong to a definition: those of a removed or corrected resource must not delay its next start. */
 
-import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
+import type { PrimitiveConfig } from '../../model/config.ts';
 import { isLasting } from '../../model/on-fail.ts';
 import type { Failure } from '../../model/status.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
@@ -9,9 +9,8 @@ import type { State } from './state.ts';
 /** From this feature level on, failures end with their definition. */
 const OUTDATED_LEVEL = 13;
 
-/** Drops the failures that a new configuration has outdated. */
-export function forgetOutdatedFailures(state: State, before: ClusterConfig | undefined): void {
-  const former = { ...state, config: before };
+/** Drops the failures whose definition has changed since `former`, the state with the former configuration and updates. */
+export function forgetOutdatedFailures(state: State, former: State): void {
   state.failures = state.failures.filter((failure) => {
     if (state.level < OUTDATED_LEVEL) return true;
     const failed = definitionOn(former, failure.instance, failure.node);

@@ -12,6 +12,7 @@ import { InstanceTable } from './instance-table.ts';
 import { MemberTable } from './member-table.ts';
 import type { KeptRevision } from './revisions.ts';
 import { SectionStates } from './section-states.ts';
+import type { StoredUpdate } from './updates/stored-update.ts';
 
 /** The replicated state as the handlers change it. Only `ClusterState` holds one. */
 export interface State {
@@ -44,6 +45,8 @@ export interface State {
   health?: readonly HealthStatus[] | undefined;
   /** Undefined before the first resource with data on a node. */
   data?: DataStatus | undefined;
+  /** Undefined while there is none. */
+  updates?: readonly StoredUpdate[] | undefined;
   wishes: readonly Wish[];
   fencing: FencingStatus;
   halt: HaltStatus | undefined;

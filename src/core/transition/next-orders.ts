@@ -109,5 +109,6 @@ function orderFor(
 export function isSettled(plan: Plan): boolean {
   const isAtRest = ({ blockedBy }: PlannedAction): boolean =>
     blockedBy !== undefined && blockedBy.rule !== 'backs-off';
-  return plan.actions.every(isAtRest) && plan.wishesDone.length === 0;
+  const isUpdating = plan.updates?.some(({ isActive }) => isActive) === true;
+  return plan.actions.every(isAtRest) && plan.wishesDone.length === 0 && !isUpdating;
 }

@@ -107,12 +107,14 @@ export function alertKindOf(what: Happening): AlertKind | undefined {
     case 'unanswered':
     case 'answered':
     case 'brake-released':
+    case 'update-halted':
     case 'mended':
     case 'service-address':
     case 'task-failed':
     case 'task-works':
       return 'resource';
     case 'configured':
+    case 'update-ended':
     case 'asked':
     case 'ticket-granted':
     case 'ticket-revoked':

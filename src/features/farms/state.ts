@@ -6,6 +6,7 @@ import type { Section, SectionEntry } from '../../sections/section.ts';
 import { readRequest, writeRequest } from '../../sections/section-request.ts';
 import { type BackEnd, type BalancerStatus, backEndStates } from './model/farm-status.ts';
 import type { FarmConfig } from './model.ts';
+import { downEverywhere } from './state/down-everywhere.ts';
 
 /** The balancers by farm and node. */
 type Balancers = Map<string, BalancerStatus>;
@@ -65,6 +66,8 @@ export const farms: Section<Balancers, Report, BalancerStatus> = {
       if (!isPart(config?.farms, farm, node)) state.delete(key);
     }
   },
+  doubt: (state, primitives, node, entry) =>
+    downEverywhere([...state.values()], primitives, node, entry),
   removed(state, node): void {
     for (const [key, item] of state) if (item.node === node) state.delete(key);
   },

@@ -1,6 +1,7 @@
 import type { ClusterConfig } from '../../model/config.ts';
-import type { NodeId } from '../../model/ids.ts';
+import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { isName } from '../../model/ids.ts';
+import { allPrimitives } from '../../model/resources.ts';
 import { secretOfEntry, secretOfParameter } from '../../model/secret-names.ts';
 
 export const SECRETS_LEVEL = 12;
@@ -62,6 +63,15 @@ export function usesIn(data: unknown): readonly SecretUse[] {
   };
   visit(data, 'the configuration');
   return uses;
+}
+
+/** The primitives that get a secret, or its file, in their parameters. */
+export function primitivesUsing(config: ClusterConfig, name: string): readonly ResourceId[] {
+  return allPrimitives(config)
+    .filter(({ parameters, variants }) =>
+      usesIn([parameters, variants]).some((it) => it.name === name),
+    )
+    .map(({ id }) => id);
 }
 
 /** Those who use a secret, each once. */

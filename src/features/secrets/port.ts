@@ -67,9 +67,12 @@ class SecretPort implements Port {
         const message = `a value in base64 needs feature level ${SECRET_BYTES_LEVEL}`;
         return Promise.resolve(apiError('conflict', message, 'holdfast cluster upgrade --finish'));
       }
-      this.#offers.set(question.id, bytesOf(question.value, question.base64));
+      const offered = bytesOf(question.value, question.base64);
+      this.#offers.set(question.id, offered);
       setTimeout(() => this.#offers.delete(question.id), OFFER_MS).unref();
-      return said({ kind: question.kind });
+      const present = this.#applied().find(({ name }) => name === question.name);
+      const isSame = present && this.#files.value(present)?.equals(offered);
+      return said({ kind: question.kind, ...(isSame && { isSame }) });
     }
     if (question.kind !== 'secret-value') return undefined;
     // The question must not lead to any other file.

@@ -12,12 +12,13 @@ declare module '../../api/host-questions.ts' {
           readonly id: string;
           readonly value: string;
           readonly base64?: true | undefined;
+          readonly name?: string | undefined;
         }
       | { readonly kind: 'secret-value'; readonly name: string; readonly id: string };
   }
   interface HostAnswers {
     readonly secrets:
-      | { readonly kind: 'secret-offer' }
+      | { readonly kind: 'secret-offer'; readonly isSame?: true | undefined }
       | {
           readonly kind: 'secret-value';
           readonly value: string | undefined;
@@ -34,6 +35,11 @@ export const requests = {
       node: { type: 'node' },
       id: { nameOf: 'value', means: 'random, and used once' },
       value: { read: readValue as typeof readValue },
+      name: {
+        nameOf: 'secret',
+        optional: true,
+        means: 'the answer has `isSame` if it has this value',
+      },
       base64: {
         type: 'flag',
         default: false,
@@ -42,10 +48,16 @@ export const requests = {
     },
     check: ({ value, base64 }: Values): string | undefined =>
       valueFault(String(value), base64 === true),
-    request: ({ node, id, value, base64 }: Offer): AskHost => ({
+    request: ({ node, id, value, base64, name }: Offer): AskHost => ({
       kind: 'ask-host',
       node,
-      question: { kind: 'secret-offer', id, value, ...(base64 ? { base64 } : {}) },
+      question: {
+        kind: 'secret-offer',
+        id,
+        value,
+        ...(base64 ? { base64 } : {}),
+        ...(name && { name }),
+      },
     }),
     answer: 'host',
     means:
@@ -59,6 +71,7 @@ interface Offer {
   readonly id: string;
   readonly value: string;
   readonly base64: boolean;
+  readonly name?: string | undefined;
 }
 
 const sizeFault = `must be a text of 1 to ${VALUE_MAX_BYTES} bytes`;

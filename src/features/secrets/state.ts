@@ -3,7 +3,14 @@ import { applied, type Outcome, refused, unchanged } from '../../model/outcome.t
 import { listText } from '../../model/reason-text.ts';
 import type { Section, SectionEntry } from '../../sections/section.ts';
 import { readRequest, writeRequest } from '../../sections/section-request.ts';
-import { SECRETS_LEVEL, SECRETS_MAX, type Secret, secretUses, usersOf } from './model.ts';
+import {
+  primitivesUsing,
+  SECRETS_LEVEL,
+  SECRETS_MAX,
+  type Secret,
+  secretUses,
+  usersOf,
+} from './model.ts';
 
 type Secrets = Map<string, Secret>;
 type Command =
@@ -49,7 +56,10 @@ export const secrets: Section<Secrets, Command, Secret> = {
   apply(state, command, entry) {
     if (command.kind === 'set') return set(state, command, entry);
     if (command.kind === 'remove') return remove(state, command.name, entry);
-    return entry.isMember(command.node) ? held(state, command.node, command.ids) : unchanged;
+    if (!entry.isMember(command.node)) return unchanged;
+    const arrived = [...state.values()].filter(({ id }) => command.ids.includes(id));
+    for (const { name } of arrived) entry.secretHeld(name, command.node);
+    return held(state, command.node, command.ids);
   },
   save: (state) => [...state.values()],
   load(state, items): void {
@@ -63,12 +73,13 @@ export const secrets: Section<Secrets, Command, Secret> = {
 function set(
   state: Secrets,
   { name, id }: Pick<Secret, 'name' | 'id'>,
-  { atMs }: SectionEntry,
+  { atMs, config, secretChanged }: SectionEntry,
 ): Outcome {
   if (state.get(name)?.id === id) return unchanged;
   if (!state.has(name) && state.size >= SECRETS_MAX) {
     return refused('conflict', `a cluster has at most ${SECRETS_MAX} secrets`);
   }
+  if (state.has(name) && config !== undefined) secretChanged(name, primitivesUsing(config, name));
   state.set(name, { name, id, setAtMs: atMs, nodes: [] });
   return applied;
 }

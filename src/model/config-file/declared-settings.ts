@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { assert } from '../../base/assert.ts';
 import { amountHint, amountPattern } from '../amount.ts';
 import { durationPattern, durationText, parseDuration } from '../duration.ts';
 import { linkId } from '../ids.ts';
@@ -49,7 +50,7 @@ function typeOf(setting: Setting): z.ZodType {
   if ('choices' in setting) return z.array(z.enum(setting.choices)).min(1);
   if ('map' in setting) {
     const map = mapOf(setting.map);
-    return setting.short === undefined ? map : z.union([simpleTypes.word, map]);
+    return setting.short === undefined ? map : z.union([typeOf(shortOf(setting)), map]);
   }
   if ('maps' in setting) return z.array(mapOf(setting.maps));
   if ('duration' in setting) return durationType(setting.words, setting.wordsSince);
@@ -129,12 +130,20 @@ export function readSettings<T extends Settings>(
   return values as Written<T>;
 }
 
+/** The setting that a single value in place of the map stands for. */
+function shortOf({ map, short = '' }: Extract<Setting, { readonly map: unknown }>): Setting {
+  const setting = map[short];
+  assert(setting !== undefined, `settings: a map has no setting ${short}`);
+  return setting;
+}
+
 function readValue(setting: Setting, written: unknown, place: Place): unknown {
   const number = valueOfWord(setting, written);
   if (number !== undefined) return number;
   if ('duration' in setting) return readTime(place, String(written), setting.duration);
   if ('map' in setting && setting.short !== undefined && !isRecord(written)) {
-    return complete(setting.map, { [setting.short]: wordOf(written, place) });
+    const value = readValue(shortOf(setting), written, place);
+    return complete(setting.map, { [setting.short]: value } as Written<Settings>);
   }
   if ('map' in setting || 'maps' in setting) {
     const settings = 'map' in setting ? setting.map : setting.maps;
@@ -223,7 +232,7 @@ function writtenValue(setting: Setting, value: unknown, usual: unknown): unknown
       Object(value),
       Object(usual ?? usualValues(setting.map)),
     );
-    const { short } = setting;
+    const short = setting.short && (shortOf(setting).key ?? setting.short);
     return short !== undefined && String(Object.keys(body)) === short ? body[short] : body;
   }
   if ('type' in setting && setting.type === 'word') return plainWord(String(value));

@@ -71,27 +71,36 @@ export function changeSettings(
 ): string {
   return editText(text, (document) => {
     for (const { path, value } of settings) {
-      const isHealth = path[0] === 'health' && place.length === 2 && value !== undefined;
+      const hasShort = place.length === 2 && value !== undefined;
       change(
         document,
-        [...place, ...(isHealth ? healthPath(document, place, path, value) : path)],
+        [...place, ...(hasShort ? longPath(document, place, path, value) : path)],
         value,
       );
     }
   });
 }
 
+/** The maps of a resource that have a short form, each with the key that it stands for. */
+const shortKeys: ReadonlyMap<string, string> = new Map([
+  ['health', 'check'],
+  ['update', 'at-once'],
+]);
+
 /** `health: 80` is short for `health: { check: 80 }`: a new line keeps the other settings, and a new setting keeps the line. */
-function healthPath(
+function longPath(
   document: Document,
   place: readonly string[],
   path: readonly string[],
   value: unknown,
 ): readonly string[] {
-  const at = [...place, 'health'];
+  const [head = ''] = path;
+  const short = shortKeys.get(head);
+  if (short === undefined) return path;
+  const at = [...place, head];
   const old = document.getIn(at, true);
-  if (path.length === 1) return isMap(old) && !isRecord(value) ? ['health', 'check'] : path;
-  if (isScalar(old)) change(document, at, { check: old.value });
+  if (path.length === 1) return isMap(old) && !isRecord(value) ? [head, short] : path;
+  if (isScalar(old)) change(document, at, { [short]: old.value });
   return path;
 }
 

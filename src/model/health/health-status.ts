@@ -122,6 +122,8 @@ export type IncidentNews = { readonly isCopy: boolean; readonly follows: number 
 
 export type HealthNews =
   | { readonly kind: 'passed'; readonly vantage: Vantage }
+  /** The first answer of a copy in its turn of an update. Since feature level 16. */
+  | { readonly kind: 'answers'; readonly instance: InstanceId; readonly assignment: number }
   /** Replaces the node's sighting of its own server, or of another node's. */
   | {
       readonly kind: 'sighting';

@@ -1,5 +1,6 @@
 import { fileSettings } from './files.ts';
 import { healthSettings } from './health.ts';
+import { updateSettings } from './update.ts';
 
 /** Settings that primitives, groups, clones and bundles share, and that `defaults` can give all resources. */
 export const resourceSettings = {
@@ -211,6 +212,13 @@ export const resourceSettings = {
     since: 14,
     means:
       'how the cluster asks whether the service answers: a port, a path, a URL or a command ([more](health.md))',
+  },
+  update: {
+    map: updateSettings as typeof updateSettings,
+    short: 'copiesMax',
+    since: 16,
+    means:
+      'how its copies take a change or a restart: a number that restart at the same time, or `all` ([more](changes.md))',
   },
   more: { key: 'meta', type: 'texts', means: 'further settings, passed on to the agent' },
 } as const;

@@ -68,7 +68,7 @@ interface SimpleTypes {
   readonly links: readonly MemberAddress[];
 }
 
-type Word = 'unlimited' | 'forever' | 'off';
+type Word = 'unlimited' | 'forever' | 'off' | 'all';
 type Words = readonly Word[];
 
 /** Restarts that never end. */
@@ -80,6 +80,7 @@ const wordValues: Readonly<Record<Word, number>> = {
   unlimited: UNLIMITED,
   forever: FOREVER_MS,
   off: 0,
+  all: UNLIMITED,
 };
 
 /** Settings by their names in the code, in the order in which they are written. */

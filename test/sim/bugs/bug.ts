@@ -30,6 +30,8 @@ export interface Bug {
   readonly protection?: Protection;
   /** The cluster has tasks; undefined: it has none. */
   readonly hasTasks?: boolean;
+  /** Users change and restart clones. */
+  readonly hasUpdates?: boolean;
   /** The last of three nodes is a witness; undefined: in every other seed. */
   readonly witness?: boolean;
   /** Clients follow the list of services; undefined: in some seeds. */

@@ -17,6 +17,7 @@ import { repairBugs } from './repair-bugs.ts';
 import { screenBugs } from './screen-bugs.ts';
 import { serviceBugs } from './service-bugs.ts';
 import { taskBugs } from './task-bugs.ts';
+import { updateBugs } from './update-bugs.ts';
 import { voteBugs } from './vote-bugs.ts';
 
 export const allBugs: readonly Bug[] = [
@@ -34,6 +35,7 @@ export const allBugs: readonly Bug[] = [
   ...taskBugs,
   ...fitBugs,
   ...healthBugs,
+  ...updateBugs,
   ...screenBugs,
 ];
 
@@ -97,6 +99,7 @@ function runWith(bug: Bug | undefined, seed: number, like = bug): RunResult {
       damagesLogs: false,
       drawsLasting: false,
       hasTasks: like?.hasTasks ?? false,
+      hasUpdates: like?.hasUpdates,
       machines: installed?.machines ?? realMachines,
       trace: undefined,
       freeze: false,

@@ -13,9 +13,11 @@ import { type HealthConfig, healthChecks } from '../../../src/model/health/healt
 import type { FailureCause } from '../../../src/model/health/question.ts';
 import { instanceId, primitiveOf } from '../../../src/model/ids.ts';
 import type { Surroundings } from '../host.ts';
+import type { RunningThing } from '../kernel.ts';
 import { between, forkPrng } from '../random-streams.ts';
 import type { PortHost, SimulatedFeature, SimulatedPort } from '../simulated-feature.ts';
 import type { Simulation } from '../simulation.ts';
+import { flawOf } from '../updates/versions.ts';
 import type { World } from '../world.ts';
 
 /** The group `front` has a check in one of this many seeds. */
@@ -155,11 +157,11 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     this.#firstAskedMs.set(server, firstMs);
     if (now < firstMs + startMs) return 'refused';
     if (server === this.#hanging) return 'no-answer';
-    return hasErrors ? 'status' : undefined;
+    return hasErrors || flawOf(server.version) === 'mute' ? 'status' : undefined;
   }
 
   /** The same object until the server is restarted. */
-  #server(): object | undefined {
+  #server(): RunningThing | undefined {
     const { things } = this.#around.world.kernel(this.#host.index);
     return [...things.values()].find(({ instance }) => primitiveOf(instance) === 'web');
   }

@@ -87,7 +87,12 @@ function failures(cluster: Cluster): readonly string[] {
 }
 
 function restart(cluster: Cluster, name: string): void {
-  const asked = { kind: 'restart', resource: resourceId(name), by: 'test' } as const;
+  const asked = {
+    kind: 'restart',
+    resource: resourceId(name),
+    together: true,
+    by: 'test',
+  } as const;
   expect(cluster.askAndWait(cluster.leader().index, asked, 5000)?.kind).toBe('done');
 }
 

@@ -233,6 +233,7 @@ export class Decisions {
     for (const done of plan.wishesDone) {
       this.#append({ kind: 'wish-done', id: done.id, fulfilled: done.fulfilled }, context);
     }
+    for (const command of plan.updateCommands ?? []) this.#append(command, context);
     for (const note of plan.copyNotes ?? []) {
       this.#append({ kind: 'keep-attribute', ...note, by: 'the cluster' }, context);
     }

@@ -91,6 +91,7 @@ export function statusReport(
     assignments: planned?.plan.assignments ?? [],
     actions: planned?.plan.actions ?? [],
     bans: planned?.plan.bans ?? [],
+    ...(planned?.plan.updates && { updates: planned.plan.updates }),
     ...firstStartReport(context),
     ...unprobedReport(context, planned?.settled === false),
     fencing: fencingReport(context),

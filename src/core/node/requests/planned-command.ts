@@ -12,6 +12,7 @@ import { linkAddressText, sameAddress } from '../../../model/member-links.ts';
 import { resourceById } from '../../../model/resources.ts';
 import { SHARED_WITNESS_LEVEL } from '../../../model/shared-witness.ts';
 import type { MemberAddress, MemberStatus } from '../../../model/status.ts';
+import { UPDATE_LEVEL } from '../../../model/updates/update-rules.ts';
 import { placedMembers, warmGroupOf } from '../../../model/warm-standby.ts';
 import { tokens, tokenTrouble } from '../../../sections/tokens/tokens.ts';
 import { explainPlacement } from '../../scheduler/explain-placement.ts';
@@ -76,6 +77,7 @@ export function plannedCommand(
       return append({
         kind: 'wish',
         wish: { kind: 'restart', resource: request.resource },
+        ...(request.together === true && state.level >= UPDATE_LEVEL && { isTogether: true }),
         by: request.by,
       });
     case 'cleanup':

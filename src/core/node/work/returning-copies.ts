@@ -13,7 +13,13 @@ import { connectionAttributes, missingConnections } from '../../../model/connect
 import type { Happening } from '../../../model/event.ts';
 import { featureModels } from '../../../model/feature-model.ts';
 import { fitResources } from '../../../model/fitness.ts';
-import { type InstanceId, isExclusive, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import {
+  type InstanceId,
+  isExclusive,
+  type NodeId,
+  primitiveOf,
+  type ResourceId,
+} from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import { loadAttribute, loadKinds } from '../../../model/load.ts';
 import type { OperationResult } from '../../../model/operation.ts';
@@ -23,7 +29,10 @@ import { lacksAttribute, listensAttribute } from '../../../model/readiness/lacks
 import { primitiveById, resourceById } from '../../../model/resources.ts';
 import { ruleNames } from '../../../model/rule-names.ts';
 import type { Order } from '../../../model/status.ts';
+import { updateOf } from '../../../model/updates/update-status.ts';
 import { weaknessAttribute } from '../../../model/weaknesses.ts';
+import type { ClusterState } from '../../store/cluster-state.ts';
+import { changeOf } from '../../store/definition-on.ts';
 import type { NodeContext } from '../context.ts';
 
 /** From this feature level on, all nodes read `isOwn` in the answer to a probe. */
@@ -62,7 +71,11 @@ export class ReturningCopies {
   }
 
   /** Whether a probe has found a copy that may continue without a restart. */
-  continues({ action, instance }: Order, result: OperationResult, { state }: NodeContext): boolean {
+  continues(
+    { action, instance, node }: Order,
+    result: OperationResult,
+    { state }: NodeContext,
+  ): boolean {
     const { config, level } = state;
     const last = action === 'probe' ? this.#known.get(instance) : undefined;
     if (last === undefined || config === undefined || level < RETURNING_LEVEL) return false;
@@ -70,6 +83,7 @@ export class ReturningCopies {
     const primitive = primitiveById(config, primitiveOf(instance));
     const shape = cloneShapeOf(config, primitiveOf(instance));
     if (primitive === undefined || shape === undefined) return false;
+    if (hasOtherRevision(state, instance, node)) return false;
     // Without a start, a copy with `fit` would get clients before its first check.
     if (isBound(instance, shape) || shape.notify || fitResources(config).has(primitive.id)) {
       return false;
@@ -84,6 +98,13 @@ export class ReturningCopies {
     const isMissed = restartCauses(config, primitive, shape.clone);
     return !events.some(({ what }) => isMissed(what));
   }
+}
+
+/** Its node was lost during its turn in an update, so its definition is unproven. */
+function hasOtherRevision(state: ClusterState, instance: InstanceId, node: NodeId): boolean {
+  if (updateOf(state.facts(), instance) === undefined) return false;
+  const [started, next] = [state.definition(instance, node), state.present(instance, node)];
+  return started !== undefined && next !== undefined && changeOf(started, next) !== 'none';
 }
 
 /** Whether a resource agent may have set one of these: it may do that only in its start. */

@@ -22,6 +22,7 @@ import type { BanInput, ConstraintInput, PolicyInput, ResourceInput } from '../p
 import { nodeAt, partOf, readSituation, type Situation } from '../situation.ts';
 import { type Ties, tiedUnits } from '../ties.ts';
 import type { Instance, Unit } from '../units.ts';
+import { switchoverBars } from '../updates/switchovers.ts';
 import {
   behindBans,
   behindCopies,
@@ -76,11 +77,11 @@ export function askPolicy(
     const bans = [...input.bans, ...copies.bans];
     return { names, decision: decide(withLeadsFirst(seen, { ...input, bans })) };
   };
-  const unpromotable = unpromotableCopies(
-    snapshot,
-    (excluded) =>
-      askOnce(snapshot, situation, { moves: [], held: new Set(), unpromotable: excluded }).decision,
-  );
+  const askWithout = (excluded: Wanted['unpromotable']): Decision =>
+    askOnce(snapshot, situation, { moves: [], held: new Set(), unpromotable: excluded }).decision;
+  const unfit = unpromotableCopies(snapshot, askWithout);
+  const switched = switchoverBars(situation, (bars) => askWithout([...unfit, ...bars]));
+  const unpromotable = [...unfit, ...switched];
   const moves = judgeMoves(snapshot, situation, (other, granted) => {
     const seen = other === snapshot ? situation : readSituation(other);
     return askOnce(other, seen, { moves: granted, held: new Set(), unpromotable }).decision;

@@ -5,6 +5,7 @@ import { desiredCopies } from '../desired-copies.ts';
 import { readLinks } from '../links.ts';
 import { readSituation, type Situation } from '../situation.ts';
 import { readTies, type Ties } from '../ties.ts';
+import { switchoverWishes } from '../updates/switchovers.ts';
 import { asWritten, splitWarmGroups } from '../warm-split.ts';
 import { type Answer, askPolicy } from './ask-policy.ts';
 import { indexSteps, type JudgeInput, reachVerdicts } from './judge.ts';
@@ -50,7 +51,11 @@ function considerOnce(given: Snapshot, avoided: ReadonlySet<NodeId>): Considered
   const situation = readSituation(snapshot);
   const ties = readTies(situation);
   const links = readLinks(situation);
-  const bans = [...copies.bans, ...otherNodeWishes(situation, avoided)];
+  const bans = [
+    ...copies.bans,
+    ...otherNodeWishes(situation, avoided),
+    ...switchoverWishes(situation, ties),
+  ];
   const answer = askPolicy(snapshot, situation, ties, { ...copies, bans });
   const steps = indexSteps(situation, answer);
   const input = { situation, links, answer, steps };

@@ -122,7 +122,9 @@ function ownRestart(
   const asked = restartWish(situation, part, local);
   if (asked !== undefined) return asked;
   if (!situation.changed.has(instance.id)) return undefined;
-  return { rule: 'config-changed', resource: part.primitive.id };
+  const { id } = nodeAt(situation, node);
+  const due = situation.revisions.find((it) => it.instance === instance.id && it.node === id)?.due;
+  return due ?? { rule: 'config-changed', resource: part.primitive.id };
 }
 
 /** Instances in the order of their dependencies: those that others need come first. */

@@ -55,6 +55,7 @@ export class WhyPlaced {
       'unanswered',
       'not-ready',
       'warm-standby',
+      'update',
     ].includes(reason.rule);
     const from = nodeAt(this.#situation, former).id;
     const to = nodeAt(this.#situation, node).id;

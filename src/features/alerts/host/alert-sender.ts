@@ -36,6 +36,7 @@ const urgent: readonly Happening['kind'][] = [
   'node-lost',
   'fence-failed',
   'unanswered',
+  'update-halted',
   'failed',
   'forced',
   'node-down',

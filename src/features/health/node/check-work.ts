@@ -12,6 +12,7 @@ import {
   type Sighting,
   type SightingNews,
 } from '../../../model/health/health-status.ts';
+import { awaitsAnswer } from '../../../model/updates/update-status.ts';
 import { type HealthAnswer, healthProtocol } from '../model/protocol.ts';
 import { CheckSeries, type Seen } from './check-series.ts';
 import { Judge, roundMs } from './judge.ts';
@@ -127,6 +128,12 @@ export class CheckWork {
       }
       const sighting = side === 'trial' ? undefined : this.#sightingNews(side, context);
       if (sighting !== undefined) wanted.set(`sighting ${side}`, sighting);
+    }
+    const own = this.#watches.get('own')?.target.server;
+    if (own !== undefined && own.assignment === this.#answeredUnder) {
+      const { instance, assignment } = own;
+      if (awaitsAnswer(state.facts(), instance, assignment))
+        wanted.set('answers', { news: { kind: 'answers', instance, assignment }, agoMs: 0 });
     }
     const ruling = this.#rule(state, context);
     return ruling === undefined ? wanted : wanted.set('incident', ruling);

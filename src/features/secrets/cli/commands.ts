@@ -8,6 +8,7 @@ import { secretUses, usersOf } from '../model.ts';
 import { readSecrets } from './secret-views.ts';
 import {
   cutLines,
+  hasValue,
   lacking,
   offeredValue,
   secretsLevel,
@@ -56,19 +57,28 @@ class SecretList extends ClusterCommand {
 class SecretSet extends ClusterCommand {
   static override summary = 'Store a password or key on all nodes, also on those that join later.';
   static override description =
-    'It asks for the value, or reads the standard input. Running resources get a new value with their next operation.';
+    'It asks for the value, or reads the standard input. Copies that use it restart one after the other; other resources get a new value with their next operation.';
   static override examples = ['secret set ipmi-alpha'];
   static override args: ArgInput<{ secret: string }> = nameArgs;
 
-  async run(): Promise<{ readonly changed: true; readonly missingOn: readonly NodeId[] }> {
+  async run(): Promise<{ readonly changed: boolean; readonly missingOn: readonly NodeId[] }> {
     const name = checkedName((await this.parse(SecretSet)).args.secret);
     const status = await this.client.status();
     const level = secretsLevel(status);
     const { readValue } = await import('./read-value.ts');
     const bytes = await readValue(name);
     const value = offeredValue(name, bytes, level);
+    const secret = (await readSecrets(this.client)).find((item) => item.name === name);
+    if (secret?.nodes.includes(status.self) && (await hasValue(this.client, status, name, value))) {
+      this.log(`unchanged: the secret ${name} has this value`);
+      return { changed: false, missingOn: lacking(status, secret).map(({ node }) => node) };
+    }
     const missingOn = await storeSecret(this.client, status.self, name, value);
     this.log(storedText(name, missingOn));
+    for (const { resource, restarts } of (await this.client.status()).facts.updates ?? []) {
+      if (restarts.some((restart) => restart.kind === 'secret' && restart.secret === name))
+        this.log(`${resource} restarts with it, one copy after the other: holdfast wait`);
+    }
     for (const line of cutLines(name, bytes, value)) this.log(this.paint('warn', `! ${line}`));
     return { changed: true, missingOn };
   }

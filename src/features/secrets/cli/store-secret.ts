@@ -6,6 +6,7 @@ import type { ControlClient } from '../../../client/control-client.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { passwordOf } from '../../../model/password-of.ts';
 import { listText } from '../../../model/reason-text.ts';
+import { UPDATE_LEVEL } from '../../../model/updates/update-rules.ts';
 import { SECRET_BYTES_LEVEL, SECRETS_LEVEL, type Secret, VALUE_MAX_BYTES } from '../model.ts';
 import { readSecrets } from './secret-views.ts';
 
@@ -41,6 +42,18 @@ export function offeredValue(name: string, bytes: Buffer, level: number): Offere
   if (password !== undefined) return { value: password };
   const message = `the value of ${name} is not text in UTF-8, which needs feature level ${SECRET_BYTES_LEVEL}`;
   throw new UserError('bad-request', message, upgradeHint);
+}
+
+/** Whether the secret has this value already. To set it again would restart the copies that use it. */
+export async function hasValue(
+  client: ControlClient,
+  { self: node, facts: { level = 1 } }: StatusReport,
+  name: string,
+  value: OfferedValue,
+): Promise<boolean> {
+  if (level < UPDATE_LEVEL) return false;
+  const { answer } = await client.ask('secret-offer', { node, id: randomUUID(), name, ...value });
+  return answer.kind === 'secret-offer' && answer.isSame === true;
 }
 
 /** Waits until the working nodes have the value. Returns the nodes that are away. */

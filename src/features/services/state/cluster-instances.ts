@@ -15,6 +15,7 @@ import type {
   Order,
   Unfit,
 } from '../../../model/status.ts';
+import { isOutOfService } from '../../../model/updates/update-status.ts';
 import type { ServiceInstance, ServiceStatus } from '../model/catalog.ts';
 import type { ServedParts } from './served-parts.ts';
 import type { Finding } from './services-state.ts';
@@ -41,9 +42,13 @@ export class FactsByResource {
   readonly leftOut: ReadonlyMap<string, Unfit>;
   /** What the check has found of copies that do not answer, by `copyKey`. */
   readonly unanswering: ReadonlyMap<string, string>;
+  readonly updates: ClusterStatus['updates'];
 
-  constructor(facts: Pick<ClusterStatus, 'instances' | 'orders' | 'members' | 'health'>) {
+  constructor(
+    facts: Pick<ClusterStatus, 'instances' | 'orders' | 'members' | 'health' | 'updates'>,
+  ) {
     const { instances, orders } = facts;
+    this.updates = facts.updates;
     this.leftOut = leftOutCopies(facts);
     this.unanswering = new Map(unansweringCopies(facts).map((copy) => [copyKey(copy), copy.text]));
     for (const status of instances) add(this.#statuses, status);
@@ -106,13 +111,23 @@ export function clusterInstances(
   members: ReadonlyMap<NodeId, MemberStatus>,
 ): readonly ServiceInstance[] {
   const { service } = served;
-  return facts.copiesOf(served).flatMap((copy): readonly ServiceInstance[] => {
-    const { node, number, parts } = copy;
-    const isPromoted = parts.some(({ status }) => status?.role === 'promoted');
+  const found = facts.copiesOf(served).flatMap((copy) => {
+    const isPromoted = copy.parts.some(({ status }) => status?.role === 'promoted');
     if (!isMeant(served, copy, isPromoted)) return [];
-    const member = members.get(node);
     const isToBePromoted = served.role === 'promoted' && !isPromoted;
-    const { status, output } = findingOf(copy, member, isToBePromoted, facts);
+    const finding = findingOf(copy, members.get(copy.node), isToBePromoted, facts);
+    const isUsable = finding.status !== 'critical';
+    const isUpdated = copy.parts.some(({ instance }) => isOutOfService(facts, instance));
+    return [{ copy, isPromoted, finding, isUsable, isUpdated }];
+  });
+  // An update takes a copy off the list only while clients have another one.
+  const hasOther = found.some(({ isUsable, isUpdated }) => isUsable && !isUpdated);
+  return found.flatMap((item): readonly ServiceInstance[] => {
+    const { isPromoted, isUsable, isUpdated } = item;
+    const { node, number, parts } = item.copy;
+    const member = members.get(node);
+    const { status, output } =
+      isUsable && isUpdated && hasOther ? critical('it is being updated') : item.finding;
     const role = isPromoted ? 'promoted' : 'unpromoted';
     const check = { id: 'holdfast', name: 'state in the cluster', status, output };
     return [

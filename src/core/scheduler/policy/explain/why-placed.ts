@@ -146,6 +146,7 @@ function strengthOf(reason: Reason): number {
     case 'unanswered':
     case 'not-ready':
     case 'return-after':
+    case 'update':
       return reason.score;
     case 'warm-standby':
       return reason.score ?? 0;

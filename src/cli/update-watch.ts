@@ -1,0 +1,68 @@
+import type { StatusReport } from '../api/requests.ts';
+import { needsHelp, type ShownUpdate, updateProblem, updatesIn } from '../api/update-problems.ts';
+import { progressText } from '../model/updates/update-text.ts';
+import { safeText } from '../screen/safe-text.ts';
+import { UserError } from './user-error.ts';
+
+/** Follows the updates of a change with `--wait`. On a terminal their progress is one line that changes. */
+export class UpdateWatch {
+  readonly #output: NodeJS.WriteStream;
+  #line = '';
+  #mark = '';
+
+  constructor(output: NodeJS.WriteStream = process.stderr) {
+    this.#output = output;
+  }
+
+  /** Shows the progress. Returns whether a copy was finished or an update has stopped since the last call. */
+  see(status: StatusReport): boolean {
+    const active = updatesIn(status).filter(({ progress }) => progress.isActive);
+    this.#show(
+      active.map((it) => `${it.update.resource}: ${progressText(it.update, it.progress)}`),
+    );
+    const before = this.#mark;
+    this.#mark = active
+      .map(({ update: { passed, skipped, halt } }) => `${passed.length} ${skipped.length} ${!halt}`)
+      .join();
+    return before !== '' && before !== this.#mark;
+  }
+
+  end(): void {
+    this.#show([]);
+  }
+
+  #show(parts: readonly string[]): void {
+    const line = safeText(parts.join(' | '));
+    if (line === this.#line) return;
+    this.#line = line;
+    const { isTTY, columns } = this.#output;
+    if (isTTY) this.#output.write(`\r\u{1b}[2K${line.slice(0, Math.max(10, columns - 1))}`);
+    else if (line !== '') this.#output.write(`${line}\n`);
+  }
+}
+
+/**
+ * Throws if an update that a change concerns has stopped, or cannot go on. `isNamed`: the change asks for the configured
+ * definition of the resource, also if it has not changed it.
+ */
+export function checkUpdates(
+  before: StatusReport,
+  now: StatusReport,
+  isNamed: (resource: string) => boolean,
+): void {
+  const [failed] = updatesIn(now).filter(({ update, progress }) => {
+    const { resource, halt, sinceMs } = update;
+    const old = before.facts.updates?.find((it) => it.resource === resource);
+    const isOurs = old?.sinceMs !== sinceMs;
+    if (halt === undefined) return needsHelp(progress) && (isOurs || isNamed(resource));
+    const isNews = old?.halt?.atMs !== halt.atMs || (isOurs && halt.isPaused);
+    return isNews || (update.isNew && isNamed(resource));
+  });
+  if (failed !== undefined) throw errorOf(failed);
+}
+
+function errorOf(shown: ShownUpdate): UserError {
+  const { text, next, remedies } = updateProblem(shown);
+  const hint = remedies?.map((remedy) => `${remedy.text}: ${remedy.command}`).join('\n') ?? next;
+  return new UserError('unsatisfied', text, hint);
+}

@@ -1,0 +1,116 @@
+import { copyKey } from '../../../model/fitness.ts';
+import { unansweringCopies } from '../../../model/health/health-status.ts';
+import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
+import type { PlannedAction } from '../../../model/plan.ts';
+import type { Reason } from '../../../model/reason.ts';
+import { type InstanceStatus, works } from '../../../model/status.ts';
+import {
+  type InstanceRevision,
+  revisionOf,
+  type UpdateStatus,
+} from '../../../model/updates/update-status.ts';
+import type { Considered } from '../live/consider.ts';
+import type { NodeView } from '../nodes.ts';
+import { currentPlaces, placesOf } from '../places.ts';
+import type { Unit } from '../units.ts';
+import { addressUnits, movesInstantly } from './switchovers.ts';
+
+/** One copy of a resource with an update: all members of its group, on a node that is a member. */
+export interface UpdateCopy {
+  readonly number: number;
+  readonly node: NodeView;
+  readonly revision: number;
+  /** Its instances that need a turn. */
+  readonly due: readonly InstanceRevision[];
+  /** Its instances that are not stopped. */
+  readonly active: readonly InstanceStatus[];
+  readonly actions: readonly PlannedAction[];
+  /** All that should run does, and no action is planned for it. */
+  readonly runs: boolean;
+  /** It runs, answers and is fit. */
+  readonly serves: boolean;
+  /** It does not serve, and has failures or runs in vain. */
+  readonly isBroken: boolean;
+  /** Why the cluster cannot restart it now. */
+  readonly hold: Reason | undefined;
+  readonly isPromoted: boolean;
+  /** `movable`: it has only addresses that can leave it without an interruption. */
+  readonly addresses: 'none' | 'movable' | 'fixed';
+}
+
+/** The copies that run, should run, or have failed. `actions`: those of the plan, by instance. */
+export function updateCopies(
+  { situation, verdicts, ties }: Considered,
+  update: UpdateStatus,
+  unit: Unit,
+  actions: ReadonlyMap<InstanceId, readonly PlannedAction[]>,
+): readonly UpdateCopy[] {
+  const { facts } = situation;
+  const isOwn = (item: { readonly instance: InstanceId }): boolean =>
+    update.primitives.includes(primitiveOf(item.instance));
+  const statuses = new Map(facts.instances.filter(isOwn).map((it) => [copyKey(it), it]));
+  const revisions = new Map(situation.revisions.map((it) => [copyKey(it), it]));
+  const failed = new Set(facts.failures.filter(isOwn).map(copyKey));
+  const silent = new Set(unansweringCopies(facts).map(copyKey));
+  const followers = addressUnits(situation, ties, unit);
+  return unit.copies.flatMap((copy, at): readonly UpdateCopy[] => {
+    const instances = unit.parts.flatMap((part) => part.instances[at] ?? []);
+    const own = instances.flatMap(({ index }) => verdicts[index] ?? []);
+    const planned = own.find(({ node }) => node !== undefined)?.node;
+    const index = copy?.home ?? instances.flatMap(placesOf)[0] ?? planned;
+    const node = situation.nodes[index ?? instances.flatMap(currentPlaces)[0] ?? -1];
+    if (node === undefined) return [];
+    const keys = instances.map(({ id }) => copyKey({ instance: id, node: node.id }));
+    const wanted = keys.filter((_, part) => own[part]?.node !== undefined);
+    const active = keys.flatMap((key) => statuses.get(key) ?? []).filter(isActive);
+    const pending = instances
+      .flatMap(({ id }) => actions.get(id) ?? [])
+      .filter(({ action, node: on }) => action !== 'probe' || on === node.id);
+    const hasFailed = keys.some((key) => failed.has(key));
+    if (wanted.length + active.length + pending.length === 0 && !hasFailed) return [];
+    const runs =
+      pending.length === 0 &&
+      wanted.length > 0 &&
+      wanted.every((key) => active.some((it) => copyKey(it) === key && works(it)));
+    const serves = runs && active.every((it) => !silent.has(copyKey(it)) && !it.unfit);
+    const number = copy?.number ?? 0;
+    const known = keys.flatMap((key) => revisions.get(key) ?? []);
+    const next = revisionOf(update, number);
+    const held = followers.filter(({ parts }) =>
+      parts.some((part) => part.instances.flatMap(placesOf).includes(node.index)),
+    );
+    return [
+      {
+        number,
+        node,
+        revision: known.find(({ revision }) => revision !== next)?.revision ?? next,
+        due: known.filter(({ due }) => due !== undefined),
+        active,
+        actions: pending,
+        runs,
+        serves,
+        isBroken: !serves && (runs || hasFailed || !active.every(works)),
+        hold: own.flatMap(({ frozen }) => frozen ?? [])[0] ?? node.handsOff ?? node.behind,
+        isPromoted: active.some(({ role }) => role === 'promoted'),
+        addresses: held.length === 0 ? 'none' : held.every(movesInstantly) ? 'movable' : 'fixed',
+      },
+    ];
+  });
+}
+
+function isActive({ role }: InstanceStatus): boolean {
+  return role !== 'stopped';
+}
+
+/** Whether an action of the copy is in progress, or can be ordered. */
+export function isBusy({ actions }: Pick<UpdateCopy, 'actions'>): boolean {
+  return actions.some(({ blockedBy }) => blockedBy === undefined);
+}
+
+export function isHolder({ isPromoted, addresses }: UpdateCopy): boolean {
+  return isPromoted || addresses !== 'none';
+}
+
+export function isReload({ due }: UpdateCopy): boolean {
+  return due.every((it) => it.isReload === true);
+}

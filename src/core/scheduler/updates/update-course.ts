@@ -1,0 +1,344 @@
+/**
+ * The rules of one update. It has no memory: each step follows from the facts.
+ *
+ *  - Only a copy in its turn gets another definition, and at most `at-once` copies have a turn.
+ *  - Copies that do not work come first, those with an address or the promoted role last and alone.
+ *  - A copy that works is not taken while another one starts or stops, nor if faults have made it the last one.
+ */
+
+import { spanText } from '../../../model/duration.ts';
+import { unfitText } from '../../../model/fitness.ts';
+import type { HealthCheck } from '../../../model/health/health-checks.ts';
+import { currentSightings, isFailing } from '../../../model/health/health-status.ts';
+import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { healthSettings } from '../../../model/settings/health.ts';
+import { usualValues } from '../../../model/settings/setting.ts';
+import type { InstanceStatus } from '../../../model/status.ts';
+import type { UpdateRule } from '../../../model/updates/update-rules.ts';
+import {
+  awaitsAnswer,
+  goalOf,
+  revisionOf,
+  type Turn,
+  turnOf,
+  type UpdateStatus,
+  type UpdateStep,
+  type UpdateWait,
+} from '../../../model/updates/update-status.ts';
+import { harmText } from '../../../model/updates/update-text.ts';
+import type { Situation } from '../situation.ts';
+import { isBusy, isHolder, isReload, type UpdateCopy } from './update-copies.ts';
+
+/** Time for another copy to become promotable. After it the promoted copy restarts in place. */
+const SWITCHOVER_MS = 30_000;
+/** Time for the first answer of a copy that can go back, unless its `start-period` is written. */
+const ANSWER_MS = 20_000;
+/** Time for a copy to become fit: a replica has to catch up. */
+const FIT_MS = 300_000;
+/** A secret that has not arrived within this time needs help. */
+const SECRET_MS = 30_000;
+/** A forecast shows the order of this number of copies, and takes the rest together. */
+const FORECAST_TURNS = 12;
+
+export interface CourseInput {
+  readonly situation: Situation;
+  readonly update: UpdateStatus;
+  readonly rule: UpdateRule;
+  readonly copies: readonly UpdateCopy[];
+  readonly checks: readonly HealthCheck[];
+  /** All times have passed, and all checks pass. */
+  readonly isForecast: boolean;
+  /** Resources that are tied to it, or ordered with it, have actions or a turn. */
+  readonly isAroundBusy: boolean;
+  readonly isAroundInTurn: boolean;
+}
+
+export interface Course {
+  readonly steps: readonly UpdateStep[];
+  readonly wait: UpdateWait | undefined;
+  readonly isActive: boolean;
+  /** When a time of the update ends; wall clock, ms. */
+  readonly times: readonly number[];
+}
+
+type PlainStep = Exclude<UpdateStep['kind'], 'begin' | 'fail' | 'end'>;
+
+export class UpdateCourse {
+  readonly #input: CourseInput;
+  readonly #update: UpdateStatus;
+  readonly #steps: UpdateStep[] = [];
+  readonly #times: number[] = [];
+  #wait: UpdateWait | undefined;
+
+  constructor(input: CourseInput) {
+    this.#input = input;
+    this.#update = input.update;
+  }
+
+  decide(): Course {
+    const { turns, halt } = this.#update;
+    const isStopped = this.#input.situation.facts.halt !== undefined;
+    if (!isStopped) {
+      for (const turn of turns) this.#follow(turn);
+      if (this.#steps.length === 0 && halt?.isPaused !== true) this.#giveTurns();
+    }
+    const wait = this.#wait;
+    const isWaiting = wait === undefined ? turns.length > 0 && !isStopped : wait.kind === 'busy';
+    const isActive = isWaiting || this.#steps.length + this.#times.length > 0;
+    return { steps: this.#steps, wait, isActive, times: this.#times };
+  }
+
+  #follow(turn: Turn): void {
+    const copy = this.#input.copies.find(({ number }) => number === turn.copy);
+    const hasBegun = turn.phase === 'starting' || turn.phase === 'settling';
+    if (copy === undefined) return this.#abandon('drop', turn);
+    const blocked = copy.active.find((status) => status.blocked)?.blocked;
+    if (blocked !== undefined && hasBegun) return this.#fail(turn, harmText(blocked));
+    if (copy.hold !== undefined) {
+      // The failures of a node that is behind arrive late, so its copy proves nothing until it has caught up.
+      if (hasBegun && copy.hold.rule === 'node-behind')
+        this.#wait = { kind: 'held', reason: copy.hold };
+      else this.#abandon('drop', turn);
+      return;
+    }
+    if (!hasBegun) return this.#leave(turn, copy);
+    const hasOtherAim = revisionOf(this.#update, turn.copy) !== goalOf(this.#update, turn.copy);
+    if (turn.phase === 'starting') {
+      return hasOtherAim ? this.#step('start', turn) : this.#awaitHealth(turn, copy);
+    }
+    if (copy.due.length > 0) this.#step('drain', turn);
+    else if (hasOtherAim || !this.#isUp(copy)) this.#step('start', turn);
+    else this.#settle(turn);
+  }
+
+  #settle(turn: Turn): void {
+    const { rule, isForecast } = this.#input;
+    const { resource, settleMs, timeoutMs = ANSWER_MS } = rule;
+    const { sinceMs, doubt, node } = turn;
+    if (doubt === undefined || isForecast) {
+      if (this.#isOver(sinceMs + settleMs)) this.#step('pass', turn);
+    } else if (this.#isOver(sinceMs + timeoutMs))
+      this.#fail(
+        turn,
+        `${resource} gets no clients on ${node} ${spanText(timeoutMs)} after its start: ${doubt}`,
+      );
+  }
+
+  /** Ends a turn without a result. Without the way back, a second copy must not get a definition that the first has not proven. */
+  #abandon(kind: 'drop' | 'skip', turn: Turn): void {
+    const { situation, rule } = this.#input;
+    const { isNew, passed, halt, revision } = this.#update;
+    const isUnproven = isNew && passed.length === 0 && halt === undefined && !rule.goesBack;
+    const isMember = situation.nodeIndex.has(turn.node);
+    if (isUnproven && isMember && revisionOf(this.#update, turn.copy) === revision)
+      this.#wait = { kind: 'first-copy', node: turn.node };
+    else this.#step(kind, turn);
+  }
+
+  /** The phases before the restart. */
+  #leave(turn: Turn, copy: UpdateCopy): void {
+    const { copies, rule, isAroundBusy } = this.#input;
+    if (copy.due.length === 0 && turn.from === revisionOf(this.#update, turn.copy))
+      return this.#step('drop', turn);
+    if (turn.phase === 'switching') {
+      if (isAroundBusy || copies.some((it) => this.#isInMotion(it) || (it === copy && isBusy(it))))
+        return;
+      if (!copy.isPromoted || this.#isOver(turn.sinceMs + SWITCHOVER_MS)) this.#step('drain', turn);
+      return;
+    }
+    const isUsed = copy.serves && turn.from === revisionOf(this.#update, turn.copy);
+    if (isUsed && this.#hindrance(copy) !== undefined) return this.#step('drop', turn);
+    const drains = copy.serves && !isReload(copy) && !isHolder(copy) && this.#spares(copy) > 0;
+    if (copy.due.some(({ lacks }) => lacks)) this.#step('drop', turn);
+    else if (!drains || this.#isOver(turn.sinceMs + rule.drainMs)) this.#step('start', turn);
+  }
+
+  #awaitHealth(turn: Turn, copy: UpdateCopy): void {
+    if (isBusy(copy)) return;
+    const [reason] = copy.actions.flatMap(({ blockedBy }) => blockedBy ?? []);
+    if (reason !== undefined) {
+      this.#wait = reason.rule === 'backs-off' ? { kind: 'busy' } : { kind: 'held', reason };
+      return;
+    }
+    if (!copy.runs || copy.due.length > 0) return this.#abandon('skip', turn);
+    const lacks = this.#input.isForecast ? [] : copy.active.flatMap((it) => this.#lack(turn, it));
+    if (lacks.length === 0) return this.#step('settle', turn);
+    const sinceMs = Math.max(turn.sinceMs, ...copy.active.map((status) => status.sinceMs));
+    const late = lacks.find(({ withinMs }) => this.#isOver(sinceMs + withinMs));
+    if (late !== undefined) this.#fail(turn, late.text);
+  }
+
+  /** What a running instance has not shown yet, with its time for that. */
+  #lack(turn: Turn, status: InstanceStatus): readonly { withinMs: number; text: string }[] {
+    const { situation, rule } = this.#input;
+    const { instance, node, assignment = 0, unfit } = status;
+    const server = primitiveOf(instance);
+    const after = (ms: number): string => `on ${node} ${spanText(ms)} after its start`;
+    const check = this.#input.checks.find((it) => it.server === server);
+    if (check !== undefined && awaitsAnswer(situation.facts, instance, assignment)) {
+      const { isNew, halt } = this.#update;
+      const isUsual = check.startPeriodMs === usualValues(healthSettings).startPeriodMs;
+      const isShort = isUsual && isNew && rule.goesBack && halt === undefined;
+      const withinMs =
+        rule.timeoutMs ?? (isShort ? ANSWER_MS : Math.max(ANSWER_MS, check.startPeriodMs));
+      const health = situation.facts.health?.find((it) => it.server === server);
+      const own = currentSightings(health, situation.facts).find(
+        (it) => it.by === node && it.node === node && isFailing(it),
+      );
+      const text = `${server} does not answer ${after(withinMs)}${own ? `: ${own.text}` : ''}`;
+      return [{ withinMs, text }];
+    }
+    if (unfit === undefined) return [];
+    const withinMs = rule.timeoutMs ?? (turn.wasWorking ? FIT_MS : ANSWER_MS);
+    return [{ withinMs, text: `${server} is not fit ${after(withinMs)}: ${unfitText(unfit)}` }];
+  }
+
+  #giveTurns(): void {
+    const { copies, rule, isForecast, isAroundInTurn } = this.#input;
+    const { turns, passed, skipped } = this.#update;
+    const due = copies.filter(
+      (copy) =>
+        copy.due.length > 0 &&
+        turnOf(this.#update, copy.number) === undefined &&
+        (copy.serves || !skipped.includes(copy.number)),
+    );
+    if (due.length === 0) return this.#end();
+    const copiesMax =
+      isForecast && passed.length >= FORECAST_TURNS ? copies.length : rule.copiesMax;
+    const taken = new Set(turns.map(({ copy }) => copy));
+    const waits: UpdateWait[] = [];
+    for (const copy of due.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+      if (taken.size >= copiesMax || turns.some(({ isSwitched }) => isSwitched)) break;
+      const wait = this.#holdOf(copy) ?? (isAroundInTurn ? busy : this.#hindrance(copy, taken));
+      if (wait !== undefined) waits.push(wait);
+      else if (this.#begin(copy, taken).isAlone) break;
+    }
+    if (taken.size === 0) this.#wait = waits.find(({ kind }) => kind === 'busy') ?? waits[0];
+  }
+
+  #begin(copy: UpdateCopy, taken: Set<number>): { readonly isAlone: boolean } {
+    const { number, node, serves, isPromoted, addresses } = copy;
+    const others = this.#input.copies.filter((it) => it !== copy && it.serves && !it.hold);
+    const hasSuccessor = isPromoted
+      ? others.some((other) => !other.isPromoted)
+      : addresses === 'movable' && others.length > 0;
+    const isSwitched = hasSuccessor && !isReload(copy);
+    taken.add(number);
+    this.#steps.push({
+      kind: 'begin',
+      copy: number,
+      node: node.id,
+      wasWorking: serves,
+      isSwitched,
+    });
+    return { isAlone: isHolder(copy) };
+  }
+
+  #end(): void {
+    const { copies } = this.#input;
+    const { turns, halt } = this.#update;
+    if (turns.length > 0 || halt !== undefined) return;
+    const lost = copies.some(({ serves }) => serves) ? undefined : this.#lostNode();
+    if (copies.some((copy) => this.#isInMotion(copy))) this.#wait = busy;
+    else if (lost !== undefined) this.#wait = { kind: 'last-copy', node: lost };
+    else this.#steps.push({ kind: 'end' });
+  }
+
+  /** Why the copy itself cannot have a turn now. */
+  #holdOf(copy: UpdateCopy): UpdateWait | undefined {
+    if (copy.hold !== undefined) return { kind: 'held', reason: copy.hold };
+    const [secret] = copy.due.flatMap(({ lacks }) => lacks ?? []);
+    if (secret !== undefined) {
+      this.#isOver(this.#update.sinceMs + SECRET_MS);
+      return { kind: 'secret', secret, node: copy.node.id };
+    }
+    if (isBusy(copy)) return busy;
+    const [reason] = copy.actions.flatMap(({ blockedBy }) => blockedBy ?? []);
+    return reason === undefined || copy.isBroken ? undefined : { kind: 'held', reason };
+  }
+
+  /** Why the clients cannot do without the copy now. `taken`: the copies with a turn. */
+  #hindrance(copy: UpdateCopy, taken?: ReadonlySet<number>): UpdateWait | undefined {
+    const { copies, isAroundBusy } = this.#input;
+    if (!copy.serves) return undefined;
+    const others = copies.filter((it) => it !== copy);
+    if (others.some((other) => this.#isInMotion(other))) return busy;
+    if (taken !== undefined && taken.size === 0 && isAroundBusy) return busy;
+    const isAmongOthers = taken ? taken.size > 0 : this.#update.turns.length > 1;
+    if (isHolder(copy) && taken !== undefined) {
+      if (isAmongOthers) return busy;
+      const [wait] = others
+        .filter((other) => other.due.length > 0 && other.serves)
+        .flatMap((other) => this.#holdOf(other) ?? [])
+        .filter((it) => it.kind !== 'held' || it.reason.rule === 'node-behind');
+      if (wait !== undefined) return wait;
+    }
+    if (this.#spares(copy, taken) > 0) return undefined;
+    if (isAmongOthers) return busy;
+    const failed = others.find(({ number }) => this.#update.skipped.includes(number));
+    const node = this.#input.rule.isSingle ? undefined : (this.#lostNode() ?? failed?.node.id);
+    return node && { kind: 'last-copy', node };
+  }
+
+  /** The number of other copies that serve clients, and have no turn. */
+  #spares(copy: UpdateCopy, taken?: ReadonlySet<number>): number {
+    const hasTurn = (number: number): boolean =>
+      taken?.has(number) ?? turnOf(this.#update, number) !== undefined;
+    return this.#input.copies.filter((it) => it !== copy && it.serves && !hasTurn(it.number))
+      .length;
+  }
+
+  /** Whether a copy without a turn is about to start or stop. One that fails all the time has pauses. */
+  #isInMotion(copy: UpdateCopy): boolean {
+    return (
+      isBusy(copy) && copy.hold === undefined && turnOf(this.#update, copy.number) === undefined
+    );
+  }
+
+  /** A node that was lost with a copy since the update began. */
+  #lostNode(): NodeId | undefined {
+    const { instances } = this.#input.situation.facts;
+    const { primitives, sinceMs } = this.#update;
+    return instances.find(
+      ({ instance, node, assignment }) =>
+        assignment !== undefined &&
+        primitives.includes(primitiveOf(instance)) &&
+        this.#isLost(node, sinceMs),
+    )?.node;
+  }
+
+  #isLost(node: NodeId, afterMs: number): boolean {
+    const member = this.#input.situation.facts.members.find((it) => it.node === node);
+    const isGone = member?.presence === 'lost' || member?.presence === 'down';
+    return isGone && member.sinceMs >= afterMs;
+  }
+
+  /** A promotion or a probe does not interrupt a copy. */
+  #isUp({ serves, actions, active }: UpdateCopy): boolean {
+    const isHarmless = actions.every(({ action }) => action !== 'start' && action !== 'stop');
+    return serves || (actions.length > 0 && isHarmless && active.length > 0);
+  }
+
+  /** If the time has not come, the plan is made again then. */
+  #isOver(endMs: number): boolean {
+    if (this.#input.isForecast || endMs <= this.#input.situation.wallMs) return true;
+    this.#times.push(endMs);
+    return false;
+  }
+
+  #step(kind: PlainStep, { copy }: Turn): void {
+    this.#steps.push({ kind, copy });
+  }
+
+  #fail({ copy }: Turn, text: string): void {
+    this.#steps.push({ kind: 'fail', copy, text });
+  }
+}
+
+const busy: UpdateWait = { kind: 'busy' };
+
+function rankOf(copy: UpdateCopy): number {
+  if (copy.isPromoted) return 3;
+  if (isHolder(copy)) return 2;
+  return Number(copy.serves);
+}

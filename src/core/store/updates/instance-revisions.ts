@@ -1,0 +1,86 @@
+import type { PrimitiveConfig } from '../../../model/config.ts';
+import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
+import type { Reason } from '../../../model/reason.ts';
+import type { InstanceStatus } from '../../../model/status.ts';
+import {
+  copyOf,
+  goalOf,
+  type InstanceRevision,
+  revisionOf,
+  turnOf,
+  type UpdateRestart,
+  updateOf,
+} from '../../../model/updates/update-status.ts';
+import { changeOf, definitionOn } from '../definition-on.ts';
+import { instanceKey, type State } from '../state.ts';
+import type { StoredUpdate } from './stored-update.ts';
+
+/** One start of an instance. Without an assignment it does not run. */
+export type Run = Pick<InstanceStatus, 'instance' | 'node' | 'assignment' | 'reloadable'>;
+
+/** For each instance of a resource with an update: its revision, and whether it needs a turn. */
+export function instanceRevisions(
+  state: State,
+  instances: readonly InstanceStatus[],
+): readonly InstanceRevision[] {
+  return instances.flatMap((status) => {
+    const update = updateOf(state, status.instance);
+    return update === undefined ? [] : [revisionOfRun(state, update, status)];
+  });
+}
+
+/** Whether a running instance is restarted or reloaded now: in its turn, or because it has failed it and goes back. */
+export function isChangedNow(state: State, known: InstanceRevision): boolean {
+  const { instance, node, revision, due, lacks } = known;
+  const [update, copy] = [updateOf(state, instance), copyOf(instance)];
+  const isRunning = state.instances.get(instanceKey(instance, node))?.assignment !== undefined;
+  if (!update || !isRunning || state.members.get(node)?.presence !== 'joined') return false;
+  const turn = turnOf(update, copy);
+  if (turn !== undefined) return turn.phase === 'starting' && due !== undefined && !lacks;
+  return update.skipped.includes(copy) && revision !== revisionOf(update, copy);
+}
+
+export function revisionOfRun(state: State, update: StoredUpdate, run: Run): InstanceRevision {
+  const { instance, node, assignment } = run;
+  const copy = copyOf(instance);
+  const started = assignment === undefined ? undefined : startedWith(state, instance, node);
+  const own = started ?? definitionOn(state, instance, node);
+  const changeTo = (revision: number): ReturnType<typeof changeOf> => {
+    const wanted = definitionOn(state, instance, node, revision);
+    return own && wanted ? changeOf(own, wanted, run.reloadable) : 'none';
+  };
+  const [next, goal] = [revisionOf(update, copy), goalOf(update, copy)];
+  const known = [next, ...Object.keys(update.definitions).map(Number)];
+  const place = { instance, node, revision: known.find((it) => changeTo(it) === 'none') ?? next };
+  const restarts = update.restarts.filter((restart) => isDue(restart, run));
+  const [lacks] = restarts.flatMap((it) =>
+    it.kind === 'secret' && it.afterOrders[node] === undefined ? [it.secret] : [],
+  );
+  const change = changeTo(goal);
+  const resource = primitiveOf(instance);
+  const [restart] = restarts;
+  const due: Reason | undefined =
+    change === 'none' ? restart && reasonOf(restart, run) : { rule: 'config-changed', resource };
+  const isReload = change === 'reload' && restart === undefined;
+  return { ...place, ...(due && { due }), ...(isReload && { isReload }), ...(lacks && { lacks }) };
+}
+
+function startedWith(
+  state: State,
+  instance: InstanceId,
+  node: NodeId,
+): PrimitiveConfig | undefined {
+  return state.definitions.get(instanceKey(instance, node));
+}
+
+function isDue(restart: UpdateRestart, { instance, node, assignment }: Run): boolean {
+  if (assignment === undefined || !restart.primitives.includes(primitiveOf(instance))) return false;
+  const afterOrder = restart.kind === 'asked' ? restart.afterOrder : restart.afterOrders[node];
+  return afterOrder === undefined || assignment <= afterOrder;
+}
+
+function reasonOf(restart: UpdateRestart, { instance }: Run): Reason {
+  return restart.kind === 'asked'
+    ? { rule: 'restart-asked', resource: restart.resource }
+    : { rule: 'restart-asked', resource: primitiveOf(instance), secret: restart.secret };
+}

@@ -1,0 +1,212 @@
+/** What begins an update or gives it another aim: a new configuration, a requested restart, a new secret, a cleanup. */
+
+import { canonicalJson } from '../../../base/canonical-json.ts';
+import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { chainTo } from '../../../model/resource-settings.ts';
+import { primitiveById, resourceContains } from '../../../model/resources.ts';
+import { type InstanceStatus, works } from '../../../model/status.ts';
+import { UPDATE_LEVEL, type UpdateRule, updateRules } from '../../../model/updates/update-rules.ts';
+import type { UpdateRestart } from '../../../model/updates/update-status.ts';
+import { changeOf, definitionOn } from '../definition-on.ts';
+import { instanceKey, type State } from '../state.ts';
+import {
+  type Definition,
+  putUpdate,
+  removeUpdate,
+  type StoredUpdate,
+  updateFor,
+} from './stored-update.ts';
+
+/** The configuration has changed; `before` is the state with the former one. */
+export function followConfiguration(state: State, before: State): void {
+  const rules = rulesOf(state);
+  for (const { resource } of state.updates ?? []) {
+    if (!rules.has(resource)) removeUpdate(state, resource);
+  }
+  if (rules.size === 0) return;
+  const working = workingInstances(state);
+  for (const rule of rules.values()) {
+    const own = rule.primitives.flatMap(({ id }) => working.get(id) ?? []);
+    const update = updateFor(state, rule.resource);
+    if (update === undefined) {
+      if (own.some((status) => hasChanged(state, status)))
+        putUpdate(state, aimedAt(state, rule, firstUpdate(before, rule)));
+    } else if (!isSame(update.definitions[update.revision], definitionsOf(rule.primitives))) {
+      // No copy works, so there is nothing to protect, and the change may be the repair.
+      if (own.length === 0) removeUpdate(state, rule.resource);
+      else putUpdate(state, aimedAt(state, rule, update));
+    } else if (update.halt !== undefined && hasOtherLimits(rule, state.config, before.config)) {
+      putUpdate(state, triedAgain(state, update));
+    }
+  }
+}
+
+/** Returns false if the resource restarts as a whole. */
+export function restartInTurns(state: State, resource: ResourceId): boolean {
+  const rule = ruleFor(state, resource);
+  const { config } = state;
+  if (rule === undefined || rule.isSingle || config === undefined) return false;
+  const primitives = rule.primitives
+    .map(({ id }) => id)
+    .filter((id) => resourceContains(config, resource, id));
+  const afterOrder = state.nextOrder - 1;
+  return addRestart(state, rule, { kind: 'asked', resource, primitives, afterOrder });
+}
+
+/** All copies restart now. They get the new definition, unless it has failed. */
+export function restartTogether(state: State, resource: ResourceId): void {
+  const rule = ruleFor(state, resource);
+  const update = rule && updateFor(state, rule.resource);
+  if (update === undefined) return;
+  if (update.halt === undefined || !update.isNew) removeUpdate(state, update.resource);
+}
+
+/** A secret that these primitives use has a new value, which no node has yet. */
+export function followSecret(state: State, secret: string, users: readonly ResourceId[]): void {
+  for (const rule of rulesOf(state).values()) {
+    const primitives = rule.primitives.map(({ id }) => id).filter((id) => users.includes(id));
+    if (rule.followsSecrets)
+      addRestart(state, rule, { kind: 'secret', secret, primitives, afterOrders: {} });
+  }
+}
+
+/** Instances that the node starts from now on get the new value of the secret. */
+export function noteSecretHeld(state: State, secret: string, node: NodeId): void {
+  for (const update of state.updates ?? []) {
+    const restarts = update.restarts.map((it) =>
+      it.kind === 'secret' && it.secret === secret && it.afterOrders[node] === undefined
+        ? { ...it, afterOrders: { ...it.afterOrders, [node]: state.nextOrder - 1 } }
+        : it,
+    );
+    if (restarts.some((it, at) => it !== update.restarts[at]))
+      putUpdate(state, { ...update, restarts });
+  }
+}
+
+/** A cleanup that names the resource. Returns whether it had an update that has halted. */
+export function tryUpdateAgain(state: State, resource: ResourceId | undefined): boolean {
+  const rule = resource && ruleFor(state, resource);
+  const update = rule && updateFor(state, rule.resource);
+  if (update?.halt === undefined) return false;
+  putUpdate(state, triedAgain(state, update));
+  return true;
+}
+
+function rulesOf({ config, level }: State): ReadonlyMap<ResourceId, UpdateRule> {
+  return config === undefined || level < UPDATE_LEVEL ? new Map() : updateRules(config);
+}
+
+function ruleFor(state: State, resource: ResourceId): UpdateRule | undefined {
+  const top = chainTo(state.config?.resources ?? [], resource).at(-1);
+  return top && rulesOf(state).get(top.id);
+}
+
+function workingInstances({ instances, members }: State): Map<ResourceId, InstanceStatus[]> {
+  const working = [...instances.values()].filter(
+    (status) => works(status) && members.get(status.node)?.presence === 'joined',
+  );
+  return Map.groupBy(working, ({ instance }) => primitiveOf(instance));
+}
+
+function hasChanged(state: State, { instance, node }: InstanceStatus): boolean {
+  const running = state.definitions.get(instanceKey(instance, node));
+  const wanted = definitionOn(state, instance, node);
+  return running !== undefined && wanted !== undefined && changeOf(running, wanted) !== 'none';
+}
+
+/** A longer time, or a corrected check, may be all that the new definition has lacked. */
+function hasOtherLimits(
+  { primitives }: UpdateRule,
+  ...configs: readonly (ClusterConfig | undefined)[]
+): boolean {
+  const [now, before] = configs.map((config) =>
+    primitives.map(({ id }) => [
+      primitiveById(config, id)?.operations,
+      chainTo(config?.resources ?? [], id).map(({ meta }) => [
+        meta.update?.timeoutMs,
+        meta.health,
+        meta.fit,
+      ]),
+    ]),
+  );
+  return !isSame(now, before);
+}
+
+function addRestart(state: State, rule: UpdateRule, restart: UpdateRestart): boolean {
+  const working = workingInstances(state);
+  if (!restart.primitives.some((id) => working.has(id))) return false;
+  const update = updateFor(state, rule.resource) ?? firstUpdate(state, rule);
+  const others = update.restarts.filter((it) => nameOf(it) !== nameOf(restart));
+  // A definition that has failed is not tried again: the copies restart with those that they have.
+  const halt =
+    update.isNew && update.halt
+      ? { ...update.halt, isPaused: false, laterText: undefined }
+      : undefined;
+  putUpdate(state, { ...triedAgain(state, update), restarts: [...others, restart], halt });
+  return true;
+}
+
+function nameOf(restart: UpdateRestart): string {
+  return restart.kind === 'asked' ? restart.resource : `secret ${restart.secret}`;
+}
+
+/** An update that changes nothing yet. */
+function firstUpdate(state: State, rule: UpdateRule): StoredUpdate {
+  const { resource, primitives } = rule;
+  const { configVersion: revision, config } = state;
+  const present = primitives.flatMap(({ id }) => primitiveById(config, id) ?? []);
+  return {
+    resource,
+    primitives: primitives.map(({ id }) => id),
+    index: state.index,
+    sinceMs: state.lastMs,
+    revision,
+    former: revision,
+    isNew: false,
+    revisions: {},
+    definitions: { [revision]: definitionsOf(present) },
+    restarts: [],
+    checked: checkedIn(state, rule),
+    turns: [],
+    passed: [],
+    skipped: [],
+  };
+}
+
+/** A check that has never passed from the node of a copy may be wrong, and must not halt a change. */
+function checkedIn({ health = [] }: State, rule: UpdateRule): readonly ResourceId[] {
+  return health
+    .filter(({ passed }) => passed.includes('own') || (rule.isSingle && passed.includes('owner')))
+    .map(({ server }) => server)
+    .filter((server) => rule.primitives.some(({ id }) => id === server));
+}
+
+/** The update with the present configuration as its aim. Each copy keeps its revision until its turn. */
+function aimedAt(state: State, { primitives }: UpdateRule, update: StoredUpdate): StoredUpdate {
+  const wanted = definitionsOf(primitives);
+  return {
+    ...triedAgain(state, update),
+    primitives: primitives.map(({ id }) => id),
+    revision: state.configVersion,
+    isNew: !isSame(update.definitions[update.former], wanted),
+    definitions: { ...update.definitions, [state.configVersion]: wanted },
+  };
+}
+
+function triedAgain({ lastMs }: State, { halt: _, ...update }: StoredUpdate): StoredUpdate {
+  return { ...update, sinceMs: lastMs, passed: [], skipped: [] };
+}
+
+function definitionsOf(primitives: readonly PrimitiveConfig[]): readonly Definition[] {
+  return primitives.map(({ id, agent, parameters, variants }) => ({
+    id,
+    agent,
+    parameters,
+    ...(variants && { variants }),
+  }));
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  return canonicalJson([a]) === canonicalJson([b]);
+}

@@ -1,0 +1,54 @@
+import type { ClusterConfig, PrimitiveConfig, ResourceConfig } from '../config.ts';
+import type { ResourceId } from '../ids.ts';
+import { chainSettings, chainTo } from '../resource-settings.ts';
+import { primitivesOf } from '../resources.ts';
+import { type Complete, complete, UNLIMITED } from '../settings/setting.ts';
+import { updateSettings } from '../settings/update.ts';
+import { isWarm, serversOf } from '../warm-standby.ts';
+
+/** The feature level from which on copies change one after the other. */
+export const UPDATE_LEVEL = 16;
+
+/** How a top-level resource takes a change: its `update:` with all defaults. */
+export interface UpdateRule extends Omit<Complete<typeof updateSettings>, 'onFail' | 'onSecret'> {
+  readonly resource: ResourceId;
+  /** Of a warm standby only the servers. */
+  readonly primitives: readonly PrimitiveConfig[];
+  /** It is neither a clone nor a warm standby. */
+  readonly isSingle: boolean;
+  readonly goesBack: boolean;
+  readonly followsSecrets: boolean;
+}
+
+type Configured = Pick<ClusterConfig, 'resources' | 'defaults'>;
+
+/** Made once for each configuration, which never changes. */
+const known = new WeakMap<Configured, ReadonlyMap<ResourceId, UpdateRule>>();
+
+/** The resources whose changes the cluster follows step by step. All others restart as a whole. */
+export function updateRules(config: Configured): ReadonlyMap<ResourceId, UpdateRule> {
+  const found =
+    known.get(config) ??
+    new Map(config.resources.flatMap((it) => rulesOf(config, it)).map((it) => [it.resource, it]));
+  known.set(config, found);
+  return found;
+}
+
+const usual = complete(updateSettings, {});
+
+function rulesOf(config: Configured, resource: ResourceConfig): readonly UpdateRule[] {
+  if (resource.kind === 'bundle') return [];
+  const isSingle = resource.kind !== 'clone' && !isWarm(resource);
+  const primitives = isWarm(resource) ? serversOf(resource) : primitivesOf(resource);
+  const [written = usual] = primitives.flatMap(
+    ({ id }) => chainSettings(config, chainTo([resource], id)).update ?? [],
+  );
+  const { onFail, onSecret, ...rest } = written;
+  const ownsData =
+    isSingle ||
+    (resource.kind === 'clone' && (resource.promotable !== undefined || resource.unique === true));
+  const goesBack = onFail === undefined ? !ownsData : onFail === 'back';
+  const followsSecrets = onSecret === undefined ? !isSingle : onSecret === 'restart';
+  if (rest.copiesMax === UNLIMITED || (isSingle && !goesBack && !followsSecrets)) return [];
+  return [{ ...rest, resource: resource.id, primitives, isSingle, goesBack, followsSecrets }];
+}

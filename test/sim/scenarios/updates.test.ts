@@ -1,0 +1,297 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, describe, expect, it, type MockInstance, vi } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
+import type { Happening } from '../../../src/model/event.ts';
+import { primitiveOf } from '../../../src/model/ids.ts';
+import type { CommandEnd } from '../../cli/support/run-command.ts';
+import { ServedCluster } from '../../cli/support/served-cluster.ts';
+import { goodAgents } from '../operation-script.ts';
+import type { ClusterShape } from '../support/cluster.ts';
+import { newestState, UpdateChecker } from '../updates/update-checker.ts';
+
+const quick = 'update: { drain: 200ms, settle: 1s }';
+const web = (version: string): string =>
+  `  web: { agent: "ocf:heartbeat:nginx", with: { version: ${version} } }`;
+
+const clone = (version: string, more = quick): string => `resources:
+${web(version)}
+clones:
+  webs: { of: web, health: "http://:8080/", ${more} }
+services:
+  web: { of: webs, port: 8080 }`;
+
+const warm = (version: string): string => `resources:
+  vip: { agent: address, with: { ip: 10.0.0.100/24 } }
+${web(version)}
+groups:
+  site: { members: [vip, web], warm-standby: true, ${quick} }`;
+
+const database = (version: string, more = ''): string => `nodes:
+${['alpha', 'bravo', 'charlie'].map((name) => `  ${name}: { attributes: { promotion-web: 10 } }`).join('\n')}
+resources:
+${web(version)}
+clones:
+  webs: { of: web, promotable: true, update: { drain: 200ms, settle: 1s${more} } }`;
+
+const UNSATISFIED = 113;
+
+let served: ServedCluster;
+let stderr: MockInstance;
+let seen = 0;
+
+afterEach(async () => {
+  expect(served.cluster.simulation.failure).toBeUndefined();
+  stderr.mockRestore();
+  await served.stop();
+});
+
+async function begin(text: string, shape: ClusterShape = {}): Promise<void> {
+  stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const checker = new UpdateChecker(() => served.cluster.simulation);
+  served = await ServedCluster.start({
+    resources: [],
+    hasNtp: true,
+    observers: [checker],
+    ...shape,
+  });
+  expect(await apply(text, '--wait')).toMatchObject({ exitCode: 0 });
+  served.cluster.run(1000);
+  news();
+}
+
+function apply(text: string, ...flags: readonly string[]): Promise<CommandEnd> {
+  const file = join(served.directory, 'cluster.yaml');
+  writeFileSync(file, `cluster: simulated\n${text}\n`);
+  return served.run('apply', '-f', file, '--yes', ...flags);
+}
+
+const type = (line: string): Promise<CommandEnd> => served.run(...line.split(' '));
+
+/** The events since the last call. */
+function news(): readonly Happening[] {
+  const state = newestState(served.cluster.simulation) ?? expect.fail('no state');
+  const events = state.eventsAfter(seen, Number.POSITIVE_INFINITY);
+  seen = state.lastEvent;
+  return events.map(({ what }) => what);
+}
+
+/** The orders since the last call: `stop web alpha`. */
+const steps = (): readonly string[] =>
+  news().flatMap((what) =>
+    what.kind === 'ordered' && what.action !== 'probe'
+      ? [`${what.action} ${primitiveOf(what.instance)} ${what.node}`]
+      : [],
+  );
+
+const restarts = (...nodes: readonly string[]): readonly string[] =>
+  nodes.flatMap((node) => [`stop web ${node}`, `start web ${node}`]);
+
+/** What really runs on each host. */
+function versions(): readonly (string | undefined)[] {
+  const { hosts, world } = served.cluster.simulation;
+  return hosts.map(
+    ({ index }) =>
+      [...world.kernel(index).things.values()].find((it) => primitiveOf(it.instance) === 'web')
+        ?.version,
+  );
+}
+
+function until(isSo: () => boolean): void {
+  expect(served.cluster.simulation.waitFor(40_000, isSo, 20)).toBe(true);
+}
+
+const updates = () => newestState(served.cluster.simulation)?.facts().updates ?? [];
+const untilOver = (): void => until(() => updates().length === 0);
+const untilTurn = (node: string, phase: string): void =>
+  until(() => updates()[0]?.turns.some((it) => it.node === node && it.phase === phase) === true);
+const problems = () => problemsOf(served.status).filter(({ code }) => code.startsWith('update-'));
+
+describe('update of a clone', { timeout: 120_000 }, () => {
+  it('restarts one copy after the other, as the dry run has shown', async () => {
+    await begin(clone('v1'));
+    const dry = await apply(clone('v2'), '--dry-run');
+    const shown = [...dry.out.matchAll(/(stop|start) web:\d on (\w+)/g)];
+    const order = restarts('alpha', 'bravo', 'charlie');
+    expect(shown.map(([, action, node]) => `${action} web ${node}`)).toEqual(order);
+    const done = await apply(clone('v2'), '--wait');
+    expect(done.exitCode).toBe(0);
+    expect(stderr).toHaveBeenCalledWith('webs: 1 of 3 copies done; settling on bravo\n');
+    expect([steps(), versions(), problems()]).toEqual([order, ['v2', 'v2', 'v2'], []]);
+    expect(await type('resource restart webs --wait')).toMatchObject({ exitCode: 0 });
+    expect(steps()).toEqual(order);
+  });
+
+  it.each([
+    ['update: all', clone('v1', 'update: all'), {}, 'resource restart webs --wait'],
+    ['--together', clone('v1'), {}, 'resource restart webs --together --wait'],
+    [
+      'feature level 15',
+      clone('v1', 'interleave: true'),
+      { level: 15 },
+      'resource set web with.version=v2 --wait',
+    ],
+  ])('restarts all copies at the same time with %s', async (_, text, shape, line) => {
+    await begin(text, { ...shape, observers: [] });
+    expect(await type(line)).toMatchObject({ exitCode: 0 });
+    expect(steps().slice(0, 3)).toEqual(['stop web alpha', 'stop web bravo', 'stop web charlie']);
+  });
+
+  it.each([
+    ['fails', 'web failed to start on alpha: this version is broken'],
+    ['dies', 'on alpha'],
+    ['mute', 'web does not answer on alpha 20 s after its start: status'],
+  ])(
+    'takes back a version that %s within 30 s, and leaves the others alone',
+    async (flaw, cause) => {
+      await begin(clone('v1', 'interleave: true'));
+      const { simulation } = served.cluster;
+      const [began, former] = [simulation.now, served.status.configVersion];
+      expect(await apply(clone(flaw, 'interleave: true'))).toMatchObject({ exitCode: 0 });
+      until(() => updates()[0]?.halt !== undefined && String(versions()) === 'v1,v1,v1');
+      expect(simulation.now - began).toBeLessThan(30_000);
+      const again = await apply(clone(flaw, 'interleave: true'), '--wait');
+      expect(again.exitCode).toBe(UNSATISFIED);
+      expect(again.error).toContain(cause);
+      expect(again.error).toContain(`Now revision ${former} runs on alpha, bravo and charlie`);
+      expect(new Set(steps().map((step) => step.split(' ')[2]))).toEqual(new Set(['alpha']));
+      // The advice is of the form `holdfast config rollback 41`.
+      const advice = problems()[0]?.next?.replace('holdfast ', '');
+      expect(await type(`${advice} --wait`)).toMatchObject({ exitCode: 0 });
+      expect([steps(), problems()]).toEqual([[], []]);
+    },
+  );
+
+  it('takes back the copies that have passed if a later one fails, and tries again after a cleanup', async () => {
+    await begin(clone('v1'));
+    const bravo = served.cluster.host(1);
+    const broken = { exitCode: 5, reason: 'no such image' };
+    bravo.quality = {
+      ...goodAgents,
+      broken: ({ action, parameters }) =>
+        action === 'start' && parameters.version === 'v2' ? broken : undefined,
+    };
+    const failed = await type('resource set web with.version=v2 --wait');
+    expect(failed.error).toContain('web failed to start on bravo: no such image');
+    expect([failed.exitCode, versions()]).toEqual([UNSATISFIED, ['v1', 'v1', 'v1']]);
+    expect(steps()).toEqual(restarts('alpha', 'bravo', 'bravo', 'alpha'));
+    served.cluster.host(2).powerOff();
+    served.cluster.run(3000);
+    served.cluster.host(2).powerOn();
+    until(() => versions()[2] !== undefined);
+    expect(versions()[2]).toBe('v1');
+    bravo.healAgents();
+    expect(await type('resource cleanup webs --wait')).toMatchObject({ exitCode: 0 });
+    expect([versions(), problems()]).toEqual([['v2', 'v2', 'v2'], []]);
+  });
+
+  it('continues under the next leader, and gives a second change to all copies', async () => {
+    await begin(clone('v1'));
+    await apply(clone('v2'));
+    untilTurn('bravo', 'settling');
+    await apply(clone('v3'));
+    const leader = served.cluster.leader();
+    leader.powerOff();
+    untilOver();
+    leader.powerOn();
+    until(() => String(versions()) === 'v3,v3,v3');
+  });
+
+  it('keeps a copy that dies before its turn on the former version, and does not blame the change', async () => {
+    await begin(clone('v1'));
+    await apply(clone('v2'));
+    untilTurn('alpha', 'settling');
+    const { world } = served.cluster.simulation;
+    for (const instance of world.running(2)) world.kill(2, instance, true);
+    until(() => versions()[2] !== undefined);
+    expect(versions()[2]).toBe('v1');
+    untilOver();
+    expect(versions()).toEqual(['v2', 'v2', 'v2']);
+  });
+
+  it('does not take the last copy after the loss of a node', async () => {
+    await begin(clone('v1'));
+    await type('resource ban webs alpha --wait');
+    await type('resource set web with.version=v2');
+    untilTurn('bravo', 'settling');
+    served.cluster.host(1).powerOff();
+    served.cluster.run(8000);
+    expect(versions()[2]).toBe('v1');
+    expect(problems()).toMatchObject([
+      { code: 'update-waits', text: expect.stringContaining('copy on bravo') },
+    ]);
+    served.cluster.host(1).powerOn();
+    untilOver();
+    expect(versions().slice(1)).toEqual(['v2', 'v2']);
+  });
+
+  it('waits during maintenance, and then takes one copy after the other', async () => {
+    await begin(clone('v1'));
+    await type('resource set webs maintenance=true');
+    expect(await type('resource set web with.version=v2 --wait')).toMatchObject({ exitCode: 0 });
+    expect([steps(), problems()[0]?.severity]).toEqual([[], 'note']);
+    expect(await type('resource set webs maintenance= --wait')).toMatchObject({ exitCode: 0 });
+    expect(steps()).toEqual(restarts('alpha', 'bravo', 'charlie'));
+  });
+
+  it('restarts a copy for a secret only when its node has the new value', async () => {
+    await begin(clone('"secret://key"'));
+    const tell = (request: string, body: Readonly<Record<string, unknown>>): void => {
+      const change = { section: 'secrets', request, body, what: request, by: 'test' };
+      const answer = served.cluster.askAndWait(0, { kind: 'change-section', ...change }, 2000);
+      expect(answer?.kind).toBe('done');
+    };
+    tell('set', { name: 'key', id: 'first' });
+    expect(updates()).toEqual([]);
+    tell('set', { name: 'key', id: 'second' });
+    for (const node of ['bravo', 'charlie']) tell('held', { node, ids: ['second'] });
+    served.cluster.run(8000);
+    expect(steps()).toEqual(restarts('bravo', 'charlie'));
+    tell('held', { node: 'alpha', ids: ['second'] });
+    untilOver();
+    expect(steps()).toEqual(restarts('alpha'));
+  });
+});
+
+describe('update with a switchover', { timeout: 120_000 }, () => {
+  it('restarts the holder of the address last, after the address has moved', async () => {
+    await begin(warm('v1'));
+    expect(served.cluster.ownerOf('vip').id).toBe('alpha');
+    expect(await apply(warm('v2'), '--wait')).toMatchObject({ exitCode: 0 });
+    const move = ['stop vip alpha', 'start vip bravo'];
+    expect(steps()).toEqual([...restarts('bravo', 'charlie'), ...move, ...restarts('alpha')]);
+  });
+
+  it('restarts the promoted copy last, after another one is promoted', async () => {
+    await begin(database('v1'));
+    const dry = await apply(database('v2'), '--dry-run');
+    expect(dry.out).toMatch(/demote web:0 on alpha\n.*promote web:1 on bravo\n.*stop web:0/);
+    expect(await apply(database('v2'), '--wait')).toMatchObject({ exitCode: 0 });
+    const move = ['demote web alpha', 'promote web bravo'];
+    expect(steps()).toEqual([...restarts('bravo', 'charlie'), ...move, ...restarts('alpha')]);
+  });
+
+  it('takes the definition of a promotable copy back only with the setting', async () => {
+    await begin(database('v1'));
+    const failed = await apply(database('fails'), '--wait');
+    expect(failed.error).toMatch(/runs on alpha and charlie; revision \d+ does not work on bravo/);
+    expect([failed.exitCode, versions()]).toEqual([UNSATISFIED, ['v1', undefined, 'v1']]);
+    expect(await apply(database('v1', ', on-fail: back'), '--wait')).toMatchObject({ exitCode: 0 });
+    expect(await apply(database('fails', ', on-fail: back'), '--wait')).toMatchObject({
+      exitCode: UNSATISFIED,
+    });
+    expect(versions()).toEqual(['v1', 'v1', 'v1']);
+  });
+
+  it('takes the definition of a single resource back only with the setting', async () => {
+    const single = (version: string, more = ''): string =>
+      `resources:\n  web: { agent: "ocf:heartbeat:nginx", with: { version: ${version} }${more} }`;
+    const back = ', update: { on-fail: back, settle: 1s }';
+    await begin(single('v1', back));
+    expect(await apply(single('fails', back), '--wait')).toMatchObject({ exitCode: UNSATISFIED });
+    expect(versions()).toEqual(['v1', undefined, undefined]);
+    await apply(single('fails'));
+    served.cluster.run(3000);
+    expect(versions()).toEqual([undefined, undefined, undefined]);
+  });
+});
