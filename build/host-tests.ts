@@ -39,6 +39,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/coordination/lock.test.ts',
   'test/e2e/coordination/zookeeper-answers.test.ts',
   'test/e2e/copies.test.ts',
+  'test/e2e/updates/updates.test.ts',
   'test/e2e/waiting-clients.test.ts',
   'test/e2e/hanging-mounts.test.ts',
   'test/e2e/watched-ports.test.ts',

@@ -51,6 +51,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   agents: async () => (await import('./agents.ts')).agents,
   coordination: async () => (await import('./coordination.ts')).coordination,
   services: async () => (await import('./services.ts')).servicesAndFarms,
+  updates: async () => (await import('./updates.ts')).updates,
   flood: async () => (await import('./flood.ts')).flood,
   tasks: async () => (await import('./tasks.ts')).tasks,
   sites: async () => (await import('./sites.ts')).sites,
