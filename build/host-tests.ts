@@ -43,6 +43,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/waiting-clients.test.ts',
   'test/e2e/hanging-mounts.test.ts',
   'test/e2e/watched-ports.test.ts',
+  'test/e2e/providers.test.ts',
   'test/e2e/restored-disks.test.ts',
   'test/e2e/returning-node.test.ts',
   'test/e2e/other-coreutils.test.ts',

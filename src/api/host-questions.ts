@@ -68,6 +68,7 @@ export const questionLevels: Readonly<Record<HostQuestion['kind'], number>> = {
   'secret-offer': 12,
   'secret-value': 12,
   'watchdog-trial': TRIAL_LEVEL,
+  'provider-test': 16,
 };
 
 export const powerActions = ['leave', 'reboot', 'poweroff'] as const;

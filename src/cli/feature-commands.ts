@@ -4,6 +4,7 @@ import type { ControlClient, WhyAnswer } from '../client/control-client.ts';
 import * as registry from '../features/commands.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { Settings } from '../model/settings/setting.ts';
+import type { Finding } from './doctor/finding.ts';
 import type { HelpSubject } from './help-groups.ts';
 import type { LoadCommand } from './load-verbs.ts';
 
@@ -38,6 +39,12 @@ export interface FeatureCommands extends Ranked {
   ): Promise<FeatureDoubts>;
   /** Warnings about the hosts for a configuration. `apply` also shows them when nothing changes. */
   hostWarnings?(client: ControlClient, config: ClusterConfig): Promise<readonly string[]>;
+  /** Its tests for `doctor` on these nodes. */
+  findings?(
+    client: ControlClient,
+    status: StatusReport,
+    nodes: readonly string[],
+  ): Promise<readonly Finding[]>;
   /** Its settings in a configuration that had another meaning in an older release, for `doctor`. */
   upgradeChanges?(config: ClusterConfig): Promise<readonly UpgradeChange[]>;
   /** What a configuration needs and neither a file nor a backup has, as lines with the remedy. */

@@ -8,6 +8,7 @@ export { featureCommands as farms } from './farms/cli.ts';
 export { featureCommands as files } from './files/cli.ts';
 export { featureCommands as patch } from './patch/cli.ts';
 export { featureCommands as postgresql } from './postgresql/cli.ts';
+export { featureCommands as providers } from './providers/cli.ts';
 export { featureCommands as rebalance } from './rebalance/cli.ts';
 export { featureCommands as secrets } from './secrets/cli.ts';
 export { featureCommands as services } from './services/cli.ts';

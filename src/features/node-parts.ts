@@ -14,6 +14,7 @@ export { featureNode as health } from './health/node.ts';
 export { featureNode as legacy } from './legacy/node.ts';
 export { featureNode as mirrors } from './mirrors/node.ts';
 export { featureNode as patch } from './patch/node.ts';
+export { featureNode as providers } from './providers/node.ts';
 export { featureNode as rebalance } from './rebalance/node.ts';
 export { featureNode as secrets } from './secrets/node.ts';
 export { featureNode as services } from './services/node.ts';

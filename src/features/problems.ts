@@ -12,6 +12,7 @@ export { featureStatus as health } from './health/problems.ts';
 export { featureStatus as legacy } from './legacy/problems.ts';
 export { featureStatus as mirrors } from './mirrors/problems.ts';
 export { featureStatus as patch } from './patch/problems.ts';
+export { featureStatus as providers } from './providers/problems.ts';
 export { featureStatus as rebalance } from './rebalance/problems.ts';
 export { featureStatus as secrets } from './secrets/problems.ts';
 export { featureStatus as services } from './services/problems.ts';

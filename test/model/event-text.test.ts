@@ -331,6 +331,15 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
     { kind: 'task-failed', task: resourceId('backup'), node: alpha, run: 7, text: 'disk full' },
     'task backup failed on alpha: disk full',
   ],
+  'provider-news': [
+    {
+      kind: 'provider-news',
+      resource: resourceId('ip'),
+      node: nodeId('alpha'),
+      text: 'OVH sends 192.0.2.1 to alpha',
+    },
+    'ip: OVH sends 192.0.2.1 to alpha',
+  ],
   'task-works': [{ kind: 'task-works', task: resourceId('backup') }, 'task backup works again'],
   'alert-test': [
     { kind: 'alert-test', alert: 'ops', node: alpha, by: 'ann' },

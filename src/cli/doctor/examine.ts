@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient } from '../../client/control-client.ts';
+import { commandFeatures } from '../feature-commands.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { missingBecause } from '../logs/node-journal.ts';
 import { isFromSharedWitness } from '../shared-witness.ts';
@@ -43,7 +44,10 @@ export async function examine(
     );
     const stranded = await strandedNow(client, status, config);
     const upgraded = await upgradeFindings(config, status);
-    return { status, config, hosts: hosts.flat(), missing, wallMs, stranded, upgraded };
+    const answered = hosts.flat().map((host) => host.node);
+    const tests = commandFeatures.map((it) => it.findings?.(client, status, answered) ?? []);
+    const tested = (await Promise.all(tests)).flat();
+    return { status, config, hosts: hosts.flat(), missing, wallMs, stranded, upgraded, tested };
   } catch (error) {
     const isDown = error instanceof ClusterError && ['unavailable', 'timeout'].includes(error.code);
     if (!isDown) throw error;
@@ -67,6 +71,7 @@ export function diagnose(examination: Examination): readonly Finding[] {
     ...failoverFindings(examination),
     ...examination.hosts.flatMap((host) => hostFindings(host, examination.status)),
     ...settingFindings(examination),
+    ...(examination.tested ?? []),
     ...(examination.upgraded ?? []),
   ];
   return severities.flatMap((severity) => found.filter((item) => item.severity === severity));

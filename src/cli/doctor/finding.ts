@@ -55,6 +55,8 @@ export interface Examination {
   readonly config: ClusterConfig | undefined;
   /** The settings whose meaning an upgrade has changed. */
   readonly upgraded?: readonly Finding[] | undefined;
+  /** What the tests of features have found. */
+  readonly tested?: readonly Finding[] | undefined;
   readonly hosts: readonly ExaminedHost[];
   readonly missing: readonly {
     readonly node: string;

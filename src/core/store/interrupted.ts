@@ -47,6 +47,7 @@ export function pruneInterrupted(state: State): void {
   );
 }
 
+/** Whether the cluster must change nothing about an instance on a node. */
 export function isLeftAlone(
   config: ClusterConfig | undefined,
   instance: InstanceId,

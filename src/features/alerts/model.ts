@@ -108,6 +108,7 @@ export function alertKindOf(what: Happening): AlertKind | undefined {
     case 'answered':
     case 'brake-released':
     case 'update-halted':
+    case 'provider-news':
     case 'mended':
     case 'service-address':
     case 'task-failed':

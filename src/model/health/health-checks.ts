@@ -9,6 +9,7 @@ import {
 } from '../config.ts';
 import { floatingAddresses, isFloatingAddress, keyOf } from '../config-file/check-addresses.ts';
 import type { ResourceId } from '../ids.ts';
+import { wayOf } from '../kinds/address-way.ts';
 import { chainTo, partsOf } from '../resource-settings.ts';
 import { primitivesOf } from '../resources.ts';
 import { isWarm } from '../warm-standby.ts';
@@ -31,7 +32,7 @@ export interface HealthCheck {
   readonly floating: Floating | undefined;
   /** Where a node asks its own server without the floating address: loopback, or the written address. */
   readonly ownAddress: string;
-  /** Whether other nodes can ask. Not so with a command, a socket, or an address that does not float. */
+  /** Whether other nodes can ask. Not so with a command, a socket, or an address that does not float or follows its node later. */
   readonly isRemote: boolean;
   readonly form: Exclude<HealthForm, { readonly kind: 'off' }>;
   readonly everyMs: number;
@@ -86,6 +87,9 @@ function checkOf(
     ({ address }) => fixed === undefined || keyOf(address) === keyOf(fixed),
   );
   const isCommand = form.kind === 'command';
+  const isLate = near
+    .flatMap(primitivesOf)
+    .some(({ id, parameters }) => id === floating?.resource && wayOf(parameters)?.followsLater);
   const loopback = floating?.address.includes(':') ? '::1' : '127.0.0.1';
   return {
     subject: subject.id,
@@ -99,7 +103,7 @@ function checkOf(
           : 'once',
     floating,
     ownAddress: floating === undefined ? (fixed ?? loopback) : loopback,
-    isRemote: floating !== undefined && !isCommand && form.kind !== 'socket',
+    isRemote: floating !== undefined && !isLate && !isCommand && form.kind !== 'socket',
     form,
     everyMs: written.everyMs ?? (isCommand ? 2000 : form.kind === 'https' ? 1000 : 500),
     timeoutMs: written.timeoutMs ?? (isCommand ? 5000 : 500),

@@ -12,6 +12,8 @@ import type { KindParameter, ParameterProblem, Texts } from './parameters.ts';
 export interface AddressWay {
   /** The values of `via` that it stands for. */
   readonly names: readonly string[];
+  /** Packets may go to another node for a while, and a move does not help then. So other nodes do not judge a service by it. */
+  readonly followsLater?: true;
   /** Further parameters of the address, each with its `level`. They are refused without one of `names`. */
   readonly parameters?: readonly KindParameter[];
   /** Mistakes in the values. Called only if `via` is one of `names`. */

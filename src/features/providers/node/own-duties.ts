@@ -1,0 +1,45 @@
+import type { NodeContext } from '../../../core/node/context.ts';
+import type { ClusterState } from '../../../core/store/cluster-state.ts';
+import { isLeftAlone } from '../../../core/store/interrupted.ts';
+import { instanceId } from '../../../model/ids.ts';
+import {
+  assignedAddresses,
+  isAssigned,
+  targetOf,
+  testingNodes,
+} from '../model/assigned-addresses.ts';
+import type { Target } from '../model/protocol.ts';
+import type { Duty } from './assigner.ts';
+
+interface OwnDuty {
+  readonly target: Target;
+  readonly duty: Duty;
+}
+
+/** What this node has to do for each address that a provider assigns. */
+export function ownDuties(
+  state: ClusterState,
+  { self }: Pick<NodeContext, 'self'>,
+): readonly OwnDuty[] {
+  const { config } = state;
+  if (config === undefined) return [];
+  const all = assignedAddresses(config);
+  const addresses = all.length;
+  const members = state.members().map(({ node }) => node);
+  const own = [...state.orders()].filter(({ node }) => node === self);
+  return all.flatMap((primitive): readonly OwnDuty[] => {
+    const instance = instanceId(primitive.id);
+    const order = own.find((it) => it.instance === instance);
+    const assignment =
+      order?.action === 'start' ? order.id : state.instance(instance, self)?.assignment;
+    // The address that is set is that of its start, until the restart after a change.
+    const started = state.definition(instance, self) ?? primitive;
+    if (assignment !== undefined && order?.action !== 'stop' && isAssigned(started)) {
+      const kind = isLeftAlone(config, instance, self) ? 'watch' : 'assign';
+      return [{ target: targetOf(started, config, self), duty: { kind, assignment, addresses } }];
+    }
+    if (!testingNodes(config, primitive.id, members).includes(self)) return [];
+    const duty: Duty = { kind: 'standby', assignment: 0, addresses };
+    return [{ target: targetOf(primitive, config, self), duty }];
+  });
+}
