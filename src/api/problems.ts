@@ -38,6 +38,7 @@ import type { StatusReport } from './requests.ts';
 import { resourceProblems } from './resource-problems.ts';
 import { seenStatus } from './seen-status.ts';
 import { type ProblemCode, problem, type Severity, type StatusProblem } from './status-problem.ts';
+import { timeProblems } from './time-problems.ts';
 import { twoNodeText } from './two-node-report.ts';
 import { updateProblems } from './update-problems.ts';
 
@@ -103,6 +104,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...modeProblems(status),
     ...protectionProblems(status),
     ...weaknessProblems(status),
+    ...timeProblems(status),
   ];
   return inOrderOfUrgency(found, status);
 }

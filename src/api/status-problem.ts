@@ -66,6 +66,7 @@ export type CoreProblemCode =
   | 'node-unsteady'
   | 'node-reset'
   | 'host-weaker'
+  | 'times-too-short'
   | 'resource-stopped'
   | 'unit-shared'
   | 'data-on-one-node'

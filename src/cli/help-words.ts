@@ -115,6 +115,8 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'links-differ': 'a node has other addresses than the configuration.',
   'node-unsteady': 'a node was lost several times and gets no resources for a while.',
   'node-reset': 'a host has reset itself within the last day.',
+  'times-too-short':
+    'the times of `profile: fastest` are in use where a short pause of a node stops resources.',
   'host-weaker': 'a host does not allow a protection, such as real-time priority in a container.',
   maintenance: nodes.maintenance,
   disarmed: 'no node stops its resources when it is cut off, and no node takes them over.',

@@ -14,7 +14,7 @@ import type { NodeId } from '../model/ids.ts';
 import { readDisks } from '../model/load.ts';
 import { linkAddressText } from '../model/member-links.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
-import type { OperationResult } from '../model/operation.ts';
+import type { Operation, OperationResult } from '../model/operation.ts';
 import { sharedWitnessesIn } from '../model/shared-witness.ts';
 import type { MemberAddress } from '../model/status.ts';
 import { DecisionKeeper } from '../runtime/decisions/decision-keeper.ts';
@@ -434,6 +434,11 @@ export class Agent {
     return status.configurationIndex > status.commit ? [] : status.configuration.voters;
   }
 
+  #withCluster(operation: Operation): Operation {
+    const { level, config } = this.#machine.state;
+    return { ...operation, level, detectMinMs: config?.options.detectMinMs };
+  }
+
   #perform(effect: NodeEffect): void {
     switch (effect.kind) {
       case 'send':
@@ -460,14 +465,14 @@ export class Agent {
         };
         return this.#ports.prepare(operation, (refusal) =>
           refusal === undefined
-            ? this.#resources.perform({ ...operation, seeks, level: state.level }, done)
+            ? this.#resources.perform({ ...this.#withCluster(operation), seeks }, done)
             : done(resultOf('done', ocf.error, refusal)),
         );
       }
       case 'cancel':
         return this.#resources.cancel(effect.operation);
       case 'prepare':
-        return this.#resources.prepare(effect.operation);
+        return this.#resources.prepare(this.#withCluster(effect.operation));
       case 'watch':
         // It begins by itself with each start and monitor that goes well.
         if (!effect.on) this.#resources.unwatch(effect.instance);

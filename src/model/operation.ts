@@ -64,6 +64,8 @@ export interface Operation {
   readonly level?: number | undefined;
   /** Set if the operation may meet an instance that the cluster has not started; the agent process adds it. */
   readonly seeks?: Seeking | undefined;
+  /** `detect.min` of the cluster; the agent process adds it. */
+  readonly detectMinMs?: number | undefined;
 }
 
 export interface OperationResult {

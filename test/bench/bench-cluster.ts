@@ -6,7 +6,7 @@ import type { Host } from '../lab/host.ts';
 import { PowerController } from '../lab/power-controller.ts';
 import { defaultHostNames } from '../lab/topology.ts';
 import { MachineCluster, TestPackages } from '../machines/machine-cluster.ts';
-import type { Profile, WebAgent } from './options.ts';
+import type { PairProfile, Profile, WebAgent } from './options.ts';
 
 /** After its start a heart grants nothing for Dmax and the margin (R8); a run measures what comes after. */
 const startSilenceMs = 5300;
@@ -27,7 +27,7 @@ export const exclusiveIp = '10.77.0.101';
 
 /** Two nodes with the first example of README, and an exclusive address. */
 export async function pairCluster(
-  profile: Profile,
+  profile: PairProfile,
   agent: WebAgent,
   health = 'http',
 ): Promise<TestCluster> {
@@ -58,7 +58,7 @@ let packages: TestPackages | undefined;
 let made: Promise<PackageFiles> | undefined;
 
 /** A floating address and a web server, as one exclusive group. */
-function siteConfig(profile: Profile, agent: WebAgent): string {
+function siteConfig(profile: PairProfile, agent: WebAgent): string {
   if (agent === 'process') return webConfig(profile);
   const parameters = agent.startsWith('ocf:')
     ? ', with: { configfile: /etc/nginx/nginx.conf }'
@@ -73,7 +73,7 @@ groups: { site: { members: [ip, web] } }
 }
 
 /** How a figure is called: the agent is named where it is not the built-in one. */
-export function conditions(profile: Profile, agent: WebAgent): string {
+export function conditions(profile: PairProfile, agent: WebAgent): string {
   return agent === 'process' ? profile : `${profile}, ${agent}`;
 }
 

@@ -85,6 +85,12 @@ export class KeepalivedPair {
     await this.lab.down();
   }
 
+  /** How often a host has taken the address so far. */
+  async takeovers(): Promise<number> {
+    const logs = await Promise.all(this.lab.hosts.map((host) => logOf(this.lab, host)));
+    return logs.join('').split('Entering MASTER STATE').length - 1;
+  }
+
   /** Waits until both are on and one of them has the address. */
   async untilSteady(): Promise<Host> {
     for (const host of this.lab.hosts) if (host.state === 'off') await host.powerOn();
@@ -99,11 +105,15 @@ export class KeepalivedPair {
   }
 }
 
-/** By its own log, since its last start. */
-async function lastState(lab: Lab, host: Host): Promise<string | undefined> {
-  const log = lab.hasMachines
+async function logOf(lab: Lab, host: Host): Promise<string> {
+  return lab.hasMachines
     ? await host.execOrThrow(['journalctl', `--unit=${keepalived.name}`, '--output=cat'])
     : host.unitLog(keepalived.name);
+}
+
+/** By its own log, since its last start. */
+async function lastState(lab: Lab, host: Host): Promise<string | undefined> {
+  const log = await logOf(lab, host);
   const ofThisStart = log.slice(log.lastIndexOf('Starting Keepalived'));
   return [...ofThisStart.matchAll(/Entering (MASTER|BACKUP|FAULT) STATE/g)].at(-1)?.[1];
 }

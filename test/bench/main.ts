@@ -41,6 +41,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   create: async () => (await import('./create.ts')).create,
   peers: async () => (await import('./peers.ts')).peers,
   pair: async () => (await import('./pair.ts')).pair,
+  providers: async () => (await import('./providers.ts')).providers,
   partial: async () => (await import('./partial.ts')).partial,
   'two-nodes': async () => (await import('./two-nodes.ts')).twoNodes,
   witness: async () => (await import('./witness.ts')).sharedWitness,
@@ -92,10 +93,11 @@ const withAgents: readonly string[] = [
 /** As root, these also run on booted machines unless agents are named. */
 const withBothKinds: readonly string[] = ['failover', 'phases'];
 
-const usage = `usage: npm run bench -- NAME [--json] [--runs N] [--profile default|fast] [--minutes N] [--only TEXT,TEXT]
+const usage = `usage: npm run bench -- NAME [--json] [--runs N] [--profile default|fast|fastest] [--minutes N] [--only TEXT,TEXT]
                                [--seconds N] [--after SECONDS,SECONDS] [--floor] [--perf] [--machines] [--agent AGENT,AGENT]
 names: ${Object.keys(benches).join(', ')}
 agents (${withAgents.join(', ')}): ${webAgents.join(', ')}
+--profile fastest: only for pair, and for the pair in phases
 --machines: on hosts booted by systemd, the same as --agent systemd:nginx`;
 
 /** Exit codes as sysexits.h has them: wrong usage, and a service of the machine that is not there. */
@@ -157,10 +159,15 @@ async function main(): Promise<number> {
   if ((await prepareAsRoot({ packages, say: progress })).length > 0) return exitUnavailable;
   const { json, profile, floor, perf } = values;
   const only = values.only?.split(',') ?? [];
+  const options = { runs, minutes, seconds, after, floor, perf, agents, only };
+  return await measure(await bench(), { ...options, ...profilesOf(profile) }, json);
+}
+
+function profilesOf(asked: string | undefined): Pick<BenchOptions, 'profiles' | 'pairProfiles'> {
+  if (asked === 'fastest') return { profiles: [], pairProfiles: [asked] };
   const profiles: readonly Profile[] =
-    profile === 'default' || profile === 'fast' ? [profile] : ['default', 'fast'];
-  const options = { runs, minutes, seconds, after, floor, perf, profiles, agents, only };
-  return await measure(await bench(), options, json);
+    asked === 'default' || asked === 'fast' ? [asked] : ['default', 'fast'];
+  return { profiles, pairProfiles: profiles };
 }
 
 /** By default the built-in agent, and the one that the examples recommend, which needs hosts that only root can boot. */

@@ -2,6 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Measurement } from './measurement.ts';
 
 export type Profile = 'default' | 'fast';
+/** `fastest` is only for two nodes. */
+export type PairProfile = Profile | 'fastest';
 
 /**
  * What runs the web server of a bench: the built-in agent for command lines, on plain hosts; or nginx as Debian installs it,
@@ -15,6 +17,8 @@ export interface BenchOptions {
   /** How often each scenario is repeated. */
   readonly runs: number;
   readonly profiles: readonly Profile[];
+  /** The same for benches of two nodes. */
+  readonly pairProfiles: readonly PairProfile[];
   readonly agents: readonly WebAgent[];
   /** How long the long ones take. */
   readonly minutes: number;

@@ -5,7 +5,7 @@ import { conditions, exclusiveIp, pairCluster, placeSite, untilSteady } from './
 import { type Fault, killResource, moveAway } from './faults.ts';
 import { KeepalivedPair } from './keepalived-pair.ts';
 import { measurement, type Target } from './measurement.ts';
-import { type BenchOptions, isWanted, type Profile, type WebAgent } from './options.ts';
+import { type BenchOptions, isWanted, type PairProfile, type WebAgent } from './options.ts';
 import { gapMs, gapOfPowerOff, mark } from './power-off-gap.ts';
 import { saturate } from './saturation.ts';
 
@@ -15,20 +15,25 @@ const cutMs = 3000;
 const watchedMs = 4000;
 
 /** Times of the first goal of two nodes: a client should wait less than with keepalived. */
-const powerOffTarget: Readonly<Record<Profile, Target>> = {
+const powerOffTarget: Readonly<Record<PairProfile, Target>> = {
   default: { medianMost: 500 },
   fast: { medianMost: 200 },
+  fastest: { medianMost: 80 },
 };
 
 interface Scenario {
   readonly metric: string;
   readonly unit?: string;
-  readonly target: Readonly<Record<Profile, Target>>;
+  readonly target: Readonly<Record<PairProfile, Target>>;
   /** One figure. `number` counts the runs from 0. */
   readonly measure: (cluster: TestCluster, number: number) => Promise<number>;
 }
 
-const both = (target: Target): Scenario['target'] => ({ default: target, fast: target });
+const both = (target: Target): Scenario['target'] => ({
+  default: target,
+  fast: target,
+  fastest: target,
+});
 
 const scenarios: readonly Scenario[] = [
   {
@@ -78,19 +83,49 @@ const saturated = 'saturated';
  */
 export async function pair(options: BenchOptions): Promise<void> {
   const runs = options.runs | 1; // An odd number: the median is one of the runs.
-  for (const profile of options.profiles) {
+  for (const profile of options.pairProfiles) {
     for (const agent of options.agents) await holdfastPair(profile, agent, { ...options, runs });
   }
   if (!isWanted('keepalived', options)) return;
-  for (const seconds of ['1', '0.1']) await keepalivedPair(seconds, { ...options, runs });
+  const intervals = new Set(options.pairProfiles.flatMap(advertIntervals));
+  for (const seconds of intervals) await keepalivedPair(seconds, { ...options, runs });
 }
 
-function pairName(): string {
-  return `pair${process.pid % 1_000_000}`;
+/** The values of `advert_int` that a profile is compared with. */
+function advertIntervals(profile: PairProfile): readonly string[] {
+  return profile === 'fastest' ? ['0.1', '0.01'] : ['1', '0.1'];
+}
+
+function keepalivedUp(advertSeconds: string): Promise<KeepalivedPair> {
+  const name = `vrrp${Number(advertSeconds) * 100}x${process.pid % 1_000_000}`;
+  return KeepalivedPair.up(name, advertSeconds);
+}
+
+/** Counts how often the backup of each pair of keepalived takes the address during `strain`, without a fault. */
+async function besideKeepalived(
+  intervals: readonly string[],
+  options: BenchOptions,
+  strain: () => Promise<void>,
+): Promise<void> {
+  const [seconds, ...others] = intervals;
+  if (seconds === undefined) return await strain();
+  const cluster = await keepalivedUp(seconds);
+  try {
+    await cluster.untilSteady();
+    await besideKeepalived(others, options, async () => {
+      const before = await cluster.takeovers();
+      await strain();
+      const metric = `false moves (keepalived, advert_int ${seconds})`;
+      const moves = (await cluster.takeovers()) - before;
+      options.report(measurement({ name: 'saturation', metric, unit: '' }, [moves]));
+    });
+  } finally {
+    await cluster.down();
+  }
 }
 
 async function holdfastPair(
-  profile: Profile,
+  profile: PairProfile,
   agent: WebAgent,
   options: BenchOptions,
 ): Promise<void> {
@@ -103,7 +138,11 @@ async function holdfastPair(
     for (const scenario of wanted) await repeat(cluster, scenario, profile, where, options);
     if (!isSaturated) return;
     await untilSteady(cluster);
-    await saturate(cluster, where, options);
+    await placeSite(cluster, false); // The voter cannot lose its lease.
+    await cluster.untilCalm(patienceMs);
+    await besideKeepalived(advertIntervals(profile), options, () =>
+      saturate(cluster, where, options),
+    );
   } finally {
     await cluster.down();
   }
@@ -112,7 +151,7 @@ async function holdfastPair(
 async function repeat(
   cluster: TestCluster,
   { metric, unit = 'ms', target, measure }: Scenario,
-  profile: Profile,
+  profile: PairProfile,
   where: string,
   options: BenchOptions,
 ): Promise<void> {
@@ -197,7 +236,7 @@ async function switchOff(cluster: TestCluster): Promise<number> {
 
 /** The same power-off; the web server runs on both hosts all the time, as is usual with keepalived. */
 async function keepalivedPair(advertSeconds: string, options: BenchOptions): Promise<void> {
-  const cluster = await KeepalivedPair.up(pairName(), advertSeconds);
+  const cluster = await keepalivedUp(advertSeconds);
   const metric = `power-off of the active node (keepalived, advert_int ${advertSeconds})`;
   const samples: number[] = [];
   try {

@@ -6,7 +6,7 @@ import { benchCluster, conditions, pairCluster, placeSite, untilSteady } from '.
 import { type Fault, killResource, moveAway, powerOffActive } from './faults.ts';
 import { type JournalLine, watchJournals } from './journal-watch.ts';
 import { measurement } from './measurement.ts';
-import { type BenchOptions, isWanted, type Profile, type WebAgent } from './options.ts';
+import { type BenchOptions, isWanted, type PairProfile, type WebAgent } from './options.ts';
 import { type UnitTimes, unitTimes } from './unit-times.ts';
 
 /** All records of one outage; times are of the wall clock, ms. */
@@ -74,15 +74,15 @@ const ofPair: readonly Scenario[] = [
 
 /** Where the time of an outage goes. */
 export async function phasesOfFailover(options: BenchOptions): Promise<void> {
-  for (const profile of options.profiles) {
+  for (const profile of options.pairProfiles) {
     for (const agent of options.agents) {
-      await onCluster(benchCluster, ofThree, profile, agent, options);
+      if (profile !== 'fastest') await onCluster(benchCluster, ofThree, profile, agent, options);
       await onCluster(pairCluster, ofPair, profile, agent, options);
     }
   }
 }
 
-async function onCluster(
+async function onCluster<Profile extends PairProfile>(
   make: (profile: Profile, agent: WebAgent) => Promise<TestCluster>,
   scenarios: readonly Scenario[],
   profile: Profile,

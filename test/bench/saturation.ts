@@ -1,4 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { defaultOptions } from '../../src/model/config.ts';
+import { hasShortTimes } from '../../src/model/short-times.ts';
 import { floatingIp, TestCluster, webConfig } from '../e2e/cluster.ts';
 import { faultyUnit } from '../e2e/faulty-unit.ts';
 import { switchOn } from '../e2e/gray/faults.ts';
@@ -87,7 +89,10 @@ export async function saturate(
     options.report(measurement(title, [value], target));
   };
   say('nodes lost', '', count('node-lost'), none);
-  say('leases lost', '', (await countInLogs(cluster, lost)) - before.lost, none);
+  // With the times of `fastest` a pause of the machine ends a lease, and what may overlap keeps running.
+  const { options: times = defaultOptions } = (await cluster.status()) ?? {};
+  const leases = (await countInLogs(cluster, lost)) - before.lost;
+  say('leases lost', '', leases, hasShortTimes(times) ? undefined : none);
   // One of two nodes writes nothing to the log when it believes that the other one is off.
   say('nodes that continued alone', '', (await countInLogs(cluster, alone)) - before.alone, none);
   say('orders', '', count('ordered'), none);

@@ -54,7 +54,10 @@ export interface Protection {
   readonly action?: 'reboot' | 'off';
 }
 
-export function webConfig(profile: 'default' | 'fast', protection?: Protection): string {
+export function webConfig(
+  profile: 'default' | 'fast' | 'fastest',
+  protection?: Protection,
+): string {
   const { takeover = 'lease', hosts = [], action = 'reboot' } = protection ?? {};
   const devices = PowerController.devices(hosts);
   const fencing =

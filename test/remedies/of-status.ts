@@ -58,6 +58,11 @@ function refuseFencing(scene: Scene, node: string): void {
 export const ofStatus: readonly RemedyCase[] = [
   { status: 'maintenance', cause: ['maintenance on'], proposes: 'holdfast maintenance off' },
   {
+    status: 'times-too-short',
+    config: 'options: { profile: fastest }',
+    proposes: 'holdfast set detect.min=150ms',
+  },
+  {
     status: 'maintenance-late',
     config: 'options: { maintenance: true, maintenance-until: 2020-01-01T00:00:00Z }',
     proposes: 'holdfast maintenance off',

@@ -46,7 +46,7 @@ export function shapeOf(settings: Settings): Shape {
 }
 
 function typeOf(setting: Setting): z.ZodType {
-  if ('choice' in setting) return z.enum(setting.choice);
+  if ('choice' in setting) return choiceType(setting.choice, setting.newer, setting.wordsSince);
   if ('choices' in setting) return z.array(z.enum(setting.choices)).min(1);
   if ('map' in setting) {
     const map = mapOf(setting.map);
@@ -75,6 +75,18 @@ function typeOf(setting: Setting): z.ZodType {
     ...(minLength === undefined ? [] : [z.minLength(minLength)]),
     ...(maxLength === undefined ? [] : [z.maxLength(maxLength)]),
   );
+}
+
+/** Only the JSON schema has the newer words apart: the message for a wrong word names them all. */
+function choiceType(
+  words: readonly string[],
+  newer: readonly string[] | undefined,
+  level: number | undefined,
+): z.ZodType {
+  if (newer === undefined) return z.enum(words);
+  const older = words.filter((word) => !newer.includes(word));
+  const anyOf = [{ enum: older }, { enum: newer, ...since(level) }];
+  return z.enum(words).meta({ enum: undefined, anyOf });
 }
 
 function durationType(words: readonly string[] | undefined, level: number | undefined): z.ZodType {

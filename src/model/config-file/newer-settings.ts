@@ -1,5 +1,7 @@
 import { parseDocument } from 'yaml';
+import { parseDuration } from '../duration.ts';
 import { kindNamed } from '../kinds/kinds.ts';
+import { hasShortTimes, SHORT_TIMES_LEVEL } from '../short-times.ts';
 import { FEATURE_LEVEL } from '../version.ts';
 import { featureConfigs, type NewerValue } from './feature-config.ts';
 import { entriesOf, fieldOf } from './fields.ts';
@@ -54,6 +56,7 @@ function needsAbove(level: number, text: string): readonly NewerValue[] {
   const values = [
     ...featureConfigs.flatMap((feature) => feature.newerValues?.(file) ?? []),
     ...parameterNeeds(file),
+    ...timeNeeds(file),
   ];
   return [...keys, ...values.filter((need) => need.level > level && !isBelowKey(need))];
 }
@@ -78,6 +81,13 @@ function keysAbove(
     const inner = Object.hasOwn(properties, key) ? properties[key] : others;
     return typeof inner === 'object' ? keysAbove(level, inner, item, [...path, key]) : [];
   });
+}
+
+function timeNeeds(file: unknown): readonly NewerValue[] {
+  const path = ['options', 'detect', 'min'];
+  const detectMinMs = parseDuration(String(path.reduce(fieldOf, file)));
+  const isShort = detectMinMs !== undefined && hasShortTimes({ detectMinMs });
+  return isShort ? [{ path, level: SHORT_TIMES_LEVEL }] : [];
 }
 
 /** Parameters of the agents that are part of holdfast: the reader refuses those that it does not know. */

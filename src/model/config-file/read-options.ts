@@ -4,16 +4,21 @@ import { readHttpNames } from '../http-guard.ts';
 import { readDisks } from '../load.ts';
 import { readReachTargets } from '../reach-targets.ts';
 import { clusterSettings } from '../settings/cluster.ts';
+import type { ValueOf } from '../settings/setting.ts';
+import { hasShortTimes } from '../short-times.ts';
 import { readSettings, shapeOf } from './declared-settings.ts';
 import { readFields } from './fields.ts';
 import type { Place } from './findings.ts';
 import { type FencedConfig, twoNodeDefaults } from './two-node-defaults.ts';
 import { usualPlacement } from './usual-placement.ts';
 
+type Profile = ValueOf<typeof clusterSettings.profile>;
+
 /** The settings of each `profile:`. */
-export const profiles: Readonly<Record<'default' | 'fast', Partial<ClusterOptions>>> = {
+export const profiles: Readonly<Record<Profile, Partial<ClusterOptions>>> = {
   default: {},
   fast: { detectMinMs: 150, selfStopMs: 150 },
+  fastest: { detectMinMs: 40, selfStopMs: 150 },
 };
 
 const shape = shapeOf(clusterSettings);
@@ -49,6 +54,12 @@ export function readOptions(
   const disks = readDisks(options.disks);
   if (typeof disks === 'string') place.in('disks').add(disks, 'such as /srv, /var/lib/postgresql');
   checkContradictions(options, written.detectMinMs === undefined ? 'max' : 'min', root);
+  if (hasShortTimes(options) && (config.fencing?.devices.length ?? 0) > 0) {
+    (written.detectMinMs === undefined ? place.in('profile') : place.in('detect', 'min')).add(
+      `with fence devices, a pause of ${durationText(options.detectMinMs)} would switch a node off`,
+      'use `profile: fast`, or a `detect.min` of at least 100ms',
+    );
+  }
   return options;
 }
 

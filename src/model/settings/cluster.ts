@@ -1,16 +1,19 @@
 /** The options of a cluster: `options:` in the file, and what `holdfast set` changes. */
 export const clusterSettings = {
   profile: {
-    choice: ['default', 'fast'],
+    choice: ['default', 'fast', 'fastest'],
+    newer: ['fastest'],
+    wordsSince: 16,
     default: 'default',
     means:
-      'preset of the times; `fast` means `detect.min: 150ms` and `self-stop: 150ms`. Times that are written beside it take precedence',
+      'preset of the times; `fast` means `detect.min: 150ms` and `self-stop: 150ms`; [`fastest`](two-nodes.md#the-fastest-pair), for a stateless pair, has `detect.min: 40ms`. Times that are written beside it take precedence',
   },
   detectMinMs: {
     key: 'detect.min',
-    duration: ['100ms', '1min'],
+    duration: ['40ms', '1min'],
     default: '500ms',
-    means: 'a silent node is lost after this time at the earliest (100ms to 60s)',
+    means:
+      'a silent node is lost after this time at the earliest (40ms to 60s; below 100ms only for [the fastest pair](two-nodes.md#the-fastest-pair))',
   },
   detectMaxMs: {
     key: 'detect.max',

@@ -33,8 +33,8 @@ export type Setting = SettingType & {
 export type SettingType =
   /** The lengths are those of a text or list. */
   | { readonly type: SimpleType; readonly minLength?: number; readonly maxLength?: number }
-  /** One of these words. */
-  | { readonly choice: readonly string[] }
+  /** One of these words. `newer`: those of them that came with the level `wordsSince`. */
+  | { readonly choice: readonly string[]; readonly newer?: readonly string[] | undefined }
   /** A list of these words. */
   | { readonly choices: readonly string[] }
   /** One of these numbers. */

@@ -31,7 +31,7 @@ const answeredStates: readonly string[] = ['REACHABLE', 'STALE', 'DELAY', 'PROBE
 type Holders = ReadonlyMap<string, string>;
 
 /** What decides how long the start of an address waits for an answer. */
-type Start = Pick<Operation, 'mayOverlap' | 'isHandedOver'>;
+type Start = Pick<Operation, 'mayOverlap' | 'isHandedOver' | 'detectMinMs'>;
 
 interface Prepared {
   readonly holders: Promise<Holders>;
@@ -142,9 +142,10 @@ export class HolderCheck {
   }
 }
 
-function patienceFor({ mayOverlap, isHandedOver }: Start): number {
+/** A question in advance begins when a heartbeat is late. With half of `detect.min` it ends before the takeover. */
+function patienceFor({ mayOverlap, isHandedOver, detectMinMs = Infinity }: Start): number {
   if (isHandedOver) return handOverAskMs;
-  return mayOverlap ? briefAskMs : askMs;
+  return mayOverlap ? Math.min(briefAskMs, detectMinMs / 2) : askMs;
 }
 
 function keyOf({ device, address }: HeldAddress): string {

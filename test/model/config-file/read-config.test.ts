@@ -139,7 +139,11 @@ describe('reading a configuration', () => {
       else: { required: ['cluster'] },
       additionalProperties: false,
       properties: {
-        options: { properties: { profile: { enum: ['default', 'fast'] } } },
+        options: {
+          properties: {
+            profile: { anyOf: [{ enum: ['default', 'fast'] }, { enum: ['fastest'] }] },
+          },
+        },
         clones: { additionalProperties: { required: ['of'] } },
         resources: { additionalProperties: { additionalProperties: false } },
         rules: { type: 'array' },
