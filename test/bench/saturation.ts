@@ -74,6 +74,7 @@ export async function saturate(
     lost: await countInLogs(cluster, lost),
     alone: await countInLogs(cluster, alone),
   };
+  const logged = (await logsOf(cluster)).map(({ length }) => length);
   const since = await cluster.lastEvent();
   const observer = await cluster.lab.observe({ address: floatingIp });
   await observer.waitForAnswer();
@@ -99,15 +100,23 @@ export async function saturate(
   say('failed operations', '', count('failed'), none);
   say('two owners', '', report.overlaps.length, none);
   say('elections', '', count('leader-elected'));
+  const news = (await logsOf(cluster)).map((log, at) => log.slice(logged[at])).join('');
+  const pausesMs = [...news.matchAll(/frozen or overloaded for (\d+) ms/g)].map(([, ms]) =>
+    Number(ms),
+  );
+  say('longest pause of a heart', 'ms', Math.max(0, ...pausesMs));
   say('longest wait of a client', 'ms', report.longestGapMs);
 }
 
 async function countInLogs(cluster: TestCluster, text: string): Promise<number> {
+  return (await logsOf(cluster)).join('').split(text).length - 1;
+}
+
+function logsOf({ lab }: TestCluster): Promise<readonly string[]> {
   const journal = ['journalctl', '--unit=holdfast', '--output=cat'];
-  const logs = await Promise.all(
-    cluster.lab.hosts.map((host) =>
-      cluster.lab.hasMachines ? host.execOrThrow(journal) : host.unitLog('holdfast'),
+  return Promise.all(
+    lab.hosts.map((host) =>
+      lab.hasMachines ? host.execOrThrow(journal) : host.unitLog('holdfast'),
     ),
   );
-  return logs.join('').split(text).length - 1;
 }
