@@ -1,5 +1,6 @@
 // The replicated state of features: one `Section` each.
 
+export { adopt } from './adopt/state.ts';
 export { alerts } from './alerts/state.ts';
 export { coordination } from './coordination/state.ts';
 export { exposed } from './exposed/state.ts';

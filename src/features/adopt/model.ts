@@ -1,4 +1,4 @@
-import type { InstanceId, NodeId } from '../../model/ids.ts';
+import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
 import type { PlannedAction } from '../../model/plan.ts';
 import type { InstanceRole } from '../../model/status.ts';
 
@@ -20,4 +20,50 @@ export interface Adoption {
   readonly away: readonly NodeId[];
   /** What the cluster would do afterwards, without probes. */
   readonly actions: readonly PlannedAction[];
+}
+
+/** What the cluster would have done about a resource that has ended, or whose node was silent. */
+export interface Would {
+  readonly action: 'take-over' | 'restart' | 'nothing';
+  readonly node?: NodeId | undefined;
+  /** When it would have ordered the start or promotion. */
+  readonly atMs?: number | undefined;
+  readonly why?: string | undefined;
+}
+
+/** The other manager has moved a resource, or the promoted role of a clone. */
+export interface Failover {
+  readonly resource: ResourceId;
+  readonly role: 'started' | 'promoted';
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly cause: 'node-silent' | 'stopped';
+  /** The last packet of the former node, or the probe that has missed the resource there. */
+  readonly beganMs: number;
+  /** The probe that has found it on the new node. */
+  readonly doneMs: number;
+  readonly would: Would;
+}
+
+/** A node would have lost its lease, and came back without a restart and without a failover of the other manager. */
+export interface WrongLoss {
+  readonly node: NodeId;
+  readonly atMs: number;
+  readonly silentMs: number;
+  /** The lease time of that moment. */
+  readonly detectMs: number;
+  /** What ran there. */
+  readonly resources: readonly ResourceId[];
+  readonly avoidedBy: { readonly detectMinMs: number; readonly detectMaxMs: number };
+}
+
+/** What the cluster has seen in the newest period of watching, oldest first. Times are wall-clock ms. */
+export interface Evidence {
+  /** Undefined: it has never watched, or has seen nothing. */
+  readonly manager?: string | undefined;
+  readonly sinceMs: number;
+  /** False: notes were dropped, because there were too many. */
+  readonly isComplete: boolean;
+  readonly failovers: readonly Failover[];
+  readonly wrongLosses: readonly WrongLoss[];
 }

@@ -6,6 +6,7 @@ import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { DISARM_LEVEL } from '../../model/disarmed.ts';
 import { adoptionOf } from './node/adoption.ts';
 import { PlannedEnd } from './node/planned-end.ts';
+import { Recorder } from './node/recorder.ts';
 
 /** Answers what needs no leader. An older one would not know these requests, so the asked node checks the level. */
 const answers: NodePart = {
@@ -20,7 +21,7 @@ const answers: NodePart = {
 };
 
 export const featureNode: FeatureNode = {
-  part: () => [answers, new PlannedEnd()],
+  part: ({ proposals }) => [answers, new PlannedEnd(), new Recorder(proposals)],
   planned(request, { state }) {
     if (request.kind === 'arm') {
       return otherManager(request.manager, state) ?? append({ kind: 'arm', by: request.by });

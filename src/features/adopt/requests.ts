@@ -1,9 +1,11 @@
 import type { Values } from '../../model/arguments/argument.ts';
-import type { Adoption } from './model.ts';
+import type { Adoption, Evidence } from './model.ts';
 
 declare module '../../api/requests.ts' {
   interface ApiResponses {
-    readonly adopt: { readonly kind: 'adoption'; readonly adoption: Adoption };
+    readonly adopt:
+      | { readonly kind: 'adoption'; readonly adoption: Adoption }
+      | { readonly kind: 'evidence'; readonly evidence: Evidence };
   }
 }
 
@@ -40,5 +42,12 @@ export const requests = {
     answer: 'adoption',
     means:
       '`adoption`: `found`, what runs outside the lease, with the `obstacle` of each that needs a restart; `actions` that would follow',
+  },
+  evidence: {
+    route: 'GET /v1/evidence',
+    role: 'view',
+    answer: 'evidence',
+    means:
+      '`evidence`: the `failovers` of the watched manager with what the cluster `would` have done, and its own `wrongLosses`',
   },
 } as const;
