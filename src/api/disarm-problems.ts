@@ -1,6 +1,9 @@
 import type { Disarmed } from '../model/disarmed.ts';
 import { spanText } from '../model/duration.ts';
+import type { ResourceId } from '../model/ids.ts';
+import { kindOf } from '../model/kinds/kinds.ts';
 import { listText } from '../model/reason-text.ts';
+import { primitivesOf } from '../model/resources.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
@@ -9,6 +12,12 @@ export function endOfMaintenance({ facts }: Pick<StatusReport, 'facts'>): string
   return facts.disarmed?.manager === undefined
     ? 'holdfast maintenance off'
     : 'holdfast adopt status';
+}
+
+/** Resources of which the cluster cannot know whether the manager that it watches runs them. */
+export function unseenResources({ facts, resources }: StatusReport): ReadonlySet<ResourceId> {
+  const all = facts.disarmed?.manager === undefined ? [] : resources.flatMap(primitivesOf);
+  return new Set(all.filter(({ agent }) => kindOf(agent).seesOnlyOwn).map(({ id }) => id));
 }
 
 export function disarmProblems(status: StatusReport, disarmed: Disarmed): readonly StatusProblem[] {

@@ -27,7 +27,7 @@ import { unboundServers } from '../model/warm-standby.ts';
 import { banProblems } from './ban-problems.ts';
 import { copyProblems } from './copy-problems.ts';
 import { awaitedDataRemedies, dataProblems } from './data-problems.ts';
-import { endOfMaintenance } from './disarm-problems.ts';
+import { endOfMaintenance, unseenResources } from './disarm-problems.ts';
 import { awaitsPromotion } from './primary-problems.ts';
 import { repairOf } from './readiness-problems.ts';
 import type { StatusReport } from './requests.ts';
@@ -177,6 +177,7 @@ const surplus: ReadonlySet<Reason['rule']> = new Set(['no-node', 'clone-limit', 
 
 function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
   const off = stoppedByWish(status.resources);
+  const unseen = unseenResources(status);
   const running = runningInstances(status);
   const paused = pausedInstances(status);
   const input = { ...status, quorate: true };
@@ -193,6 +194,7 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
     const isCopy = instance !== String(primitive);
     const isMissing = node === undefined || paused.has(instance);
     if (!isMissing || running.has(instance) || off.primitives.has(primitive)) continue;
+    if (unseen.has(primitive)) continue;
     const { reason } = assignment; // Computed when it is read, which takes long in a large cluster.
     // Copies of a clone above its limit or the number of nodes are not missing.
     if (isCopy && (surplus.has(reason.rule) || isNodeAway(reason))) continue;

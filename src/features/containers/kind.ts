@@ -16,6 +16,7 @@ declare module '../../model/agent-spec.ts' {
 export const resourceKind: ResourceKind<AgentSpecs['container']> = {
   name: 'container',
   staysInGate: () => true,
+  seesOnlyOwn: true,
   summary: 'Runs the image of a container with podman',
   parameters: containerParameters,
   problems: (parameters) =>

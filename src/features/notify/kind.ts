@@ -15,6 +15,7 @@ const NOTIFY_LEVEL = 16;
 
 export const resourceKind: ResourceKind<AgentSpecs['notify']> = {
   name: 'notify',
+  seesOnlyOwn: true,
   summary: 'Runs scripts when its node gets or loses a floating address, as keepalived does',
   parameters: [
     {

@@ -56,6 +56,8 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
 
   // Operations.
 
+  /** A probe finds only what the cluster itself has started. */
+  readonly seesOnlyOwn?: true;
   /** Its operations take a moment and start no process, so they wait for no turn. */
   readonly isInstant?: true;
   /** It can be promoted and demoted. */

@@ -5,6 +5,7 @@ import { programOf, wanted } from './wanted.ts';
 
 export const process: ResourceKind<AgentSpecs['process']> = {
   name: 'process',
+  seesOnlyOwn: true,
   summary: 'Starts and supervises a command',
   parameters: [
     {

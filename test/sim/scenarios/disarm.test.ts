@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import type { Host } from '../host.ts';
+import { primitive } from '../sample-cluster.ts';
 import { services, statusOf } from '../support/cluster.ts';
 import { Disarmable, resources } from '../support/disarmed.ts';
 
@@ -58,6 +59,15 @@ describe('a cluster that watches another manager', () => {
     cluster.untilWhole(5000);
     expect(cluster.changes.inWorld).toEqual([]);
     expectProtected(cluster);
+  });
+
+  it('does not miss a process that it cannot see, and says that it will start it', () => {
+    const more = [...resources, primitive('job', { kind: 'process' })];
+    const cluster = new Disarmable({ watching: manager, resources: more }).startBeside();
+    expect(codesOn(cluster, cluster.host(1))).not.toContain('resource-not-running');
+    expect(cluster.request({ kind: 'adoption' })).toMatchObject({
+      adoption: { actions: [{ action: 'start', instance: 'job' }] },
+    });
   });
 
   it('says beforehand that a service on two nodes is restarted', () => {

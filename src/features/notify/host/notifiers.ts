@@ -101,6 +101,10 @@ export class Notifiers implements Runner {
       await this.#isInherited(operation);
       return result('done', ocf.notRunning, 'not running');
     }
+    if (operation.seeks?.isReadOnly) {
+      await this.#unfollow(instance);
+      return result('done', ocf.ok, 'runs no script while the cluster is disarmed');
+    }
     const { state = 'no state yet' } = this.#follow(operation);
     const trouble = this.#troubles.get(instance);
     return result('done', trouble === undefined ? ocf.ok : ocf.degraded, trouble ?? state);
