@@ -71,11 +71,17 @@ export async function untilReady(
   cluster: TestCluster,
   hosts: readonly Host[] = cluster.running,
 ): Promise<void> {
-  await cluster.until('all nodes are ready', ({ facts }) =>
-    hosts.every(
-      ({ name }) =>
-        facts.members.find(({ node }) => node === name)?.attributes?.['files-of-web'] === 'ready',
-    ),
+  // A node that has just booted shows the facts from before.
+  await cluster.until(
+    'all nodes are ready',
+    ({ facts, lease, raft }) =>
+      lease.standing &&
+      !raft.outdated &&
+      facts.members.every(({ presence }) => presence === 'joined') &&
+      hosts.every(
+        ({ name }) =>
+          facts.members.find(({ node }) => node === name)?.attributes?.['files-of-web'] === 'ready',
+      ),
   );
   const wait = 'until [ -e /var/lib/holdfast/files/web/base.json ]; do sleep 0.1; done';
   await Promise.all(hosts.map((host) => host.execOrThrow(['sh', '-c', wait])));

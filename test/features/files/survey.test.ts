@@ -139,6 +139,8 @@ describe('the certificate that is reported', () => {
       return [path, (expiresMs - warnsFromMs) / 86_400_000];
     };
     expect(warned()).toEqual([host.at('tls/archive/2.pem'), 14]);
+    host.add({ 'tls/archive/other.pem': issue('other', 40) });
+    expect(warned()).toEqual([host.at('tls/archive/other.pem'), 10]);
     host.add({ 'tls/short.pem': '-> ../outside.pem', 'outside.pem': issue('short', 6) });
     expect(warned()).toEqual([host.at('tls/short.pem'), 1.5]);
   });

@@ -1,5 +1,4 @@
 import { X509Certificate } from 'node:crypto';
-import { dirname } from 'node:path';
 import type { Certificate } from '../../model.ts';
 import type { Links } from './links.ts';
 import type { Scan } from './scan.ts';
@@ -9,19 +8,19 @@ const pemBlock = /-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICA
 const CHAIN_MAX = 5;
 
 /**
- * Of the certificates in use, the one whose warning begins first. Former ones often remain: in a directory into which links lead,
- * such as certbot's `archive`, only their targets count, and of several with the same names and type of key only the newest.
+ * Of the certificates in use, the one whose warning begins first. Former ones often remain: of numbered files, as in certbot's
+ * `archive`, only the targets of links count, and of several with the same names and type of key only the newest.
  */
 export function firstCertificate(
   { entries, contents }: Scan,
   { inside, files }: Links,
   warningMs: number,
 ): Certificate | undefined {
-  const linkedDirectories = new Set([...inside].map((path) => dirname(path)));
+  const seriesOf = (path: string): string => path.replace(/\d+(?=\.\w+$)/, '');
+  const linked = new Set([...inside].map(seriesOf));
   const own = entries
     .filter(
-      ({ kind, path }) =>
-        kind === 'file' && (inside.has(path) || !linkedDirectories.has(dirname(path))),
+      ({ kind, path }) => kind === 'file' && (inside.has(path) || !linked.has(seriesOf(path))),
     )
     .map(({ path, content }) => [path, contents.get(content)] as const);
   const found = [...own, ...files].flatMap(([path, bytes]) => {
