@@ -8,6 +8,7 @@ import { dryRunFlag, switchFlag } from '../../../cli/flags.ts';
 import { checkKnown, nodeNames } from '../../../cli/known-names.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
+import { actingConfig } from '../../../model/disarmed.ts';
 import { type NodeId, nodeId, type ResourceId } from '../../../model/ids.ts';
 import type { FileResource } from '../../../model/readiness/file-readiness.ts';
 import { namesText } from '../../../model/readiness/lacks.ts';
@@ -75,7 +76,7 @@ export default class FilesPush extends ClusterCommand {
         hint,
       );
     }
-    const hold = holdOf(config, resource, from);
+    const hold = holdOf(actingConfig(config, status.facts.disarmed), resource, from);
     if (hold !== undefined)
       throw new UserError('unsafe', `${hold}, so nothing is copied or reloaded`);
     const follows = (await readSet(client, resource))?.push?.id;

@@ -18,8 +18,14 @@ export function isWorking(node: NodeId, members: readonly MemberStatus[]): boole
   return members.some((it) => it.node === node && it.presence === 'joined' && !it.behind);
 }
 
-export function resultOf({ results }: Push, node: NodeId): PushResult | undefined {
-  return results.find((result) => result.node === node);
+/** Every node asks these about every other one after each change, and items of the state are never modified. */
+const knownResults = new WeakMap<Push, ReadonlyMap<NodeId, PushResult>>();
+const knownHolders = new WeakMap<FileSet, readonly NodeId[]>();
+
+export function resultOf(push: Push, node: NodeId): PushResult | undefined {
+  const results = knownResults.get(push) ?? new Map(push.results.map((it) => [it.node, it]));
+  knownResults.set(push, results);
+  return results.get(node);
 }
 
 /** The node that changes its files now. */
@@ -34,7 +40,7 @@ export function turnOf({ turn, movedAtMs }: Push, around: PushAround): NodeId | 
 function nodesToCome(set: FileSet, { members }: PushAround): readonly NodeId[] {
   const { push } = set;
   if (push === undefined || push.stoppedAt !== undefined || holdersOf(set).length === 0) return [];
-  return push.nodes.filter((node) => isWorking(node, members) && !resultOf(push, node));
+  return push.nodes.filter((node) => !resultOf(push, node) && isWorking(node, members));
 }
 
 export function isUnderWay(set: FileSet, around: PushAround): boolean {
@@ -45,12 +51,17 @@ export function isUnderWay(set: FileSet, around: PushAround): boolean {
 }
 
 /** The nodes from which the files of the push can be had, also those that are away. */
-export function holdersOf({ push, reports }: FileSet): readonly NodeId[] {
+export function holdersOf(set: FileSet): readonly NodeId[] {
+  const { push, reports } = set;
   if (push === undefined) return [];
-  return reports
-    .filter(({ digest }) => digest === push.digest)
-    .map(({ node }) => node)
-    .filter((node) => node === push.from || resultOf(push, node)?.kind === 'done');
+  const holders =
+    knownHolders.get(set) ??
+    reports
+      .filter(({ digest }) => digest === push.digest)
+      .map(({ node }) => node)
+      .filter((node) => node === push.from || resultOf(push, node)?.kind === 'done');
+  knownHolders.set(set, holders);
+  return holders;
 }
 
 /** Whether the newest push is meant for this node, and is not outdated by later changes of those that got it. */

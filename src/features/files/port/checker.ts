@@ -4,7 +4,7 @@ import type { PortAround } from '../../../daemon/port.ts';
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
 import type { FileResource } from '../../../model/readiness/file-readiness.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
-import { UserPaths } from '../../../runtime/user-paths/user-paths.ts';
+import { HangingPathError, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import { maskedLine } from '../host/masked-line.ts';
 import { PackageVersions } from '../host/package-versions.ts';
 import type { Subject, Survey } from '../host/process/jobs.ts';
@@ -56,11 +56,13 @@ export class Checker {
   /** Never rejects. `isThorough`: it reads the files in any case. */
   async check(isThorough: boolean): Promise<Checked> {
     const unit = fullUnitOf(this.resource.primitive.agent);
-    const [{ check, tree }, packages] = await Promise.all([
+    const [{ check, tree, isHanging }, packages] = await Promise.all([
       this.#compare(isThorough),
       unit && this.#packages.of(unit),
     ]);
-    return { check: { ...check, packages, failure: await this.test() }, tree };
+    // Each test would leave another process in a mount that hangs.
+    const failure = isHanging ? check.unreadable : await this.test();
+    return { check: { ...check, packages, failure }, tree };
   }
 
   survey(): Promise<Survey> {
@@ -102,7 +104,9 @@ export class Checker {
     return line ?? '';
   }
 
-  async #compare(isThorough: boolean): Promise<Checked> {
+  async #compare(
+    isThorough: boolean,
+  ): Promise<Checked & { readonly isHanging?: boolean | undefined }> {
     const [last, atMs] = [this.#read, performance.now()];
     try {
       for (const path of this.subject.paths) await new UserPaths().reach(path);
@@ -125,7 +129,8 @@ export class Checker {
       return { check, tree };
     } catch (error) {
       this.#read = undefined;
-      return { check: { unreadable: (error as Error).message }, tree: undefined };
+      const isHanging = error instanceof HangingPathError;
+      return { check: { unreadable: (error as Error).message }, tree: undefined, isHanging };
     }
   }
 }

@@ -90,9 +90,10 @@ export class FileKeeper {
     const isMember = state.member(this.#around.self)?.presence === 'joined';
     const around = { members: state.members(), wallMs: Date.now() };
     for (const [id, watch] of this.#watches) {
-      if (this.#guard.undone.delete(id)) void reload(watch.parts);
+      const hold = holdOf(state.actingConfig ?? config, id, this.#around.self);
+      if (this.#guard.undone.delete(id) && hold === undefined) void reload(watch.parts);
       watch.look(config, around, isMember);
-      if (isMember) this.#beginTurn(watch, config, around);
+      if (isMember) this.#beginTurn(watch, hold, around);
     }
     if (isMember) this.#withdraw();
   }
@@ -104,7 +105,7 @@ export class FileKeeper {
     if (meta.interval !== '0' || config === undefined) return undefined;
     this.#follow(config);
     const watch = this.#watches.get(primitiveOf(instance));
-    if (watch === undefined) return undefined;
+    if (watch === undefined || watch.latest !== undefined) return undefined;
     const late = after(PROBE_WAIT_MS, undefined, { ref: false });
     return Promise.race([watch.firstCheck(), late]).then(() => void this.look());
   }
@@ -173,7 +174,7 @@ export class FileKeeper {
     for (const id of this.#stated) if (!this.#watches.has(id)) this.#reporter.state(id, undefined);
   }
 
-  #beginTurn(watch: Watch, config: ClusterConfig, around: PushAround): void {
+  #beginTurn(watch: Watch, hold: string | undefined, around: PushAround): void {
     const { self, state } = this.#around;
     const { set } = watch;
     const { push, resource } = set;
@@ -185,7 +186,6 @@ export class FileKeeper {
       [...state().orders()].some((it) => it.node === self && primitiveOf(it.instance) === resource)
     )
       return;
-    const hold = holdOf(config, resource, self);
     const known = resultOf(push, self);
     if (hold !== undefined && known?.kind === 'waits' && known.text === hold) return;
     this.#isInTurn = true;
