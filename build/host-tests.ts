@@ -28,6 +28,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/behind.test.ts',
   'test/e2e/bgp.test.ts',
   'test/e2e/boot-loop.test.ts',
+  'test/e2e/tasks-without-quorum.test.ts',
   'test/e2e/chaos-checks.test.ts',
   'test/e2e/clock-steps.test.ts',
   'test/e2e/container-data.test.ts',

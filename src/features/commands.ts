@@ -7,6 +7,7 @@ export { featureCommands as drbd } from './drbd/cli.ts';
 export { featureCommands as farms } from './farms/cli.ts';
 export { featureCommands as files } from './files/cli.ts';
 export { featureCommands as patch } from './patch/cli.ts';
+export { featureCommands as positions } from './positions/cli.ts';
 export { featureCommands as postgresql } from './postgresql/cli.ts';
 export { featureCommands as providers } from './providers/cli.ts';
 export { featureCommands as rebalance } from './rebalance/cli.ts';

@@ -9,6 +9,7 @@ export { files } from './files/state.ts';
 export { legacy } from './legacy/state.ts';
 export { mirrors } from './mirrors/state.ts';
 export { patch } from './patch/state.ts';
+export { positions } from './positions/state.ts';
 export { providers } from './providers/state.ts';
 export { secrets } from './secrets/state.ts';
 export { services } from './services/state.ts';

@@ -17,6 +17,8 @@ interface Declared<Args extends Arguments> extends Expected<Args> {
 
 /** GET /v1/sections/NAME/REQUEST. The answer shows every write that was acknowledged before the question. */
 interface ReadRequest<State, Args extends Arguments> extends Declared<Args> {
+  /** The asked node answers from its own state, which may be old. So the request needs no quorum. */
+  readonly isLocal?: true | undefined;
   read(state: State, args: Read<Args>): unknown;
 }
 

@@ -3,7 +3,7 @@ import type { Prng } from '../base/prng.ts';
 import type { SectionKind } from '../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig, Rule } from '../model/config.ts';
 import type { ClusterEvent, Happening } from '../model/event.ts';
-import type { NodeId, ResourceId } from '../model/ids.ts';
+import type { InstanceId, NodeId, ResourceId } from '../model/ids.ts';
 import type { Outcome } from '../model/outcome.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { PortAnswer, PortCall } from '../model/port-protocol.ts';
@@ -90,6 +90,10 @@ export interface SectionEntry {
   isMember(node: NodeId): boolean;
   /** All known nodes, in the order of their names. */
   members(): readonly MemberStatus[];
+  /** The nodes that own an instance or are starting it, each with the order that gave it to them. */
+  ownersOf(instance: InstanceId): readonly { readonly node: NodeId; readonly order: number }[];
+  /** The state of another section, to be read only. */
+  stateOf<State>(section: Pick<Section<State>, 'name' | 'empty'>): State;
   /** Adds a line to the history of the cluster. */
   record(what: Happening): void;
   /** A secret of these primitives has a new value. Their copies restart in turn, each when its node holds the value. */

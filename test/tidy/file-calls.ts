@@ -67,6 +67,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/patch/port.ts': 1,
   'src/features/secrets/host/secret-files.ts': 9,
   'src/features/sites/host/deadline-file.ts': 3,
+  'src/features/tasks/host/local-runner.ts': 7,
   'src/features/tasks/host/output-store.ts': 9,
   'src/features/tasks/host/part-memory.ts': 3,
   'src/features/tasks/host/run-files.ts': 21,

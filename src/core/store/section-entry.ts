@@ -1,6 +1,7 @@
+import { ownersOf } from '../../model/owners.ts';
 import type { SectionEntry } from '../../sections/section.ts';
 import { record } from './event-log.ts';
-import type { State } from './state.ts';
+import { instanceKey, type State } from './state.ts';
 import { followSecret, noteSecretHeld } from './updates/update-causes.ts';
 
 /** The part of the present entry, and of the rest of the state, that a section can read. */
@@ -14,6 +15,15 @@ export function entryOf(state: State): SectionEntry {
     lastEvent: state.nextEvent - 1,
     isMember: (node) => state.members.has(node),
     members: () => state.members.list,
+    ownersOf: (instance) =>
+      ownersOf(instance, {
+        instances: state.members.list.flatMap(
+          ({ node }) => state.instances.get(instanceKey(instance, node)) ?? [],
+        ),
+        orders: [...state.orders.values()],
+      }),
+    stateOf: (section) =>
+      state.sections.find(section.name)?.state as ReturnType<typeof section.empty>,
     record: (what) => record(state, atMs, what),
     secretChanged: (secret, users) => followSecret(state, secret, users),
     secretHeld: (secret, node) => noteSecretHeld(state, secret, node),

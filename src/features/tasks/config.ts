@@ -1,4 +1,4 @@
-import type { Rule } from '../../model/config.ts';
+import { INFINITY_SCORE, type Rule } from '../../model/config.ts';
 import { readSettings, settingsBody, shapeOf } from '../../model/config-file/declared-settings.ts';
 import type { FeatureConfig, NewerValue } from '../../model/config-file/feature-config.ts';
 import { entriesOf, fieldOf, readFields } from '../../model/config-file/fields.ts';
@@ -13,6 +13,7 @@ import { complete, usualValues, type Written } from '../../model/settings/settin
 import { doubtfulCommands } from './config/doubtful-commands.ts';
 import { oversizedTasks } from './config/oversized-tasks.ts';
 import { taskSettings } from './config/settings.ts';
+import { localTasksOf } from './model/local-run.ts';
 import { hasLongStep, parseSchedule } from './model/task-schedule.ts';
 import { CRON_LEVEL, HOME_DIRECTORY, PARTS_LEVEL, type TaskConfig, unitOfTask } from './model.ts';
 
@@ -38,6 +39,7 @@ export const featureConfig: FeatureConfig = {
   read(file, around, root) {
     const tasks = readTasks(file.tasks, root);
     const { rules, taskRules } = splitRules(around.rules, around.names, root);
+    checkLocalRules(tasks ?? [], around.rules, root);
     return { rules, ...(tasks && { tasks }), ...(taskRules.length > 0 && { taskRules }) };
   },
   write: ({ tasks }) => some('tasks', tasksBody(tasks)),
@@ -76,6 +78,13 @@ function checkUnit(run: string, written: Fields, place: Place): void {
   }
 }
 
+/** A node without a quorum knows neither the parts of other nodes, nor which due times they have made up for. */
+function checkWithoutQuorum({ schedule, instances, missed }: Fields, place: Place): void {
+  if (schedule === undefined) place.addKey('has no effect without a schedule');
+  if (instances !== undefined) place.addKey('is not possible with instances');
+  if (missed === 'all') place.addKey('is not possible with `missed: all`');
+}
+
 function readTask(value: unknown, place: Place): TaskConfig {
   const fields = readFields(value, place, shape, ['run']) ?? {};
   const written: Fields = readSettings(taskSettings, fields, place);
@@ -90,6 +99,7 @@ function readTask(value: unknown, place: Place): TaskConfig {
   if (written.perNode !== undefined && written.instances === undefined) {
     place.in('per-node').addKey('has no effect without instances');
   }
+  if (written.withoutQuorum === 'run') checkWithoutQuorum(written, place.in('without-quorum'));
   if (directory !== HOME_DIRECTORY && !/^\/[^\r\n\0]*$/.test(directory)) {
     place.in('directory').add('must be an absolute path', 'or "~", the home directory of the user');
   }
@@ -124,6 +134,16 @@ function splitRules(all: readonly Rule[], names: ResourceNames, root: Place): Sp
     }
   }
   return { rules, taskRules };
+}
+
+function checkLocalRules(tasks: readonly TaskConfig[], rules: readonly Rule[], root: Place): void {
+  const local = new Set(localTasksOf({ tasks }).map(({ id }) => id));
+  for (const [i, rule] of rules.entries()) {
+    if (rule.kind !== 'colocation' || !local.has(rule.dependent)) continue;
+    if (Math.abs(rule.score) < INFINITY_SCORE) continue;
+    const message = `${rule.dependent} has \`without-quorum: run\`, and a node without a quorum does not know where ${rule.primary} runs`;
+    root.in('rules', i).add(message, 'give the rule a score, or name nodes with `only`');
+  }
 }
 
 function placesTask(rule: Rule, isTask: (name: string) => boolean): boolean {

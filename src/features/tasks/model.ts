@@ -80,6 +80,8 @@ export interface TaskRun extends Run {
   /** The incarnation of the node: the run ends with it. */
   readonly incarnation: number;
   readonly spread?: undefined;
+  /** Its node began it without a quorum, outside the gate. The number is that of the `LocalRun`. */
+  readonly isLocal?: true | undefined;
 }
 
 /** A run of a task with `instances`: its parts run on several nodes. */
@@ -156,6 +158,8 @@ export interface TaskEnd extends Pick<TaskDue, 'dueMs' | 'by' | 'attempt'> {
   readonly isRepeated?: true;
   /** The parts of a task with `instances`. */
   readonly parts?: EndedParts;
+  /** Its node began it without a quorum. */
+  readonly isLocal?: true | undefined;
 }
 
 export interface EndedParts {
@@ -192,6 +196,8 @@ export interface TaskStatus {
   readonly successMs?: number;
   /** The task's last due time was not carried out; since then. */
   readonly failedSinceMs?: number;
+  /** By node: the number of its newest run without a quorum whose end is recorded. Since feature level 16. */
+  readonly recorded?: Readonly<Record<string, number>> | undefined;
 }
 
 const byId = new WeakMap<readonly TaskConfig[], ReadonlyMap<ResourceId, TaskConfig>>();

@@ -4,9 +4,18 @@ import type { FeatureNode, PartAround } from '../../core/node/feature-node.ts';
 import type { PendingProposals } from '../../core/node/log/pending-proposals.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { Command } from '../../model/command.ts';
+import type { ResourceId } from '../../model/ids.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { taskProtocol } from './model/protocol.ts';
-import { type ArrayRun, type TaskOrder, type TaskRun, tasksById } from './model.ts';
+import {
+  type ArrayRun,
+  type TaskOrder,
+  type TaskRun,
+  type TaskRunEnd,
+  tasksById,
+} from './model.ts';
+import type { LoggedRuns } from './node/local-due.ts';
+import { LocalWork } from './node/local-work.ts';
 import { PartWork } from './node/part-work.ts';
 import { taskReport } from './node/report.ts';
 import { whyTask } from './node/why-task.ts';
@@ -15,7 +24,11 @@ import { tasks } from './state.ts';
 
 export const featureNode: FeatureNode = {
   rank: 1,
-  part: (around) => new TaskWork(around),
+  part(around) {
+    const work: TaskWork = new TaskWork(around, () => local);
+    const local = new LocalWork(around, work);
+    return [work, local];
+  },
   report: taskReport,
   hasWork: hasRuns,
   givesWork: beginsRun,
@@ -24,14 +37,18 @@ export const featureNode: FeatureNode = {
 
 /** What this process has asked its host for. */
 interface Begun {
+  readonly task: ResourceId;
   isStopping: boolean;
+  /** Undefined: it runs. */
+  outcome: TaskRunEnd['outcome'] | undefined;
 }
 
 /**
  * The runs of tasks on this node. They begin inside the gate of the incarnation to which the log has given them, so they end
  * with its lease. A new agent process asks for them again: its host knows those that have begun.
  */
-class TaskWork implements NodePart {
+class TaskWork implements NodePart, LoggedRuns {
+  readonly #local: () => Pick<LocalWork, 'isBusy' | 'runs' | 'load'>;
   readonly #proposals: PendingProposals;
   readonly #mayStart: PartAround['mayStart'];
   /** The runs that have begun, by the number of the run. */
@@ -42,10 +59,19 @@ class TaskWork implements NodePart {
   #open: readonly number[] | undefined;
 
   /** A task with `instances` runs as many parts here at the same time as the host has processors. */
-  constructor({ proposals, mayStart, processors }: PartAround) {
+  constructor({ proposals, mayStart, processors }: PartAround, local: () => LocalWork) {
+    this.#local = local;
     this.#proposals = proposals;
     this.#mayStart = mayStart;
     this.#parts = new PartWork(proposals, processors);
+  }
+
+  isRunning(task: ResourceId): boolean {
+    return [...this.#begun.values()].some((run) => run.task === task && run.outcome === undefined);
+  }
+
+  outcomeOf(run: number): TaskRunEnd['outcome'] | undefined {
+    return this.#begun.get(run)?.outcome;
   }
 
   /** A node that is no member takes no parts, so nothing is due. */
@@ -59,7 +85,7 @@ class TaskWork implements NodePart {
     if (changed === 0 || incarnation === 0) return;
     const isOpen = this.#mayStart(incarnation);
     const isLeaving = state.leaving.includes(self);
-    const seen = [state, changed, incarnation, isOpen, isLeaving];
+    const seen = [state, changed, incarnation, isOpen, isLeaving, this.#local().runs];
     const isSame = seen.every((item, at) => item === this.#seen[at]);
     if (isSame && !this.#parts.isDue(context.now)) return;
     this.#seen = seen;
@@ -67,14 +93,25 @@ class TaskWork implements NodePart {
       .of(tasks)
       .active()
       .flatMap(({ run }) => run ?? []);
-    const runs = active.filter(
+    const own = active.filter(
       (run): run is TaskRun =>
         run.spread === undefined && run.node === self && run.incarnation === incarnation,
     );
+    const runs = own.filter(({ isLocal }) => !isLocal);
     const arrays = active.filter((run): run is ArrayRun => run.spread !== undefined);
     this.#reportOpen([...runs, ...arrays], context);
     this.#follow(runs, isOpen, isLeaving, context);
+    for (const run of own) if (run.isLocal) this.#checkAdopted(run, context);
     this.#parts.advance(arrays, { isOpen, isLeaving }, context);
+  }
+
+  /** A run that this node began without a quorum would block its task for ever if the host had lost its list. */
+  #checkAdopted({ number }: TaskRun, context: NodeContext): void {
+    const local = this.#local();
+    if (local.runs === undefined) return local.load(context);
+    if (local.runs.some((run) => run.number === number)) return;
+    const reason = 'its node has lost track of it';
+    this.#reportEnd(number, { outcome: 'interrupted', reason, durationMs: 0 }, context);
   }
 
   /** The host may forget what it knows of others. */
@@ -97,7 +134,8 @@ class TaskWork implements NodePart {
       const isUnwanted = run.stop !== undefined || isLeaving;
       const known = this.#begun.get(run.number);
       if (known === undefined && !isOpen) continue;
-      const begun = known ?? { isStopping: false };
+      if (known === undefined && !isUnwanted && this.#local().isBusy(run.task, context)) continue;
+      const begun = known ?? { task: run.task, isStopping: false, outcome: undefined };
       if (known === undefined) {
         this.#begun.set(run.number, begun);
         const config = isUnwanted ? undefined : tasksById(context.state.config).get(run.task);
@@ -116,6 +154,12 @@ class TaskWork implements NodePart {
     if (answer?.kind !== 'ended') return;
     const { run, part, end } = answer;
     if (part !== undefined) return this.#parts.ended(run, part, end, context);
+    const begun = this.#begun.get(run);
+    if (begun !== undefined) begun.outcome = end.outcome;
+    this.#reportEnd(run, end, context);
+  }
+
+  #reportEnd(run: number, end: TaskRunEnd, context: NodeContext): void {
     const { self, wallMs: atMs, now, state } = context;
     const book = state.sections.of(tasks);
     const task = book.active().find((status) => status.run?.number === run)?.task;

@@ -4,7 +4,8 @@ import type { ApiResponse } from '../../api/requests.ts';
 import type { NodeQuestion } from '../../daemon/peer-questions.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { journal } from '../../runtime/journal.ts';
-import type { TaskRunner } from './host/task-runner.ts';
+import type { LocalRunner } from './host/local-runner.ts';
+import type { TaskRunner, TaskRunnerOptions } from './host/task-runner.ts';
 import { type TaskCall, taskProtocol } from './model/protocol.ts';
 import type { DueAnswer, DueQuestion } from './model.ts';
 
@@ -18,6 +19,7 @@ class TaskPort implements Port<TaskCall> {
   readonly protocol = taskProtocol;
   readonly #around: PortAround;
   #runner: Promise<TaskRunner> | undefined;
+  #local: Promise<LocalRunner> | undefined;
 
   constructor(around: PortAround) {
     this.#around = around;
@@ -25,7 +27,9 @@ class TaskPort implements Port<TaskCall> {
 
   perform(call: TaskCall): void {
     if (call.kind === 'find-dues') void this.#findDues(call.questions);
-    else void this.#loaded().then((runner) => runner.do(call));
+    else if (call.kind === 'local' || call.kind === 'load-local' || call.kind === 'save-local') {
+      void this.#loadedLocal().then((runner) => runner.do(call));
+    } else void this.#loaded().then((runner) => runner.do(call));
   }
 
   /** The questions are about what runs on this node have printed, and which of their parts have failed. */
@@ -35,9 +39,11 @@ class TaskPort implements Port<TaskCall> {
     if (question.kind !== 'task-output' && question.kind !== 'task-failures') return undefined;
     return this.#loaded().then(async (runner) => {
       const { task, run } = question;
+      const output = async (part: number | undefined): Promise<string | undefined> =>
+        (await runner.output(task, run, part)) ?? (await this.#local)?.output(task, run);
       const answer: HostAnswer =
         question.kind === 'task-output'
-          ? { kind: question.kind, text: await runner.output(task, run, question.part) }
+          ? { kind: question.kind, text: await output(question.part) }
           : { kind: question.kind, parts: await runner.failures(task, run) };
       return { kind: 'host', node: this.#around.self, answer, clock: undefined };
     });
@@ -45,6 +51,7 @@ class TaskPort implements Port<TaskCall> {
 
   async close(): Promise<void> {
     (await this.#runner)?.close();
+    (await this.#local)?.close();
   }
 
   async #findDues(questions: readonly DueQuestion[]): Promise<void> {
@@ -66,16 +73,28 @@ class TaskPort implements Port<TaskCall> {
   }
 
   #loaded(): Promise<TaskRunner> {
-    const { self, clusterId, directories, gate, launcher, commandDirectory, feed } = this.#around;
+    const { feed } = this.#around;
     this.#runner ??= import('./host/task-runner.ts').then(
       (module) =>
         new module.TaskRunner({
-          ...{ node: self, clusterId, gate, launcher, commandDirectory },
-          runDirectory: directories.run,
-          stateDirectory: directories.state,
+          ...this.#options,
           onEnd: (run, end, part) => feed(taskProtocol.answer({ kind: 'ended', run, part, end })),
         }),
     );
     return this.#runner;
+  }
+
+  #loadedLocal(): Promise<LocalRunner> {
+    const { feed } = this.#around;
+    this.#local ??= import('./host/local-runner.ts').then(
+      (module) => new module.LocalRunner(this.#options, (it) => feed(taskProtocol.answer(it))),
+    );
+    return this.#local;
+  }
+
+  get #options(): Omit<TaskRunnerOptions, 'onEnd'> {
+    const { self: node, clusterId, directories, gate, launcher, commandDirectory } = this.#around;
+    const { run: runDirectory, state: stateDirectory } = directories;
+    return { node, clusterId, gate, launcher, commandDirectory, runDirectory, stateDirectory };
   }
 }

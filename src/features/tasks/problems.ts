@@ -23,6 +23,8 @@ declare module '../../api/status-problem.ts' {
 export interface TaskReport {
   readonly count: number;
   readonly running: number;
+  /** Number of those with `without-quorum: run`; undefined: none. */
+  readonly withoutQuorum?: number | undefined;
   /** Their last due time was not carried out, and no further attempt follows. */
   readonly failed: readonly {
     readonly task: ResourceId;
@@ -75,7 +77,10 @@ export function taskProblems(status: StatusReport): readonly StatusProblem[] {
 
 function taskLine(status: StatusReport): string | undefined {
   if (status.tasks === undefined) return undefined;
-  const { count, running, failed } = status.tasks;
+  const { count, running, failed, withoutQuorum } = status.tasks;
+  if (isOutdated(status) && withoutQuorum !== undefined) {
+    return `${counted(count, 'task', 'tasks')}, ${withoutQuorum} also without a quorum: holdfast task list`;
+  }
   // Runs begin and end through the log, and `task list` needs a quorum.
   if (isOutdated(status)) return `${counted(count, 'task', 'tasks')}: unknown without a quorum`;
   const trouble = failed.length === 0 ? '' : `, ${failed.length} failed`;

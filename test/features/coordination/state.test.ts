@@ -37,6 +37,8 @@ function apply(command: Parameters<typeof coordination.apply>[1]): void {
     level: FEATURE_LEVEL,
     lastEvent: 0,
     isMember: () => true,
+    ownersOf: () => [],
+    stateOf: (section) => section.empty(),
     members: () => [alpha, bravo, charlie].map((node) => member(node)),
     record: ({ kind }) => events.push(kind),
   });

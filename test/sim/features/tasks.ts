@@ -12,6 +12,7 @@ import { type InstanceId, instanceId, type ResourceId } from '../../../src/model
 import { Violation } from '../observer.ts';
 import { between, exponential, forkPrng } from '../random-streams.ts';
 import type { SimulatedFeature, SimulatedPort } from '../simulated-feature.ts';
+import { LocalHost } from '../tasks/local-host.ts';
 import type { World } from '../world.ts';
 
 export const simulatedFeature: SimulatedFeature = {
@@ -52,6 +53,7 @@ export function isTaskRun(instance: InstanceId): boolean {
  */
 export class TaskHost implements SimulatedPort<TaskCall> {
   readonly protocol: typeof taskProtocol = taskProtocol;
+  readonly local: LocalHost;
   readonly #host: number;
   readonly #world: World;
   readonly #prng: Prng;
@@ -65,17 +67,26 @@ export class TaskHost implements SimulatedPort<TaskCall> {
     this.#world = world;
     this.#prng = prng;
     this.#deliver = deliver;
+    this.local = new LocalHost({
+      prng,
+      deliver,
+      later: (ms, action) => this.#later(ms, action),
+      hasLoggedRun: (task) => world.kernel(host).things.has(taskInstance(task)),
+    });
   }
 
   /** `/run` is empty after a boot. */
   poweredOff(): void {
     this.#runs.clear();
+    this.local.poweredOff();
   }
 
   perform(wish: TaskCall): void {
     if (wish.kind === 'find-dues') {
       const dues = wish.questions.map(answerDue);
       this.#later(between(this.#prng, 0.5, 5), () => this.#deliver({ kind: 'dues', dues }));
+    } else if (wish.kind === 'local' || wish.kind === 'load-local' || wish.kind === 'save-local') {
+      this.local.perform(wish);
     } else if (wish.kind === 'open') {
       const known = new Set([...this.#runs.values()].map(({ run }) => run));
       const forgotten = new Set(this.#ended.forgettable([...known], wish));
@@ -108,7 +119,7 @@ export class TaskHost implements SimulatedPort<TaskCall> {
     this.#later(between(this.#prng, 3, 60), () => {
       // It was stopped before it began.
       if (this.#runs.get(name)?.end !== undefined) return;
-      if (this.#world.kernel(this.#host).things.has(instance)) {
+      if (this.#world.kernel(this.#host).things.has(instance) || this.local.isRunning(task)) {
         throw new Violation('safety', 'two-runs', `a run of ${task} began beside another one`);
       }
       const gate = incarnation === 0 ? undefined : gateNumber(incarnation, false);

@@ -2,12 +2,16 @@ import { parseArgs } from 'node:util';
 import { inWorkers } from '../in-workers.ts';
 import { exitCodes } from '../report.ts';
 import { clockChanges } from './clock-changes.ts';
+import type { LocalCounts } from './local-ledger.ts';
+import { runLocalTasks } from './run-local-tasks.ts';
 import { runTasks, type TaskRunResult } from './run-tasks.ts';
 
 const usage = `npm run sim -- tasks [--seeds N | --dues N | --minutes M] [--seed FIRST] [--jobs J] [--json] [--trace]
+npm run sim -- tasks --without-quorum [--seeds N] [--seed FIRST] [--trace]
 
 Runs clusters with 150 tasks in virtual time, each under one seed, while the clocks of a time zone are changed. It compares
 every due time with a calendar of its own.
+  --without-quorum  instead: small clusters that often have no quorum, with tasks that run all the same, and positions
   --dues     continue until this number of due times is simulated
   --minutes  continue for this time
   --json     the figures as one line of JSON
@@ -23,6 +27,7 @@ interface Options {
   readonly jobs: number;
   readonly json: boolean;
   readonly trace: boolean;
+  readonly withoutQuorum: boolean;
 }
 
 export interface TaskSummary {
@@ -47,12 +52,35 @@ export async function simulateTasks(args: readonly string[]): Promise<number> {
     console.error(`${options}\n\n${usage}`);
     return exitCodes.usage;
   }
+  if (options.withoutQuorum) return simulateLocal(options);
   const began = performance.now();
   const results = await runSeeds(options, (result) => {
     if (result.failure !== undefined) console.error(failureText(result));
   });
   const summary = summarize(results, options.first, (performance.now() - began) / 1000);
   console.log(options.json ? JSON.stringify(summary) : summaryText(summary));
+  return exitCodeOf(results);
+}
+
+function simulateLocal({ first, seeds, trace }: Options): number {
+  const results = Array.from({ length: seeds }, (_, i) => {
+    const result = runLocalTasks(first + i, trace ? (line) => console.log(line) : undefined);
+    if (result.failure !== undefined) console.error(failureText(result, ' --without-quorum'));
+    return result;
+  });
+  const sum = (key: 'checked' | keyof LocalCounts): number =>
+    results.reduce((total, result) => total + result[key], 0);
+  console.log(
+    [
+      `${seeds} seeds, ${results.filter(({ failure }) => failure).length} with a failure`,
+      `${sum('checked')} due times with a working host; ${sum('local')} runs without a quorum, ${sum('recorded')} recorded`,
+      `${sum('saved')} positions saved, ${sum('refused')} late saves refused`,
+    ].join('\n'),
+  );
+  return exitCodeOf(results);
+}
+
+function exitCodeOf(results: readonly Pick<TaskRunResult, 'failure'>[]): number {
   const kinds = results.flatMap(({ failure }) => failure?.kind ?? []);
   const worst = (['safety', 'crash', 'liveness'] as const).find((kind) => kinds.includes(kind));
   return worst === undefined ? exitCodes.ok : exitCodes[worst];
@@ -86,10 +114,13 @@ async function runSeeds(
   return results;
 }
 
-function failureText({ seed, failure }: TaskRunResult): string {
+function failureText(
+  { seed, failure }: Pick<TaskRunResult, 'seed' | 'failure'>,
+  flags = '',
+): string {
   const { kind, rule, text, atMs } = failure ?? {};
   const what = text?.split('\n')[0];
-  return `FAIL ${kind}/${rule} at ${(atMs ?? 0) / 1000} s: ${what} | replay: npm run sim -- tasks --seed ${seed} --trace`;
+  return `FAIL ${kind}/${rule} at ${(atMs ?? 0) / 1000} s: ${what} | replay: npm run sim -- tasks${flags} --seed ${seed} --trace`;
 }
 
 function summarize(
@@ -136,6 +167,7 @@ function readOptions(args: readonly string[]): Options | string {
         jobs: { type: 'string' },
         json: { type: 'boolean', default: false },
         trace: { type: 'boolean', default: false },
+        'without-quorum': { type: 'boolean', default: false },
       },
     });
     const number = (text: string | undefined, name: string): number | undefined => {
@@ -151,6 +183,7 @@ function readOptions(args: readonly string[]): Options | string {
       jobs: number(values.jobs, 'jobs') ?? 1,
       json: values.json,
       trace: values.trace,
+      withoutQuorum: values['without-quorum'],
     };
   } catch (error) {
     return error instanceof Error ? error.message : String(error);

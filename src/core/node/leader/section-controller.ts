@@ -193,13 +193,16 @@ export function sectionAnswer(request: SectionQuestion, state: ClusterState): Ap
   return { kind: 'section', version, value: spec.read(held.state, request.body) };
 }
 
-/** The answer to a client that already has this version; it needs no question to the leader. */
+/** The answer to a client that already has this version, or accepts an old one; it needs no question to the leader. */
 export function sameAnswer(
   request: SectionQuestion,
   { state }: NodeContext,
 ): ApiResponse | undefined {
-  if (request.kind !== 'read-section' || request.after === undefined) return undefined;
+  if (request.kind !== 'read-section') return undefined;
   const held = state.sections.find(request.section);
+  const spec = held?.section.requests[request.request];
+  if (spec?.kind === 'read' && spec.isLocal) return sectionAnswer(request, state);
+  if (request.after === undefined) return undefined;
   return held === undefined || held.changed > request.after
     ? undefined
     : { kind: 'section', version: held.changed };

@@ -1,5 +1,6 @@
 import { string } from '@oclif/core/args';
 import { integer } from '@oclif/core/flags';
+import type { StatusReport } from '../../../api/requests.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { waitFlag } from '../../../cli/flags.ts';
@@ -9,13 +10,24 @@ import type { DoneAnswer } from '../../../client/control-client.ts';
 import type { TaskEnd, TaskStatus } from '../model.ts';
 import { failedPartLines, unlistedPartsText } from './part-lines.ts';
 import { type FailedPart, RunOutputs } from './run-outputs.ts';
-import { historyLines, type TaskView, taskLines } from './task-lines.ts';
-import { taskView, taskViews } from './task-views.ts';
+import { historyLines, localLines, type TaskView, taskLines } from './task-lines.ts';
+import { localRunsAfter, taskView, taskViews } from './task-views.ts';
 import { waitForTask } from './task-wait.ts';
 
 const taskArgument = { task: string({ description: 'name of the task', required: true }) };
 
-class TaskList extends ClusterCommand {
+/** `task list` and `task history`. */
+abstract class TaskRead extends ClusterCommand {
+  /** Without a quorum only the runs of this node are known. They are shown before the error. */
+  protected async showLocal(error: unknown, status: StatusReport, task?: string): Promise<never> {
+    const all = await localRunsAfter(error, this.client);
+    const runs = all.filter((run) => (task ?? run.task) === run.task);
+    if (runs.length > 0) this.log(localLines(runs, status, this.screen).join('\n'));
+    throw error;
+  }
+}
+
+class TaskList extends TaskRead {
   static override summary =
     'List the tasks: what runs, when the others are due, and how they ended.';
   static override examples = ['task list'];
@@ -23,7 +35,9 @@ class TaskList extends ClusterCommand {
   async run(): Promise<{ readonly tasks: readonly TaskView[] }> {
     await this.parse(TaskList);
     const status = await this.client.status();
-    const tasks = await taskViews(this.client, status.wallMs, status.facts.level ?? 1);
+    const tasks = await taskViews(this.client, status.wallMs, status.facts.level ?? 1).catch(
+      (error: unknown) => this.showLocal(error, status),
+    );
     this.log(taskLines(tasks, status, this.screen).join('\n'));
     return { tasks };
   }
@@ -132,7 +146,7 @@ interface HistoryReport {
   readonly failed?: readonly FailedPart[];
 }
 
-class TaskHistory extends ClusterCommand {
+class TaskHistory extends TaskRead {
   static override summary = 'Show the last runs of a task, or the output of one.';
   static override description =
     'A node keeps the output of its last ten runs of each task. Of a run with parts, --run lists those that failed, and --part shows the output of one.';
@@ -149,8 +163,19 @@ class TaskHistory extends ClusterCommand {
 
   async run(): Promise<HistoryReport> {
     const { args, flags } = await this.parse(TaskHistory);
-    const { wallMs, facts } = await this.client.status();
-    const { status } = await taskView(this.client, args.task, wallMs);
+    const report = await this.client.status();
+    const { wallMs, facts, self: node } = report;
+    const view = await taskView(this.client, args.task, wallMs).catch(async (error: unknown) => {
+      const local = await localRunsAfter(error, this.client);
+      if (local.some(({ number }) => number === flags.run)) return undefined;
+      return await this.showLocal(error, report, args.task);
+    });
+    if (view === undefined) {
+      const wish = { node, task: args.task, run: flags.run ?? 0 };
+      const { answer } = await this.client.ask('task-output', wish);
+      return this.#print(undefined, (answer.kind === 'task-output' && answer.text) || '');
+    }
+    const { status } = view;
     if (flags.run === undefined) {
       if (flags.part !== undefined) {
         const hint = `holdfast task history ${args.task} --run=NUMBER --part=${flags.part}`;
@@ -170,7 +195,10 @@ class TaskHistory extends ClusterCommand {
       this.log([...text, unlisted, outputs.missingText].filter(Boolean).join('\n'));
       return { status, failed };
     }
-    const output = await outputs.output(flags.part);
+    return this.#print(status, await outputs.output(flags.part));
+  }
+
+  #print(status: TaskStatus | undefined, output: string): HistoryReport {
     this.log(process.stdout.isTTY === true ? printable(output) : output.trimEnd());
     return { status, output };
   }

@@ -5,6 +5,7 @@ import type { NodeId } from '../../../model/ids.ts';
 import { utcText } from '../../../model/utc-time.ts';
 import type { Screen } from '../../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../../screen/table.ts';
+import type { LocalRun } from '../model/local-run.ts';
 import {
   type ArrayRun,
   pauseLeftMs,
@@ -128,7 +129,10 @@ export function historyLines(
       end.run === undefined ? '-' : String(end.run),
       end.node ?? '-',
       end.durationMs === undefined ? '-' : spanText(end.durationMs),
-      { text: `${outcomeWords[end.outcome]}${again}`, mood: outcomeMoods[end.outcome] },
+      {
+        text: `${outcomeWords[end.outcome]}${end.isLocal ? ' without a quorum' : ''}${again}`,
+        mood: outcomeMoods[end.outcome],
+      },
       end.reason,
     ];
   });
@@ -146,6 +150,26 @@ export function historyLines(
   if (all.length === 0) return [`${task} has never run`];
   const head = ['DUE', 'RUN', 'NODE', 'TIME', 'RESULT', 'LAST LINE'];
   return tableLines(head, all, width, paint);
+}
+
+/** The runs that a node began without a quorum, and that the cluster does not have yet. */
+export function localLines(
+  runs: readonly LocalRun[],
+  { self, wallMs }: Pick<StatusReport, 'self' | 'wallMs'>,
+  { width, paint }: Screen,
+): readonly string[] {
+  const rows = runs.map(
+    ({ task, dueMs, number, sinceMs, end }): Row => [
+      task,
+      utcText(dueMs),
+      String(number),
+      spanText(end?.durationMs ?? wallMs - sinceMs),
+      end ? { text: outcomeWords[end.outcome], mood: outcomeMoods[end.outcome] } : 'runs',
+      end?.reason ?? '',
+    ],
+  );
+  const head = ['TASK', 'DUE', 'RUN', 'TIME', 'RESULT', 'LAST LINE'];
+  return [`runs on ${self} without a quorum:`, ...tableLines(head, rows, width, paint)];
 }
 
 /** What a task does now, and what comes next, in one or two sentences. */

@@ -1,5 +1,7 @@
 import { checkKnown } from '../../../cli/known-names.ts';
+import { ClusterError } from '../../../client/cluster-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
+import type { LocalRun } from '../model/local-run.ts';
 import { type TaskConfig, type TaskStatus, tasksById } from '../model.ts';
 import type { TaskView } from './task-lines.ts';
 
@@ -26,6 +28,17 @@ export async function taskViews(
 
 export async function taskStatuses(client: TaskClient): Promise<readonly TaskStatus[]> {
   return (await client.readSection('tasks', 'list')).value as readonly TaskStatus[];
+}
+
+/** The runs of the asked node without a quorum, if the error says that it has none. */
+export async function localRunsAfter(
+  error: unknown,
+  client: TaskClient,
+): Promise<readonly LocalRun[]> {
+  if (!(error instanceof ClusterError) || error.code !== 'no-quorum') return [];
+  // An older agent does not know the request.
+  const answer = await client.readSection('tasks', 'local').catch(() => undefined);
+  return (answer?.value ?? []) as readonly LocalRun[];
 }
 
 /** One of them. Refuses an unknown name, with the nearest one. */

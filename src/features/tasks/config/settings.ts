@@ -36,6 +36,15 @@ export const taskSettings = {
     default: 'again',
     means: 'a run whose node was lost or shut down: `again` starts it on another node',
   },
+  withoutQuorum: {
+    key: 'without-quorum',
+    choice: ['wait', 'run'],
+    default: 'wait',
+    omitted: true,
+    since: 16,
+    means:
+      '`run`: it is harmless to repeat, and also runs on a node without a quorum ([more](tasks.md#without-a-quorum))',
+  },
   retries: {
     integer: [0, 100],
     default: 0,

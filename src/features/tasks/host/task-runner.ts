@@ -161,6 +161,16 @@ export class TaskRunner {
     return await this.#outputs.failures(task, run);
   }
 
+  /** Whether a run has begun since the host booted. */
+  hasBegun(run: number): boolean {
+    return new RunFiles(this.#directory, nameOf(run, undefined)).begunMs !== undefined;
+  }
+
+  /** Removes the files of all other runs. */
+  keepOnly(runs: readonly number[]): void {
+    forgetRuns(this.#directory, (known) => known.filter((run) => !runs.includes(run)));
+  }
+
   /** The runs go on; the next process of the agent follows them. */
   close(): void {
     clearInterval(this.#timer);
@@ -216,7 +226,7 @@ export class TaskRunner {
     if (typeof command === 'string') return { outcome: 'failed', reason: command };
     if (followed.cause !== undefined) return { outcome: followed.cause, reason: notBegun };
     const cell = gate.makeCell(
-      gateNumber(run.incarnation, false),
+      run.isLocal ? undefined : gateNumber(run.incarnation, false),
       placeOf(followed),
       `start-${run.number}`,
     );
@@ -266,7 +276,7 @@ export class TaskRunner {
       HOLDFAST_TASK: task,
       HOLDFAST_DUE: new Date(run.dueMs).toISOString(),
       HOLDFAST_ATTEMPT: String(run.attempt),
-      HOLDFAST_RUN: String(run.number),
+      HOLDFAST_RUN: run.isLocal ? '0' : String(run.number),
       ...(part === undefined ? {} : ofPart),
     };
   }

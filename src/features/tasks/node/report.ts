@@ -1,6 +1,7 @@
 import type { StatusReport } from '../../../api/requests.ts';
 import type { NodeContext } from '../../../core/node/context.ts';
 import { awaitsFencing } from '../model/awaits-fencing.ts';
+import { localTasksOf } from '../model/local-run.ts';
 import type { TaskEnd } from '../model.ts';
 import { CLOCK_BACK_MS } from '../state/apply-task.ts';
 import { LATE_MS } from '../state/task-leader.ts';
@@ -34,7 +35,11 @@ export function taskReport({ state, wallMs }: NodeContext): Pick<StatusReport, '
     return [{ isRunning, unfenced: lost.map(({ node }) => ({ task, node })) }];
   });
   const running = runs.filter(({ isRunning }) => isRunning).length;
-  return { tasks: { count, running, failed, late, unfenced: runs.flatMap((run) => run.unfenced) } };
+  const unfenced = runs.flatMap((run) => run.unfenced);
+  const { length: withoutQuorum } = localTasksOf(config);
+  return {
+    tasks: { count, running, failed, late, unfenced, ...(withoutQuorum > 0 && { withoutQuorum }) },
+  };
 }
 
 function isFailure(outcome: TaskEnd['outcome']): boolean {

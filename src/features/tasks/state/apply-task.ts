@@ -1,32 +1,23 @@
 import { unreachable } from '../../../base/assert.ts';
 import { AGREED_CLOCK_LEVEL, CLOCK_SET_LEVEL } from '../../../model/command.ts';
 import { spanText } from '../../../model/duration.ts';
-import type { ResourceId } from '../../../model/ids.ts';
 import { applied, type Outcome, refused, unchanged } from '../../../model/outcome.ts';
 import type { SectionEntry } from '../../../sections/section.ts';
 import { allParts, noParts } from '../model/part-set.ts';
 import {
   type ArrayRun,
-  type EndedParts,
   type SpreadNode,
   scheduleOf,
-  type TaskConfig,
   type TaskDue,
-  type TaskEnd,
   type TaskRun,
-  type TaskRunEnd,
   type TaskStatus,
-  tasksById,
 } from '../model.ts';
-import { ArrayParts, INTERRUPTIONS_MAX } from './array-run.ts';
+import { ArrayParts } from './array-run.ts';
+import { withLocalRuns } from './local-reports.ts';
+import { configOf, ended, withoutWaiting, withSkipped } from './run-ends.ts';
 import type { TaskBook } from './task-book.ts';
 import type { TaskCommand } from './task-command.ts';
 
-/** Ends that are kept of each task. */
-const ENDS_KEPT = 10;
-/** The pause before the first retry after a failure; the next ones wait twice as long. */
-const RETRY_MS = 10_000;
-const RETRY_MAX_MS = 3_600_000;
 /** A smaller step of the wall clock is waited for, so that nothing runs twice. */
 export const CLOCK_BACK_MS = 3_600_000;
 /** Steps back that are kept of each task. */
@@ -97,6 +88,8 @@ function changed(
       const next = new ArrayParts(run).report(command, entry.index, config);
       return next === undefined ? unchanged : { ...status, run: next };
     }
+    case 'local':
+      return withLocalRuns(status, command, entry) ?? unchanged;
     case 'clock-back':
       if (status.handledMs - entry.atMs <= CLOCK_BACK_MS) return unchanged;
       return clockBack(status, entry);
@@ -299,100 +292,4 @@ function lost(
   const reason = `${run.node} was lost or shut down`;
   const durationMs = Math.max(0, entry.atMs - run.sinceMs);
   return ended(status, run, { outcome: 'interrupted', reason, durationMs }, entry);
-}
-
-function ended(
-  status: TaskStatus,
-  run: TaskRun | ArrayRun,
-  { outcome, exitCode, reason, durationMs, parts }: TaskRunEnd & { readonly parts?: EndedParts },
-  entry: SectionEntry,
-): TaskStatus {
-  const { run: _, ...rest } = status;
-  const config = configOf(status.task, entry);
-  // A due time that came during the run replaces further attempts.
-  const next = status.waiting === undefined ? nextAttempt(run, outcome, config, entry) : undefined;
-  const { count, left } = parts ?? {};
-  const again =
-    next === undefined || count === undefined || left === undefined
-      ? next
-      : { ...next, parts: { count, only: left } };
-  const { dueMs, by, attempt, number, node } = run;
-  const end: TaskEnd = {
-    ...{ dueMs, attempt, outcome, reason, durationMs, run: number, atMs: entry.atMs },
-    ...(node === undefined ? {} : { node }),
-    ...(parts === undefined ? {} : { parts }),
-    ...(by === undefined ? {} : { by }),
-    ...(exitCode === undefined ? {} : { exitCode }),
-    ...(again === undefined ? {} : { isRepeated: true }),
-  };
-  const after = {
-    ...withEnd(rest, end),
-    ...(again === undefined ? {} : { waiting: again }),
-  };
-  if (outcome === 'done') return succeeded(after, entry);
-  const isFailure = outcome !== 'stopped' && again === undefined;
-  return isFailure ? failed(after, end, entry) : after;
-}
-
-/** Another attempt for the same due time, if the configuration allows one. */
-function nextAttempt(
-  run: TaskRun | ArrayRun,
-  outcome: TaskRunEnd['outcome'],
-  config: TaskConfig | undefined,
-  { atMs }: SectionEntry,
-): TaskDue | undefined {
-  if (config === undefined || run.stop !== undefined) return undefined;
-  const { dueMs, by, attempt, failures, interruptions } = run;
-  const common = { dueMs, attempt: attempt + 1, ...(by === undefined ? {} : { by }) };
-  if (outcome === 'interrupted') {
-    if (config.interrupted === 'leave' || interruptions >= INTERRUPTIONS_MAX) return undefined;
-    return { ...common, failures, interruptions: interruptions + 1 };
-  }
-  if (outcome === 'done' || outcome === 'stopped' || failures >= config.retries) return undefined;
-  const delayMs = Math.min(RETRY_MS * 2 ** Math.min(failures, 20), RETRY_MAX_MS);
-  return { ...common, failures: failures + 1, interruptions, notBeforeMs: atMs + delayMs };
-}
-
-function succeeded(status: TaskStatus, { atMs, record }: SectionEntry): TaskStatus {
-  const { failedSinceMs, ...rest } = status;
-  if (failedSinceMs !== undefined) record({ kind: 'task-works', task: status.task });
-  return { ...rest, successMs: atMs };
-}
-
-function failed(status: TaskStatus, end: TaskEnd, { atMs, record }: SectionEntry): TaskStatus {
-  const { node, reason: text, run } = end;
-  record({ kind: 'task-failed', task: status.task, node, run, text });
-  return { ...status, failedSinceMs: status.failedSinceMs ?? atMs };
-}
-
-/** The status without the due time that waits, which was left out for a reason. */
-function withoutWaiting(status: TaskStatus, reason: string, entry: SectionEntry): TaskStatus {
-  const { waiting, ...rest } = status;
-  return waiting === undefined ? rest : withSkipped(rest, waiting, reason, entry);
-}
-
-function withSkipped(
-  status: TaskStatus,
-  { dueMs, by, attempt }: Pick<TaskDue, 'dueMs' | 'by' | 'attempt'>,
-  reason: string,
-  { atMs }: SectionEntry,
-): TaskStatus {
-  const user = by === undefined ? {} : { by };
-  return withEnd(status, { dueMs, attempt, outcome: 'skipped', reason, atMs, ...user });
-}
-
-function withEnd(status: TaskStatus, end: TaskEnd): TaskStatus {
-  const before = end.parts === undefined ? status.ends : status.ends.map(withoutLeft);
-  return { ...status, ends: [...before, end].slice(-ENDS_KEPT) };
-}
-
-/** Only the parts of the newest run can be resumed, and the names of many parts may be long. */
-function withoutLeft(end: TaskEnd): TaskEnd {
-  if (end.parts?.left === undefined) return end;
-  const { left: _, ...parts } = end.parts;
-  return { ...end, parts };
-}
-
-function configOf(task: ResourceId, { config }: SectionEntry): TaskConfig | undefined {
-  return tasksById(config).get(task);
 }

@@ -24,6 +24,13 @@ export const requests: Readonly<Record<string, SectionRequest<TaskBook, TaskComm
       means: 'each task: its present `run`, what is `waiting`, and its last `ends`',
       read: (book) => book.all(),
     }),
+    // `LocalWork` answers it, from the memory of the node.
+    local: readRequest({
+      role: 'view',
+      means:
+        'the runs that the asked node began without a quorum, and whose end is not recorded yet. It needs no quorum',
+      read: () => [],
+    }),
     run: writeRequest({
       role: 'operate',
       args,

@@ -1,4 +1,5 @@
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
+import type { LocalRun } from '../model/local-run.ts';
 import type { PartSet } from '../model/part-set.ts';
 import type { TaskRunEnd } from '../model.ts';
 
@@ -52,7 +53,17 @@ export type TaskCommand =
       readonly run: number | undefined;
       readonly nodes: readonly { readonly node: NodeId; readonly incarnation: number }[];
     }
-  | PartsCommand;
+  | PartsCommand
+  | LocalCommand;
+
+/** A node reports runs that it began without a quorum, oldest first. Only the last one may still run. Since feature level 16. */
+export interface LocalCommand {
+  readonly kind: 'local';
+  readonly task: ResourceId;
+  readonly node: NodeId;
+  readonly incarnation: number;
+  readonly runs: readonly LocalRun[];
+}
 
 /** A node reports parts that are over, and takes others. Many ends are one entry. */
 export interface PartsCommand {

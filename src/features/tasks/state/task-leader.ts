@@ -62,6 +62,8 @@ const PLACE_AGAIN_MS = 5000;
 const ROOM_AGAIN_MS = 1000;
 /** The nodes for the parts of a run are looked for again after this time, if the facts of the cluster have changed. */
 const SPREAD_AGAIN_MS = 1000;
+/** A new leader waits this long for reports of runs without a quorum, before it begins their due times again. */
+const REPORTS_MS = 5000;
 /** Runs that one node may have; the others wait. */
 const RUNS_PER_NODE = 50;
 /** A greater change of the wall clock is a step. */
@@ -82,6 +84,8 @@ interface Attempt {
 export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
   #config: ClusterConfig | undefined;
   #level = 0;
+  /** When it began to lead. */
+  #since: Instant | undefined;
   readonly #calendars = new Map<ResourceId, DueAnswer>();
   readonly #asked = new Map<ResourceId, { readonly key: string; readonly nowMs: number }>();
   readonly #attempts = new Map<ResourceId, Attempt>();
@@ -131,6 +135,7 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
 
   advance(book: TaskBook, around: LeaderAround): readonly Effect[] {
     const { config, level, now, wallMs } = around;
+    this.#since ??= now;
     const isNew = config !== this.#config;
     if (isNew && !book.follows(config)) return [append({ kind: 'follow' })];
     this.#config = config;
@@ -280,6 +285,14 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
 
   #isReady({ task, waiting }: TaskStatus, { wallMs, now, changed }: LeaderAround): boolean {
     if (waiting === undefined || pauseLeftMs(waiting, wallMs) > 0) return false;
+    const since = this.#since ?? now;
+    const mayHaveRun =
+      tasksById(this.#config).get(task)?.withoutQuorum === 'run' &&
+      waiting.dueMs < wallMs - (now - since);
+    if (mayHaveRun && now < addMs(since, REPORTS_MS)) {
+      this.#attempts.set(task, { changed, again: addMs(since, REPORTS_MS) });
+      return false;
+    }
     const last = this.#attempts.get(task);
     if (last !== undefined && last.changed === changed && now < last.again) return false;
     const usesCapacity = tasksById(this.#config).get(task)?.uses !== undefined;

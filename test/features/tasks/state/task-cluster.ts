@@ -77,6 +77,8 @@ export class TaskCluster {
       lastEvent: 0,
       isMember: (node) => this.members.some((item) => item.node === node),
       members: () => this.members,
+      ownersOf: () => [],
+      stateOf: (section) => section.empty(),
       record: (what) => this.events.push(what),
     };
     return applyTask(this.book, command, entry);
