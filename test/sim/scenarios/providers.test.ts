@@ -122,6 +122,16 @@ describe('an address that a provider assigns', () => {
     expect([...problemsOn(cluster, voter), ...problemsOn(cluster, other)]).toEqual([]);
   });
 
+  it('is not assigned by a cluster that is disarmed', () => {
+    const cluster = started(3);
+    const answer = cluster.askAndWait(0, { kind: 'disarm', by: 'test' }, 2000);
+    expect(answer?.kind).toBe('done');
+    cluster.run(1000);
+    providerOf(cluster).servers.set('vip', 'another');
+    cluster.run(17_000);
+    expect(serverOf(cluster)).toBe('another');
+  });
+
   it('is waited for by a move, and is not assigned in maintenance', async () => {
     const served = await ServedCluster.start(shape(3));
     onTestFinished(() => served.stop());

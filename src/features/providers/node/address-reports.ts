@@ -45,7 +45,7 @@ function holderOf(resource: ResourceId, state: ClusterState): ProviderAddress['h
     destination: current?.finding.destination ?? { kind: 'unknown' },
     trouble: current?.finding.trouble,
     isContested: current?.finding.isContested,
-    isLeftAlone: isLeftAlone(state.config, instance, node),
+    isLeftAlone: isLeftAlone(state.actingConfig, instance, node),
     sinceMs: current?.sinceMs ?? running.sinceMs,
   };
 }

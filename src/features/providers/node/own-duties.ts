@@ -35,7 +35,7 @@ export function ownDuties(
     // The address that is set is that of its start, until the restart after a change.
     const started = state.definition(instance, self) ?? primitive;
     if (assignment !== undefined && order?.action !== 'stop' && isAssigned(started)) {
-      const kind = isLeftAlone(config, instance, self) ? 'watch' : 'assign';
+      const kind = isLeftAlone(state.actingConfig, instance, self) ? 'watch' : 'assign';
       return [{ target: targetOf(started, config, self), duty: { kind, assignment, addresses } }];
     }
     if (!testingNodes(config, primitive.id, members).includes(self)) return [];
