@@ -1,5 +1,6 @@
 // The commands of features: one `FeatureCommands` each. A command is loaded only when it runs.
 
+export { featureCommands as adopt } from './adopt/cli.ts';
 export { featureCommands as alerts } from './alerts/cli.ts';
 export { featureCommands as containers } from './containers/cli.ts';
 export { featureCommands as coordination } from './coordination/cli.ts';

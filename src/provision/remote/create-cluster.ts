@@ -43,6 +43,14 @@ export interface CreateOptions {
   readonly links: readonly WantedLink[];
   readonly port: number;
   readonly ssh: SshOptions;
+  /** The cluster only watches another manager, which keeps running with its floating addresses. */
+  readonly watching?:
+    | {
+        readonly manager: string;
+        readonly units: readonly string[];
+        readonly addresses: ReadonlySet<string>;
+      }
+    | undefined;
   readonly dryRun: boolean;
   /** Called once everything is known, before the first change. */
   readonly onPlan: (plan: CreatePlan) => void;
@@ -151,7 +159,8 @@ async function look(open: readonly OpenHost[], options: CreateOptions): Promise<
   const surveys = await Promise.all(
     open.map(async (host) => {
       const others = open.filter((other) => other !== host).map(({ node }) => node);
-      return { ...host, ...(await surveyHost(host, probeQuestion(others, options))) };
+      const { facts, clock } = await surveyHost(host, probeQuestion(others, options));
+      return { ...host, facts: withoutWatched(facts, options), clock };
     }),
   );
   const facts = new Map(surveys.map(({ host, facts: it }) => [host, it]));
@@ -183,6 +192,16 @@ async function look(open: readonly OpenHost[], options: CreateOptions): Promise<
       ...reached,
       ...floatingFaults(options.config.parsed, surveyed),
     ],
+  };
+}
+
+/** The watched manager is no leftover, and its floating addresses do not belong to the host. */
+function withoutWatched(facts: HostFacts, { watching }: CreateOptions): HostFacts {
+  if (watching === undefined) return facts;
+  return {
+    ...facts,
+    otherStacks: facts.otherStacks.filter((unit) => !watching.units.includes(unit)),
+    addresses: facts.addresses.filter(({ address }) => !watching.addresses.has(address)),
   };
 }
 
@@ -291,7 +310,7 @@ function removed(node: string): Error {
 async function firstNode(
   work: readonly HostWork[],
   attempt: (host: HostWork, step: () => Promise<void>) => Promise<boolean>,
-  { cluster, config }: CreateOptions,
+  { cluster, config, watching }: CreateOptions,
 ): Promise<HostWork | undefined> {
   const members = work.filter(({ facts, failure }) => facts.member !== undefined && !failure);
   for (const member of members) {
@@ -305,7 +324,7 @@ async function firstNode(
   for (const host of work) {
     const side = new RemoteCluster(host.remote);
     const begun = await attempt(host, async () => {
-      await host.begin(cluster, initial);
+      await host.begin(cluster, initial, watching?.manager);
       await host.answers(side);
     });
     if (begun) return host;

@@ -130,11 +130,12 @@ export class HostWork {
     return [removal, `${this.#prepare(manager)}\n${manager.installHoldfast({ file }, false)}`];
   }
 
-  /** Makes it the first node. */
-  async begin(cluster: string, initialConfig: string): Promise<void> {
+  /** Makes it the first node. With `watched`, the cluster only watches that manager. */
+  async begin(cluster: string, initialConfig: string, watched?: string): Promise<void> {
+    const mode = watched === undefined ? '' : ` --watching ${quoted(watched)}`;
     await this.#step('creating the cluster', `created cluster ${cluster}`, async () => {
       this.#undo.push(stateRemoval);
-      const command = `printf %s ${quoted(initialConfig)} | holdfast cluster init ${quoted(cluster)} -f - --node ${quoted(this.node)} ${this.#linkFlags()} --json`;
+      const command = `printf %s ${quoted(initialConfig)} | holdfast cluster init ${quoted(cluster)} -f - --node ${quoted(this.node)} ${this.#linkFlags()}${mode} --json`;
       await this.#holdfast('the cluster could not be created', command);
       await this.#start();
     });

@@ -240,7 +240,7 @@ function leftovers(
 ): readonly Fault[] {
   const { member, hasOldLog, otherStacks } = host.facts;
   const faults = otherStacks.map((stack) =>
-    fault(host, 'leftover', `${stack} is running`, `systemctl disable --now ${stack}`),
+    fault(host, 'leftover', `${stack} is running`, stackRemedy(stack, question)),
   );
   const away =
     'systemctl stop holdfast; mv /etc/holdfast /etc/holdfast.old; mv /var/lib/holdfast /var/lib/holdfast.old';
@@ -260,6 +260,14 @@ function leftovers(
     faults.push(fault(host, 'leftover', text, `--nodes ${member.node}=${host.host}`));
   }
   return faults;
+}
+
+/** `systemctl stop` also stops the services of that manager. */
+function stackRemedy(unit: string, { hasOthers }: PreflightQuestion): string {
+  const stop = `systemctl disable --now ${unit}`;
+  if (hasOthers === true || unit === 'sbd') return stop;
+  const manager = unit === 'keepalived' ? unit : 'pacemaker';
+  return `holdfast adopt ${manager} takes its services over without a stop; or ${stop}`;
 }
 
 function packageFaults(host: SurveyedHost, question: PreflightQuestion): readonly Fault[] {

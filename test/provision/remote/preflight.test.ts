@@ -65,7 +65,7 @@ describe('what speaks against a server', () => {
     [
       'another cluster manager',
       { otherStacks: ['pacemaker'] },
-      /pacemaker is running; fix: systemctl disable --now pacemaker/,
+      /pacemaker is running; fix: holdfast adopt pacemaker .*; or systemctl disable --now pacemaker/,
     ],
     [
       'what is left of a node',

@@ -1,0 +1,74 @@
+import { timeText } from '../../../cli/render/event-line.ts';
+import { durationText, spanText } from '../../../model/duration.ts';
+import { counted } from '../../../model/reason-text.ts';
+import type { Evidence } from '../model.ts';
+
+type Failover = Evidence['failovers'][number];
+type WrongLoss = Evidence['wrongLosses'][number];
+
+/** What holdfast has seen while it watched, beside what it would have done. */
+export function evidenceLines(
+  { manager = 'the other manager', sinceMs, isComplete, failovers, wrongLosses }: Evidence,
+  nowMs: number,
+): readonly string[] {
+  const seen =
+    failovers.length === 0 ? 'no failover' : counted(failovers.length, 'failover', 'failovers');
+  const wrong =
+    wrongLosses.length === 0
+      ? 'no false alarm'
+      : counted(wrongLosses.length, 'false alarm', 'false alarms');
+  return [
+    `holdfast has watched ${manager} for ${spanText(nowMs - sinceMs)}: ${seen}, ${wrong}${isComplete ? '' : '; older records were dropped'}`,
+    ...(failovers.length === 0
+      ? []
+      : ['', `Failovers of ${manager}:`, ...failovers.flatMap(failoverLines)]),
+    ...(wrongLosses.length === 0
+      ? []
+      : ['', 'False alarms:', ...wrongLosses.flatMap(lossLines), ...remedy(wrongLosses)]),
+  ];
+}
+
+function seconds(ms: number): string {
+  return `${(Math.abs(ms) / 1000).toFixed(1)} s`;
+}
+
+function failoverLines(failover: Failover): readonly string[] {
+  const { resource, role, from, to, cause, beganMs, doneMs } = failover;
+  const what = role === 'promoted' ? `${resource} was promoted` : `${resource} ran`;
+  const why = cause === 'node-silent' ? `${from} fell silent` : `it stopped on ${from}`;
+  return [
+    `  ${timeText(beganMs)}  ${what} on ${to} ${seconds(doneMs - beganMs)} after ${why}`,
+    `    ${wouldText(failover)}`,
+  ];
+}
+
+function wouldText({ would: { action, node, atMs, why }, to, beganMs }: Failover): string {
+  const reason = why === undefined ? '' : `: ${why}`;
+  if (action === 'nothing') return `holdfast would have done nothing${reason}`;
+  const when = atMs === undefined ? '' : ` after ${seconds(atMs - beganMs)}`;
+  if (action === 'restart')
+    return `holdfast would have restarted it${node === undefined ? '' : ` on ${node}`}${when}${reason}`;
+  return `holdfast would have begun the takeover on ${node === to ? 'the same node' : node}${when}${reason}`;
+}
+
+function lossLines({ node, atMs, silentMs, detectMs, resources }: WrongLoss): readonly string[] {
+  const effect =
+    resources.length === 0
+      ? 'it ran nothing that would have moved'
+      : `${resources.join(', ')} would have been interrupted`;
+  return [
+    `  ${timeText(atMs)}  ${node} was silent for ${seconds(silentMs)}, and came back`,
+    `    holdfast would have declared it lost after ${seconds(detectMs)}; ${effect}`,
+  ];
+}
+
+function remedy(losses: readonly WrongLoss[]): readonly string[] {
+  const longest = (of: (loss: WrongLoss) => number): string =>
+    durationText(Math.max(...losses.map(of)));
+  const min = longest(({ avoidedBy }) => avoidedBy.detectMinMs);
+  const max = longest(({ avoidedBy }) => avoidedBy.detectMaxMs);
+  return [
+    'These times would have avoided them, and make each failover as much slower:',
+    `  holdfast set detect.min=${min} detect.max=${max}`,
+  ];
+}

@@ -1,0 +1,68 @@
+import { string as argument } from '@oclif/core/args';
+import { option } from '@oclif/core/flags';
+import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
+import { ClusterCommand } from '../../../cli/cluster-command.ts';
+import { confirm } from '../../../cli/confirm.ts';
+import { yesFlag } from '../../../cli/flags.ts';
+import { UserError } from '../../../cli/user-error.ts';
+import { untilArmed, untilReleased } from '../../../cli/wait-for-arming.ts';
+import type { ManagerName } from '../provision/former-manager.ts';
+import type { NodeView } from '../provision/with-handover.ts';
+import { finishLines } from './plan-lines.ts';
+
+/** A probe of a slow resource agent fits. */
+const waitMs = 120_000;
+
+export default class AdoptStep extends ClusterCommand {
+  static override summary = 'Do the part of holdfast in a handover, on this node.';
+  static override description =
+    '`adopt finish` and `adopt undo` run this over SSH. It does not touch the other manager. plan: show what a takeover would do. ' +
+    'arm: take over; the other manager must have ended on all nodes. disarm: release the services, and only watch.';
+  static override examples: string[] = [
+    'adopt step plan',
+    'adopt step disarm --manager keepalived --yes',
+  ];
+  static override args: ArgInput<{ step: string }> = {
+    step: argument({
+      description: 'plan, arm or disarm',
+      options: ['plan', 'arm', 'disarm'],
+      required: true,
+    }),
+  };
+  static override flags: FlagInput<{ manager: ManagerName | undefined; yes: boolean }> = {
+    manager: option({
+      description: 'the other manager',
+      options: ['keepalived', 'pacemaker'] as const,
+    })(),
+    yes: yesFlag(),
+  };
+
+  async run(): Promise<NodeView> {
+    const { args, flags } = await this.parse(AdoptStep);
+    if (args.step !== 'plan') await this.#switch(args.step === 'arm', flags.manager, flags.yes);
+    const [status, { config }, { adoption }] = await Promise.all([
+      this.client.status(),
+      this.client.config(),
+      this.client.ask('adoption', {}),
+    ]);
+    const watched = status.facts.disarmed?.manager;
+    if (watched === undefined) this.log('holdfast acts');
+    else if (args.step === 'plan') this.log(finishLines(adoption, watched).join('\n'));
+    else this.log(`holdfast watches ${watched}`);
+    return { status, config, adoption };
+  }
+
+  async #switch(arms: boolean, manager: ManagerName | undefined, yes: boolean): Promise<void> {
+    if (manager === undefined)
+      throw new UserError('bad-request', 'the other manager is not named', '--manager keepalived');
+    await confirm(
+      arms
+        ? `take over from ${manager}, which has ended on all nodes`
+        : `leave the services to ${manager}`,
+      manager,
+      yes,
+    );
+    await this.client.ask(arms ? 'arm' : 'disarm', { manager });
+    await (arms ? untilArmed : untilReleased)(this.client, waitMs);
+  }
+}

@@ -1,0 +1,145 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { ClusterConfig } from '../../../model/config.ts';
+import {
+  type AdoptedHost,
+  type DeviceAddress,
+  floatingAddresses,
+  readAddresses,
+} from './adopted-host.ts';
+import type { FormerManager } from './former-manager.ts';
+import { type Handover, HandoverError } from './handover.ts';
+import { digestOf, readKeepalived } from './keepalived-files.ts';
+import { startScript, unblockScript } from './unit-scripts.ts';
+
+/** After this time the backups start, also if an owner has not become master: it may be in the state FAULT. */
+const ownersFirstMs = 10_000;
+const masterMs = 60_000;
+const lookMs = 200;
+/** The kernel removes a bridge address if this command ends before it. */
+const bridgeS = 15;
+
+export const keepalived: FormerManager = {
+  name: 'keepalived',
+  title: 'keepalived',
+  units: ['keepalived'],
+  programs: '*/keepalived|*/keepalived\\ *',
+  returnNotes: [
+    'keepalived starts as a backup, with its notify scripts, and becomes master after 3 × advert_int + 1 s. The addresses answer meanwhile.',
+    'Unprotected: until then, usually 4 s, no manager moves an address.',
+  ],
+
+  async read(hosts) {
+    const nodes = await Promise.all(hosts.map(readKeepalived));
+    const faults = nodes.flatMap(({ files, path }, index) => {
+      const host = hosts[index]?.host ?? '';
+      const fix = `if it is to vote only: --witness ${nodes[index]?.node}`;
+      return files.has(path)
+        ? []
+        : [{ host, severity: 'fault', topic: 'leftover', text: `has no ${path}`, fix } as const];
+    });
+    if (faults.length > 0) return { faults };
+    return { source: { kind: 'keepalived', nodes }, digest: digestOf(nodes) };
+  },
+
+  // A master does not miss its backups, and a backup takes the address of a silent master.
+  async waves(hosts, config) {
+    const isOwner = (host: AdoptedHost): boolean => heldBy(host, config).length > 0;
+    return [{ hosts: hosts.filter((host) => !isOwner(host)) }, { hosts: hosts.filter(isOwner) }];
+  },
+
+  prepareReturn: async () => [],
+
+  async resume(handover, config) {
+    const isOwner = (host: AdoptedHost): boolean => heldBy(host, config).length > 0;
+    const starting = handover.managed.filter(({ manager }) => manager === 'off');
+    const bridges = new Map(handover.managed.map((host) => [host.node, bridgedBy(host, config)]));
+    handover.say('starting keepalived on the nodes that have addresses');
+    await handover.each(starting.filter(isOwner), (host) => takeBackScript(heldBy(host, config)));
+    await untilMasters(handover, bridges, ownersFirstMs);
+    handover.say('starting keepalived on the other nodes');
+    await handover.each(
+      handover.managed,
+      () => `${unblockScript(keepalived)}\n${startScript(keepalived)}`,
+    );
+    await untilMasters(handover, bridges, masterMs);
+    const missing = [...bridges.values()].flat().map(({ address }) => address);
+    if (missing.length > 0) {
+      throw new HandoverError(
+        `keepalived runs and has not set ${missing.join(', ')}: see journalctl -u keepalived`,
+      );
+    }
+  },
+};
+
+function heldBy({ addresses }: AdoptedHost, config: ClusterConfig): readonly DeviceAddress[] {
+  const floating = floatingAddresses(config);
+  return addresses.filter(({ address, device }) => floating.has(address) && device !== 'lo');
+}
+
+/** The addresses that a host has, or is going to have, on `lo`. An interrupted run may have left some. */
+function bridgedBy(host: AdoptedHost, config: ClusterConfig): readonly DeviceAddress[] {
+  const floating = floatingAddresses(config);
+  return host.addresses.filter(
+    ({ address, device }) => floating.has(address) && (device === 'lo' || host.manager === 'off'),
+  );
+}
+
+function batch(commands: readonly string[]): string {
+  return `ip -force -batch - <<END\n${commands.join('\n')}\nEND`;
+}
+
+function bridge({ address }: DeviceAddress): string {
+  return `address replace ${address} dev lo valid_lft ${bridgeS} preferred_lft ${bridgeS}`;
+}
+
+/**
+ * keepalived removes its addresses when it starts, and sets them when it has become master. Meanwhile they are on `lo`,
+ * where the host accepts their packets all the same. On their own device keepalived would take their removal for the loss
+ * of its own, and become a backup again.
+ */
+function takeBackScript(held: readonly DeviceAddress[]): string {
+  const places = held.map(({ address, prefix, device }) => `${address}/${prefix} dev ${device}`);
+  return `${unblockScript(keepalived)}
+${batch(held.map(bridge))}
+${batch(places.map((place) => `address del ${place}`))}
+if ! ( ${startScript(keepalived)} ); then
+${batch(places.map((place) => `address replace ${place}`))}
+  exit 1
+fi`;
+}
+
+/** Keeps each address on `lo` until keepalived has set it on any host, and then takes it out of `bridges`. */
+async function untilMasters(
+  handover: Handover,
+  bridges: Map<string, readonly DeviceAddress[]>,
+  patienceMs: number,
+): Promise<void> {
+  const end = performance.now() + patienceMs;
+  const of = ({ node }: AdoptedHost): readonly DeviceAddress[] => bridges.get(node) ?? [];
+  for (;;) {
+    for (const node of bridges.keys()) {
+      if (!handover.managed.some((host) => host.node === node)) bridges.delete(node);
+    }
+    if ([...bridges.values()].flat().length === 0 || performance.now() > end) return;
+    const answers = await handover.each(
+      handover.managed,
+      (host) => `${batch(of(host).map(bridge))}\nip -o address show`,
+    );
+    const all = readAddresses(answers.join('\n'));
+    const set = new Set(all.filter(({ device }) => device !== 'lo').map(({ address }) => address));
+    const isSet = ({ address }: DeviceAddress): boolean => set.has(address);
+    const done = handover.managed.filter((host) => of(host).some(isSet));
+    await handover.each(done, (host) => {
+      const removals = of(host)
+        .filter(isSet)
+        .map(({ address }) => `address del ${address}/${address.includes(':') ? 128 : 32} dev lo`);
+      return `${batch(removals)}\ntrue`;
+    });
+    for (const host of done)
+      bridges.set(
+        host.node,
+        of(host).filter((held) => !isSet(held)),
+      );
+    if (done.length === 0) await pause(lookMs);
+  }
+}
