@@ -39,6 +39,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   commands: async () => (await import('./commands.ts')).commands,
   repository: async () => (await import('./repository.ts')).repository,
   create: async () => (await import('./create.ts')).create,
+  adopt: async () => (await import('./adopt.ts')).adopt,
   peers: async () => (await import('./peers.ts')).peers,
   pair: async () => (await import('./pair.ts')).pair,
   providers: async () => (await import('./providers.ts')).providers,
@@ -65,6 +66,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
 const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   create: machinePackages,
   repository: machinePackages,
+  adopt: machinePackages,
   peers: machinePackages,
   pair: [...demoPackages, 'keepalived'],
   partial: [...machinePackages, ...containerPackages, 'keepalived'],

@@ -15,6 +15,8 @@ import { projectRoot } from '../lab/project.ts';
 import { sshKeyFile } from '../lab/ssh.ts';
 import { floatingIp, until } from './machine-cluster.ts';
 
+export const daemonsOf = { keepalived: '^keepalived', pacemaker: '^pacemaker|^corosync' } as const;
+
 const packages = ['keepalived', 'pacemaker', 'pacemaker-cli-utils', 'corosync', 'postgresql'];
 const release: DebianRelease =
   process.env.HOLDFAST_ADOPT_RELEASE === 'trixie' ? 'trixie' : 'bookworm';
@@ -248,6 +250,7 @@ function cibSections(version: string): Readonly<Record<string, string>> {
       </clone>
     </resources>`,
     constraints: `<constraints>
+      <rsc_location id="site-at-first" rsc="site" node="charlie" score="10"/>
       <rsc_colocation id="with-primary" rsc="primary-address" with-rsc="database" with-rsc-role="Promoted" score="INFINITY"/>
       <rsc_order id="after-promote" first="database" first-action="promote" then="primary-address" then-action="start" symmetrical="false"/>
       <rsc_order id="after-demote" first="database" first-action="demote" then="primary-address" then-action="stop" kind="Optional" symmetrical="false"/>

@@ -16,7 +16,8 @@ export default class AdoptStatus extends SshCommand {
 
   async run(): Promise<StatusOfHosts> {
     const { flags } = await this.parse(AdoptStatus);
-    const isLocal = flags.nodes.length === 0 && existsSync(socketPath(process.env));
+    const isNode = [socketPath(process.env), '/etc/holdfast/node.json'].some(existsSync);
+    const isLocal = flags.nodes.length === 0 && isNode;
     const report = isLocal ? await this.#local() : await this.#remote(flags);
     await this.showEnd(
       report,

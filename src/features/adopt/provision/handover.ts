@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { exitCodes } from '../../../api/exit-codes.ts';
 import type { StatusReport } from '../../../api/requests.ts';
 import { errorWords, RemoteCluster } from '../../../provision/remote/cluster-side.ts';
 import { SshError } from '../../../provision/ssh/ssh-error.ts';
@@ -78,23 +79,18 @@ export class Handover {
     return results;
   }
 
-  /** Runs `holdfast WORDS --json` on a node, and on the next one if that host is gone. */
+  /** Runs `holdfast WORDS --json` on a node, and on the next one if that host or its agent does not answer. */
   async holdfast<T>(words: string, timeoutMs: number): Promise<T> {
+    let trouble = 'no host can be reached';
     for (const host of this.#hosts) {
-      const command = `holdfast ${words} --json`;
-      const { results, errors } = await this.#onEach([host], ({ remote }) =>
-        remote.sh(command, timeoutMs),
-      );
-      const [result] = results;
-      if (result?.exitCode === 0) return JSON.parse(result.stdout) as T;
-      if (result !== undefined) {
-        throw new HandoverError(
-          `${host.host}: ${errorWords(result.stdout) ?? result.stderr.trim()}`,
-        );
-      }
-      if (this.#hosts.length === 0) throw failure(errors);
+      const ask = ({ remote }: AdoptedHost) => remote.sh(`holdfast ${words} --json`, timeoutMs);
+      const [result] = (await this.#onEach([host], ask)).results;
+      if (result === undefined) continue;
+      if (result.exitCode === 0) return JSON.parse(result.stdout) as T;
+      trouble = `${host.host}: ${errorWords(result.stdout) ?? result.stderr.trim()}`;
+      if (result.exitCode !== exitCodes.unavailable) break;
     }
-    throw new HandoverError('no host can be reached');
+    throw new HandoverError(trouble);
   }
 
   /**

@@ -24,7 +24,7 @@ const slowMs = 150_000;
 /** Gives the running services back to the former manager. holdfast then watches again. */
 export function undoAdoption(options: UndoOptions): Promise<HandoverReport> {
   return withHandover<HandoverReport>(options, async (handover, unreached) => {
-    const { manager, managed } = handover;
+    const { managed } = handover;
     const view = await handover.holdfast<NodeView>('adopt step plan', answerMs);
     const { disarmed } = view.status.facts;
     const isWatching = disarmed?.manager !== undefined && disarmed.phase === 'on';
