@@ -147,6 +147,10 @@ vrrp_instance VI_1 {
   }
   track_script {
     nginx_runs
+    wanted
+  }
+  virtual_routes {
+    192.0.2.0/24 via 10.77.0.254
   }
   notify_master "/usr/bin/logger -t notified master"
   notify_backup "/usr/bin/logger -t notified backup"
@@ -157,6 +161,10 @@ vrrp_instance VI_1 {
 
 const nginxCheck = `vrrp_script nginx_runs {
   script "/usr/bin/pgrep -x nginx"
+  interval 2
+}
+vrrp_script wanted {
+  script "/usr/bin/test ! -e /run/unwanted"
   interval 2
 }
 `;

@@ -1,6 +1,7 @@
 import { string as argument } from '@oclif/core/args';
 import { option } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
+import type { StatusReport } from '../../../api/requests.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { confirm } from '../../../cli/confirm.ts';
 import { yesFlag } from '../../../cli/flags.ts';
@@ -12,6 +13,7 @@ import { finishLines } from './plan-lines.ts';
 
 /** A probe of a slow resource agent fits. */
 const waitMs = 120_000;
+const goneMs = 3000;
 
 export default class AdoptStep extends ClusterCommand {
   static override summary = 'Do the part of holdfast in a handover, on this node.';
@@ -62,7 +64,21 @@ export default class AdoptStep extends ClusterCommand {
       manager,
       yes,
     );
-    await this.client.ask(arms ? 'arm' : 'disarm', { manager });
-    await (arms ? untilArmed : untilReleased)(this.client, waitMs);
+    const { index } = await this.client.ask(arms ? 'arm' : 'disarm', { manager });
+    if (!arms) await untilReleased(this.client, waitMs, index);
+    else await untilArmed({ status: async () => withAllNodes(await this.client.status()) }, waitMs);
   }
+}
+
+/** No manager acts while the cluster waits for a node, so the wait ends when one is gone. */
+function withAllNodes(status: StatusReport): StatusReport {
+  const isGone = (node: string): boolean =>
+    status.peers.some((peer) => peer.node === node && !peer.heard && peer.forMs > goneMs);
+  const gone = status.facts.disarmed?.unarmed.filter(isGone) ?? [];
+  if (gone.length === 0) return status;
+  throw new UserError(
+    'unsatisfied',
+    `${gone.join(', ')} fell silent before it was armed`,
+    'holdfast status',
+  );
 }

@@ -44,6 +44,8 @@ export interface FormerManager {
   readonly units: readonly [string, ...string[]];
   /** A pattern of sh(1) for the programs of those daemons. Services that they have started are in the same unit. */
   readonly programs: string;
+  /** A file that keeps holdfast from running the scripts that this manager runs. It exists while the manager may act. */
+  readonly quietFile?: string | undefined;
   /** The time without protection in `adopt undo`, and its other effects, as sentences. */
   readonly returnNotes: readonly string[];
   /** Reads the configuration from hosts on which it runs. Changes nothing. */

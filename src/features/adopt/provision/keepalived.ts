@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterConfig } from '../../../model/config.ts';
+import { allPrimitives } from '../../../model/resources.ts';
 import {
   type AdoptedHost,
   type DeviceAddress,
@@ -23,6 +24,7 @@ export const keepalived: FormerManager = {
   title: 'keepalived',
   units: ['keepalived'],
   programs: '*/keepalived|*/keepalived\\ *',
+  quietFile: '/run/holdfast/notify-quiet',
   returnNotes: [
     'keepalived starts as a backup, with its notify scripts, and becomes master after 3 × advert_int + 1 s. The addresses answer meanwhile.',
     'Unprotected: until then, usually 4 s, no manager moves an address.',
@@ -62,6 +64,7 @@ export const keepalived: FormerManager = {
       () => `${unblockScript(keepalived)}\n${startScript(keepalived)}`,
     );
     await untilMasters(handover, bridges, masterMs);
+    await handover.each(handover.managed, () => endRouteKeepers(config));
     const missing = [...bridges.values()].flat().map(({ address }) => address);
     if (missing.length > 0) {
       throw new HandoverError(
@@ -82,6 +85,14 @@ function bridgedBy(host: AdoptedHost, config: ClusterConfig): readonly DeviceAdd
   return host.addresses.filter(
     ({ address, device }) => floating.has(address) && (device === 'lo' || host.manager === 'off'),
   );
+}
+
+/** The import makes a process of `virtual_routes`. It would restore them on a backup, and remove them at SIGTERM. */
+function endRouteKeepers(config: ClusterConfig): string {
+  const kills = allPrimitives(config)
+    .filter(({ id, agent }) => agent.kind === 'process' && /-routes(?:-\d+)?$/.test(id))
+    .map(({ id }) => `systemctl kill --signal=KILL holdfast-released-${id}.scope 2>/dev/null`);
+  return `${kills.join('\n')}\ntrue`;
 }
 
 function batch(commands: readonly string[]): string {

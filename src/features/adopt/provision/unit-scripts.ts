@@ -1,6 +1,6 @@
 import type { FormerManager } from './former-manager.ts';
 
-type Units = Pick<FormerManager, 'units' | 'programs'>;
+type Units = Pick<FormerManager, 'units' | 'programs' | 'quietFile'>;
 
 /*
  * Scripts of sh(1) that pause, end and start the former manager of a host. Each can be repeated. None changes a file of that
@@ -66,7 +66,7 @@ sync ${dropInOf(unit)} ${dropInDirectory(unit)} /etc/systemd/system`,
 /** Also after a power failure, the manager does not start again. */
 function block(manager: Units): string {
   const marker = markerOf(manager);
-  return `rm -f ${returnFile}\n: >${marker}\nsync ${marker} ${dropInDirectory(manager.units[0])}`;
+  return `rm -f ${returnFile} ${manager.quietFile ?? ''}\n: >${marker}\nsync ${marker} ${dropInDirectory(manager.units[0])}`;
 }
 
 /** Blocks the manager and suspends its daemons, if `check` succeeds. */
@@ -92,7 +92,8 @@ rm -f ${temporaryOf(manager.units[0])}`;
 
 /** Lifts the block. Suspended daemons continue. */
 export function unblockScript(manager: Units): string {
-  return `set -e\n${daemons(manager)}
+  const quiet = manager.quietFile === undefined ? '' : `touch ${manager.quietFile} || true`;
+  return `set -e\n${daemons(manager)}\n${quiet}
 pids=$(daemons)
 [ -z "$pids" ] || kill -CONT $pids
 if [ -e ${markerOf(manager)} ]; then
