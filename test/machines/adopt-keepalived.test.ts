@@ -127,6 +127,7 @@ describe("the steps of docs/coming-from-keepalived.md, with Debian's keepalived"
   test('finish shows its plan, and takes over without an interruption', async () => {
     const { output } = await adoption.next('adopt finish --dry-run');
     expect(output).toMatch(/Taken over as it runs:\n(?: .*\n)* {2}VI_1\S* on alpha/);
+    expect(output).not.toMatch(/^ {2}stop /m);
     expect(output).toContain('Unprotected: ');
     expect(await adoption.traces()).toEqual(nothing);
     const before = await notified();
@@ -141,6 +142,8 @@ describe("the steps of docs/coming-from-keepalived.md, with Debian's keepalived"
   test('undo gives back without an interruption', async () => {
     await expectUnnoticed(await adoption.next('adopt undo --yes'));
     expect(await adoption.acting()).toEqual(['keepalived']);
+    const routes = await cluster.onAll('ip route show 192.0.2.0/24');
+    expect(routes).toEqual({ alpha: expect.stringMatching(/^.* proto keepalived$/), bravo: '' });
     expect(await adoption.traces()).toEqual(nothing);
     expect(await readFiles()).toEqual(files);
   });

@@ -102,8 +102,12 @@ export class Checks {
           : this.#begin(instance, check, await run());
       case 'monitor': {
         const verdict = this.#verdict(instance);
-        if (verdict === undefined) return result('done', ocf.notRunning, 'not checked');
-        return this.#judge(instance, verdict, await run(), check);
+        if (verdict !== undefined) return this.#judge(instance, verdict, await run(), check);
+        // A disarmed cluster starts nothing. Without the attribute, its rules would stop what it takes over.
+        if (operation.seeks?.isDisarmed === true && check.attribute !== undefined) {
+          return this.#begin(instance, check, await run());
+        }
+        return result('done', ocf.notRunning, 'not checked');
       }
       case 'validate-all':
         return result('done', ocf.ok, check.argv.join(' '));

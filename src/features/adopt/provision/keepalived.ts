@@ -92,7 +92,11 @@ function endRouteKeepers(config: ClusterConfig): string {
   const kills = allPrimitives(config)
     .filter(({ id, agent }) => agent.kind === 'process' && /-routes(?:-\d+)?$/.test(id))
     .map(({ id }) => `systemctl kill --signal=KILL holdfast-released-${id}.scope 2>/dev/null`);
-  return `${kills.join('\n')}\ntrue`;
+  if (kills.length === 0) return 'true';
+  // Its routes stand beside those of keepalived (protocol 18), which removes only its own.
+  return `${kills.join('\n')}
+ip route show table all proto 18 | while read -r route; do ip route del $route proto boot 2>/dev/null; done
+true`;
 }
 
 function batch(commands: readonly string[]): string {
