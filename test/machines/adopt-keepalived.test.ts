@@ -170,6 +170,18 @@ describe("the steps of docs/coming-from-keepalived.md, with Debian's keepalived"
     expect(owners.bravo).toBe('');
   });
 
+  test('if the only voter stays off after an interrupted finish, undo lets keepalived continue', async () => {
+    expect(await adoption.interrupted('finish', 'taking over', alpha)).toContain('stays suspended');
+    expect((await cluster.holdfast('adopt', 'undo', '--yes')).exitCode).toBe(112);
+    await cluster.answering(alpha);
+    await alpha.powerOn();
+    await until('alpha has a quorum', async () => (await adoption.status(alpha)).raft.quorate);
+    await adoption.type('adopt', 'undo', '--yes');
+    await adoption.allJoined();
+    expect(await adoption.acting()).toEqual(['keepalived']);
+    await untilStatusShows(alpha);
+  });
+
   test('the watching cluster is removed without an interruption', async () => {
     processIds = await cluster.processIds();
     await expectUnnoticed(await adoption.next('cluster destroy'));

@@ -77,9 +77,11 @@ async function faultsOf(
   const here = managed[0]?.host ?? '';
   if (!status.raft.quorate) return [fault(here, 'has no quorum', 'holdfast status')];
   if (adoption.away.length > 0) {
-    return adoption.away.map((node) =>
-      fault(node, 'is no member of the cluster now', 'holdfast status'),
-    );
+    const isArming = status.facts.disarmed?.phase === 'ending';
+    const away = isArming
+      ? 'holdfast adopt undo ends the takeover that has begun'
+      : 'holdfast status';
+    return adoption.away.map((node) => fault(node, 'is no member of the cluster now', away));
   }
   // An earlier run has checked this before it suspended the manager, which does not answer now.
   if (managed.some((host) => host.manager !== 'running')) return [];
@@ -129,7 +131,7 @@ async function takeOver(handover: Handover, { config }: NodeView): Promise<void>
       try {
         await handover.holdfast(`adopt step disarm --manager ${manager.name} --yes`, armMs);
       } catch {
-        return `It is not known whether holdfast has taken over, so ${manager.title} stays suspended. When all hosts run, repeat: holdfast adopt finish`;
+        return `It is not known whether holdfast has taken over, so ${manager.title} stays suspended. When all hosts run, repeat holdfast adopt finish. To let it continue now: holdfast adopt undo`;
       }
       return letContinue(handover);
     },

@@ -12,8 +12,8 @@ export class HandoverError extends Error {
   override readonly name = 'HandoverError';
 }
 
-/** Shorter than the keepalive of SSH, because no manager acts while a step waits for a host that is off. */
-const stepMs = 10_000;
+/** A busy host needs seconds for a step. The keepalive of SSH notices one that is off after 20 s. */
+const stepMs = 30_000;
 /** Longer than `detect.max`. */
 const silenceMs = 7_000;
 const lookMs = 250;

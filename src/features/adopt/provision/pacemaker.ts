@@ -15,7 +15,7 @@ import {
 } from './pacemaker-cib.ts';
 import { returnFile, startScript, temporaryServiceScript, unblockScript } from './unit-scripts.ts';
 
-const startMs = 30_000;
+const startMs = 90_000;
 /** `dc-deadtime` is 20 s by default, and up to 2 min in some guides. */
 const electionMs = 300_000;
 /** Agents set attributes at their probe, and `ping` has them written after 5 s. */

@@ -42,11 +42,12 @@ export function undoAdoption(options: UndoOptions): Promise<HandoverReport> {
     if (isPrepared) await prepare(handover, options);
     await recovering(
       async () => {
-        const isUnreleased =
-          !isWatching || (disarmed.holding.length > 0 && handover.lost.length === 0);
-        const isStale = isUnreleased ? await release(handover, view.status) : true;
+        const hasQuorum = view.status.raft.quorate || isPrepared;
+        const hasMoved = hasQuorum && (await release(handover, view.status));
+        if (!hasQuorum) await keepFromArming(handover);
         await handover.look();
-        await giveBack(handover, view, isStale || !isPrepared);
+        await giveBack(handover, view, hasMoved || !isPrepared);
+        if (hasQuorum) await handover.each(handover.managed, () => 'systemctl start holdfast');
       },
       () =>
         `Perhaps no manager acts now. Repeat holdfast adopt undo, or let holdfast act: holdfast adopt finish`,
@@ -85,6 +86,16 @@ async function prepare(handover: Handover, { onDisturbances }: UndoOptions): Pro
     await endAgain();
     throw refusal;
   }
+}
+
+/**
+ * A lost voter may have committed the takeover of an interrupted `finish`, and would complete it at its return. It cannot while these
+ * nodes do not run.
+ */
+async function keepFromArming(handover: Handover): Promise<void> {
+  if (!handover.managed.some((host) => host.manager === 'paused')) return;
+  handover.say('stopping holdfast, which has no quorum');
+  await handover.all(handover.managed, () => 'systemctl stop holdfast', slowMs);
 }
 
 /** Whether an instance has started or stopped since `before`. */
