@@ -63,6 +63,11 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
     file: /^(?:(?:src|test)\/(?:import\/keepalived|features\/notify)\/|test\/(?:e2e|bench)\/(?:imports\/(?:debian-)?)?keepalived|docs\/coming-from-keepalived|docs\/dev\/adr\/0127)/,
     text: /(?:is|notify_|_)?master(?:_|\b)|weight(?:ed)?/i,
   },
+  // keepalived and Pacemaker: their states and settings, where the cluster takes over from them.
+  {
+    file: /^(?:(?:src|test)\/features\/adopt\/|test\/machines\/former-managers|docs\/adopt\.md)/,
+    text: /master|stonith|\bDC\b/i,
+  },
   // ocf:heartbeat:pgsql: a parameter.
   { file: /^(?:test\/e2e|examples)\/postgresql/, text: /master_ip:|_slave:/ },
   { file: /^docs\/tutorials\.md$/, text: /with\.master_ip=/ },

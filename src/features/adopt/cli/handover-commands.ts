@@ -26,7 +26,7 @@ abstract class HandoverCommand extends SshCommand {
   };
 
   /** With `--json`, people read standard error. */
-  protected tell(lines: readonly string[]): void {
+  protected show(lines: readonly string[]): void {
     const output = this.jsonEnabled() ? process.stderr : process.stdout;
     for (const line of lines) output.write(`${safeText(line)}\n`);
   }
@@ -56,9 +56,9 @@ class AdoptFinish extends HandoverCommand {
     const report = await finishAdoption({
       ...(await adoptedHosts(flags, this.words)),
       dryRun: flags['dry-run'],
-      say: (line) => this.tell([line]),
+      say: (line) => this.show([line]),
       onPlan: async ({ manager, record }, { adoption }) => {
-        this.tell(finishLines(adoption, manager.title));
+        this.show(finishLines(adoption, manager.title));
         await confirm(
           `take over from ${manager.title}`,
           record.cluster,
@@ -86,9 +86,9 @@ class AdoptUndo extends HandoverCommand {
     const report = await undoAdoption({
       ...(await adoptedHosts(flags, this.words)),
       dryRun: flags['dry-run'],
-      say: (line) => this.tell([line]),
+      say: (line) => this.show([line]),
       onPlan: async ({ manager, record }, { adoption }) => {
-        this.tell(undoLines(adoption, manager));
+        this.show(undoLines(adoption, manager));
         await confirm(
           `give the services back to ${manager.title}`,
           record.cluster,
@@ -96,7 +96,7 @@ class AdoptUndo extends HandoverCommand {
         );
       },
       onDisturbances: async ({ manager, record }, actions) => {
-        this.tell(section(`By its own rules ${manager.title} will:`, actions));
+        this.show(section(`By its own rules ${manager.title} will:`, actions));
         await confirm(`let ${manager.title} interrupt these services`, record.cluster, flags.yes);
       },
     });

@@ -25,7 +25,7 @@ export interface ReadSource {
   readonly source: Source;
   /** Changes with the settings, and not with the state. */
   readonly digest: string;
-  /** The names that the manager has for the hosts, if it has any. */
+  /** The names that the manager has for the hosts; undefined: it has none. */
   readonly nodeNames?: ReadonlyMap<string, string> | undefined;
 }
 
