@@ -107,6 +107,7 @@ describe("the steps of docs/coming-from-keepalived.md, with Debian's keepalived"
   });
 
   test('adopt status has the failovers and the false alarm', async () => {
+    expect((await bravo.exec(['holdfast', 'status'])).stdout).toContain('holdfast adopt status');
     const { output } = await adoption.next('adopt status');
     expect(output).toMatch(/ran on bravo .* after it stopped on alpha/);
     expect(output).toMatch(/was silent for .*\n.* lost after/);
@@ -148,6 +149,18 @@ describe("the steps of docs/coming-from-keepalived.md, with Debian's keepalived"
     expect(await readFiles()).toEqual(files);
   });
 
+  test('if the only voter stays off after an interrupted finish, undo lets keepalived continue', async () => {
+    expect(await adoption.interrupted('finish', 'taking over', alpha)).toContain('stays suspended');
+    expect((await cluster.holdfast('adopt', 'undo', '--yes')).exitCode).toBe(112);
+    await cluster.answering(alpha);
+    await alpha.powerOn();
+    await until('alpha has a quorum', async () => (await adoption.status(alpha)).raft.quorate);
+    await adoption.type('adopt', 'undo', '--yes');
+    await adoption.allJoined();
+    expect(await adoption.acting()).toEqual(['keepalived']);
+    await untilStatusShows(alpha);
+  });
+
   const faults = ['alpha', 'bravo'].flatMap((name) =>
     steps.finish.flatMap((step, index) => [
       ['finish', step, name, 'holdfast'],
@@ -168,18 +181,6 @@ describe("the steps of docs/coming-from-keepalived.md, with Debian's keepalived"
     await untilStatusShows(alpha);
     const owners = await cluster.onAll('ip -o address show to 10.77.0.100');
     expect(owners.bravo).toBe('');
-  });
-
-  test('if the only voter stays off after an interrupted finish, undo lets keepalived continue', async () => {
-    expect(await adoption.interrupted('finish', 'taking over', alpha)).toContain('stays suspended');
-    expect((await cluster.holdfast('adopt', 'undo', '--yes')).exitCode).toBe(112);
-    await cluster.answering(alpha);
-    await alpha.powerOn();
-    await until('alpha has a quorum', async () => (await adoption.status(alpha)).raft.quorate);
-    await adoption.type('adopt', 'undo', '--yes');
-    await adoption.allJoined();
-    expect(await adoption.acting()).toEqual(['keepalived']);
-    await untilStatusShows(alpha);
   });
 
   test('the watching cluster is removed without an interruption', async () => {

@@ -8,7 +8,7 @@ import { evidenceLines } from './evidence-lines.ts';
 
 export default class AdoptStatus extends SshCommand {
   static override summary = 'Compare the watched manager with what holdfast would have done.';
-  static override description =
+  static override description: string =
     'Lists each failover of the other manager, and each loss of a node that holdfast would have declared wrongly. ' +
     'On a node it asks that node; elsewhere, or with --nodes, it asks all servers over SSH, also for the state of the other manager.';
   static override examples: string[] = ['adopt status'];

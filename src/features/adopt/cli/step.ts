@@ -17,7 +17,7 @@ const goneMs = 3000;
 
 export default class AdoptStep extends ClusterCommand {
   static override summary = 'Do the part of holdfast in a handover, on this node.';
-  static override description =
+  static override description: string =
     '`adopt finish` and `adopt undo` run this over SSH. It does not touch the other manager. plan: show what a takeover would do. ' +
     'arm: take over; the other manager must have ended on all nodes. disarm: release the services, and only watch.';
   static override examples: string[] = [
