@@ -4,7 +4,7 @@ import type { SourceFile } from './source-tree.ts';
 const ofNode = /^src\/(?:runtime|daemon|heart|host|features)\//;
 /** Other processes, and folders that get no path from a configuration. */
 const exempt =
-  /\/(?:cli|process|arbiter|udp)\/|\/cli\.ts$|^src\/runtime\/(?:decisions|disk|gate|pki|user-paths)\//;
+  /\/(?:cli|provision|process|arbiter|udp)\/|\/cli\.ts$|^src\/runtime\/(?:decisions|disk|gate|pki|user-paths)\//;
 const fileModules = /^node:fs(?:\/promises)?$|\/gate\/proc\.ts$|\/pki\/secure-files\.ts$/;
 
 /** How often each file calls the file system directly. Files without such a call are left out. */

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterConfig } from '../../../model/config.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import { allPrimitives } from '../../../model/resources.ts';
 import {
   type AdoptedHost,
@@ -90,7 +91,7 @@ function bridgedBy(host: AdoptedHost, config: ClusterConfig): readonly DeviceAdd
 /** The import makes a process of `virtual_routes`. It would restore them on a backup, and remove them at SIGTERM. */
 function endRouteKeepers(config: ClusterConfig): string {
   const kills = allPrimitives(config)
-    .filter(({ id, agent }) => agent.kind === 'process' && /-routes(?:-\d+)?$/.test(id))
+    .filter(({ id, agent }) => kindOf(agent).command !== undefined && /-routes(?:-\d+)?$/.test(id))
     .map(({ id }) => `systemctl kill --signal=KILL holdfast-released-${id}.scope 2>/dev/null`);
   if (kills.length === 0) return 'true';
   // Its routes stand beside those of keepalived (protocol 18), which removes only its own.

@@ -1,3 +1,4 @@
+import { agentName } from '../../../model/agent-spec.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { changeSettings } from '../../../model/config-file/edit-parts.ts';
 import { allPrimitives } from '../../../model/resources.ts';
@@ -19,8 +20,7 @@ export function withLeasedAddresses(
   });
   const simple = allPrimitives(config).filter(
     ({ id, agent, parameters, variants, template }) =>
-      agent.kind === 'ocf' &&
-      /^IPaddr2?$/.test(agent.type) &&
+      /^ocf:heartbeat:IPaddr2?$/.test(agentName(agent)) &&
       Object.keys(parameters).every((name) => usual.test(name)) &&
       /^[0-9a-f.:]+$/i.test(parameters.ip ?? '') &&
       /^\d*$/.test(parameters.cidr_netmask ?? '') &&
