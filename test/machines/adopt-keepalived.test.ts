@@ -55,7 +55,7 @@ describe("the steps of docs/coming-from-keepalived.md, with Debian's keepalived"
 
   beforeAll(async () => {
     deb = (await packages.current()).deb;
-    cluster = await FormerCluster.keepalived('adopt-keepalived');
+    cluster = await FormerCluster.keepalived('adopt-vrrp');
     adoption = new Adoption(cluster, 'keepalived', deb);
     [alpha, bravo] = [cluster.lab.host('alpha'), cluster.lab.host('bravo')];
     await cluster.answering(bravo);

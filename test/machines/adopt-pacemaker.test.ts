@@ -68,7 +68,7 @@ describe("the steps of docs/coming-from-pacemaker.md, with Debian's Pacemaker", 
 
   beforeAll(async () => {
     const { deb } = await packages.current();
-    cluster = await FormerCluster.pacemaker('adopt-pacemaker');
+    cluster = await FormerCluster.pacemaker('adopt-pcmk');
     adoption = new Adoption(cluster, 'pacemaker', deb);
     primary = cluster.lab.host('alpha');
     writer = new CommitWriter(cluster.lab, application);
