@@ -1,3 +1,4 @@
+import type { Reason } from '../model/reason.ts';
 import type { Remedy } from '../model/survival.ts';
 import type { UpdateProgress, UpdateStatus } from '../model/updates/update-status.ts';
 import { progressText, revisionsText, updateName } from '../model/updates/update-text.ts';
@@ -34,10 +35,17 @@ export function updateProblem(shown: ShownUpdate): StatusProblem {
   return problem('warning', 'update-waits', resource, text, next);
 }
 
-/** Maintenance is intended: the update continues after it. */
+/** An update continues after these by itself. */
+const intended: readonly Reason['rule'][] = [
+  'cluster-maintenance',
+  'node-maintenance',
+  'resource-maintenance',
+  'unmanaged',
+];
+
 export function needsHelp({ isActive, wait }: UpdateProgress): boolean {
   if (isActive || wait === undefined) return false;
-  return wait.kind !== 'held' || !/maintenance|unmanaged/.test(wait.reason.rule);
+  return wait.kind !== 'held' || !intended.includes(wait.reason.rule);
 }
 
 /** Why it has stopped, and which revision runs where. */

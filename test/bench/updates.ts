@@ -8,7 +8,7 @@ export async function updates({ runs, only, progress, report }: BenchOptions): P
   const isWanted = (word: string): boolean => only.length === 0 || only.includes(word);
   const tell = (metric: string, unit: string, samples: readonly number[], target?: Target): void =>
     report(measurement({ name: 'updates', metric, unit }, samples, target));
-  const farm = await UpdateFarm.up('updates-bench');
+  const farm = await UpdateFarm.up('rolling-b');
   try {
     for (const version of isWanted('broken') ? brokenVersions : []) {
       let backMs = 0;

@@ -3,7 +3,7 @@ import { UpdateFarm } from './update-farm.ts';
 
 let farm: UpdateFarm;
 beforeAll(async () => {
-  farm = await UpdateFarm.up('updates');
+  farm = await UpdateFarm.up('rolling');
 }, 300_000);
 afterAll(() => farm?.cluster.down());
 

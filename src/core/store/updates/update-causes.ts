@@ -9,6 +9,7 @@ import { type InstanceStatus, works } from '../../../model/status.ts';
 import { UPDATE_LEVEL, type UpdateRule, updateRules } from '../../../model/updates/update-rules.ts';
 import type { UpdateRestart } from '../../../model/updates/update-status.ts';
 import { changeOf, definitionOn } from '../definition-on.ts';
+import { isAdopting } from '../outside.ts';
 import { instanceKey, type State } from '../state.ts';
 import {
   type Definition,
@@ -93,8 +94,11 @@ export function tryUpdateAgain(state: State, resource: ResourceId | undefined): 
   return true;
 }
 
-function rulesOf({ config, level }: State): ReadonlyMap<ResourceId, UpdateRule> {
-  return config === undefined || level < UPDATE_LEVEL ? new Map() : updateRules(config);
+/** While another manager runs the resources, no copy could finish a turn. */
+function rulesOf(state: State): ReadonlyMap<ResourceId, UpdateRule> {
+  const { config, level } = state;
+  if (config === undefined || level < UPDATE_LEVEL || isAdopting(state)) return new Map();
+  return updateRules(config);
 }
 
 function ruleFor(state: State, resource: ResourceId): UpdateRule | undefined {

@@ -11,6 +11,7 @@ import {
   isFailing,
   type Sighting,
   type SightingNews,
+  workingCopies,
 } from '../../../model/health/health-status.ts';
 import { awaitsAnswer } from '../../../model/updates/update-status.ts';
 import { type HealthAnswer, healthProtocol } from '../model/protocol.ts';
@@ -129,14 +130,22 @@ export class CheckWork {
       const sighting = side === 'trial' ? undefined : this.#sightingNews(side, context);
       if (sighting !== undefined) wanted.set(`sighting ${side}`, sighting);
     }
-    const own = this.#watches.get('own')?.target.server;
-    if (own !== undefined && own.assignment === this.#answeredUnder) {
-      const { instance, assignment } = own;
-      if (awaitsAnswer(state.facts(), instance, assignment))
-        wanted.set('answers', { news: { kind: 'answers', instance, assignment }, agoMs: 0 });
-    }
+    for (const news of this.#firstAnswers(state))
+      wanted.set(`answers ${news.instance}`, { news, agoMs: 0 });
     const ruling = this.#rule(state, context);
     return ruling === undefined ? wanted : wanted.set('incident', ruling);
+  }
+
+  /** The copies in their turn of an update that have answered. Those of one node share its ports, so one answers for all. */
+  #firstAnswers(state: ClusterState): readonly (HealthNews & { readonly kind: 'answers' })[] {
+    const watch = this.#watches.get('own');
+    const facts = state.facts();
+    if (facts.updates === undefined || watch?.series.hasPassed !== true) return [];
+    return workingCopies(this.#check.server, facts).flatMap(({ instance, node, assignment }) =>
+      node === watch.target.server.node && assignment && awaitsAnswer(facts, instance, assignment)
+        ? [{ kind: 'answers', instance, assignment } as const]
+        : [],
+    );
   }
 
   #trial({ self }: NodeContext): Target | undefined {
