@@ -70,7 +70,7 @@ function remediesOf({ resource, isNew, former }: UpdateStatus): readonly Remedy[
     command: `holdfast resource cleanup ${resource}`,
   };
   const back = {
-    text: `correct the configuration, or restore all of revision ${former}`,
+    text: `correct the configuration, or restore it as a whole`,
     command: `holdfast config rollback ${former}`,
   };
   return isNew ? [back, again] : [again];

@@ -63,6 +63,6 @@ export function checkUpdates(
 
 function errorOf(shown: ShownUpdate): UserError {
   const { text, next, remedies } = updateProblem(shown);
-  const hint = remedies?.map((remedy) => `${remedy.text}: ${remedy.command}`).join('\n') ?? next;
+  const hint = remedies?.map((remedy) => `${remedy.text}: ${remedy.command}`).join('; or ') ?? next;
   return new UserError('unsatisfied', text, hint);
 }

@@ -97,8 +97,8 @@ export interface SectionEntry {
   /** Adds a line to the history of the cluster. */
   record(what: Happening): void;
   /** A secret of these primitives has a new value. Their copies restart in turn, each when its node holds the value. */
-  secretChanged(secret: string, users: readonly ResourceId[]): void;
-  secretHeld(secret: string, node: NodeId): void;
+  secretChanged?(secret: string, users: readonly ResourceId[]): void;
+  secretHeld?(secret: string, node: NodeId): void;
 }
 
 export interface SectionBackup {

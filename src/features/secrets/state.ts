@@ -58,7 +58,7 @@ export const secrets: Section<Secrets, Command, Secret> = {
     if (command.kind === 'remove') return remove(state, command.name, entry);
     if (!entry.isMember(command.node)) return unchanged;
     const arrived = [...state.values()].filter(({ id }) => command.ids.includes(id));
-    for (const { name } of arrived) entry.secretHeld(name, command.node);
+    for (const { name } of arrived) entry.secretHeld?.(name, command.node);
     return held(state, command.node, command.ids);
   },
   save: (state) => [...state.values()],
@@ -79,7 +79,7 @@ function set(
   if (!state.has(name) && state.size >= SECRETS_MAX) {
     return refused('conflict', `a cluster has at most ${SECRETS_MAX} secrets`);
   }
-  if (state.has(name) && config !== undefined) secretChanged(name, primitivesUsing(config, name));
+  if (state.has(name) && config !== undefined) secretChanged?.(name, primitivesUsing(config, name));
   state.set(name, { name, id, setAtMs: atMs, nodes: [] });
   return applied;
 }
