@@ -116,19 +116,20 @@ ip route add ${routedIp6}/128 via ${router.address6(1)}`;
 }
 
 function routerConfig(lab: Lab, lines: string, isBfdOn = true): string {
+  const router = lab.host('router');
   const sessions = nodes.flatMap((node) =>
     [
-      [`${node}4`, lab.host(node).address(), 'ipv4'],
-      [`${node}6`, lab.host(node).address6(), 'ipv6'],
+      [`${node}4`, lab.host(node).address(), 'ipv4', router.address()],
+      [`${node}6`, lab.host(node).address6(), 'ipv6', router.address6()],
     ].map(
-      ([name, address, family]) => `protocol bgp ${name} {
-  local as 65000; neighbor ${address} as 65010; passive; bfd ${isBfdOn ? 'on' : 'off'}; error wait time 1, 2; ${lines}
+      ([name, address, family, own]) => `protocol bgp ${name} {
+  local ${own} as 65000; neighbor ${address} as 65010; passive; bfd ${isBfdOn ? 'on' : 'off'}; error wait time 1, 2; ${lines}
   ${family} { import all; export none; };
 }`,
     ),
   );
   return `log stderr all;
-router id ${lab.host('router').address()};
+router id ${router.address()};
 protocol device {}
 protocol kernel { merge paths on; ipv4 { export all; }; }
 protocol kernel { merge paths on; ipv6 { export all; }; }

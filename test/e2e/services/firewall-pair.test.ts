@@ -163,12 +163,16 @@ use_vmac; virtual_ipaddress { 10.77.0.110/24 label vrrp.51:old } }`;
   it('works with three nodes, where the MAC addresses end with the lease', async () => {
     const charlie = cluster.lab.host('charlie');
     await cluster.join(charlie, alpha);
-    await cluster.configure(config.replace('overlap: allowed, ', ''));
     await untilSynced(charlie);
     await cluster.until('all three vote', ({ raft }) => raft.voters.length === 3);
-    await holdfast(alpha, ['node', 'standby', 'bravo', '--wait']);
-    await cluster.lab.partition([['alpha'], ['bravo', 'charlie']]);
-    await expect.poll(() => macsOn(alpha), patience).toBe(0);
+    // A node that was allowed to continue alone keeps that right until it joins again.
+    const three = config.replace('overlap: allowed, ', '');
+    await cluster.configure(three.replace('node: alpha', 'node: charlie'));
     await untilThrough(charlie);
+    await cluster.untilCalm();
+    await cluster.lab.partition([['charlie'], ['alpha', 'bravo']]);
+    await expect.poll(() => macsOn(charlie), patience).toBe(0);
+    await expect.poll(async () => (await macsOn(alpha)) + (await macsOn(bravo)), patience).toBe(3);
+    expect((await download.report()).error).toBeUndefined();
   });
 });

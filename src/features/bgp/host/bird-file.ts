@@ -1,9 +1,14 @@
 import { type Family, familyOf, type PeerConfig } from '../model.ts';
 
+/** A peer with the value of its password. */
+export interface BirdPeer extends PeerConfig {
+  /** The address of this node, which BIRD demands for BFD over several hops. */
+  readonly source?: string | undefined;
+}
+
 export interface BirdSettings {
   readonly routerId: string;
-  /** Each with the value of its password. */
-  readonly peers: readonly PeerConfig[];
+  readonly peers: readonly BirdPeer[];
   /** The routes that may be announced. */
   readonly prefixes: readonly string[];
 }
@@ -51,10 +56,10 @@ function filterOf(prefixes: readonly string[], family: Family): string {
   return own.length === 0 ? 'none' : `where net ~ [ ${own.join(', ')} ]`;
 }
 
-function peerLines(peer: PeerConfig, prefixes: readonly string[]): readonly string[] {
-  const { name, at, as, localAs, password, bfdMs, holdMs, multihop } = peer;
+function peerLines(peer: BirdPeer, prefixes: readonly string[]): readonly string[] {
+  const { name, at, as, localAs, password, bfdMs, holdMs, multihop, source } = peer;
   const lines = [
-    `local as ${localAs};`,
+    `local ${source === undefined ? '' : `${source} `}as ${localAs};`,
     `neighbor ${at} as ${as};`,
     multihop === undefined ? 'direct;' : `multihop ${multihop};`,
     ...(password === undefined ? [] : [`password "${password}";`]),

@@ -6,9 +6,16 @@ import { journal } from '../../../runtime/journal.ts';
 import { missingSecretText, storedSecret } from '../../../runtime/stored-secrets.ts';
 import type { Session, Speaker, SpeakerPlan } from '../model/speaker.ts';
 import { birdFile, birdSocket, type PeerConfig } from '../model.ts';
-import { birdFileText, passwordFault, prefixesIn, protocolName } from './bird-file.ts';
+import {
+  type BirdPeer,
+  birdFileText,
+  passwordFault,
+  prefixesIn,
+  protocolName,
+} from './bird-file.ts';
 import { askBird, bfdNeighboursIn, sessionIn } from './bird-socket.ts';
 import { installFile } from './install-file.ts';
+import { sourceAddress } from './source-address.ts';
 
 /** A file that BIRD has refused is tried again after this time: its package may have been installed. */
 const RETRY_MS = 5000;
@@ -45,6 +52,7 @@ export class BirdKeeper {
 
   follow(plan: SpeakerPlan | undefined): void {
     this.#plan = plan;
+    if (plan?.isReadOnly) return void this.look();
     const before = this.#wanted;
     this.#wanted = new Set(
       (plan?.routes ?? []).flatMap(({ prefixes, use }) =>
@@ -76,7 +84,7 @@ export class BirdKeeper {
       const plan = this.#plan;
       if (plan === undefined) this.#forget();
       else {
-        await this.#write(plan);
+        if (!plan.isReadOnly) await this.#write(plan);
         const speaker = await this.#examine(plan);
         const text = JSON.stringify(speaker);
         if (text === this.#reported || this.#reported === 'closed') continue;
@@ -94,7 +102,8 @@ export class BirdKeeper {
 
   async #write({ routerId, peers: configured }: SpeakerPlan): Promise<void> {
     this.#leftOut = new Map();
-    const peers = configured.flatMap((peer) => this.#withPassword(peer) ?? []);
+    const routed = await Promise.all(configured.map((peer) => this.#withSource(peer)));
+    const peers = routed.flatMap((peer) => (peer && this.#withPassword(peer)) ?? []);
     const text = birdFileText({ routerId, peers, prefixes: [...this.#wanted] });
     const refused = this.#refused?.text === text ? this.#refused : undefined;
     if (refused !== undefined && performance.now() - refused.atMs < RETRY_MS) return;
@@ -114,8 +123,16 @@ export class BirdKeeper {
     this.#refused = why === undefined ? undefined : { text, why, atMs: performance.now() };
   }
 
+  /** Undefined: the host has no route to it. */
+  async #withSource(peer: PeerConfig): Promise<BirdPeer | undefined> {
+    if (peer.multihop === undefined || peer.bfdMs === 0) return peer;
+    const source = await sourceAddress(peer.at);
+    if (source === undefined) this.#leftOut.set(peer.name, 'the node has no route to it');
+    return source === undefined ? undefined : { ...peer, source };
+  }
+
   /** Undefined: its password cannot be used. A session without it would be open to others. */
-  #withPassword(peer: PeerConfig): PeerConfig | undefined {
+  #withPassword(peer: BirdPeer): BirdPeer | undefined {
     const secret = secretOfParameter(peer.password ?? '');
     if (secret === undefined) return peer;
     const password = storedSecret(secret);

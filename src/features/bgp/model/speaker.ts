@@ -7,6 +7,8 @@ export interface SpeakerPlan {
   readonly routerId: string;
   readonly peers: readonly PeerConfig[];
   readonly routes: readonly PlannedRoute[];
+  /** The cluster is disarmed: BIRD keeps its file, and is only asked. */
+  readonly isReadOnly: boolean;
 }
 
 /** The routes of a resource. BIRD announces each only while its address is on the host. */

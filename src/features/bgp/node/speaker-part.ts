@@ -59,7 +59,7 @@ export class SpeakerPart implements NodePart {
 
   #follow(context: NodeContext): void {
     const state = this.#around.assumed() ?? context.state;
-    if (!this.#basis.isNew(state, state.changed, state.configVersion)) return;
+    if (!this.#basis.isNew(state, state.changed, state.configVersion, state.disarmed)) return;
     const plan = speakerPlan(state, context.self, (check, assignment) =>
       this.#answers.has(check, assignment, context),
     );

@@ -32,7 +32,7 @@ export function speakerPlan(
     }),
   );
   const routes = [...configured, ...formerRoutes(state, node, configured)];
-  return { routerId: routerIdOf(member), peers, routes };
+  return { routerId: routerIdOf(member), peers, routes, isReadOnly: state.disarmed !== undefined };
 }
 
 /** Undefined: the server is healthy. */

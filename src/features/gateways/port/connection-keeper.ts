@@ -116,7 +116,7 @@ export class ConnectionKeeper {
         .instancesOn(node)
         .some((it) => primitiveOf(it.instance) === syncResource && works(it));
     if (!this.#nodes().includes(self) || state().config?.nodes[self]?.standby) return undefined;
-    const written = await this.#write();
+    const written = state().actingConfig?.options.maintenance === false && (await this.#write());
     if (typeof written === 'string') return written;
     if (written && runs(self)) await conntrackd('-k');
     const others = runs(self) ? this.#nodes().filter((node) => node !== self && runs(node)) : [];
