@@ -6,7 +6,7 @@ import type { KindParameter, ParameterProblem, Texts } from './parameters.ts';
 /**
  * A way by which packets find the node of a floating address, other than ARP: the parameter `via`. Such an address is routed:
  * it is on the loopback device unless `device` names another, and the node neither asks its neighbours for it nor announces it.
- * A feature exports its way from its `way.ts`, and the work on the host from its `way-runner.ts`. The agent and
+ * A feature exports its way from its `way.ts`, and does the work on the host in its `port.ts`. The agent and
  * `holdfast status` load that file, so it imports only small modules.
  */
 export interface AddressWay {

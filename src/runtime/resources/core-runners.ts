@@ -4,7 +4,6 @@ import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { journal } from '../journal.ts';
 import type { AddressAgent } from './address-agent.ts';
-import type { AddressWays } from './address-ways.ts';
 import { agentHooks } from './agent-hooks.ts';
 import { AgentLog, withProgramError } from './agent-log.ts';
 import type { Checks } from './check.ts';
@@ -43,7 +42,6 @@ export interface KindRunner<Agent extends AgentSpec = AgentSpec> {
 
 export interface CoreAgents {
   readonly addresses: AddressAgent;
-  readonly ways: AddressWays;
   readonly checks: Checks;
   readonly scripts: LsbAgents;
   readonly ocfAgents: OcfAgents;
@@ -57,7 +55,7 @@ type CoreRunners = { readonly [Kind in keyof AgentSpecs]?: KindRunner<AgentSpecs
 
 /** The runners of the kinds that every node has loaded. */
 export function coreRunners(agents: CoreAgents): CoreRunners {
-  const { addresses, ways, checks, scripts, ocfAgents, processes, units } = agents;
+  const { addresses, checks, scripts, ocfAgents, processes, units } = agents;
   const agentLog = new AgentLog(journal);
   const startFailed = (instance: InstanceId, answer: OperationResult): OperationResult => {
     agentLog.startFailed(instance, answer);
@@ -69,15 +67,12 @@ export function coreRunners(agents: CoreAgents): CoreRunners {
         // The start of an address that is set changes only its lifetime.
         const operation: Operation =
           asked.action === 'adopt' ? { ...asked, action: 'start' } : asked;
-        return ways.perform(operation, () => addresses.perform(operation, signal), signal);
+        return addresses.perform(operation, signal);
       },
       reportsEnds: true,
       handsOver: true,
       prepare: (operation) => addresses.prepare(operation),
-      close() {
-        ways.close();
-        addresses.close();
-      },
+      close: () => addresses.close(),
     },
     check: {
       perform: (operation, signal, { program }) => checks.perform(operation, program, signal),

@@ -13,7 +13,6 @@ import { Origins } from '../gate/origins.ts';
 import { signalProcess } from '../gate/proc.ts';
 import { HangingPathError, UserPaths } from '../user-paths/user-paths.ts';
 import { AddressAgent, type HeartAddresses } from './address-agent.ts';
-import { AddressWays } from './address-ways.ts';
 import { type CheckOptions, Checks } from './check.ts';
 import { pause, tidyOutput } from './command.ts';
 import { coreRunners, type KindRunner } from './core-runners.ts';
@@ -124,15 +123,13 @@ export class Resources {
       onEvent({ kind: 'exited', instance, detail });
     const onFinished = (instance: InstanceId): void =>
       onEvent({ kind: 'finished', instance, detail: 'it has finished' });
-    const onDoubt = (instance: InstanceId, detail: string): void =>
-      onEvent({ kind: 'address-doubt', instance, detail });
     this.#addresses = new AddressAgent({
       node,
       launcher,
       heart: options.heart,
       onGone: (instance, detail) => onEvent({ kind: 'address-gone', instance, detail }),
       onRestored: (instance, detail) => onEvent({ kind: 'address-restored', instance, detail }),
-      onDoubt,
+      onDoubt: (instance, detail) => onEvent({ kind: 'address-doubt', instance, detail }),
       onPossible: (instance, detail) => onEvent({ kind: 'address-possible', instance, detail }),
       onConnections: (facts) => onEvent({ kind: 'connections', facts }),
       ...(options.networkCommand === undefined ? {} : { prefixCommand: options.networkCommand }),
@@ -146,7 +143,6 @@ export class Resources {
     });
     const core = coreRunners({
       addresses: this.#addresses,
-      ways: new AddressWays({ gate, launcher, node, runDirectory, outputDirectory, onDoubt }),
       checks,
       scripts,
       ocfAgents,

@@ -133,7 +133,7 @@ describe('examples/firewall-pair', { timeout: 240_000 }, () => {
   });
 
   it('takes the device and the address of keepalived over, and leaves a foreign device alone', async () => {
-    const vrrp = `vrrp_instance old { state MASTER; interface net0; virtual_router_id 51; priority 255; advert_int 1
+    const vrrp = `vrrp_instance old { interface net0; virtual_router_id 51; priority 255; advert_int 1
 use_vmac; virtual_ipaddress { 10.77.0.110/24 label vrrp.51:old } }`;
     await alpha.writeFile('/etc/old.conf', vrrp.replaceAll(/; |(?<=\{) | (?=\})/g, '\n'));
     await alpha.startUnit({ name: 'old', argv: ['keepalived', '-nlP', '-f', '/etc/old.conf'] });
