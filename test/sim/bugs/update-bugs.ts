@@ -7,7 +7,7 @@ export const updateBugs: readonly Bug[] = [
     name: 'restart-out-of-turn',
     rule: 'update',
     what: 'copies that need a restart do not wait for their turn',
-    seedsMax: 10,
+    seedsMax: 20,
     nodes: 3,
     hasUpdates: true,
     methods: () => [

@@ -89,6 +89,7 @@ export class UpdateLoad {
   finish(tidy: () => void): boolean {
     const simulation = this.#simulation;
     this.#isOn = false;
+    if (simulation.failure !== undefined) return false;
     let lacks: string | undefined;
     for (const endMs = simulation.now + ARRIVAL_MS; simulation.now < endMs; ) {
       lacks = this.#lacks();
