@@ -102,7 +102,9 @@ export class AgentQuestions {
       ? []
       : [...doubtfulParameters({ ...metadata, parameters: described }, parameters)];
     const canValidate = metadata.actions.some((action) => action.name === 'validate-all');
-    if (doubts.length === 0 && canValidate) {
+    // Some OCF agents write files in that action, such as pgsql.
+    const isSpared = !isNative && this.#options.facts().disarmed?.manager !== undefined;
+    if (doubts.length === 0 && canValidate && !isSpared) {
       const operation = this.#operation(instanceId('.check'), agent, parameters, 'validate-all');
       const question = { ...operation, meta: { ...operation.meta, ...meta } };
       const result = await this.#perform({ ...question, timeoutMs: CHECK_TIMEOUT_MS });

@@ -52,8 +52,8 @@ function onTheirWay(incarnation: number, context: NodeContext): readonly Instanc
 
 /** The instances that run inside the gate of this node. */
 function inGate({ state, self }: NodeContext): readonly InstanceId[] {
-  return state.facts().instances.flatMap(({ instance, node, role, failed }) => {
-    const isRunning = node === self && role !== 'stopped' && failed === undefined;
+  return state.facts().instances.flatMap(({ instance, node, role, failed, outside }) => {
+    const isRunning = node === self && role !== 'stopped' && (failed ?? outside) === undefined;
     const work = isRunning ? workOf(state, instance, self) : undefined;
     if (work === undefined || !isBound(instance, work.shape)) return [];
     return role === 'promoted' || !work.isOnlyDemoted ? [instance] : [];
