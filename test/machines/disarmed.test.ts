@@ -79,7 +79,9 @@ describe('services that something else has started', () => {
   const packages = new TestPackages();
   let lab: Lab;
   let cluster: TestCluster;
-  let [alpha, beta, gamma] = [] as unknown as readonly [Host, Host, Host];
+  let alpha: Host;
+  let beta: Host;
+  let gamma: Host;
   let config: string;
   let untouched: readonly string[];
 
@@ -129,7 +131,7 @@ describe('services that something else has started', () => {
     const system = { hosts: 3, machines: true, packages: ['postgresql'] };
     lab = await Lab.up({ name: 'watch-arming', owned: true, say: console.error, ...system });
     cluster = TestCluster.on(lab);
-    [alpha, beta, gamma] = lab.hosts as readonly [Host, Host, Host];
+    [alpha, beta, gamma] = [lab.host('alpha'), lab.host('beta'), lab.host('gamma')];
     await onAll(async (host) => {
       await install(host, deb);
       await installScripts(host);
@@ -186,7 +188,7 @@ describe('services that something else has started', () => {
     await cutAll();
     await cluster.untilCalm();
     const { stdout } = await alpha.exec(['holdfast', 'status']);
-    console.log(stdout);
+    expect(await holdfast(alpha, 'events')).not.toContain('it stops');
     expect(stdout).toContain('holdfast only watches, and protects nothing');
     expect(await onAll(footprint)).toEqual(untouched);
   });

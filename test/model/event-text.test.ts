@@ -225,13 +225,27 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
     },
     'site answers on alpha, after 1.2 s without answers',
   ],
-  'update-turn': [{ kind: 'update-turn', resource: resourceId('webs'), node: alpha }, 'the update of webs begins on alpha'],
-  'update-passed': [{ kind: 'update-passed', resource: resourceId('webs'), node: alpha }, 'the update of webs is done on alpha'],
+  'update-turn': [
+    { kind: 'update-turn', resource: resourceId('webs'), node: alpha },
+    'the update of webs begins on alpha',
+  ],
+  'update-passed': [
+    { kind: 'update-passed', resource: resourceId('webs'), node: alpha },
+    'the update of webs is done on alpha',
+  ],
   'update-halted': [
-    { kind: 'update-halted', resource: resourceId('webs'), text: 'web died on alpha', isBack: true },
+    {
+      kind: 'update-halted',
+      resource: resourceId('webs'),
+      text: 'web died on alpha',
+      isBack: true,
+    },
     'the update of webs has stopped, and goes back: web died on alpha',
   ],
-  'update-ended': [{ kind: 'update-ended', resource: resourceId('webs') }, 'the update of webs is finished'],
+  'update-ended': [
+    { kind: 'update-ended', resource: resourceId('webs') },
+    'the update of webs is finished',
+  ],
   'brake-released': [
     { kind: 'brake-released', resource: resourceId('site'), node: alpha },
     'site on alpha is restarted or moved again if it stops answering',
@@ -250,6 +264,19 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
       silent: [nodeId('beta'), nodeId('gamma')],
     },
     'copies on beta, gamma did not finish the notify action before stop web on alpha in time: the cluster continues without them',
+  ],
+  disarmed: [
+    { kind: 'disarmed', by: 'ann', manager: 'keepalived' },
+    'ann left the resources to keepalived: the cluster only watches',
+  ],
+  arming: [
+    { kind: 'arming', by: 'ann' },
+    'ann arms the cluster: it waits until all nodes have probed their resources',
+  ],
+  armed: [{ kind: 'armed' }, 'the cluster is armed: it starts, stops and recovers resources'],
+  adopted: [
+    { kind: 'adopted', instance: web, node: alpha },
+    'web was taken over on alpha without a restart',
   ],
   mended: [
     { kind: 'mended', instance: web, node: alpha, report: 7, text: 'it was set again' },

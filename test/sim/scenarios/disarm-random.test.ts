@@ -34,10 +34,12 @@ it.each(seeds)('nothing runs twice when faults hit the transitions: seed %i', (s
     },
   ];
   for (let round = 0; round < 10; round += 1) {
-    const plan = prng.chance(0.5) ? { forMs: prng.integer(1000, 4000) } : {};
+    const forMs = prng.chance(0.5) ? prng.integer(1000, 4000) : undefined;
     const request =
-      round % 2 === 0 ? ({ kind: 'disarm', ...plan } as const) : ({ kind: 'arm' } as const);
-    simulation.request(anyHost().index, { ...request, by: 'test' }, () => {});
+      round % 2 === 0
+        ? ({ kind: 'disarm', forMs, reason: undefined } as const)
+        : ({ kind: 'arm' } as const);
+    simulation.request(anyHost().index, { ...request, manager: undefined, by: 'test' }, () => {});
     // Mostly within the few milliseconds of the transition.
     cluster.run(exponential(prng, prng.chance(0.7) ? 40 : 1500));
     harms[prng.integer(0, harms.length - 1)]?.();

@@ -175,6 +175,7 @@ describe('a disarmed cluster', () => {
       const cluster = new Disarmable({ protection }).start();
       const owner = cluster.ownerOf('web');
       cluster.disarm();
+      cluster.changes.clear();
       if (protection === 'none') owner.powerOff();
       else cluster.faults.isolate(owner.index);
       cluster.run(8000);

@@ -35,7 +35,7 @@ export class Changes extends Observer {
   override onNodeEffect(host: number, effect: NodeEffect): void {
     const action = effect.kind === 'operate' ? effect.operation.action : effect.kind;
     const isChange = effect.kind === 'operate' && action !== 'monitor' && action !== 'release';
-    if (isChange || effect.kind === 'fence') this.byCluster.push(`${action} on ${host}`);
+    if (isChange || effect.kind === 'fence-run') this.byCluster.push(`${action} on ${host}`);
   }
 
   override onHeartEffect(host: number, { kind }: HeartEffect): void {
