@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { journal } from '../../runtime/journal.ts';
 import type { AgentHooks } from '../../runtime/resources/agent-hooks.ts';
 import { ocf, result } from '../../runtime/resources/result.ts';
@@ -20,6 +21,20 @@ export const agentHooks: AgentHooks = {
       const isReplica = names.includes('standby.signal') || names.includes('recovery.conf');
       return isReplica ? answer : { ...answer, exitCode: ocf.promoted };
     });
+  },
+
+  /**
+   * Each action of the agent adds an include of recovery.conf to postgresql.conf, but only its start creates that file. Without it a
+   * server that was started by hand ignores every reload, and the agent takes an asynchronous replica for a synchronous one.
+   */
+  beforeSeeking({ agent, parameters, timeoutMs }) {
+    const copy = pgsqlCopy(agent, parameters);
+    if (copy === undefined) return undefined;
+    const { dataDirectory: data, lockFile } = copy;
+    const script = `test -e "$1/postmaster.pid" && mkdir -p "$2" && set -C && umask 022 && : >"$2/recovery.conf"`;
+    const argv = ['sh', '-c', script, 'sh', data, dirname(lockFile)] as const;
+    // It fails if no server runs, or the file exists.
+    return new UserPaths(timeoutMs).run(data, argv).catch(() => undefined);
   },
 
   /** Removes the lock of a former primary if the present one has all its data. */

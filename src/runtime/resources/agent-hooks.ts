@@ -18,6 +18,8 @@ export interface AgentHooks {
     probe: Operation,
     perform: (operation: Operation) => Promise<OperationResult>,
   ): Promise<OperationResult> | undefined;
+  /** Called before any other probe whose result may lead to a takeover of what runs. Undefined: another agent. */
+  beforeSeeking?(probe: Operation): Promise<unknown> | undefined;
   /** What this host lacks, for each of the `needKinds` of the agent. Changes nothing. */
   readonly lacks?: {
     readonly [Kind in Need['kind']]?: (need: Need) => Promise<Omit<Lack, 'resources'> | undefined>;

@@ -94,6 +94,9 @@ export function coreRunners(agents: CoreAgents): CoreRunners {
             (hooks) => hooks.readOnlyProbe?.(operation, perform) ?? [],
           );
           if (own[0] !== undefined) return own[0];
+        } else if (operation.seeks && operation.action === 'monitor') {
+          const [work] = agentHooks.flatMap((hooks) => hooks.beforeSeeking?.(operation) ?? []);
+          if (work !== undefined) return work.then(() => perform(operation));
         }
         if (operation.action !== 'start') return perform(operation);
         const hasLeftovers = (): boolean => agents.hasLeftovers(operation.instance);
