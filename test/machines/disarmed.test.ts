@@ -59,7 +59,7 @@ const shell = (host: Host, script: string): Promise<string> =>
 
 /** The main processes of all services. */
 const processes = (host: Host): Promise<string> =>
-  shell(host, `pgrep -a -f '^(sleep 700|nginx: master|/usr/lib/postgresql/.*/postgres )'; true`);
+  shell(host, `pgrep -a -f '^(sleep 700|nginx: m|/usr/lib/postgresql/.*/postgres )'; true`);
 
 /** All that the cluster could change on a host. */
 const footprint = (host: Host): Promise<string> =>

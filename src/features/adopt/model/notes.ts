@@ -4,7 +4,7 @@ import type { Would } from '../model.ts';
 /** The resources of the configuration, from its beginning, about which there are notes. */
 export const RESOURCES_MAX = 50;
 /** The notes that are kept, in the log and on a node without a quorum. Each plan in a note counts as one more. */
-const WEIGHT_MAX = 2000;
+const SIZE_MAX = 2000;
 
 /** A peer has been silent for longer than its lease time. `atMs` is its last packet. */
 export interface Silent {
@@ -37,10 +37,10 @@ export interface Notes {
 /** Adds notes, and drops the oldest ones if there are too many. */
 export function joinedNotes(before: Notes, more: Notes): Notes {
   const all = [...before.notes, ...more.notes];
-  let weight = 0;
+  let size = 0;
   const last = all.findLastIndex((note) => {
-    weight += note.kind === 'silent' ? 1 + note.plans.length + note.own.length : 1;
-    return weight > WEIGHT_MAX;
+    size += note.kind === 'silent' ? 1 + note.plans.length + note.own.length : 1;
+    return size > SIZE_MAX;
   });
   return {
     notes: all.slice(last + 1),
