@@ -147,7 +147,7 @@ describe('services that something else has started', () => {
     await makeDatabases(lab);
     await shell(alpha, 'ip address add 10.77.0.150/24 dev net0');
     await onAll(async (host) => {
-      const replica = `echo "primary_conninfo = 'host=10.77.0.150 user=replicator application_name=${host.name}'" >>${data}/postgresql.conf; touch ${data}/standby.signal;`;
+      const replica = `echo "primary_conninfo = 'host=10.77.0.150 user=replicator application_name=${host.name}'" >>${data}/postgresql.conf; install -o postgres /dev/null ${data}/standby.signal;`;
       const start = `/usr/lib/postgresql/15/bin/pg_ctl -D ${data} -w -l /var/log/postgresql/shop.log start`;
       await shell(host, `${host === alpha ? '' : replica} su postgres -c 'cd / && ${start}'`);
     });
