@@ -6,5 +6,5 @@ export const featureCommands: FeatureCommands = {
     'files diff': () => import('./cli/diff.ts'),
     'files push': () => import('./cli/push.ts'),
   },
-  subject: 'resources',
+  subject: 'services',
 };
