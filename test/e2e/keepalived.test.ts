@@ -10,12 +10,14 @@ const keepalived = (priority: number): string => `
 vrrp_script service {
     script "test ! -e /run/broken"
     interval 0.5
+    timeout 10
     rise 2
     fall 2
 }
 vrrp_script speed {
     script "test ! -e /run/slow"
     interval 0.5
+    timeout 10
     weight -60
 }
 vrrp_instance VI_1 {

@@ -1,13 +1,16 @@
+import { keyOf } from '../../model/config-file/check-addresses.ts';
 import { type Plain, some } from '../../model/config-file/plain.ts';
+import { durationText } from '../../model/duration.ts';
 import { Names } from '../names.ts';
 import { type CheckResources, checkResources } from './check-resources.ts';
-import type { NodeSettings } from './node-settings.ts';
+import { farmBodies } from './lvs/farm-bodies.ts';
+import type { Instance, NodeSettings } from './node-settings.ts';
 import { faultChecks, type NotifyResource, notifyResources } from './notify-resources.ts';
 import type { Remarks } from './remarks.ts';
 import { type Server, testedServices } from './tested-services.ts';
 import { unitResources, type WrittenResource } from './unit-resources.ts';
 import { unitRules } from './unit-rules.ts';
-import { trackingsOf, type Unit, unitsOf } from './units.ts';
+import { instancesOf, trackingsOf, type Unit, unitsOf } from './units.ts';
 
 export interface ClusterBody {
   /** The configuration, as it is written. */
@@ -44,6 +47,7 @@ export function clusterBody(nodes: readonly NodeSettings[], remarks: Remarks): C
   const notifiers = placed.flatMap(({ unit, parts }) =>
     notifyResources(unit, parts, checks.attributes, names),
   );
+  const farms = farmBodies(nodes, holdersOf(placed), names, remarks);
   noteMajority(nodes, remarks);
   const nodeNames = nodes.map(({ node }) => node);
   const rules = [
@@ -51,15 +55,19 @@ export function clusterBody(nodes: readonly NodeSettings[], remarks: Remarks): C
     ...notifiers
       .filter((it) => it.nodes.length < nodes.length)
       .map((it) => ({ only: { resource: it.clone, nodes: it.nodes } })),
+    ...farms.rules,
   ];
   const body = {
     cluster: 'keepalived',
     ...some('nodes', Object.fromEntries(nodeNames.flatMap((node) => (node ? [[node, {}]] : [])))),
     ...resourceSections(placed, checks, notifiers, names),
+    ...some('farms', farms.bodies),
     ...(rules.length === 0 ? {} : { rules }),
     ...some('alerts', alertsBody(nodes, placed, remarks)),
   };
-  return { body, places: placesOf(placed, checks, nodes), checks: checks.resources.length };
+  const ofFarms = [...farms.names].map(([origin, name]) => [origin, ['farms', name]] as const);
+  const places = new Map([...placesOf(placed, checks, nodes), ...ofFarms]);
+  return { body, places, checks: checks.resources.length };
 }
 
 function placeUnits(
@@ -77,6 +85,16 @@ function placeUnits(
     remarks.leftOut([], at, `vrrp_instance ${unit.name}: it has no address`);
     return [];
   });
+}
+
+function holdersOf(placed: readonly PlacedUnit[]): ReadonlyMap<string, string> {
+  return new Map(
+    placed.flatMap(({ unit, id }) =>
+      instancesOf(unit).flatMap(({ addresses }) =>
+        addresses.map(({ ip }) => [keyOf(ip.replace(/\/.*/, '')), id] as const),
+      ),
+    ),
+  );
 }
 
 function isReplaced({ servers }: PlacedUnit, key: string): boolean {
@@ -112,14 +130,17 @@ function resourceSections(
   const resources = placed.flatMap(({ unit, parts, isGroup }) =>
     parts.map(({ id, body }, i) => [
       id,
-      { ...body, ...(i === 0 ? stickinessOf(unit) : {}), ...(isGroup ? {} : overlap) },
+      { ...body, ...(i === 0 ? stickinessOf(unit) : {}), ...(isGroup ? {} : settingsOf(unit)) },
     ]),
   );
   const groups = placed
     .filter(({ isGroup }) => isGroup)
-    .map(({ id, parts, servers }) => {
+    .map(({ unit, id, parts, servers }) => {
       const members = parts.map((part) => part.id);
-      return [id, { members, ...overlap, ...(servers.length > 0 ? { 'warm-standby': true } : {}) }];
+      return [
+        id,
+        { members, ...settingsOf(unit), ...(servers.length > 0 ? { 'warm-standby': true } : {}) },
+      ];
     });
   const clones = [
     ...checks.resources.map(({ id }) => [names.another(`${id}-clone`), { of: id }]),
@@ -133,11 +154,27 @@ function resourceSections(
   };
 }
 
-/** `nopreempt` on the node with the highest priority: no other node could take the address back. */
-function stickinessOf({ members }: Unit): Plain {
+/** The settings of the group, or of the only resource. */
+function settingsOf(unit: Unit): Plain {
+  const returnMs = highestOf(unit)?.returnMs;
+  const keeps =
+    instancesOf(unit).some(({ addresses }) => addresses.length > 0) &&
+    trackingsOf(unit).some(({ value }) => value.keepsConnections);
+  return {
+    ...overlap,
+    ...(returnMs === undefined ? {} : { 'return-after': durationText(returnMs) }),
+    ...(keeps ? { 'keep-connections': true } : {}),
+  };
+}
+
+function stickinessOf(unit: Unit): Plain {
+  return highestOf(unit)?.staysAfterRepair === true ? { stickiness: STAY } : {};
+}
+
+/** `nopreempt` and `preempt_delay` count on the node with the highest priority: no other node takes the addresses back. */
+function highestOf({ members }: Unit): Instance | undefined {
   const all = members[0]?.on.map(({ value }) => value) ?? [];
-  const [highest] = all.toSorted((a, b) => b.priority - a.priority);
-  return highest?.staysAfterRepair === true ? { stickiness: STAY } : {};
+  return all.toSorted((a, b) => b.priority - a.priority)[0];
 }
 
 function placesOf(

@@ -7,6 +7,7 @@ import { type Note, Notes } from '../notes.ts';
 import { clusterBody } from './cluster-body.ts';
 import { effectiveGroup, effectiveInstance } from './effective-tracks.ts';
 import type { KeepalivedFile } from './keepalived-file.ts';
+import { lvsBlocks, readVirtualServers } from './lvs/read-virtual-servers.ts';
 import { KeepalivedMistake } from './mistake.ts';
 import type { NodeSettings, SyncGroup } from './node-settings.ts';
 import { parse, type Statement } from './parse.ts';
@@ -15,10 +16,11 @@ import { readInstance } from './read-instance.ts';
 import { readLines, type SkippedLine } from './read-lines.ts';
 import { NetworkReader } from './read-network.ts';
 import { type Globals, isOn, TrackingReader } from './read-tracking.ts';
-import { globalReason, reasonFor, topReasons } from './reasons.ts';
+import { globalReason, networkSettings, reasonFor, topReasons } from './reasons.ts';
 import { Remarks } from './remarks.ts';
 import { ScriptFiles } from './scripts/script-files.ts';
 import { unitsOf } from './units.ts';
+import { VirtualMacs } from './virtual-macs.ts';
 
 export type { KeepalivedFile };
 
@@ -42,6 +44,7 @@ const understood: readonly string[] = [
   'vrrp_instance',
   'vrrp_sync_group',
   ...checkBlocks,
+  ...lvsBlocks,
 ];
 
 /** Makes one configuration of the files of all nodes. Throws a `KeepalivedMistake` where a file has a mistake. */
@@ -124,9 +127,15 @@ function readNode(
   statements: readonly Statement[],
   remarks: Remarks,
 ): NodeSettings {
-  const { mail, scriptUser, hasMail } = readGlobals(statements, remarks);
+  const { mail, scriptUser, hasMail, macs } = readGlobals(statements, remarks);
   const checks = new Map(readChecks(statements, remarks, scriptUser));
-  const globals: Globals = { checks, scriptUser, hasMail, network: new NetworkReader(remarks) };
+  const globals: Globals = {
+    checks,
+    scriptUser,
+    hasMail,
+    macs,
+    network: new NetworkReader(remarks),
+  };
   const named = (name: string): readonly Statement[] =>
     statements.filter((statement) => statement.name === name);
   const instances = named('vrrp_instance').map((block) => readInstance(block, globals, remarks));
@@ -135,14 +144,18 @@ function readNode(
     if (understood.includes(statement.name)) continue;
     const { name, values, at } = statement;
     const reason = topReasons.get(name) ?? 'it is not known';
-    remarks.leftOut([], at, `${[name, ...values].join(' ')}: ${reason}`);
+    const text = `${[name, ...values].join(' ')}: ${reason}`;
+    if (networkSettings.test(name)) remarks.decide([], at, text, 'left-out');
+    else remarks.leftOut([], at, text);
   }
+  const scriptFiles = new ScriptFiles(file);
   return {
     node: file.node,
     checks,
     mail,
     services: file.services,
-    scriptFiles: new ScriptFiles(file),
+    scriptFiles,
+    virtualServers: readVirtualServers(statements, scriptFiles, remarks),
     instances: instances.map((instance) => effectiveInstance(instance, groups, remarks)),
     groups: groups.map(effectiveGroup),
   };
@@ -151,10 +164,11 @@ function readNode(
 function readGlobals(
   statements: readonly Statement[],
   remarks: Remarks,
-): Pick<NodeSettings, 'mail'> & Pick<Globals, 'scriptUser' | 'hasMail'> {
+): Pick<NodeSettings, 'mail'> & Pick<Globals, 'scriptUser' | 'hasMail' | 'macs'> {
   let mail: NodeSettings['mail'];
   let scriptUser: string | undefined;
   let hasMail = false;
+  let macPrefix: string | undefined;
   const blocks = statements.filter(({ name }) => name === 'global_defs');
   for (const statement of blocks.flatMap(({ block }) => block)) {
     const { name, values, at, block } = statement;
@@ -164,12 +178,14 @@ function readGlobals(
       const wrong = all.filter((address) => !isMailAddress(address));
       if (wrong.length > 0) remarks.leftOut([], at, `no mail address: ${wrong.join(', ')}`);
     } else if (name === 'script_user') scriptUser = values[0];
+    else if (name === 'vmac_prefix' && /^[a-z][\w.-]*$/i.test(values[0] ?? ''))
+      macPrefix = values[0];
     else if (name === 'smtp_alert' || name === 'smtp_alert_vrrp') hasMail = isOn(values[0]);
     else if (/^(?:smtp_|notification_email_from)/.test(name)) {
       remarks.without([], statement, 'mail is sent by the local sendmail: set it there');
-    } else remarks.without([], statement, globalReason);
+    } else remarks.without([], statement, globalReason(name));
   }
-  return { mail, scriptUser, hasMail };
+  return { mail, scriptUser, hasMail, macs: new VirtualMacs(macPrefix) };
 }
 
 function readGroup(block: Statement, globals: Globals, remarks: Remarks): SyncGroup {
@@ -181,9 +197,13 @@ function readGroup(block: Statement, globals: Globals, remarks: Remarks): SyncGr
       members.push(...statement.block.flatMap(({ name, values }) => [name, ...values]));
     } else if (['sync_group_tracking_weight', 'global_tracking'].includes(statement.name)) {
       hasWeights = true;
-    } else if (!tracking.take(statement)) {
+    } else if (!tracking.take(statement) && block.block.some(({ name }) => name === 'group')) {
       remarks.without(tracking.path, statement, reasonFor(statement.name));
     }
+  }
+  if (members.length === 0) {
+    const text = `vrrp_sync_group ${tracking.name}: keepalived ignores it, because it has no \`group\` with members`;
+    remarks.leftOut([], block.at, text);
   }
   return { ...tracking.read('GROUP', 0), members, hasWeights };
 }

@@ -1,3 +1,4 @@
+import type { Plain } from '../../model/config-file/plain.ts';
 import type { Origin } from './mistake.ts';
 import type { ScriptFiles } from './scripts/script-files.ts';
 
@@ -16,6 +17,7 @@ export interface NodeSettings {
   readonly checks: ReadonlyMap<string, Check>;
   readonly instances: readonly Instance[];
   readonly groups: readonly SyncGroup[];
+  readonly virtualServers: readonly VirtualServer[];
   readonly scriptFiles: ScriptFiles;
   /** Undefined: they are not known. */
   readonly services: readonly RunningService[] | undefined;
@@ -56,6 +58,8 @@ export interface Tracking {
   readonly at: Origin;
   readonly tracks: readonly Track[];
   readonly scripts: Scripts;
+  /** Its scripts drive conntrackd. They are not among `scripts`. */
+  readonly keepsConnections: boolean;
   readonly hasMail: boolean;
 }
 
@@ -63,6 +67,8 @@ export interface Instance extends Tracking {
   readonly priority: number;
   readonly isMaster: boolean;
   readonly staysAfterRepair: boolean;
+  /** `preempt_delay`; undefined: it takes the addresses back immediately, or never. */
+  readonly returnMs: number | undefined;
   readonly routerId: string | undefined;
   readonly addresses: readonly Address[];
   /** It is in FAULT while one of these has no carrier. */
@@ -93,6 +99,26 @@ export interface Address {
   /** The address with its prefix length. */
   readonly ip: string;
   readonly device: string | undefined;
+  readonly label: string | undefined;
+  readonly mac: VirtualMac | undefined;
+}
+
+/** A macvlan device. */
+export interface VirtualMac {
+  readonly mac: string;
+  readonly device: string;
+}
+
+export interface VirtualServer {
+  /** The first line of its block, and its protocol. */
+  readonly origin: string;
+  /** The name that its farm should get. */
+  readonly name: string;
+  /** Its addresses with their ports. */
+  readonly listen: readonly string[];
+  /** The settings of its farm that are the same on every node. */
+  readonly farm: Plain;
+  readonly at: Origin;
 }
 
 /** A command that keepalived runs at a change of the state. */

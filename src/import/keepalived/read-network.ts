@@ -1,4 +1,4 @@
-import { isIpv6 } from '../../model/ip-address.ts';
+import { isAddress, isIpv6 } from '../../model/ip-address.ts';
 import { quotedWord } from '../quoted-word.ts';
 import type { NetworkEntry } from './node-settings.ts';
 import type { Statement } from './parse.ts';
@@ -21,11 +21,13 @@ export class NetworkReader {
     kind: 'route' | 'rule',
     { name, values, at }: Statement,
     path: readonly string[],
-  ): NetworkEntry {
-    const all = [name, ...values];
-    const second = all[all.indexOf('or') + 1];
-    if (all.includes('or')) {
-      this.#remarks.leftOut(path, at, `the second gateway ${second} of the route to ${name}`);
+  ): readonly NetworkEntry[] {
+    const all = withNexthops([name, ...values]);
+    const wrong = all.find((word) => /^\d+\.[\d./]*$/.test(word) && !isAddress(word));
+    if (wrong !== undefined) {
+      const text = `virtual_${kind}s: keepalived ignores this line, because '${wrong}' is not an IP address`;
+      this.#remarks.leftOut(path, at, text);
+      return [];
     }
     const isGateway = (i: number): boolean => all[i - 1] === 'via' || all[i - 1] === 'gw';
     // `via inet6 ADDRESS` is also possible for a route of IPv4.
@@ -36,8 +38,7 @@ export class NetworkReader {
     const words = all
       .filter(
         (word, i) =>
-          ![word, all[i - 1]].some((it) => it === 'or' || it === 'track_group') &&
-          !(ownWords.has(word) && !isGateway(i)),
+          ![word, all[i - 1]].includes('track_group') && !(ownWords.has(word) && !isGateway(i)),
       )
       .map((word) => otherSpellings.get(word) ?? word);
     // Without a preference, the kernel would add the same rule again and again.
@@ -49,7 +50,7 @@ export class NetworkReader {
         ? 'add'
         : (all.find((word) => word === 'add' || word === 'append') ?? 'prepend');
     const text = [...words, ...preference].map(quotedWord).join(' ');
-    return { object, verb, words: text, isTracked: !all.includes('no_track') };
+    return [{ object, verb, words: text, isTracked: !all.includes('no_track') }];
   }
 
   #nextPreference(object: string): number {
@@ -57,6 +58,14 @@ export class NetworkReader {
     this.#preferences.set(object, next - 1);
     return next;
   }
+}
+
+/** `via A or B` is keepalived's former way to write a route with two gateways. */
+function withNexthops(words: readonly string[]): readonly string[] {
+  const at = words.indexOf('or');
+  const [first, , second] = words.slice(at - 1);
+  if (at < 2 || first === undefined || second === undefined) return words;
+  return [...words.toSpliced(at - 2, 4), 'nexthop', 'via', first, 'nexthop', 'via', second];
 }
 
 const ownWords: ReadonlySet<string> = new Set('no_track add prepend append inet inet6'.split(' '));

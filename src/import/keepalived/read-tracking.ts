@@ -4,14 +4,19 @@ import type { Statement } from './parse.ts';
 import { invalidReason, readWeight } from './read-checks.ts';
 import type { NetworkReader } from './read-network.ts';
 import type { Remarks } from './remarks.ts';
+import type { VirtualMacs } from './virtual-macs.ts';
 
 /** The scripts and mail settings of the whole file. */
 export interface Globals {
   readonly checks: Map<string, Check>;
   readonly network: NetworkReader;
+  readonly macs: VirtualMacs;
   readonly scriptUser: string | undefined;
   readonly hasMail: boolean;
 }
+
+/** The script of conntrack-tools, and that of VyOS. */
+const conntrackdScript = /^\S*\/(?:primary-backup|vyos-vrrp-conntracksync)\.sh(?:\s|$)/;
 
 /** Reads what instances and sync groups have in common; `isKnown` is false for every other setting. */
 export class TrackingReader {
@@ -20,6 +25,7 @@ export class TrackingReader {
   readonly #remarks: Remarks;
   readonly #tracks: Track[] = [];
   readonly #scripts = new Map<string, Script>();
+  #keepsConnections = false;
   #hasMail: boolean;
 
   constructor(owner: Statement, globals: Globals, remarks: Remarks) {
@@ -52,7 +58,13 @@ export class TrackingReader {
     const key = statement.name.slice('notify_'.length) || 'any';
     const [command = '', user = this.#globals.scriptUser, group] = statement.values;
     if (command.trim() === '') this.#remarks.without(this.path, statement, invalidReason);
-    else if (this.#scripts.has(key)) {
+    else if (conntrackdScript.test(command)) {
+      this.#keepsConnections = true;
+      const text =
+        'in place of the script for conntrackd, the cluster runs conntrackd with a file of its own. ' +
+        'On each node: systemctl disable --now conntrackd (docs/gateways.md)';
+      this.#remarks.decide(this.path, statement.at, text);
+    } else if (this.#scripts.has(key)) {
       this.#remarks.without(this.path, statement, 'keepalived ignores it, because it is repeated');
     } else this.#scripts.set(key, { command, user, group });
   }
@@ -85,7 +97,14 @@ export class TrackingReader {
       const command = `${scripts.any.command} ${kind} ${quotedWord(name)} $STATE ${priority}`;
       scripts.any = { ...scripts.any, command };
     }
-    return { name, at: this.#owner.at, tracks: this.#tracks, scripts, hasMail: this.#hasMail };
+    return {
+      name,
+      at: this.#owner.at,
+      tracks: this.#tracks,
+      scripts,
+      keepsConnections: this.#keepsConnections,
+      hasMail: this.#hasMail,
+    };
   }
 }
 

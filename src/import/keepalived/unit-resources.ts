@@ -7,6 +7,8 @@ import type { TestedServices } from './tested-services.ts';
 import { type SharedInstance, trackingsOf, type Unit } from './units.ts';
 
 const LOOK_S = 2;
+/** RTPROT_KEEPALIVED of Linux. */
+const KEEPALIVED_PROTOCOL = 18;
 /** A restart of the network takes less time. After it, the cluster tries another node. */
 const FAILURES_MAX = 8;
 
@@ -16,10 +18,15 @@ const FAILURES_MAX = 8;
  */
 function routeScript(entries: readonly NetworkEntry[]): string {
   const add = ({ object, verb, words }: NetworkEntry): string => `add ${object} ${verb} ${words}`;
+  // After a takeover, keepalived's own copy is there too. An equal route of the host must stay.
+  const remove = ({ object, words }: NetworkEntry): readonly string[] =>
+    [`protocol ${KEEPALIVED_PROTOCOL} `, ''].map(
+      (owner) => `  ip ${object} del ${owner}${words} 2>/dev/null`,
+    );
   const tracked = entries.filter(({ isTracked }) => isTracked);
   const lines = [
     'stop() {',
-    ...entries.toReversed().map(({ object, words }) => `  ip ${object} del ${words} 2>/dev/null`),
+    ...entries.toReversed().flatMap(remove),
     '  exit $1',
     '}',
     'add() {',
@@ -54,10 +61,11 @@ export function unitResources(
   remarks: Remarks,
 ): readonly WrittenResource[] {
   const { name, groups, members } = unit;
-  const parts = members.flatMap((member) => [
-    ...addressResources(member, names, remarks),
-    ...networkResource(member, names),
-  ]);
+  // Routes are last, so that their start restarts no address.
+  const parts = [
+    ...members.flatMap((member) => addressResources(member, names, remarks)),
+    ...members.flatMap((member) => networkResource(member, names)),
+  ];
   const [first = roleResource(unit), ...others] = parts;
   if (first === undefined) return [];
   const all = [
@@ -83,7 +91,7 @@ export function hasScripts(unit: Unit): boolean {
   return trackingsOf(unit).some(({ value }) => Object.keys(value.scripts).length > 0);
 }
 
-/** One resource for the addresses of each device. */
+/** One resource for the addresses that have the same device, MAC address and label. */
 function addressResources(
   { name, on }: SharedInstance,
   names: Names,
@@ -101,22 +109,30 @@ function addressResources(
     const text = `${node} has other addresses than ${on[0]?.node}; those of ${on[0]?.node} count`;
     remarks.adapted(['vrrp_instance', name], value.at, text);
   }
-  const byDevice = Map.groupBy(first.addresses, ({ device }) => device);
-  return [...byDevice].map(([device, addresses], i) => {
-    const ips = new Set(addresses.map(({ ip }) => ip));
+  const alike = Map.groupBy(first.addresses, ({ device, label, mac }) =>
+    JSON.stringify([device, label, mac]),
+  );
+  return [...alike.values()].map((addresses, i) => {
+    const ips = addresses.map(({ ip }) => ip);
+    const usual = addresses[0];
     const parameters = on.map(({ node, value }): OfNode<Parameters> => {
-      const there = value.addresses.find(({ ip }) => ips.has(ip))?.device ?? device;
+      const { device = usual?.device, label } =
+        value.addresses.find(({ ip }) => ips.includes(ip)) ?? {};
       const { announceS } = value;
       return {
         node,
         value: {
-          ip: [...ips].join(','),
-          ...(there === undefined ? {} : { device: there }),
+          ip: ips.join(','),
+          ...(device === undefined ? {} : { device }),
+          ...(usual?.mac === undefined
+            ? {}
+            : { mac: usual.mac.mac, 'mac-device': usual.mac.device }),
+          ...(label === undefined ? {} : { label }),
           ...(announceS === undefined ? {} : { announce: `${announceS}s` }),
         },
       };
     });
-    const end = i === 0 ? 'ip' : `ip-${device}`;
+    const end = i === 0 ? 'ip' : `ip-${usual?.label?.replace(':', '-') ?? usual?.device}`;
     const id = names.another(`${names.of(name)}-${end}`);
     return { id, body: { agent: 'address', ...withVariants(parameters) } };
   });

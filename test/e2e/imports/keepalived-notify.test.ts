@@ -35,6 +35,7 @@ const fileOf = (priority: number): string => `global_defs {
 vrrp_script service {
   script "/usr/bin/test ! -e /run/broken"
   interval 1
+  timeout 10
 }
 vrrp_sync_group G {
   group {
@@ -220,6 +221,7 @@ test('status names a script that has failed, and a stop of holdfast runs the scr
   await until({ alpha: 'MASTER', bravo: 'BACKUP' });
   const status = async (): Promise<string> => (await bravo.exec([holdfast, 'status'])).stdout;
   await expect.poll(status, { interval: 2000 }).toMatch(/script\sfor\sMASTER\sfailed:\sno\sway/);
-  await alpha.stopUnit('holdfast');
+  // As the unit of holdfast does at its stop.
+  await alpha.execOrThrow([holdfast, 'leave', '--wait']);
   await until({ alpha: 'STOP', bravo: 'MASTER' });
 });

@@ -1,8 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { importKeepalived } from '../../../src/import/keepalived/import-keepalived.ts';
 import { configRemarks } from '../../../src/model/config-file/config-remarks.ts';
+import { allPrimitives } from '../../../src/model/resources.ts';
 import { configOf, importSample, sampleFiles, samples, testdata, textFile } from './samples.ts';
 
 const rewrites = process.env.HOLDFAST_REWRITE === '1';
@@ -47,7 +49,7 @@ function insideLeftOut(lines: readonly string[]): ReadonlySet<number> {
   let depth = 0;
   for (const [i, line] of lines.entries()) {
     if (depth > 0) inside.add(i);
-    const begins = /^\s*(?:authentication|unicast_peer|virtual_server)\b/.test(line);
+    const begins = /^\s*(?:authentication|unicast_peer)\b/.test(line);
     if (depth === 0 && !begins) continue;
     depth += line.split('{').length - line.split('}').length;
   }
@@ -93,17 +95,45 @@ resources:
   expect(remarks).toMatchObject([{ message: expect.stringContaining('its routes are lost') }]);
 });
 
-test('a password is never repeated', () => {
-  expect(JSON.stringify(importSample('pair'))).not.toContain('s3cret');
+test.each([
+  ['use_vmac', '192.0.2.2', { mac: '00:00:5e:00:01:33', 'mac-device': 'vrrp.51' }],
+  ['use_vmac gw 02:AA:00:00:00', '192.0.2.2', { mac: '02:aa:00:00:00:33', 'mac-device': 'gw' }],
+  ['use_vmac', '192.0.2.2 label eth0:gw', { 'mac-device': 'vrrp.51', label: 'eth0:gw' }],
+  ['use_vmac', '198.51.100.2 dev eth1', { device: 'eth1' }],
+  [
+    'use_vmac\nuse_vmac_addr',
+    '198.51.100.2 dev eth1',
+    { device: 'eth1', 'mac-device': 'vrrp1.51' },
+  ],
+  ['use_vmac', '2001:db8::2 use_vmac', { mac: '00:00:5e:00:02:33', 'mac-device': 'vrrp6.51' }],
+])('with %j, the further address %s has %j', (setting, address, expected) => {
+  const more = `virtual_router_id 51\n${setting}\nvirtual_ipaddress_excluded {\n${address}\n}`;
+  const { parameters = {} } =
+    allPrimitives(configOf(importKeepalived([textFile(instance(more))]))).at(-1) ?? {};
+  expect(parameters).toMatchObject(expected);
+  expect('mac' in parameters).toBe('mac-device' in expected);
 });
 
-test('each virtual server is named with its line', () => {
-  const { notes } = importSample('lvs');
-  const named = notes.filter(({ text }) => text.startsWith('virtual_server'));
-  expect(named.map(({ line, text }) => `${line} ${text}`)).toEqual([
-    '12 virtual_server 192.0.2.90 80: there is no load balancing by LVS; `farms:` does it with HAProxy, and for UDP with nftables',
-    '25 virtual_server 192.0.2.90 443: there is no load balancing by LVS; `farms:` does it with HAProxy, and for UDP with nftables',
+test.each([
+  ['preempt_delay 30', 30_000],
+  ['preempt_delay 30\nstate MASTER', undefined],
+  ['preempt_delay 30\nnopreempt', undefined],
+])('the failback with %j waits for %s ms', (settings, ms) => {
+  const [address] = configOf(importKeepalived([textFile(instance(settings))])).resources;
+  expect(address?.meta.returnAfterMs).toBe(ms);
+});
+
+test('scripts that differ between the nodes do not leak to the other node', () => {
+  const files = Object.entries({ alpha: 'notify_master /a nobody', bravo: 'notify_backup /b' }).map(
+    ([node, settings]) => ({ ...textFile(instance(settings), node), node }),
+  );
+  expect(parse(importKeepalived(files).text).resources['VI_1-notify'].variants).toEqual([
+    { when: 'node = bravo', with: { master: '', user: 'root', backup: '/b' } },
   ]);
+});
+
+test('a password is never repeated', () => {
+  expect(JSON.stringify(importSample('pair'))).not.toContain('s3cret');
 });
 
 test('an instance is the same on two nodes by its name, or else by its router id', () => {

@@ -23,6 +23,7 @@ export const samples: Readonly<Record<string, Readonly<Record<string, string>>>>
   'track-interface': pairOf('track-interface'),
   includes: { alpha: 'includes/keepalived.conf' },
   lvs: pairOf('lvs'),
+  firewall: { alpha: 'firewall.conf', bravo: 'firewall.conf' },
   old: { '': 'old.conf' },
 };
 

@@ -41,6 +41,7 @@ test('imported routes and rules come back after their device was down, and leave
 src 10.99.0.1 to 198.51.100.0/24 via 10.99.0.2 dev net0 table 100
 inet6 2001:db8::/32 dev net0
 blackhole 203.0.113.0/24 no_track
+203.0.114.0/24 via 10.99.0.2 or 10.99.0.3 metric 5
 }
 virtual_rules {
 from 10.1.0.0/16 table 100
@@ -51,6 +52,7 @@ to 2001:db8::/32 table 100 order 500
   expect(whole).toMatch(
     /198\.51\.100\.0\/24[\s\S]*default via 10\.99\.0\.2 [\s\S]*blackhole[\s\S]*2001:db8::\/32 dev[\s\S]*16384:/,
   );
+  expect(whole).toMatch(/nexthop via 10\.99\.0\.2 .*\s+nexthop via 10\.99\.0\.3 /);
   const lines = (text: string): readonly string[] =>
     text.replaceAll(' linkdown', '').split('\n').toSorted();
   ip('link set net0 down');
@@ -74,4 +76,19 @@ test('a route that is impossible fails the resource with the words of the kernel
   expect(await once(routes, 'close')).toEqual([1, null]);
   expect(said).toMatch(/^ip route prepend 203\.0\.113\.0\/24 via 10\.7\.7\.7: \S/);
   expect(shown()).toBe(before);
+});
+
+test('the route and the rule that keepalived has left go with the resource, and an equal route of the host stays', async () => {
+  const all = (): string => `${ip('route show')}${ip('rule show')}`;
+  ip('route add 198.51.100.0/24 via 10.99.0.2 proto static');
+  const before = all();
+  ip('route prepend 198.51.100.0/24 via 10.99.0.2 proto 18');
+  ip('rule add from 10.1.0.0/16 table 100 preference 500 protocol 18');
+  const routes = start(
+    'virtual_rules {\nfrom 10.1.0.0/16 table 100 preference 500\n}\nvirtual_routes {\n198.51.100.0/24 via 10.99.0.2\n}',
+  );
+  await expect.poll(shown, patient).toContain('198.51.100.0/24');
+  routes.kill('SIGTERM');
+  await once(routes, 'exit');
+  expect(all()).toBe(before);
 });

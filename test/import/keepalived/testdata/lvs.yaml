@@ -1,8 +1,4 @@
 # Imported from keepalived.conf. Check it with `holdfast config check`.
-# left out: virtual_server 192.0.2.90 80: there is no load balancing by LVS; `farms:` does it with HAProxy, and
-#  for UDP with nftables (lvs-alpha.conf, line 12)
-# left out: virtual_server 192.0.2.90 443: there is no load balancing by LVS; `farms:` does it with HAProxy, and
-#  for UDP with nftables (lvs-alpha.conf, line 25)
 
 cluster: keepalived
 
@@ -11,7 +7,8 @@ nodes:
   bravo: {}
 
 resources:
-  # left out: lvs_sync_daemon_interface: there is no counterpart (lvs-alpha.conf, line 4)
+  # left out: lvs_sync_daemon_interface: connections through a farm end when another balancer takes over
+  #  (lvs-alpha.conf, line 4)
   # left out: virtual_router_id: only for VRRP; the nodes of holdfast find each other over encrypted links of
   #  their own (lvs-alpha.conf, line 5)
   balancer:
@@ -21,3 +18,31 @@ resources:
 
 rules:
   - prefer: { resource: balancer, node: alpha, score: 500 }
+  - together: { dependent: balancer, with: lvs-192.0.2.90-80, score: 20000 }
+  - order: { first: lvs-192.0.2.90-80, then: balancer, optional: true }
+  - together: { dependent: balancer, with: lvs-192.0.2.90-443, score: 20000 }
+  - order: { first: lvs-192.0.2.90-443, then: balancer, optional: true }
+
+farms:
+  # the back ends of a farm see the address of the balancer, not that of the client. Without direct routing they
+  #  must listen at their own address, and their answers pass the balancer
+  #  (docs/coming-from-keepalived.md#virtual-servers) (lvs-alpha.conf, line 12)
+  lvs-192.0.2.90-80:
+    on: [alpha, bravo]
+    listen: [192.0.2.90:80]
+    own-addresses: false
+    mode: tcp
+    algorithm: roundrobin
+    check: { timeout: 3s, every: 6s, rise: 1 }
+    overlap: allowed
+    to: 192.0.2.91:80
+  # the back ends of a farm see the address of the balancer, not that of the client. Without direct routing they
+  #  must listen at their own address, and their answers pass the balancer
+  #  (docs/coming-from-keepalived.md#virtual-servers) (lvs-alpha.conf, line 25)
+  lvs-192.0.2.90-443:
+    on: [alpha, bravo]
+    listen: [192.0.2.90:443]
+    own-addresses: false
+    mode: tcp
+    overlap: allowed
+    to: 192.0.2.91:443

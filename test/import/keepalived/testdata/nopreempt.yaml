@@ -9,10 +9,9 @@ nodes:
 resources:
   # left out: virtual_router_id: only for VRRP; the nodes of holdfast find each other over encrypted links of
   #  their own (nopreempt-alpha.conf, line 5)
-  # left out: label ens18:db of 198.51.100.20/26: there is no counterpart (nopreempt-alpha.conf, line 9)
   database:
     agent: address
-    with: { ip: 198.51.100.20/26, device: ens18, announce: 60s }
+    with: { ip: 198.51.100.20/26, device: ens18, label: ens18:db, announce: 60s }
     stickiness: 10000
     overlap: allowed
 

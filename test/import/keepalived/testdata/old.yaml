@@ -17,10 +17,10 @@ resources:
     health: { check: pidof squid, every: 1s }
 
 groups:
-  # left out: virtual_router_id, mcast_src_ip, authentication: only for VRRP; the nodes of holdfast find each
-  #  other over encrypted links of their own (lines 17, 20, 21)
   # left out: '192.0.2.250./24' is not an IP address (line 26)
   # left out: brd 192.0.2.255, scope link of 192.0.2.249/32: there is no counterpart (line 27)
+  # left out: virtual_router_id, mcast_src_ip, authentication: only for VRRP; the nodes of holdfast find each
+  #  other over encrypted links of their own (lines 17, 20, 21)
   # left out: track_script chk_gone: it is not defined (line 31)
   # left out: frobnicate: there is no counterpart (line 34)
   # left out: nopreempt: keepalived ignores it with state MASTER (line 19)

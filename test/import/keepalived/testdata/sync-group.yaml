@@ -13,12 +13,17 @@ resources:
   outside-ip:
     agent: address
     with: { ip: 203.0.113.1/28, device: eth0 }
+  inside-ip:
+    agent: address
+    with: { ip: 10.1.0.1/16, device: eth1 }
   outside-routes:
     agent: process
     with:
       command: |
         stop() {
+          ip rule del protocol 18 from 10.1.0.0/16 table 100 preference 500 2>/dev/null
           ip rule del from 10.1.0.0/16 table 100 preference 500 2>/dev/null
+          ip route del protocol 18 0.0.0.0/0 via 203.0.113.14 table 100 2>/dev/null
           ip route del 0.0.0.0/0 via 203.0.113.14 table 100 2>/dev/null
           exit $1
         }
@@ -40,9 +45,6 @@ resources:
         echo "$problem" >&2
         stop 1
       shell: yes
-  inside-ip:
-    agent: address
-    with: { ip: 10.1.0.1/16, device: eth1 }
   gateway-notify:
     agent: notify
     with:
@@ -58,7 +60,7 @@ groups:
   # left out: virtual_router_id: only for VRRP; the nodes of holdfast find each other over encrypted links of
   #  their own (sync-group-alpha.conf, lines 28, 44)
   gateway:
-    members: [outside-ip, outside-routes, inside-ip]
+    members: [outside-ip, inside-ip, outside-routes]
     overlap: allowed
 
 clones:
