@@ -29,7 +29,7 @@ describe('the files of a unit on two machines', () => {
 
   beforeAll(async () => {
     const { deb } = await packages.current();
-    cluster = await MachineCluster.up('files-machines', deb, { hosts: 2 }, config);
+    cluster = await MachineCluster.up('files-unit', deb, { hosts: 2 }, config);
     active = await cluster.activeHost();
     standby = cluster.lab.hosts.find((host) => host !== active) ?? expect.fail('no other host');
   });
