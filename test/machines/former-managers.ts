@@ -18,6 +18,7 @@ import { floatingIp, until } from './machine-cluster.ts';
 export const daemonsOf = { keepalived: '^keepalived', pacemaker: '^pacemaker|^corosync' } as const;
 
 const packages = ['keepalived', 'pacemaker', 'pacemaker-cli-utils', 'corosync', 'postgresql'];
+/** Only keepalived runs on both: the example of PostgreSQL is for Debian 12. */
 const release: DebianRelease =
   process.env.HOLDFAST_ADOPT_RELEASE === 'trixie' ? 'trixie' : 'bookworm';
 
@@ -64,8 +65,7 @@ export class FormerCluster {
     hosts: readonly string[],
     start: (lab: Lab) => Promise<void>,
   ): Promise<FormerCluster> {
-    const owned = process.env.HOLDFAST_KEEP_LAB === undefined;
-    const lab = await Lab.up({ name, hosts, machines: true, owned, packages, release });
+    const lab = await Lab.up({ name, hosts, machines: true, owned: true, packages, release });
     try {
       for (const host of lab.hosts) {
         const site = `server { listen 80 default_server; location / { return 200 "${host.name}\\n"; } }\n`;
@@ -97,7 +97,7 @@ export class FormerCluster {
 
   /** The command line of holdfast on the workstation. */
   commandLine(argv: readonly string[]): readonly string[] {
-    const program = process.env.HOLDFAST_TEST_PROGRAM ?? join(projectRoot, 'bin/holdfast');
+    const program = join(projectRoot, 'bin/holdfast');
     return ['env', `XDG_STATE_HOME=${this.home}`, program, ...argv];
   }
 
@@ -189,8 +189,8 @@ quorum {\n  provider: corosync_votequorum\n}\nlogging {\n  to_syslog: yes\n}\n`;
   await until('Pacemaker has a DC', async () => {
     return (await first.exec(['crmadmin', '--dc_lookup', '--timeout=2s'])).exitCode === 0;
   });
-  const version = (await first.execOrThrow(['ls', '/usr/lib/postgresql'])).trim();
-  for (const [scope, xml] of Object.entries(cibSections(version))) {
+  await first.execOrThrow(['crm_attribute', '--name', 'stonith-enabled', '--update', 'false']);
+  for (const [scope, xml] of Object.entries(cibSections())) {
     await first.execOrThrow(['cibadmin', '--replace', '--scope', scope, '--xml-text', xml]);
   }
   await replicating(first);
@@ -203,7 +203,7 @@ export async function replicating(primary: Host): Promise<void> {
   await until('the primary has two replicas', holds, 400_000);
 }
 
-function cibSections(version: string): Readonly<Record<string, string>> {
+function cibSections(): Readonly<Record<string, string>> {
   const pairs = (tag: string, id: string, values: Readonly<Record<string, string>>): string => {
     const items = Object.entries(values).map(
       ([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`,
@@ -219,7 +219,7 @@ function cibSections(version: string): Readonly<Record<string, string>> {
     (name) => `<op id="postgres-${name}" name="${name}" interval="0" timeout="120s"/>`,
   );
   const postgres = pairs('instance_attributes', 'postgres-with', {
-    pgctl: `/usr/lib/postgresql/${version}/bin/pg_ctl`,
+    pgctl: '/usr/lib/postgresql/15/bin/pg_ctl',
     psql: '/usr/bin/psql',
     pgdata: '/var/lib/postgresql/shop',
     logfile: '/var/log/postgresql/shop.log',
@@ -232,10 +232,6 @@ function cibSections(version: string): Readonly<Record<string, string>> {
     xlog_check_count: '0',
   });
   return {
-    crm_config: `<crm_config>${pairs('cluster_property_set', 'cib-bootstrap-options', {
-      'stonith-enabled': 'false',
-      'cluster-name': 'shop',
-    })}</crm_config>`,
     resources: `<resources>
       <group id="site">
         ${pairs('meta_attributes', 'site-meta', { 'resource-stickiness': '100' })}

@@ -50,7 +50,12 @@ export const keepalived: FormerManager = {
     return [{ hosts: hosts.filter((host) => !isOwner(host)) }, { hosts: hosts.filter(isOwner) }];
   },
 
-  prepareReturn: async () => [],
+  async prepareReturn(handover) {
+    const isLoaded = '[ "$(systemctl show --value -p LoadState keepalived.service)" = loaded ]';
+    const script = `${isLoaded} || { echo keepalived.service is removed or masked >&2; exit 1; }`;
+    await handover.all(handover.managed, () => script);
+    return [];
+  },
 
   async resume(handover, config) {
     const isOwner = (host: AdoptedHost): boolean => heldBy(host, config).length > 0;
