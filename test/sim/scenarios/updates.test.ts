@@ -276,6 +276,11 @@ describe('update with a switchover', { timeout: 120_000 }, () => {
     const failed = await apply(database('fails'), '--wait');
     expect(failed.error).toMatch(/runs on alpha and charlie; revision \d+ does not work on bravo/);
     expect([failed.exitCode, versions()]).toEqual([UNSATISFIED, ['v1', undefined, 'v1']]);
+    for (const line of ['resource cleanup webs', 'resource restart webs']) {
+      await type(line);
+      served.cluster.run(4000);
+      expect(steps().filter((step) => /^stop .* (?:alpha|charlie)/.test(step))).toEqual([]);
+    }
     expect(await apply(database('v1', ', on-fail: back'), '--wait')).toMatchObject({ exitCode: 0 });
     expect(await apply(database('fails', ', on-fail: back'), '--wait')).toMatchObject({
       exitCode: UNSATISFIED,

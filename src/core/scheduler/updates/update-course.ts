@@ -77,10 +77,10 @@ export class UpdateCourse {
 
   decide(): Course {
     const { turns, halt } = this.#update;
-    const isStopped = this.#input.situation.facts.halt !== undefined;
+    const isStopped = this.#input.situation.facts.halt !== undefined || halt?.isPaused === true;
     if (!isStopped) {
       for (const turn of turns) this.#follow(turn);
-      if (this.#steps.length === 0 && halt?.isPaused !== true) this.#giveTurns();
+      if (this.#steps.length === 0) this.#giveTurns();
     }
     const wait = this.#wait;
     const isWaiting = wait === undefined ? turns.length > 0 && !isStopped : wait.kind === 'busy';
@@ -128,7 +128,7 @@ export class UpdateCourse {
   #abandon(kind: 'drop' | 'skip', turn: Turn): void {
     const { situation, rule } = this.#input;
     const { isNew, passed, halt, revision } = this.#update;
-    const isUnproven = isNew && passed.length === 0 && halt === undefined && !rule.goesBack;
+    const isUnproven = isNew && passed.length === 0 && !halt?.isBack && !rule.goesBack;
     const isMember = situation.nodeIndex.has(turn.node);
     if (isUnproven && isMember && revisionOf(this.#update, turn.copy) === revision)
       this.#wait = { kind: 'first-copy', node: turn.node };

@@ -199,7 +199,8 @@ function aimedAt(state: State, { primitives }: UpdateRule, update: StoredUpdate)
 }
 
 function triedAgain({ lastMs }: State, { halt: _, ...update }: StoredUpdate): StoredUpdate {
-  return { ...update, sinceMs: lastMs, passed: [], skipped: [] };
+  const turns = update.turns.map((turn) => ({ ...turn, sinceMs: lastMs }));
+  return { ...update, turns, sinceMs: lastMs, passed: [], skipped: [] };
 }
 
 function definitionsOf(primitives: readonly PrimitiveConfig[]): readonly Definition[] {

@@ -106,7 +106,7 @@ function noteAnswer(state: State, instance: InstanceId, assignment: number): boo
 
 function noteHarm(state: State, run: Run, text: string): void {
   const update = updateOf(state, run.instance);
-  if (update === undefined || run.assignment === undefined) return;
+  if (update === undefined || update.halt?.isPaused || run.assignment === undefined) return;
   const copy = copyOf(run.instance);
   const phase = turnOf(update, copy)?.phase;
   const isRecent = update.passed.some(
@@ -116,7 +116,7 @@ function noteHarm(state: State, run: Run, text: string): void {
   // A run from before the change fails for another reason.
   if (!isOnTrial || revisionOfRun(state, update, run).due !== undefined) return;
   const before = { ...state };
-  putUpdate(state, afterFailure(state, update, copy, text));
+  putUpdate(state, afterFailure(state, update, { copy, node: run.node }, text));
   forgetOutdatedFailures(state, before);
 }
 
@@ -158,14 +158,14 @@ function afterStep(state: State, update: StoredUpdate, step: UpdateStep): Stored
     case 'skip':
       return skipped(state, update, turn);
     case 'fail':
-      return afterFailure(state, update, copy, step.text);
+      return afterFailure(state, update, turn, step.text);
   }
 }
 
 function afterFailure(
   state: State,
   update: StoredUpdate,
-  copy: number,
+  { copy, node }: Pick<Turn, 'copy' | 'node'>,
   text: string,
 ): StoredUpdate {
   const own = turnOf(update, copy);
@@ -180,6 +180,7 @@ function afterFailure(
     ? { ...first, isPaused: true, laterText: text }
     : { text, atMs, isBack, isPaused: !isBack };
   let next: StoredUpdate = { ...update, halt, passed: [], skipped: [] };
+  if (update.isNew && !halt.isBack) return withFailedTurns(state, next, copy, node);
   for (const turn of update.turns) {
     const back = { ...turn, phase: 'starting', sinceMs: atMs, from: former } as const;
     next =
@@ -188,6 +189,27 @@ function afterFailure(
         : dropped(state, next, turn);
   }
   return isBack ? withRevision(next, copy, former) : next;
+}
+
+/**
+ * Copies that keep a definition which has failed also keep their turns. So after another try, or a restart, they must prove
+ * themselves before a further copy is taken.
+ */
+function withFailedTurns(
+  state: State,
+  update: StoredUpdate,
+  copy: number,
+  node: NodeId,
+): StoredUpdate {
+  const kept = {
+    phase: 'settling',
+    sinceMs: state.lastMs,
+    wasWorking: true,
+    isSwitched: false,
+  } as const;
+  const begun = update.turns.filter((turn) => hasRestarted(turn.phase) && turn.copy !== copy);
+  const own = turnOf(update, copy) ?? { copy, node, from: update.former, answered: [] };
+  return { ...update, turns: [...begun, own].map((turn) => ({ ...turn, ...kept })) };
 }
 
 /** A copy keeps a definition without a proof only if it may have changed its data with it. */

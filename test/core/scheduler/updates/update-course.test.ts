@@ -73,8 +73,9 @@ class Bench {
       rounds.push(
         orders.map((it) => `${it.action} ${it.instance.split(':')[0]} ${it.node}`).join(', '),
       );
-      for (const { id: order, node, incarnation, action } of [...this.state.orders()]) {
-        const exitCode = action === 'probe' ? NOT_RUNNING : 0;
+      for (const { id: order, node, incarnation, action, instance } of [...this.state.orders()]) {
+        const isBad = this.state.definition(instance, node)?.parameters.version === 'bad';
+        const exitCode = action === 'probe' ? NOT_RUNNING : Number(action === 'start' && isBad);
         const end = { status: 'done', exitCode, reason: '', durationMs: 0 } as const;
         this.apply({
           kind: 'result',
@@ -181,6 +182,21 @@ describe('course of an update', () => {
       text: expect.stringContaining('the farm shop finds it down (HTTP status 500)'),
       isPaused: false,
     });
+  });
+
+  it('takes no second copy while the first keeps a definition that fails', () => {
+    const bench = new Bench('clones:\n  webs: { of: web, update: { on-fail: stop, settle: 1s } }');
+    const resource = resourceId('webs');
+    bench.change('bad');
+    const orders = [...bench.run(6000)];
+    bench.apply({ kind: 'cleanup', resource, node: undefined, by: '' });
+    orders.push(...bench.run(8000));
+    bench.apply({ kind: 'wish', wish: { kind: 'restart', resource }, by: '' });
+    orders.push(...bench.run(8000));
+    expect(orders.filter((order) => /bravo|charlie|delta/.test(order))).toEqual([]);
+    bench.change('v2');
+    expect(bench.run(20_000).slice(-6)).toEqual(restarts('bravo', 'charlie', 'delta'));
+    expect(bench.state.facts().updates).toBeUndefined();
   });
 
   it('is the same after a snapshot', () => {
