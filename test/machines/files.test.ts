@@ -40,6 +40,8 @@ describe('the files of a unit on two machines', () => {
 
   test('are pushed and reloaded without a restart or a failed request; broken ones stay where they are', async () => {
     const before = await Promise.all([active, standby].map(mainPid));
+    // The lab gives each machine a site with its own name.
+    for (const host of [active, standby]) await host.writeFile(sitePath, siteText('first'));
     await holdfast(
       active,
       'resource',
