@@ -62,7 +62,7 @@ export class Workload {
     const draw = prng.fraction();
     if (draw < 0.4) return { kind: 'move', resource, to: prng.pick(names), by };
     if (draw < 0.5) return { kind: 'move', resource, to: undefined, by };
-    if (draw < 0.75) return { kind: 'restart', resource, by };
+    if (draw < 0.75) return { kind: 'restart', together: undefined, resource, by };
     if (draw < 0.95) return { kind: 'cleanup', resource, node: undefined, by };
     return { kind: 'transfer-leadership', to: undefined, by };
   }

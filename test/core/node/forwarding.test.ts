@@ -38,7 +38,12 @@ function follower(seed: number): NodeMachine {
 }
 
 function ask(machine: NodeMachine): { readonly id: number } | undefined {
-  const request = { kind: 'restart', resource: resourceId('web'), by: 'a client' } as const;
+  const request = {
+    kind: 'restart',
+    together: undefined,
+    resource: resourceId('web'),
+    by: 'a client',
+  } as const;
   const effects = machine.step({ kind: 'request', id: 7, request }, instant(2));
   const sent = effects.find(
     (effect): effect is NodeEffect & { kind: 'send' } =>

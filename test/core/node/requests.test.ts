@@ -10,7 +10,12 @@ import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { alpha, beta, configOf, gamma, primitive } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';
 
-const restart: ApiRequest = { kind: 'restart', resource: resourceId('web'), by: 'ann' };
+const restart: ApiRequest = {
+  kind: 'restart',
+  together: undefined,
+  resource: resourceId('web'),
+  by: 'ann',
+};
 const applied = { kind: 'applied', changed: true } as const;
 
 function entry(index: number, term: number): Entry {

@@ -454,7 +454,11 @@ describe('the brake', () => {
   it('is not needed for a slow start, during which status is not green', () => {
     const { cluster, front, everywhere, codes } = start(3, cold());
     everywhere({ startMs: 3500 });
-    cluster.askAndWait(0, { kind: 'restart', resource: resourceId('front'), by: 'test' }, 1000);
+    cluster.askAndWait(
+      0,
+      { kind: 'restart', together: undefined, resource: resourceId('front'), by: 'test' },
+      1000,
+    );
     cluster.run(2000);
     expect(codes()).toEqual(['critical service-unanswered']);
     cluster.run(8000);

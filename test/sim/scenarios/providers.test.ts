@@ -124,7 +124,11 @@ describe('an address that a provider assigns', () => {
 
   it('is not assigned by a cluster that is disarmed', () => {
     const cluster = started(3);
-    const answer = cluster.askAndWait(0, { kind: 'disarm', by: 'test' }, 2000);
+    const answer = cluster.askAndWait(
+      0,
+      { kind: 'disarm', manager: undefined, reason: undefined, forMs: undefined, by: 'test' },
+      2000,
+    );
     expect(answer?.kind).toBe('done');
     cluster.run(1000);
     providerOf(cluster).servers.set('vip', 'another');

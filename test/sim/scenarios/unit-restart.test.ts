@@ -23,7 +23,12 @@ it('the restart of a systemd unit changes the stop plan of the heart, and causes
   const operations = new Operations();
   const cluster = new Cluster({ seed: 91, nodes: 1, resources, observers: [operations] }).start();
   operations.begun = [];
-  const restart = { kind: 'restart', resource: resourceId('web'), by: 'test' } as const;
+  const restart = {
+    kind: 'restart',
+    together: undefined,
+    resource: resourceId('web'),
+    by: 'test',
+  } as const;
   expect(cluster.askAndWait(0, restart, 5000)?.kind).toBe('done');
   cluster.run(3000);
   expect(operations.begun).toEqual(['stop web', 'start web']);

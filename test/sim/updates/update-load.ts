@@ -129,7 +129,7 @@ export class UpdateLoad {
     const resource = resourceId(top);
     const [draw, flaw] = [prng.fraction(), prng.pick(flaws)];
     const by = this.#user();
-    if (draw < 0.15) this.#send({ kind: 'restart', resource, by });
+    if (draw < 0.15) this.#send({ kind: 'restart', together: undefined, resource, by });
     else if (draw < 0.25) this.#send({ kind: 'cleanup', resource, node: undefined, by });
     else {
       const version = draw < 0.35 ? 'old' : draw < 0.7 ? by : `${flaw} ${by}`;
