@@ -2,7 +2,8 @@ import { hash } from 'node:crypto';
 import { UserPaths, unlessHanging } from '../../../runtime/user-paths/user-paths.ts';
 
 /**
- * A text that changes with every file in these paths, for a twentieth of the processor time of a scan; undefined: there is none.
+ * A text that changes with every file in these paths, for a twentieth of the processor time of a scan; undefined: there is none,
+ * as with the `find` of BusyBox.
  * Throws a `HangingPathError`, and leaves at most one process for each path in a mount that hangs.
  */
 export async function stampOf(paths: readonly string[]): Promise<string | undefined> {
