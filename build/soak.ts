@@ -91,6 +91,21 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
       note: `from seed ${firstSeed}`,
       count: countSeeds,
     },
+    {
+      name: 'updates',
+      packages: [],
+      argv: [
+        process.execPath,
+        'test/sim/main.ts',
+        '--updates',
+        `--seed=${firstSeed}`,
+        `--minutes=${seeds}`,
+        `--jobs=${availableParallelism()}`,
+      ],
+      minutesMax: seeds + 10,
+      note: `from seed ${firstSeed}`,
+      count: countSeeds,
+    },
     screens('screens', 750, []),
     screens('screens-of-two', 250, ['--nodes=2']),
     {

@@ -91,16 +91,16 @@ export class UpdateCourse {
   #follow(turn: Turn): void {
     const copy = this.#input.copies.find(({ number }) => number === turn.copy);
     const hasBegun = turn.phase === 'starting' || turn.phase === 'settling';
-    if (copy === undefined) return this.#abandon('drop', turn);
-    const blocked = copy.active.find((status) => status.blocked)?.blocked;
+    const blocked = copy?.active.find((status) => status.blocked)?.blocked;
     if (blocked !== undefined && hasBegun) return this.#fail(turn, harmText(blocked));
-    if (copy.hold !== undefined) {
-      // The failures of a node that is behind arrive late, so its copy proves nothing until it has caught up.
-      if (hasBegun && copy.hold.rule === 'node-behind')
-        this.#wait = { kind: 'held', reason: copy.hold };
-      else this.#abandon('drop', turn);
+    const hold =
+      copy?.hold ?? this.#input.situation.nodes.find(({ id }) => id === turn.node)?.behind;
+    // A node that is behind starts nothing and reports late, so its copy is still missing or unproven.
+    if (hasBegun && hold?.rule === 'node-behind') {
+      this.#wait = { kind: 'held', reason: hold };
       return;
     }
+    if (copy === undefined || hold !== undefined) return this.#abandon('drop', turn);
     if (!hasBegun) return this.#leave(turn, copy);
     const hasOtherAim = revisionOf(this.#update, turn.copy) !== goalOf(this.#update, turn.copy);
     if (turn.phase === 'starting') {

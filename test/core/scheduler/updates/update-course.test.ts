@@ -150,6 +150,20 @@ describe('course of an update', () => {
     expect(bench.run(10_000)).toEqual(restarts('alpha'));
   });
 
+  it('takes no second copy while the first cannot start because its node is behind', () => {
+    const bench = new Bench(plain);
+    const node = nodeId('alpha');
+    const incarnation = bench.state.member(node)?.incarnation ?? 0;
+    bench.change('v2');
+    const first: string[] = [];
+    for (let i = 0; i < 20 && first.length === 0; i += 1) first.push(...bench.run(STEP_MS));
+    expect(first).toEqual(['stop web alpha']);
+    bench.apply({ kind: 'behind', node, incarnation, cause: 'disk-hangs' });
+    expect(bench.run(40_000)).toEqual([]);
+    bench.apply({ kind: 'behind', node, incarnation, cause: undefined });
+    expect(bench.run(40_000)).toEqual(restarts('alpha', 'bravo', 'charlie', 'delta').slice(1));
+  });
+
   it('moves the address of a farm before its balancer restarts', () => {
     const bench = new Bench(farm);
     bench.apply({ kind: 'wish', wish: { kind: 'restart', resource: resourceId('shop') }, by: '' });
