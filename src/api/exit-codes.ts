@@ -60,7 +60,10 @@ export const exitCodeTable: readonly (readonly [code: number, meaning: string])[
   [107, 'refused because it is unsafe, or --yes is missing'],
   [108, 'it already exists with other settings'],
   [110, 'the join token is invalid, used or expired'],
-  [111, 'cluster create, node add, adopt: a host does not meet the requirements; nothing was changed'],
+  [
+    111,
+    'cluster create, node add, adopt: a host does not meet the requirements; nothing was changed',
+  ],
   [
     112,
     'some hosts failed, the others succeeded: run the same command again; run: the nodes differ',

@@ -123,7 +123,10 @@ export const reasonExamples: { readonly [R in Reason['rule']]: readonly [Reason,
     { rule: 'better-node', from: alpha, to: bravo, because: { rule: 'node-standby', node: alpha } },
     'bravo is preferred over alpha: alpha is on standby',
   ],
-  update: [{ rule: 'update', resource: web, node: alpha, score: 30_000 }, 'web is being updated on alpha'],
+  update: [
+    { rule: 'update', resource: web, node: alpha, score: 30_000 },
+    'web is being updated on alpha',
+  ],
   'restart-asked': [{ rule: 'restart-asked', resource: web }, 'a restart of web was requested'],
   'moved-by-hand': [
     { rule: 'moved-by-hand', resource: web, to: bravo },
