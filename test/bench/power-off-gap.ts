@@ -9,7 +9,7 @@ const patienceMs = 30_000;
 
 /** The longest time without an answer of the floating address when its host loses its power. */
 export async function gapOfPowerOff(lab: Lab, active: string): Promise<number> {
-  const observer = await lab.observe({ address: floatingIp });
+  const observer = await lab.observe({ address: floatingIp, gapFloorMs: 1 });
   await observer.waitForAnswer({ from: active });
   await observer.mark(mark);
   await lab.host(active).powerOff();
