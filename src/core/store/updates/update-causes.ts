@@ -28,7 +28,10 @@ export function followConfiguration(state: State, before: State): void {
   if (rules.size === 0) return;
   const working = workingInstances(state);
   for (const rule of rules.values()) {
-    const own = rule.primitives.flatMap(({ id }) => working.get(id) ?? []);
+    // If the change makes a clone of a single resource, or the reverse, the former instances stop anyway.
+    const own = rule.primitives
+      .flatMap(({ id }) => working.get(id) ?? [])
+      .filter(({ instance }) => (String(instance) === primitiveOf(instance)) === rule.isSingle);
     const update = updateFor(state, rule.resource);
     if (update === undefined) {
       if (own.some((status) => hasChanged(state, status)))

@@ -56,8 +56,8 @@ class Bench {
     this.state.apply({ ...command, atMs: this.#wallMs } as Command, this.state.index + 1);
   }
 
-  change(version: string): void {
-    const [config, ifVersion] = [configOf(version, this.#rest), this.state.configVersion];
+  change(version: string, rest: string = this.#rest): void {
+    const [config, ifVersion] = [configOf(version, rest), this.state.configVersion];
     this.apply({ kind: 'configure', config, ifVersion, source: undefined, by: '', what: '' });
   }
 
@@ -127,6 +127,18 @@ describe('course of an update', () => {
     const three = (action: string): string =>
       ['alpha', 'bravo', 'charlie'].map((node) => `${action} web ${node}`).join(', ');
     expect(bench.run(30_000)).toEqual([three('stop'), three('start'), ...restarts('delta')]);
+  });
+
+  it('starts the copies of a resource that becomes a clone with the new definition', () => {
+    const bench = new Bench('');
+    bench.change('v2', plain);
+    bench.run(2000);
+    expect(bench.state.facts().updates).toBeUndefined();
+    const copies = bench.state.facts().instances.filter(({ role }) => role === 'started');
+    const versions = copies.map(
+      (it) => bench.state.definition(it.instance, it.node)?.parameters.version,
+    );
+    expect(versions).toEqual(nodes.map(() => 'v2'));
   });
 
   it('takes the copies of a unique clone one after the other', () => {
