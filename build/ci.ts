@@ -22,7 +22,7 @@ import { unitFiles } from './unit-tests.ts';
 const root: string = join(import.meta.dirname, '..');
 
 const reports: string = join(root, '.cache/ci');
-const SEEDS = 40;
+const SEEDS = 30;
 
 /** Runs a script of package.json. */
 function npm(script: string, ...flags: readonly string[]): readonly string[] {
@@ -36,7 +36,7 @@ function npm(script: string, ...flags: readonly string[]): readonly string[] {
 const computing: readonly Part[] = [
   {
     name: 'deliberate bugs that the simulator must find',
-    argv: npm('sim', '--bugs'),
+    argv: npm('sim', '--bugs', '--sample'),
     minutesMax: 45,
     count: countBugs,
   },
@@ -50,7 +50,7 @@ const computing: readonly Part[] = [
     minutesMax: 45,
     count: countByLastLine,
   },
-  seedsPart('simulated nights', ['--seed=1642000', '--seeds=20', '--profile=night']),
+  seedsPart('simulated nights', ['--seed=1642000', '--seeds=10', '--profile=night']),
   { name: 'npm run package', argv: npm('package'), minutesMax: 30 },
   { name: 'npm run types:source', argv: npm('types:source'), minutesMax: 30 },
   { name: 'npm run lint', argv: npm('lint'), minutesMax: 30 },

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { leftToSoak, sapHanaTest } from './host-tests.ts';
-import { countByLastLine, countSeeds } from './outcomes.ts';
+import { countBugs, countByLastLine, countSeeds } from './outcomes.ts';
 import { type Part, type PartResult, PartRunner, summary } from './parts.ts';
 import {
   browserPackages,
@@ -105,6 +105,13 @@ function allParts(minutes: number | undefined): readonly SoakPart[] {
       minutesMax: seeds + 10,
       note: `from seed ${firstSeed}`,
       count: countSeeds,
+    },
+    {
+      name: 'bugs',
+      packages: [],
+      argv: [process.execPath, 'test/sim/main.ts', '--bugs'],
+      minutesMax: 45,
+      count: countBugs,
     },
     screens('screens', 750, []),
     screens('screens-of-two', 250, ['--nodes=2']),

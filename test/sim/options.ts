@@ -21,6 +21,8 @@ export interface SimOptions extends PlanWishes {
   readonly trace: boolean;
   readonly freeze: boolean;
   readonly bugs: boolean;
+  /** Only every third deliberate bug. */
+  readonly isSample: boolean;
   /** Only this deliberate bug. */
   readonly bug: string | undefined;
   /** Stop at the first failure. */
@@ -30,7 +32,7 @@ export interface SimOptions extends PlanWishes {
 export const usage = `npm run sim -- [--seeds N] [--seed FIRST] [--nodes 1..50] [--profile storm|calm|loss|night]
                 [--hours H] [--minutes M] [--kinds NAME,NAME] [--protection none|lease|fencing|keep|watchdog]
                 [--sites N,N,… [--rtt MS]]
-                [--witness] [--updates] [--screens MS] [--jobs J] [--json] [--trace] [--freeze] [--stop] [--bugs] [--bug NAME]
+                [--witness] [--updates] [--screens MS] [--jobs J] [--json] [--trace] [--freeze] [--stop] [--bugs [--sample]] [--bug NAME]
                 coordination [--seeds N] [--seed FIRST] [--trace] [--bugs]
                 tasks [--seeds N | --dues N] [--seed FIRST] [--jobs J] [--trace]
 
@@ -48,7 +50,7 @@ Runs whole clusters in virtual time, each under one seed. A failing seed prints 
   --minutes  continue for this time
   --trace    print the story of each seed
   --freeze   make every message immutable (slow)
-  --bugs     put deliberate bugs into the machines and report after how many seeds each is found
+  --bugs     put deliberate bugs into the machines and report after how many seeds each is found; with --sample every third
 With "coordination" it runs groups of the coordination service with their clients instead, with "tasks" clusters with many
 tasks around the days on which clocks are changed.
 Exit codes: 0 nothing found, 2 wrong use, 3 liveness, 4 safety, 5 crash.`;
@@ -76,6 +78,7 @@ export function readOptions(args: readonly string[]): SimOptions | string {
         freeze: { type: 'boolean' },
         stop: { type: 'boolean' },
         bugs: { type: 'boolean' },
+        sample: { type: 'boolean' },
         bug: { type: 'string' },
         witness: { type: 'boolean' },
         updates: { type: 'boolean' },
@@ -117,6 +120,7 @@ export function readOptions(args: readonly string[]): SimOptions | string {
       freeze: values.freeze ?? false,
       stop: values.stop ?? false,
       bugs: (values.bugs ?? false) || values.bug !== undefined,
+      isSample: values.sample ?? false,
       bug: values.bug,
     };
   } catch (error) {

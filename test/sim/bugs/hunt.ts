@@ -64,7 +64,9 @@ export function huntBug(bug: Bug, firstSeed: number): Catch {
 
 /** `npm run sim -- --bugs`: how many seeds each deliberate bug needs. */
 export function huntBugs(options: SimOptions): number {
-  const bugs = allBugs.filter((bug) => options.bug === undefined || bug.name === options.bug);
+  const bugs = allBugs.filter((bug, i) =>
+    options.bug === undefined ? !options.isSample || i % 3 === 0 : bug.name === options.bug,
+  );
   if (bugs.length === 0) {
     console.error(`no bug ${options.bug}; there are: ${allBugs.map((bug) => bug.name).join(', ')}`);
     return exitCodes.usage;
