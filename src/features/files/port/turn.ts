@@ -11,7 +11,7 @@ import type { Worker } from '../host/worker.ts';
 import { holdersOf, isWorking } from '../model/push.ts';
 import { batchesFor, changesBetween, ownChanges, type Tree } from '../model/tree.ts';
 import type { FileSet, Push, TurnEnd } from '../model.ts';
-import type { FileAnswer, FileQuestion } from '../requests.ts';
+import { askHolder } from './ask-holder.ts';
 import type { Checker } from './checker.ts';
 import type { StartGuard } from './start-guard.ts';
 
@@ -158,26 +158,18 @@ export class Turn {
   }
 
   async #fetchFrom(node: NodeId, own: Tree): Promise<Fetched> {
+    const { around } = this.#parts;
     const { resource } = this.#set;
-    const { tree } = await this.#ask(node, { kind: 'files-tree', resource });
+    const { tree } = await askHolder(around, node, { kind: 'files-tree', resource });
     if (tree.digest !== this.#push.digest) throw new Error('they were changed there');
     const fetched: Record<string, string[]> = {};
     for (const pieces of batchesFor(own.entries, tree.entries)) {
-      const answer = await this.#ask(node, { kind: 'files-pieces', resource, pieces });
+      const answer = await askHolder(around, node, { kind: 'files-pieces', resource, pieces });
       for (const [i, { content }] of pieces.entries()) {
         fetched[content] = [...(fetched[content] ?? []), answer.pieces[i] ?? ''];
       }
     }
     return { tree, fetched };
-  }
-
-  async #ask<Question extends FileQuestion>(
-    node: NodeId,
-    question: Question,
-  ): Promise<Extract<FileAnswer, { readonly kind: Question['kind'] }>> {
-    const got = await this.#parts.around.ask({ kind: 'ask-host', node, question });
-    if (got.kind === 'host' && got.answer.kind === question.kind) return got.answer as never;
-    throw new Error(got.kind === 'error' ? got.message : 'its answer is unexpected');
   }
 }
 
