@@ -94,12 +94,9 @@ export const pacemaker: FormerManager = {
     const starting = handover.managed.filter(({ manager }) => manager === 'off');
     const count = handover.managed.length;
     handover.say('starting corosync');
-    await handover.all(
-      starting,
-      () =>
-        `set -e\n${temporaryServiceScript(pacemaker, hold)}\n: >${returnFile}\nsystemctl start corosync`,
-      startMs,
-    );
+    const script = `set -e\n${temporaryServiceScript(pacemaker, hold)}\n: >${returnFile}\nsystemctl start corosync`;
+    // corosync starts with the highest real-time priority. On nodes that share processors, several would halt all hearts.
+    for (const host of starting) await handover.all([host], () => script, startMs);
     // A DC would fence a node that it has not seen yet.
     await until('corosync does not see all nodes', startMs, async () => {
       return (
