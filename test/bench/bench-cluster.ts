@@ -9,7 +9,7 @@ import { MachineCluster, TestPackages } from '../machines/machine-cluster.ts';
 import type { PairProfile, Profile, WebAgent } from './options.ts';
 
 /** After its start a heart grants nothing for Dmax and the margin (R8); a run measures what comes after. */
-const startSilenceMs = 5300;
+export const startSilenceMs = 5300;
 const patienceMs = 30_000;
 
 /** A cluster of its own for this process: two benches at the same time do not meet. */

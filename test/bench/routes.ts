@@ -1,8 +1,9 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { TestCluster } from '../e2e/cluster.ts';
 import { FirewallPair, pairFile } from '../e2e/firewall-pair.ts';
 import { RoutedCluster, routedIp, routedSite } from '../e2e/routed-cluster.ts';
 import type { Host } from '../lab/host.ts';
-import { untilSteady } from './bench-cluster.ts';
+import { startSilenceMs, untilSteady } from './bench-cluster.ts';
 import { measurement } from './measurement.ts';
 import { type BenchOptions, isWanted } from './options.ts';
 
@@ -75,10 +76,13 @@ async function behindFirewall(options: BenchOptions): Promise<void> {
   const [downloads, datagrams]: [number[], number[]] = [[], []];
   try {
     const download = await pair.download();
+    await pause(startSilenceMs);
     for (let run = 1; run <= options.runs; run += 1) {
       await untilSteady(cluster);
+      const active = await cluster.activeHost('lan');
+      for (const host of cluster.running) if (host !== active) await pair.untilSynced(host);
       await download.report();
-      await (await cluster.activeHost('lan')).powerOff();
+      await active.powerOff();
       const { downloadGapMs, datagramGapMs, error } = await download.report();
       if (error !== undefined) throw new Error(`the download has broken: ${error}`);
       downloads.push(downloadGapMs);

@@ -68,6 +68,13 @@ export class FirewallPair {
     }
   }
 
+  /** Resolves when the conntrackd of a standby knows the download. */
+  async untilSynced(host: Host): Promise<void> {
+    const list = 'conntrackd -C /run/holdfast/conntrackd/conntrackd.conf -e';
+    const script = `until ${list} | grep -q 'tcp.*ESTABLISHED.*dport=9000'; do sleep 0.2; done`;
+    await host.execOrThrow(['timeout', '25', 'sh', '-c', script]);
+  }
+
   /** Resolves when it runs. */
   async download(): Promise<Download> {
     const argv = [...peers, 'fetch', serverIp];

@@ -49,13 +49,6 @@ async function untilThrough(host: Host): Promise<void> {
   expect((await download.report()).error).toBeUndefined();
 }
 
-async function untilSynced(host: Host): Promise<void> {
-  const argv = ['conntrackd', '-C', '/run/holdfast/conntrackd/conntrackd.conf', '-e'];
-  await expect
-    .poll(async () => (await host.exec(argv)).stdout, patience)
-    .toMatch(/tcp.*ESTABLISHED.*dport=9000/);
-}
-
 /** The time from the start of conntrackd on alpha to the start of the gateway there. */
 async function failbackDelayMs(): Promise<number> {
   const { instances } = (await cluster.untilCalm()).facts;
@@ -83,7 +76,7 @@ describe('examples/firewall-pair', { timeout: 240_000 }, () => {
   });
 
   it('keeps a download through a power-off, for a client with a fixed ARP entry', async () => {
-    await untilSynced(bravo);
+    await pair.untilSynced(bravo);
     await alpha.powerOff();
     await untilThrough(bravo);
   });
@@ -96,7 +89,7 @@ describe('examples/firewall-pair', { timeout: 240_000 }, () => {
   });
 
   it('does the same for a standby, and why names the delay', async () => {
-    await untilSynced(bravo);
+    await pair.untilSynced(bravo);
     await holdfast(bravo, ['node', 'standby', 'alpha', '--wait']);
     await untilThrough(bravo);
     await holdfast(bravo, ['node', 'unstandby', 'alpha']);
@@ -163,7 +156,7 @@ use_vmac; virtual_ipaddress { 10.77.0.110/24 label vrrp.51:old } }`;
   it('works with three nodes, where the MAC addresses end with the lease', async () => {
     const charlie = cluster.lab.host('charlie');
     await cluster.join(charlie, alpha);
-    await untilSynced(charlie);
+    await pair.untilSynced(charlie);
     await cluster.until('all three vote', ({ raft }) => raft.voters.length === 3);
     // A node that was allowed to continue alone keeps that right until it joins again.
     const three = config.replace('overlap: allowed, ', '');

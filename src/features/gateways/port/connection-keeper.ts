@@ -44,6 +44,8 @@ export class ConnectionKeeper {
   #place: { readonly own: string; readonly device: string } | undefined;
   #reported: SyncNews | undefined;
   #received: number | undefined;
+  /** The starts of conntrackd on all nodes after which this node has sent its connections. */
+  #sentAfter: string | undefined;
   #silences = 0;
   #looks = 0;
   #isLooking = false;
@@ -120,6 +122,7 @@ export class ConnectionKeeper {
     if (typeof written === 'string') return written;
     if (written && runs(self)) await conntrackd('-k');
     const others = runs(self) ? this.#nodes().filter((node) => node !== self && runs(node)) : [];
+    if (others.length > 0 && !written) await this.#sendAfterStarts();
     const received = others.length === 0 ? undefined : receivedIn((await conntrackd('-s')).stdout);
     this.#silences = others.length > 0 && received === this.#received ? this.#silences + 1 : 0;
     this.#received = received;
@@ -129,6 +132,18 @@ export class ConnectionKeeper {
         ? 'does not answer'
         : `gets nothing from ${listText(others)} on UDP port ${this.#port()} of ${this.#place?.device}`;
     return `conntrackd ${cause}`;
+  }
+
+  /** What is sent in the moment of a start can be lost, and conntrackd never repeats a connection that does not change. */
+  async #sendAfterStarts(): Promise<void> {
+    const state = this.#around.state();
+    const starts = this.#nodes()
+      .flatMap((node) => state.instancesOn(node))
+      .filter((it) => primitiveOf(it.instance) === syncResource && works(it))
+      .map(({ node, sinceMs }) => `${node} ${sinceMs}`)
+      .join();
+    if (starts !== this.#sentAfter && (await conntrackd('-B')).exitCode === 0)
+      this.#sentAfter = starts;
   }
 
   /** Whether the file is a new one; a text says why it cannot be written. */
