@@ -76,8 +76,9 @@ async function behindFirewall(options: BenchOptions): Promise<void> {
   const [downloads, datagrams]: [number[], number[]] = [[], []];
   try {
     const download = await pair.download();
-    await pause(startSilenceMs);
     for (let run = 1; run <= options.runs; run += 1) {
+      // A heart that has just started declares no node lost.
+      await pause(startSilenceMs);
       await untilSteady(cluster);
       const active = await cluster.activeHost('lan');
       for (const host of cluster.running) if (host !== active) await pair.untilSynced(host);
