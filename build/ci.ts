@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Lab } from '../test/lab/lab.ts';
-import { failovers, leftToSoak, measuring } from './host-tests.ts';
+import { failovers, leftToSoak, measuring, readmeTest } from './host-tests.ts';
 import { countBugs, countByLastLine } from './outcomes.ts';
 import { inIdleTime, type Part, type PartResult, PartRunner, summary } from './parts.ts';
-import { modelPackages, prepare, testPackages } from './prepare.ts';
+import { bootPackages, modelPackages, prepare, testPackages } from './prepare.ts';
 import {
   hostFiles,
   hostPart,
@@ -14,6 +14,7 @@ import {
   unitPart,
 } from './test-parts.ts';
 import { unitFiles } from './unit-tests.ts';
+import { vitestPart } from './vitest-part.ts';
 
 /*
  * The rest of .ci/run after `npm ci`, whose seconds are the argument, and `npm test`: what else must hold before a
@@ -77,13 +78,30 @@ const sharingHosts: Part = hostPart({
   places: 2,
 });
 
-/** These measure times, so nothing runs beside them. */
+const readmeSystems: Part = {
+  name: 'a system and the last release for README',
+  argv: [process.execPath, join(root, 'build/readme-systems.ts')],
+  minutesMax: 45,
+};
+
+/** These measure times or count lost requests, so nothing runs beside them. */
 const measuringParts: readonly Part[] = [
   hostPart({
     name: 'tests on hosts that measure',
     report: join(reports, 'lab-alone.json'),
     files: measuring,
     places: 1,
+  }),
+  vitestPart({
+    name: 'README on machines',
+    project: 'machines',
+    report: join(reports, 'readme.json'),
+    files: [readmeTest],
+    // Each step needs the one before it.
+    flags: ['--bail=1'],
+    // The part `npm run package` has built them.
+    env: { HOLDFAST_TEST_PACKAGES: join(root, 'dist') },
+    minutesMax: 30,
   }),
   { name: 'npm run demo', argv: npm('demo'), minutesMax: 10 },
 ];
@@ -105,13 +123,18 @@ const results: PartResult[] = [
 ];
 const before = results.reduce((sum, { seconds }) => sum + seconds, 0);
 const began = performance.now();
-const missing = await prepare({ packages: [...testPackages, ...modelPackages] });
+const missing = await prepare({ packages: [...testPackages, ...modelPackages, ...bootPackages] });
 const against = await reasonAgainstHosts(missing);
 const runner = new PartRunner(reports);
-const together = await Promise.all([
-  runner.runBeside(against === undefined ? [sharingHosts, slowUnitTests] : [slowUnitTests], 1),
-  runner.runBeside(computing.map(inIdleTime), 2),
-]);
+
+/** debootstrap keeps the disk busy, which tests on hosts would notice, so it runs beside the unit tests. */
+async function runTests(): Promise<readonly PartResult[]> {
+  if (against !== undefined) return [await runner.runQuietly(slowUnitTests)];
+  const onHosts = await runner.runQuietly(sharingHosts);
+  return [onHosts, ...(await runner.runBeside([slowUnitTests, readmeSystems], 2))];
+}
+
+const together = await Promise.all([runTests(), runner.runBeside(computing.map(inIdleTime), 2)]);
 results.push(...together.flat());
 if (against === undefined) {
   // A file that was ended leaves its hosts behind.

@@ -14,6 +14,9 @@ export const measuring: readonly string[] = [
   'test/e2e/service-catalog.test.ts',
 ];
 
+/** The one test on booted machines that `.ci/run` has. */
+export const readmeTest = 'test/machines/readme.test.ts';
+
 /** Needs the agents of SUSE, which no archive of Debian has: `npm run soak` runs it only with HOLDFAST_SAPHANASR. */
 export const sapHanaTest = 'test/e2e/sap-hana/sap-hana.test.ts';
 

@@ -235,20 +235,25 @@ export const demoPackages: readonly DebianPackage[] = [
   'curl',
 ];
 
-/** For hosts of the lab that are booted by systemd, and the tests of the package on them. */
-export const machinePackages: readonly DebianPackage[] = [
+/** For hosts of the lab that are booted by systemd, and a package to install on them. */
+export const bootPackages: readonly DebianPackage[] = [
   ...demoPackages,
   ...packagePackages,
+  'debootstrap',
+  'openssh-client',
+  'systemd-container',
+];
+
+/** For all tests of the package on those hosts. */
+export const machinePackages: readonly DebianPackage[] = [
+  ...bootPackages,
   ...repositoryPackages,
   'binutils-aarch64-linux-gnu',
   'dnf',
   'libstdc++6-arm64-cross',
   'qemu-user',
   'ansible-core',
-  'debootstrap',
   'lintian',
-  'openssh-client',
-  'systemd-container',
 ];
 
 /** For hosts of the lab with a kernel of their own, and the tests on them. */

@@ -13,7 +13,7 @@ import { Lab } from '../lab/lab.ts';
 import type { DebianRelease } from '../lab/machine-image.ts';
 import { projectRoot } from '../lab/project.ts';
 import { sshKeyFile } from '../lab/ssh.ts';
-import { floatingIp, until } from './machine-cluster.ts';
+import { floatingIp, nameSite, until } from './machine-cluster.ts';
 
 export const daemonsOf = { keepalived: '^keepalived', pacemaker: '^pacemaker|^corosync' } as const;
 
@@ -46,13 +46,7 @@ export class FormerCluster {
 
   /** alpha and bravo, with nginx on both. alpha has the higher priority. */
   static keepalived(name: string): Promise<FormerCluster> {
-    return FormerCluster.#up(name, ['alpha', 'bravo'], async ({ hosts }) => {
-      for (const [index, host] of hosts.entries()) {
-        await host.writeFile('/etc/keepalived/keepalived.conf', keepalivedConfig(150 - 50 * index));
-        await host.writeFile('/etc/keepalived/checks/nginx.conf', nginxCheck);
-        await host.execOrThrow([...enable, 'nginx', 'keepalived']);
-      }
-    });
+    return FormerCluster.#up(name, ['alpha', 'bravo'], ({ hosts }) => startKeepalived(hosts));
   }
 
   /** Three nodes: an address with nginx, and PostgreSQL with a synchronous replica behind a second address. */
@@ -67,10 +61,7 @@ export class FormerCluster {
   ): Promise<FormerCluster> {
     const lab = await Lab.up({ name, hosts, machines: true, owned: true, packages, release });
     try {
-      for (const host of lab.hosts) {
-        const site = `server { listen 80 default_server; location / { return 200 "${host.name}\\n"; } }\n`;
-        await host.writeFile('/etc/nginx/sites-enabled/default', site);
-      }
+      await Promise.all(lab.hosts.map(nameSite));
       await start(lab);
       const cluster = new FormerCluster(lab);
       await cluster.answering();
@@ -129,6 +120,15 @@ export class FormerCluster {
   /** The processes of nginx, and the main one of PostgreSQL. */
   processIds(): Promise<Readonly<Record<string, string>>> {
     return this.onAll('echo $(pgrep -x nginx) $(pgrep -f "bin/postgre[s] ")');
+  }
+}
+
+/** Starts nginx and keepalived. The first host has the highest priority. */
+export async function startKeepalived(hosts: readonly Host[]): Promise<void> {
+  for (const [index, host] of hosts.entries()) {
+    await host.writeFile('/etc/keepalived/keepalived.conf', keepalivedConfig(150 - 50 * index));
+    await host.writeFile('/etc/keepalived/checks/nginx.conf', nginxCheck);
+    await host.execOrThrow([...enable, 'nginx', 'keepalived']);
   }
 }
 

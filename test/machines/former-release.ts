@@ -12,6 +12,8 @@ import { cacheDirectory } from '../lab/machine-image.ts';
 import { projectRoot } from '../lab/project.ts';
 
 export const firstRelease = 'cb7a3c4';
+/** `.ci/run` upgrades a cluster of this one. */
+export const lastRelease = 'f8e31fba';
 
 /** The first release, and at least one of each feature level that was released, with the last one. */
 const releases: readonly string[] = [
@@ -27,6 +29,7 @@ const releases: readonly string[] = [
   '816e21c3',
   '5ab42cbb',
   '7db2c0f2',
+  lastRelease,
 ];
 
 /** What nodes run before an upgrade: the commits or tags in `HOLDFAST_UPGRADE_FROM`, with commas, or else all releases above. */

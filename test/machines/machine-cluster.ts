@@ -245,6 +245,11 @@ export async function until(
 
 async function prepare(host: Host, deb: string): Promise<void> {
   await install(host, deb);
+  await nameSite(host);
+}
+
+/** Lets nginx answer with the name of its host. */
+export async function nameSite(host: Host): Promise<void> {
   await host.writeFile(
     '/etc/nginx/sites-enabled/default',
     `server { listen 80 default_server; add_header X-Host ${host.name}; location / { return 200 "${host.name}\\n"; } }\n`,

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -7,13 +7,10 @@ import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
 import { openPorts } from '../lab/open-ports.ts';
 import { floatingIp, holdfast, TestPackages, until } from './machine-cluster.ts';
+import { headings, readmeSection } from './readme-section.ts';
 
 const root = join(import.meta.dirname, '../..');
-/** The section of README.md for people with two machines. */
-const [, section = ''] =
-  /^## A web server on two machines\n(.*?)^## /ms.exec(
-    readFileSync(join(root, 'README.md'), 'utf8'),
-  ) ?? [];
+const { commands, yaml } = readmeSection(headings.webServer);
 
 const packages = new TestPackages();
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-two-'));
@@ -91,9 +88,10 @@ rm -rf /var/lib/apt/lists/*`;
 
 /** The second command: the first one installs the same program on the workstation. */
 function create(...more: readonly string[]): Promise<CommandResult> {
-  const [, line = ''] = /^ {4}holdfast (cluster create .*)$/m.exec(section) ?? [];
+  const [, line = ''] = commands;
   const words = line
     .split(' ')
+    .slice(1)
     .map((word) => (word.endsWith('.yaml') ? join(directory, 'site.yaml') : word))
     .map((word) => (word.endsWith('.deb') ? deb : word));
   const argv = [...words, '--ssh-config', join(directory, 'ssh_config'), ...more];
@@ -106,7 +104,6 @@ async function answering(): Promise<string> {
 }
 
 test('README: two machines get a web server with a floating IP, which survives the loss of either', async () => {
-  const [, yaml = ''] = /^```yaml\n(.*?)^```$/ms.exec(section) ?? [];
   expect(yaml.trimEnd().split('\n').length).toBeLessThanOrEqual(15);
   writeFileSync(join(directory, 'site.yaml'), yaml.replace(/192\.0\.2\.\d+/, floatingIp));
   const before = (await Promise.all(lab.hosts.map(openPorts))).flat();
