@@ -108,12 +108,15 @@ class EventLines implements LineSource {
   }
 
   async *since(sinceMs: number): AsyncGenerator<NodeLine, void> {
+    const recent: ClusterEvent[] = [];
     for (;;) {
       const { events } = await this.#client.events(this.#after ?? 0, PAGE_EVENTS, 0);
       this.#after = events.at(-1)?.number ?? this.#after ?? 0;
-      yield* this.#lines(events.filter(({ atMs }) => atMs >= sinceMs));
-      if (events.length < PAGE_EVENTS) return;
+      recent.push(...events.filter(({ atMs }) => atMs >= sinceMs));
+      if (events.length < PAGE_EVENTS) break;
     }
+    // An event of another node can enter the log after a later one of the leader.
+    yield* this.#lines(recent.toSorted((a, b) => a.atMs - b.atMs));
   }
 
   async next(waitMs: number): Promise<readonly NodeLine[]> {

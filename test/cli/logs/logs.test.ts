@@ -86,6 +86,18 @@ describe('holdfast logs', () => {
     expect(texts(await run('logs', '--priority=warning')).map(squeeze)).toEqual(['bravo b2']);
   });
 
+  test('sorts an event that entered the log after a later one', async () => {
+    const what = { kind: 'node-left', node: nodeId('charlie'), incarnation: 3 } as const;
+    agent.events = [7, 0].map((ms, i) => ({
+      number: i + 1,
+      index: i + 1,
+      atMs: wallMs + ms,
+      what,
+    }));
+    const { lines } = JSON.parse((await run('logs', '--since=2026-11-20T14:00:00Z', '--json')).out);
+    expect(lines.map(({ atMs }: NodeLine) => atMs - wallMs)).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
+  });
+
   test('has of a resource only its own events, also on one node', async () => {
     const asked = (number: number, resource: string, node: string) => ({
       number,
