@@ -39,6 +39,8 @@ export interface PartResult extends Outcome {
   readonly name: string;
   readonly seconds: number;
   readonly note?: string | undefined;
+  /** It was ended at its `minutesMax`. */
+  readonly isTimedOut?: boolean;
 }
 
 const linesOfOutput = 30;
@@ -53,17 +55,9 @@ export class PartRunner {
     mkdirSync(directory, { recursive: true });
   }
 
-  /** Runs a part while its output is shown. */
-  async run(part: Part): Promise<PartResult> {
-    console.log(heading(part.name));
-    const result = await this.#perform(part, (text) => process.stdout.write(text));
-    console.log(resultLine(result));
-    return result;
-  }
-
   /** Runs a part, and shows only its result. */
   async runQuietly(part: Part): Promise<PartResult> {
-    const result = await this.#perform(part, () => {});
+    const result = await this.perform(part, () => {});
     console.log(resultLine(result));
     return result;
   }
@@ -81,28 +75,35 @@ export class PartRunner {
     return results;
   }
 
-  async #perform(part: Part, show: (text: string) => void): Promise<PartResult> {
+  /** Runs a part, and passes each line of its output to `show`. */
+  async perform(part: Part, show: (text: string) => void): Promise<PartResult> {
     const { name, argv, env = {}, minutesMax, count = countOne, note } = part;
     const began = performance.now();
-    const log = createWriteStream(join(this.#directory, `${name.replaceAll(/\W+/g, '-')}.txt`));
+    const log = createWriteStream(join(this.#directory, `${fileNameOf(name)}.txt`));
     let output = '';
     const take = (text: string): void => {
       output += text;
       log.write(text);
       show(text);
     };
-    const limits = { timeoutMs: minutesMax * 60_000, graceMs: killDelayMs };
+    const limits = { timeoutMs: Math.ceil(minutesMax * 60_000), graceMs: killDelayMs };
     const stopWatching = part.watch?.(take);
     const end = await runProgram(argv, { env, ...limits, onLine: take });
     stopWatching?.();
     if (end.exitCode === undefined) take(`${name} ${howEnded(end)}\n`);
     await finished(log.end());
     const seconds = (performance.now() - began) / 1000;
-    return { name, seconds, note, ...count({ exitCode: end.exitCode, output }) };
+    const isTimedOut = end.kind === 'timed-out';
+    return { name, seconds, note, isTimedOut, ...count({ exitCode: end.exitCode, output }) };
   }
 }
 
 const killDelayMs = 15_000;
+
+/** The name of the files of a part, without an extension. */
+export function fileNameOf(name: string): string {
+  return name.replaceAll(/\W+/g, '-');
+}
 
 /**
  * The same part with only the processor time that other parts leave: for pure computation beside tests that mostly wait.
@@ -156,7 +157,7 @@ export function verdict(results: readonly PartResult[]): string {
 }
 
 /** Minutes and seconds. */
-function timeText(seconds: number): string {
+export function timeText(seconds: number): string {
   const whole = Math.round(seconds);
   return `${Math.floor(whole / 60)}:${String(whole % 60).padStart(2, '0')}`;
 }

@@ -1,254 +1,119 @@
-import { globSync, readFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { accessSync, constants, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
-import { leftToSoak, sapHanaTest } from './host-tests.ts';
-import { countBugs, countByLastLine, countSeeds } from './outcomes.ts';
-import { type Part, type PartResult, PartRunner, summary } from './parts.ts';
-import {
-  browserPackages,
-  clientPackages,
-  containerPackages,
-  type DebianPackage,
-  databasePackages,
-  etcdPackages,
-  fileAndQueuePackages,
-  hookPackages,
-  importPackages,
-  kernelPackages,
-  libvirtAndDrbdPackages,
-  machinePackages,
-  modelPackages,
-  prepare,
-  rpmPackages,
-  suitePackages,
-  testPackages,
-  zookeeperPackages,
-} from './prepare.ts';
-import { vitestPart } from './vitest-part.ts';
+import { runProgram } from '../src/programs/run-program.ts';
+import * as programs from '../test/e2e/programs.ts';
+import { underLock } from '../test/lab/file-lock.ts';
+import { Lab } from '../test/lab/lab.ts';
+import { LabError } from '../test/lab/lab-error.ts';
+import { projectRoot } from '../test/lab/project.ts';
+import { bundle } from './bundle.ts';
+import { makePackage } from './package.ts';
+import { heading, type Part, type PartResult, PartRunner, resultLine, verdict } from './parts.ts';
+import { prepare } from './prepare.ts';
+import { readOptions, type SoakOptions, usage } from './soak/options.ts';
+import { allPieces, type Piece } from './soak/pieces.ts';
+import { SoakError } from './soak/soak-error.ts';
+import { SoakRun } from './soak/soak-run.ts';
 
-/*
- * `npm run soak`: the checks that take too long for every change, for a night. Simulator and chaos take new seeds each
- * time, which they print, so that a failure can be replayed.
- */
-const root: string = join(import.meta.dirname, '..');
-const usage = 'usage: npm run soak [-- --only PART[,PART] --minutes N]';
-const exitUsage = 64;
-const exitMissing = 69;
+/* `npm run soak`: the checks that take too long for every change, in pieces. Each call continues where the last one ended. */
+const lockWaitMs = 500;
 
-interface SoakPart extends Part {
-  readonly packages: readonly DebianPackage[];
+/** All pieces of one call use the same programs and the same package. */
+async function buildFor({ runs }: Piece): Promise<void> {
+  if (runs === 'programs') await programs.setup();
+  if (runs !== 'package' || process.env.HOLDFAST_TEST_PACKAGES !== undefined) return;
+  const outdir = join(projectRoot, '.cache/soak-packages');
+  rmSync(outdir, { recursive: true, force: true });
+  await makePackage({ outdir });
+  process.env.HOLDFAST_TEST_PACKAGES = outdir;
 }
 
-/** Due times of tasks that are simulated: about 10 minutes. */
-const DUES = 1_000_000;
-
-const newSeed = (): number => Math.floor(Math.random() * 1_000_000_000);
-
-const reportOf = (part: string): string => join(root, `.cache/soak/${part}.json`);
-
-/** The test files with random cases. */
-function propertyFiles(): readonly string[] {
-  return globSync('test/**/*.test.ts', { cwd: root }).filter((file) =>
-    readFileSync(join(root, file), 'utf8').includes("/properties.ts'"),
-  );
+async function currentCommit(): Promise<string> {
+  const describe = ['describe', '--always', '--dirty', '--abbrev=8', '--exclude=*'];
+  return (await runProgram(['git', '-C', projectRoot, ...describe])).stdout.trim() || 'unknown';
 }
 
-/** A part only where the agents of SUSE are given (docs/sap-hana.md). */
-function sapHanaParts(): readonly SoakPart[] {
-  if (!process.env.HOLDFAST_SAPHANASR) return [];
-  const part = { name: 'sap-hana', project: 'lab', report: reportOf('sap-hana') } as const;
-  const packages = [...testPackages, ...hookPackages];
-  return [{ ...vitestPart({ ...part, files: [sapHanaTest], minutesMax: 30 }), packages }];
-}
-
-/** All parts by their names. Those that can go on for as long as one likes get so many minutes. */
-function allParts(minutes: number | undefined): readonly SoakPart[] {
-  const seeds = minutes ?? 30;
-  const chaos = minutes ?? 60;
-  const [firstSeed, chaosSeed] = [newSeed(), newSeed()];
-  const screens = (name: string, hours: number, more: readonly string[]): SoakPart => ({
-    name,
-    packages: [],
-    argv: [
-      ...[process.execPath, 'test/sim/main.ts', `--seed=${firstSeed}`, '--profile=night'],
-      minutes === undefined ? `--hours=${hours}` : `--minutes=${minutes}`,
-      ...[...more, `--jobs=${availableParallelism()}`],
-    ],
-    minutesMax: (minutes ?? hours / 4) + 10,
-    note: `from seed ${firstSeed}`,
-    count: countSeeds,
+async function soak({ pieces, record, minutes, lanes }: SoakOptions): Promise<SoakRun> {
+  const missing = await prepare({ packages: pieces.flatMap(({ packages }) => packages) });
+  if (missing.length > 0) throw new SoakError('unavailable', `missing: ${missing.join(' ')}`);
+  const hasHosts = pieces.some(({ runs }) => runs !== undefined);
+  // Some tests run bin/holdfast, which starts dist/. An interrupted call has left its hosts behind.
+  if (hasHosts) await Promise.all([bundle(), Lab.downStale()]);
+  const runner = new PartRunner(record.directory);
+  const perform = async (part: Part): Promise<PartResult> => {
+    console.log(`started  ${part.name}${part.note === undefined ? '' : ` (${part.note})`}`);
+    // The outputs of several lanes would mix.
+    const result = await runner.perform(part, (text) => lanes === 1 && process.stdout.write(text));
+    if (hasHosts && result.failed > 0) await Lab.downStale();
+    return result;
+  };
+  const run = new SoakRun({
+    record,
+    lanes,
+    perform,
+    commit: await currentCommit(),
+    minutesLeft: () => minutes - process.uptime() / 60,
+    prepare: buildFor,
+    report: (result) => console.log(resultLine(result)),
   });
-  return [
-    {
-      name: 'seeds',
-      packages: [],
-      argv: [
-        ...[process.execPath, 'test/sim/main.ts', `--seed=${firstSeed}`, `--minutes=${seeds}`],
-        `--jobs=${availableParallelism()}`,
-      ],
-      minutesMax: seeds + 10,
-      note: `from seed ${firstSeed}`,
-      count: countSeeds,
-    },
-    {
-      name: 'updates',
-      packages: [],
-      argv: [
-        process.execPath,
-        'test/sim/main.ts',
-        '--updates',
-        `--seed=${firstSeed}`,
-        `--minutes=${seeds}`,
-        `--jobs=${availableParallelism()}`,
-      ],
-      minutesMax: seeds + 10,
-      note: `from seed ${firstSeed}`,
-      count: countSeeds,
-    },
-    {
-      name: 'bugs',
-      packages: [],
-      argv: [process.execPath, 'test/sim/main.ts', '--bugs'],
-      minutesMax: 45,
-      count: countBugs,
-    },
-    screens('screens', 750, []),
-    screens('screens-of-two', 250, ['--nodes=2']),
-    {
-      name: 'groups',
-      packages: [],
-      argv: [
-        ...[process.execPath, 'test/sim/main.ts', 'coordination'],
-        ...[`--seed=${firstSeed}`, `--minutes=${seeds}`],
-      ],
-      minutesMax: seeds + 10,
-      note: `from seed ${firstSeed}`,
-      count: countSeeds,
-    },
-    ...['tickets', 'disks'].map((name) => ({
-      name,
-      packages: [],
-      argv: [process.execPath, 'test/sim/main.ts', name, `--seed=${firstSeed}`, '--failures=10000'],
-      minutesMax: 15,
-      note: `from seed ${firstSeed}`,
-      count: countSeeds,
-    })),
-    {
-      name: 'dues',
-      packages: [],
-      argv: [
-        ...[process.execPath, 'test/sim/main.ts', 'tasks', `--seed=${firstSeed}`],
-        ...[`--dues=${DUES}`, `--jobs=${availableParallelism()}`],
-      ],
-      minutesMax: 60,
-      note: `from seed ${firstSeed}`,
-      count: countSeeds,
-    },
-    {
-      ...vitestPart({
-        ...{ name: 'properties', project: 'unit', report: reportOf('properties') },
-        files: propertyFiles(),
-        env: { HOLDFAST_RUNS: '1500' },
-        minutesMax: 60,
-      }),
-      packages: [],
-    },
-    {
-      ...vitestPart({
-        ...{ name: 'hosts', project: 'lab', report: reportOf('hosts') },
-        files: leftToSoak.filter((file) => file !== sapHanaTest),
-        minutesMax: 120,
-      }),
-      packages: [
-        testPackages,
-        zookeeperPackages,
-        etcdPackages,
-        fileAndQueuePackages,
-        clientPackages,
-        browserPackages,
-        libvirtAndDrbdPackages,
-        containerPackages,
-        databasePackages,
-        hookPackages,
-        importPackages,
-        rpmPackages,
-      ].flat(),
-    },
-    ...sapHanaParts(),
-    {
-      name: 'clients',
-      packages: suitePackages,
-      argv: [process.execPath, 'test/client-suites/main.ts'],
-      minutesMax: 30,
-      count: countByLastLine,
-    },
-    {
-      name: 'models',
-      packages: modelPackages,
-      argv: ['docs/dev/model/check.sh'],
-      minutesMax: 60,
-      count: countByLastLine,
-    },
-    {
-      ...vitestPart({
-        ...{ name: 'machines', project: 'machines', report: reportOf('machines') },
-        minutesMax: 120,
-      }),
-      packages: machinePackages,
-    },
-    {
-      ...vitestPart({
-        name: 'kernels',
-        project: 'kernels',
-        report: reportOf('kernels'),
-        minutesMax: 120,
-      }),
-      packages: kernelPackages,
-    },
-    {
-      name: 'chaos',
-      packages: testPackages,
-      argv: [process.execPath, 'test/chaos/main.ts', `--minutes=${chaos}`, `--seed=${chaosSeed}`],
-      minutesMax: chaos + 20,
-      note: `seed ${chaosSeed}`,
-    },
-  ];
+  await run.run(pieces);
+  return run;
 }
 
-/** The parts that are asked for, or what is wrong with the question. */
-function askedParts(): readonly SoakPart[] | string {
+/** Two calls with one record would take the same pieces. */
+async function alone(directory: string, work: () => Promise<SoakRun>): Promise<SoakRun> {
   try {
-    const options = { only: { type: 'string' }, minutes: { type: 'string' } } as const;
-    const { only, minutes } = parseArgs({ options }).values;
-    if (minutes !== undefined && !(Number(minutes) > 0)) {
-      return `--minutes ${minutes}: must be more than 0`;
-    }
-    const parts = allParts(minutes === undefined ? undefined : Number(minutes));
-    const names = only?.split(',') ?? parts.map(({ name }) => name);
-    const unknown = names.find((name) => !parts.some((part) => part.name === name));
-    if (unknown === undefined) return parts.filter(({ name }) => names.includes(name));
-    return `there is no part "${unknown}", only ${parts.map(({ name }) => name).join(', ')}`;
+    mkdirSync(directory, { recursive: true });
+    accessSync(directory, constants.W_OK);
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    throw new SoakError(
+      'unavailable',
+      `${(error as Error).message}; name another directory with --record`,
+    );
   }
+  const lock = join(directory, 'lock');
+  return underLock(lock, work, lockWaitMs).catch((error: unknown) => {
+    if (!(error instanceof LabError && error.message.startsWith(lock))) throw error;
+    throw new SoakError(
+      'unavailable',
+      `another soak uses ${directory}; wait for it, or follow it with --list`,
+    );
+  });
 }
 
 async function main(): Promise<number> {
-  const parts = askedParts();
-  if (typeof parts === 'string') {
-    console.error(`soak: ${parts}\n${usage}`);
-    return exitUsage;
+  const all = allPieces();
+  const options = await readOptions(process.argv.slice(2), all);
+  const { action, pieces, record } = options;
+  if (action === 'help' || pieces.length === 0) {
+    console.log(action === 'help' ? usage : 'No piece matches these options.');
+    return 0;
   }
-  if ((await prepare({ packages: parts.flatMap(({ packages }) => packages) })).length > 0) {
-    return exitMissing;
+  if (action === 'list') {
+    for (const piece of record.inTurn(pieces)) console.log(record.line(piece));
+    console.log(record.totals(pieces));
+    return record.failed(pieces).length > 0 ? 1 : 0;
   }
-  const began = performance.now();
-  const runner = new PartRunner(join(root, '.cache/soak'));
-  const results: PartResult[] = [];
-  for (const part of parts) results.push(await runner.run(part));
-  console.log(summary(results, (performance.now() - began) / 1000));
+  const { results, postponed } = await alone(record.directory, () => soak(options));
+  console.log(heading(`Record and outputs: ${record.directory}`));
+  for (const piece of record.failed(all)) console.log(record.line(piece));
+  console.log(record.totals(all));
+  const [next] = record.inTurn(postponed);
+  if (next !== undefined)
+    console.log(`No time was left for ${postponed.length}; the next is ${next.name}.`);
+  if (results.length === 0)
+    throw new SoakError(
+      'unavailable',
+      `no piece has finished in ${options.minutes} min; raise --minutes`,
+    );
+  console.log([heading('This call'), ...results.map(resultLine), verdict(results)].join('\n'));
   return results.some(({ failed }) => failed > 0) ? 1 : 0;
 }
 
-process.exitCode = await main();
+try {
+  process.exitCode = await main();
+} catch (error) {
+  if (!(error instanceof SoakError)) throw error;
+  console.error(`soak: ${error.message}${error.kind === 'usage' ? `\n${usage}` : ''}`);
+  process.exitCode = error.exitCode;
+}

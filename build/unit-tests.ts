@@ -10,6 +10,7 @@ const root: string = join(import.meta.dirname, '..');
 export const slowUnitPatterns: readonly string[] = [
   'test/sim/{scenarios,tasks,why}/*.test.ts',
   'test/build/hung-tests.test.ts',
+  'test/build/soak-choice.test.ts',
   'test/cli/apply-add.test.ts',
   'test/cli/apply-again.test.ts',
   'test/cli/apply-part.test.ts',

@@ -2,12 +2,13 @@ import fc from 'fast-check';
 
 /*
  * The cases of the property tests. Every run of the tests has the same ones, so that it judges a change and not its
- * luck; `npm run soak` sets HOLDFAST_RUNS=N and has N new ones for each property.
+ * luck; `npm run soak` sets HOLDFAST_RUNS=N and has N new ones for each property, from the seed in HOLDFAST_SEED.
  */
-const { HOLDFAST_RUNS } = process.env;
-fc.configureGlobal(
-  HOLDFAST_RUNS === undefined ? { seed: 1120 } : { numRuns: Number(HOLDFAST_RUNS) },
-);
+const { HOLDFAST_RUNS, HOLDFAST_SEED } = process.env;
+fc.configureGlobal({
+  ...(HOLDFAST_RUNS === undefined ? { seed: 1120 } : { numRuns: Number(HOLDFAST_RUNS) }),
+  ...(HOLDFAST_SEED !== undefined && { seed: Number(HOLDFAST_SEED) }),
+});
 
 /** So many cases for a property, instead of the usual hundred. */
 export function runs(count: number): fc.Parameters<unknown> {

@@ -7,6 +7,7 @@ import { removeScratch } from '../remove-scratch.ts';
 /** Names the directory of the programs to the processes that vitest starts, one for each test file. */
 const variable = 'HOLDFAST_TEST_PROGRAMS';
 const cache: string = join(projectRoot, '.cache');
+const ownDirectory: string = join(cache, `programs-${process.pid}`);
 
 let built: Promise<string> | undefined;
 
@@ -28,15 +29,16 @@ export async function setup(): Promise<void> {
 /** Called by vitest after the last test file. */
 export async function teardown(): Promise<void> {
   const directory = await builtPrograms();
+  // The soak gives the same programs to all its pieces.
+  if (directory !== ownDirectory) return;
   delete process.env[variable];
   removeScratch(directory);
 }
 
 async function build(): Promise<string> {
   removeLeftovers();
-  const directory = join(cache, `programs-${process.pid}`);
-  await bundle(directory);
-  return directory;
+  await bundle(ownDirectory);
+  return ownDirectory;
 }
 
 /** Removes what runs left that were killed. */

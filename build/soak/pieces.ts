@@ -1,0 +1,231 @@
+import { globSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { basename, join } from 'node:path';
+import { projectRoot } from '../../test/lab/project.ts';
+import { leftToSoak, readmeTest, sapHanaTest } from '../host-tests.ts';
+import { countBugs, countByLastLine, countSeeds } from '../outcomes.ts';
+import { fileNameOf, type Part } from '../parts.ts';
+import * as debian from '../prepare.ts';
+import { type TestFiles, vitestPart } from '../vitest-part.ts';
+
+export interface Attempt {
+  readonly seed: number;
+  readonly minutes: number;
+  /** For reports. */
+  readonly directory: string;
+}
+
+/** The unit of the soak and of its record: one test file, or one slice of a part. */
+export interface Piece {
+  readonly name: string;
+  readonly part: string;
+  /** Its program and other inputs, as paths from the root. What it covers is derived from them. */
+  readonly files: readonly string[];
+  readonly packages: readonly debian.DebianPackage[];
+  /** The usual length of a timed piece; for others an estimate until the record has a duration. */
+  readonly minutes: number;
+  /** It runs for as long as it is asked to. */
+  readonly isTimed?: boolean;
+  /** It uses the seed of the attempt. */
+  readonly isRandom?: boolean;
+  /** It uses all processors, or needs a calm machine. */
+  readonly isAlone?: boolean;
+  /** It runs the built product, and so covers more than it imports. */
+  readonly runs?: 'programs' | 'package';
+  readonly command: (attempt: Attempt) => Omit<Part, 'name'>;
+}
+
+/** Names of former parts, with the part that does their work. */
+export const partAliases: ReadonlyMap<string, string> = new Map([['updates', 'seeds']]);
+
+const simulator = 'test/sim/main.ts';
+const hostPackages: readonly debian.DebianPackage[] = [
+  debian.testPackages,
+  debian.zookeeperPackages,
+  debian.etcdPackages,
+  debian.fileAndQueuePackages,
+  debian.clientPackages,
+  debian.browserPackages,
+  debian.libvirtAndDrbdPackages,
+  debian.containerPackages,
+  debian.databasePackages,
+  debian.hookPackages,
+  debian.importPackages,
+  debian.routerPackages,
+  debian.rpmPackages,
+].flat();
+
+/** All pieces, in the order of a first run. */
+export function allPieces(): readonly Piece[] {
+  const jobs = `--jobs=${availableParallelism()}`;
+  return [
+    ...onHosts(),
+    ...properties(),
+    ...slices(6, timedSeeds('seeds', [jobs])),
+    ...slices(3, timedSeeds('screens', ['--profile=night', jobs])),
+    timedSeeds('screens-of-two', ['--profile=night', '--nodes=2', jobs]),
+    ...slices(3, timedSeeds('groups', ['coordination'])),
+    timedSeeds('dues', ['tasks', jobs]),
+    ...['tickets', 'disks'].map(failures),
+    bugs,
+    clients,
+    ...find('docs/dev/model/*.pml').map(model),
+    ...slices(2, chaos),
+  ];
+}
+
+function find(pattern: string): readonly string[] {
+  return globSync(pattern, { cwd: projectRoot }).toSorted();
+}
+
+function slices(count: number, piece: Piece): readonly Piece[] {
+  return Array.from({ length: count }, (_, at) => ({ ...piece, name: `${piece.part}/${at + 1}` }));
+}
+
+function testFiles(
+  project: TestFiles['project'],
+  names: readonly string[],
+  common: Omit<Piece, 'name' | 'files' | 'command'>,
+): readonly Piece[] {
+  return names.map((name) => ({
+    ...common,
+    name,
+    files: [name],
+    command: ({ directory, seed }) => {
+      const report = join(directory, `${fileNameOf(name)}.vitest.json`);
+      const env = common.isRandom ? { HOLDFAST_RUNS: '1500', HOLDFAST_SEED: String(seed) } : {};
+      return vitestPart({ name, project, report, files: [name], env, minutesMax: 120 });
+    },
+  }));
+}
+
+function onHosts(): readonly Piece[] {
+  const hosts = leftToSoak.filter((file) => file !== sapHanaTest);
+  const machines = find('test/machines/**/*.test.ts').filter((file) => file !== readmeTest);
+  return [
+    ...testFiles('lab', hosts, {
+      part: 'hosts',
+      packages: hostPackages,
+      minutes: 2,
+      runs: 'programs',
+    }),
+    // It needs the agents of SUSE (docs/sap-hana.md).
+    ...testFiles('lab', process.env.HOLDFAST_SAPHANASR ? [sapHanaTest] : [], {
+      part: 'sap-hana',
+      packages: [...debian.testPackages, ...debian.hookPackages],
+      minutes: 10,
+      runs: 'programs',
+    }),
+    ...testFiles('machines', machines, {
+      part: 'machines',
+      packages: debian.machinePackages,
+      minutes: 4,
+      runs: 'package',
+    }),
+    ...testFiles('kernels', find('test/kernels/**/*.test.ts'), {
+      part: 'kernels',
+      packages: debian.kernelPackages,
+      minutes: 20,
+      runs: 'package',
+      isAlone: true,
+    }),
+  ];
+}
+
+/** The test files with random cases. */
+function properties(): readonly Piece[] {
+  const files = find('test/**/*.test.ts').filter((file) =>
+    readFileSync(join(projectRoot, file), 'utf8').includes("/properties.ts'"),
+  );
+  return testFiles('unit', files, {
+    part: 'properties',
+    packages: [],
+    minutes: 0.5,
+    isRandom: true,
+  });
+}
+
+function simulated(part: string): Omit<Piece, 'minutes' | 'command'> {
+  // The simulator finds the files of the features by itself.
+  return { name: part, part, files: [simulator, ...find('test/sim/features/*.ts')], packages: [] };
+}
+
+function timedSeeds(part: string, words: readonly string[]): Piece {
+  return {
+    ...simulated(part),
+    minutes: 10,
+    isTimed: true,
+    isRandom: true,
+    isAlone: true,
+    command: ({ seed, minutes }) => ({
+      argv: [process.execPath, simulator, ...words, `--seed=${seed}`, `--minutes=${minutes}`],
+      minutesMax: minutes + 10,
+      count: countSeeds,
+    }),
+  };
+}
+
+function failures(part: string): Piece {
+  return {
+    ...simulated(part),
+    minutes: 3,
+    isRandom: true,
+    command: ({ seed }) => ({
+      argv: [process.execPath, simulator, part, `--seed=${seed}`, '--failures=10000'],
+      minutesMax: 15,
+      count: countSeeds,
+    }),
+  };
+}
+
+function model(file: string): Piece {
+  const [script, name] = ['docs/dev/model/check.sh', basename(file, '.pml')];
+  return {
+    name: `models/${name}`,
+    part: 'models',
+    files: [script, file],
+    packages: debian.modelPackages,
+    minutes: 2,
+    command: () => ({ argv: [script, `${name}.pml`], minutesMax: 60, count: countByLastLine }),
+  };
+}
+
+const bugs: Piece = {
+  ...simulated('bugs'),
+  minutes: 12,
+  command: () => ({
+    argv: [process.execPath, simulator, '--bugs'],
+    minutesMax: 45,
+    count: countBugs,
+  }),
+};
+
+const clients: Piece = {
+  name: 'clients',
+  part: 'clients',
+  files: ['test/client-suites/main.ts'],
+  packages: debian.suitePackages,
+  minutes: 7,
+  runs: 'programs',
+  command: () => ({
+    argv: [process.execPath, ...clients.files],
+    minutesMax: 30,
+    count: countByLastLine,
+  }),
+};
+
+const chaos: Piece = {
+  name: 'chaos',
+  part: 'chaos',
+  files: ['test/chaos/main.ts'],
+  packages: debian.testPackages,
+  minutes: 30,
+  isTimed: true,
+  isRandom: true,
+  isAlone: true,
+  runs: 'programs',
+  command: ({ seed, minutes }) => ({
+    argv: [process.execPath, ...chaos.files, `--minutes=${minutes}`, `--seed=${seed}`],
+    minutesMax: minutes + 20,
+  }),
+};
