@@ -44,7 +44,7 @@ describe("the steps of docs/coming-from-keepalived.md, with Debian's keepalived"
     return until(`status has the address on ${host.name}`, async () => {
       const { instances } = (await adoption.status()).facts;
       const places = instances.filter(
-        ({ instance, role }) => instance.startsWith('VI_1') && role === 'started',
+        ({ instance, role }) => instance === 'VI_1-ip' && role === 'started',
       );
       return (
         places.some(({ node }) => node === host.name) &&

@@ -4,8 +4,8 @@
  */
 
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { buildVersion } from '../../build/version.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
+import { runOrThrow } from '../lab/command.ts';
 import type { Host } from '../lab/host.ts';
 import { startKeepalived } from './former-managers.ts';
 import { lastRelease } from './former-release.ts';
@@ -58,9 +58,10 @@ describe(headings.adoption, () => {
   const untilOn = (name: string) =>
     vi.waitFor(async () => {
       expect(await reader.owners()).toEqual([name]);
-      const { instances } = (await reader.status(reader.lab.host('alpha'))).status.facts;
-      const started = instances.filter((it) => /^VI_1/.test(it.instance) && it.role === 'started');
-      expect(started.map(({ node }) => node)).toContain(name);
+      const { instances, orders } = (await reader.status(reader.lab.host('alpha'))).status.facts;
+      const started = instances.filter((it) => it.instance === 'VI_1-ip' && it.role === 'started');
+      expect(started.map(({ node }) => node)).toEqual([name]);
+      expect(orders).toEqual([]);
     }, soon);
   let files: readonly string[];
 
@@ -207,7 +208,7 @@ describe(`the same pair with release ${lastRelease}`, () => {
     });
     expect(await jobs()).toEqual(before);
     const { facts } = (await reader.status(reader.desk)).status;
-    const version = await buildVersion();
+    const [version] = (await runOrThrow(['dpkg-deb', '--field', deb, 'Version'])).split('-');
     expect(facts.members.map((member) => member.version)).toEqual([version, version]);
     expect(facts.level).toBe(FEATURE_LEVEL);
   });
