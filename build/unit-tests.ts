@@ -39,6 +39,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/compatibility/released.test.ts',
   'test/core/membership/loss-schedule.test.ts',
   'test/core/membership/promise-schedule.test.ts',
+  'test/core/store/runs.test.ts',
   'test/core/membership/workers.test.ts',
   'test/core/raft/chaos.test.ts',
   'test/core/raft/repair.test.ts',

@@ -1,9 +1,11 @@
 import type { Disarmed } from '../model/disarmed.ts';
 import { spanText } from '../model/duration.ts';
-import type { ResourceId } from '../model/ids.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { kindOf } from '../model/kinds/kinds.ts';
+import { mayRunTwice } from '../model/outlasting.ts';
 import { listText } from '../model/reason-text.ts';
 import { primitivesOf } from '../model/resources.ts';
+import { isOutside } from '../model/runs/run-record.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
@@ -45,19 +47,35 @@ export function disarmProblems(status: StatusReport, disarmed: Disarmed): readon
 }
 
 function armingProblems({ facts }: StatusReport, { unarmed }: Disarmed): readonly StatusProblem[] {
-  const away = facts.members.filter((it) => unarmed.includes(it.node) && it.presence !== 'joined');
-  if (away.length === 0) {
+  const silent = facts.members.filter(
+    ({ node, presence, behind }) => unarmed.includes(node) && (presence !== 'joined' || behind),
+  );
+  if (silent.length === 0) {
     const text = `the cluster is being armed: it starts nothing before the probes on ${listText(unarmed)} have ended`;
     return [problem('warning', 'disarmed', undefined, text, 'holdfast wait')];
   }
-  return away.map(({ node }) => {
-    const text = `${node} is away, and may run resources outside the lease: the cluster starts and recovers nothing until it is back, or known to be off`;
-    return problem(
-      'critical',
-      'node-unarmed',
-      node,
-      text,
-      `once it is off: holdfast fence confirm ${node}`,
-    );
+  return silent.map(({ node, presence }) => {
+    const [state, end] = presence === 'joined' ? ['behind', 'repaired'] : ['away', 'back'];
+    const text = `${node} is ${state}, and may run resources outside the lease: the cluster starts and recovers nothing until it is ${end}, or known to be off`;
+    return unarmedProblem(node, text);
   });
+}
+
+/** Nodes that have gone away from an armed cluster before they had taken over what they run. */
+export function outsideProblems(status: StatusReport): readonly StatusProblem[] {
+  const { members, runs = [], level } = status.facts;
+  const away = new Set(members.filter((it) => it.presence !== 'joined').map(({ node }) => node));
+  const left = runs
+    .filter((run) => isOutside(run) && away.has(run.node))
+    .filter(({ instance }) => !mayRunTwice(status, primitiveOf(instance), level));
+  return [...Map.groupBy(left, ({ node }) => node)].map(([node, own]) => {
+    const names = listText(own.map(({ instance }) => instance));
+    const text = `${node} is away, and may run ${names} outside the lease: no other node takes over until it is back, or known to be off`;
+    return unarmedProblem(node, text);
+  });
+}
+
+function unarmedProblem(node: NodeId, text: string): StatusProblem {
+  const next = `once it is off: holdfast fence confirm ${node}`;
+  return problem('critical', 'node-unarmed', node, text, next);
 }

@@ -14,7 +14,7 @@ import { type Unstoppable, unstoppable } from '../model/unstoppable.ts';
 import { placedMembers } from '../model/warm-standby.ts';
 import { behindProblems, namedCause } from './behind-problems.ts';
 import { clockProblems } from './clock-problems.ts';
-import { disarmProblems } from './disarm-problems.ts';
+import { disarmProblems, outsideProblems } from './disarm-problems.ts';
 import { featureStatuses } from './feature-status.ts';
 import { fencingProblems } from './fencing-problems.ts';
 import { resetProblems, weaknessProblems } from './host-problems.ts';
@@ -85,7 +85,9 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...quorumProblems(status),
     ...logProblems(status),
     ...haltProblems(status),
-    ...(status.facts.disarmed ? disarmProblems(status, status.facts.disarmed) : []),
+    ...(status.facts.disarmed
+      ? disarmProblems(status, status.facts.disarmed)
+      : outsideProblems(status)),
     ...ownProblems(status),
     ...survivalProblems(status),
     ...promotionProblems(status),

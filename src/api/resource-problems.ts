@@ -275,12 +275,19 @@ function failsByItself(status: StatusReport, primitive: ResourceId): boolean {
   return hasFailed && settingsOf(status, primitive).independent === true;
 }
 
-/** What failed, was stopped, and waits for its next start. */
+/** Causes of a wait for a start that no problem of a node names together with the resource. */
+const pauses: ReadonlySet<Reason['rule'] | undefined> = new Set([
+  'backs-off',
+  'waits-for-behind-node',
+  'waits-for-former-name',
+] as const);
+
+/** Instances that have a node, and wait for their start there. */
 function pausedInstances({ actions, facts }: StatusReport): ReadonlySet<string> {
   const failed = new Set<string>(
     facts.instances.filter((item) => item.failed !== undefined).map(({ instance }) => instance),
   );
-  const paused = actions.filter(({ blockedBy }) => blockedBy?.rule === 'backs-off');
+  const paused = actions.filter(({ blockedBy }) => pauses.has(blockedBy?.rule));
   return new Set(paused.map(({ instance }) => instance).filter((name) => !failed.has(name)));
 }
 

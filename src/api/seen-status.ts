@@ -8,6 +8,7 @@ import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model
 import { AGE_LIMIT_MS } from '../model/progress.ts';
 import { settingsOf } from '../model/resource-settings.ts';
 import { primitiveById } from '../model/resources.ts';
+import { isOutside } from '../model/runs/run-record.ts';
 import { type InstanceStatus, type MemberStatus, type Order, openStarts } from '../model/status.ts';
 import { mayOverlap, mayStillRun } from '../model/takeover-needs.ts';
 import { isCurrent } from './progress-report.ts';
@@ -64,9 +65,12 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
   const stated = new Map(status.progress?.map((report) => [report.node, report]));
   const peers = new Map(status.peers.map((peer) => [peer.node, peer]));
   const isOld = isOutdated(status);
+  const { disarmed, runs = [] } = status.facts;
+  const outside = runs.filter(isOutside).map(({ node }) => node);
+  const unarmed = new Set([...(disarmed?.unarmed ?? []), ...outside]);
   const sightOf = ({ node, presence }: MemberStatus): Sight => {
     if (node === status.self && (status.own !== undefined || presence === 'joined')) return 'known';
-    const mayRun = presence === 'lost' || status.facts.disarmed?.unarmed.includes(node);
+    const mayRun = presence === 'lost' || unarmed.has(node);
     if (presence !== 'joined') return mayRun ? 'unknown' : 'gone';
     const report = stated.get(node);
     if (report !== undefined) return isCurrent(report) ? 'known' : 'unknown';

@@ -88,6 +88,7 @@ export class DryRun {
         blocked !== undefined,
       ]),
       this.state.changes(),
+      this.input().unprobed,
       updates?.map(({ turns, passed, skipped }) => [turns, passed, skipped]),
       this.state.leaving,
       this.state.wishes.map(({ id }) => id),

@@ -1,6 +1,6 @@
 import { moveRefusal } from '../core/scheduler/move-refusal.ts';
 import { ClusterState } from '../core/store/cluster-state.ts';
-import { unprovenRemoval } from '../core/store/unproven-removal.ts';
+import { objectionTo } from '../core/store/objections.ts';
 import type { Command } from '../model/command.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { instanceId, primitiveOf, type ResourceId } from '../model/ids.ts';
@@ -19,10 +19,8 @@ export function savedConfig(saved: SavedState): ClusterConfig | undefined {
 /** Whether a command of the log changes anything. Throws a `QuestionError` with the words in which the cluster would refuse it. */
 export function wouldChange(saved: SavedState, command: Unstamped<Command>): boolean {
   const state = ClusterState.fromImage(saved.image);
-  if (command.kind === 'remove-node') {
-    const unproven = unprovenRemoval(state, command.node);
-    if (unproven !== undefined) throw new QuestionError('unsafe', unproven.text, unproven.hint);
-  }
+  const objection = objectionTo(state, command);
+  if (objection !== undefined) throw new QuestionError('unsafe', objection.text, objection.hint);
   const dryRun = new DryRun(state, saved.wallMs);
   if (command.kind === 'wish' && command.wish.kind === 'move') {
     const refusal = moveRefusal(dryRun.input(), command.wish.resource, command.wish.to);

@@ -1,12 +1,11 @@
 import { beyondLease } from './beyond-lease.ts';
-import { cloneShapeOf } from './clone-shape.ts';
 import type { ClusterConfig } from './config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from './ids.ts';
+import { mayRunTwice } from './outlasting.ts';
 import { type BehindCause, behindText } from './progress.ts';
 import { settingsOf } from './resource-settings.ts';
-import { primitiveById, promotedMaxOf } from './resources.ts';
+import { primitiveById } from './resources.ts';
 import type { MemberStatus, Order } from './status.ts';
-import { mayOverlap } from './takeover-needs.ts';
 
 /** The feature level from which on the log marks members that are behind. */
 export const BEHIND_LEVEL = 14;
@@ -25,7 +24,7 @@ export function markText(node: NodeId, cause: BehindCause): string {
 
 /**
  * Whether a resource must be probed on a member that is behind before it starts, or is promoted, on another node. Other
- * resources ended with the member's last incarnation, and the log has all their starts since then.
+ * resources ended with the member's last incarnation, and the log has all their starts since they were configured.
  */
 export function needsProbeOn(
   { keeps, mayKeep }: Pick<MemberStatus, 'keeps' | 'mayKeep'>,
@@ -34,11 +33,8 @@ export function needsProbeOn(
   level: number | undefined,
 ): boolean {
   const primitive = primitiveById(config, resource);
-  if (primitive === undefined) return false;
-  const isAnonymous = cloneShapeOf(config, resource)?.unique === false;
-  if (isAnonymous && promotedMaxOf(config, resource) === 0) return false;
+  if (primitive === undefined || mayRunTwice(config, resource, level)) return false;
   const settings = settingsOf(config, resource);
-  if (mayOverlap(settings, level) || settings.acceptSplitBrain === true) return false;
   const isKept = mayKeep === true || keeps?.includes(resource) === true;
   return isKept || settings.migrate === true || beyondLease(primitive) !== undefined;
 }

@@ -26,6 +26,8 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
   'fence-asked': 'fencing',
   'failure-fences': 'fencing',
   'waits-for-lost-node': 'fencing',
+  'waits-for-behind-node': 'fencing',
+  'waits-for-former-name': 'fencing',
 
   'cluster-maintenance': 'mode',
   'node-standby': 'mode',

@@ -86,6 +86,8 @@ type CoreCommand =
       readonly previous: number;
       /** The incarnation whose resources the heart has stopped on this boot; undefined: the host was off since. */
       readonly putDown?: number;
+      /** No gate has been open since the host booted. Since feature level 17. */
+      readonly isAfterBoot?: true | undefined;
       readonly addresses: readonly MemberAddress[];
       readonly selfStopMs: number;
       /** Timeout of its watchdog; undefined: it has none. */

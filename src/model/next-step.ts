@@ -109,6 +109,8 @@ const steps: Steps = {
   serialized: ({ first, then }, resource) => look(`why ${resource === first ? then : first}`),
   'waits-for': ({ first, because }) =>
     (because && nextStep(because, first)) ?? look(`why ${first}`),
+  'waits-for-behind-node': nodeStatus,
+  'waits-for-former-name': nodeStatus,
   'waits-for-probe': none,
   'not-probed': none,
   'probe-again': none,

@@ -5,6 +5,12 @@ export type Outcome =
 
 export type RefusalCode = 'not-found' | 'exists' | 'conflict' | 'unsafe' | 'bad-token' | 'stale';
 
+/** Why a change must not be made now, and what makes it possible. */
+export interface Objection {
+  readonly text: string;
+  readonly hint?: string | undefined;
+}
+
 export const applied: Outcome = { kind: 'applied', changed: true };
 export const unchanged: Outcome = { kind: 'applied', changed: false };
 

@@ -2,7 +2,8 @@ import { sortedTexts } from '../base/order.ts';
 import { beyondLease } from './beyond-lease.ts';
 import type { ClusterConfig, PrimitiveConfig } from './config.ts';
 import type { ResourceId } from './ids.ts';
-import { chainTo } from './resource-settings.ts';
+import { chainTo, settingsOf } from './resource-settings.ts';
+import { mayOverlap } from './takeover-needs.ts';
 import { warmGroupOf } from './warm-standby.ts';
 
 type Resources = Pick<ClusterConfig, 'resources'>;
@@ -28,4 +29,14 @@ export function mustRunOnce({ resources }: Resources, id: ResourceId): boolean {
   return chainTo(resources, id).every(
     (part) => part.kind !== 'clone' || part.unique === true || part.promotable !== undefined,
   );
+}
+
+/** Whether a second owner does no harm, or its settings accept one. */
+export function mayRunTwice(
+  config: Pick<ClusterConfig, 'resources' | 'defaults'>,
+  id: ResourceId,
+  level: number | undefined,
+): boolean {
+  const settings = settingsOf(config, id);
+  return !mustRunOnce(config, id) || mayOverlap(settings, level) || !!settings.acceptSplitBrain;
 }

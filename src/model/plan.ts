@@ -28,10 +28,12 @@ export interface Snapshot {
    */
   readonly unconfirmed?: readonly { readonly instance: InstanceId; readonly node: NodeId }[];
   /**
-   * Copies without a status that may be running, for example since before the last join of their node. Each is probed under
+   * Instances without a status that may be running, for example since before the last join of their node. Each is probed under
    * its name, also if the node would now get another one, or none.
    */
   readonly unprobed?: readonly { readonly instance: InstanceId; readonly node: NodeId }[];
+  /** Added primitives that have had no run yet. Only probes can show whether something else has started them. */
+  readonly newcomers?: readonly ResourceId[] | undefined;
 }
 
 /** Gone as soon as it is fulfilled or cannot be. */

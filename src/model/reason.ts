@@ -167,6 +167,20 @@ export type Reason =
       /** Time alone is not enough: it has to be proven off. */
       readonly needsProof?: true;
     }
+  /** The resource may run on a node that cannot probe it now. */
+  | {
+      readonly rule: 'waits-for-behind-node';
+      readonly resource: ResourceId;
+      readonly node: NodeId;
+      readonly cause: BehindCause;
+    }
+  /** The same service may run as that instance of an earlier configuration, which the cluster does not stop now. */
+  | {
+      readonly rule: 'waits-for-former-name';
+      readonly resource: ResourceId;
+      readonly instance: InstanceId;
+      readonly node: NodeId;
+    }
   /** The resource has not been probed there yet. */
   | { readonly rule: 'not-probed'; readonly resource: ResourceId; readonly node: NodeId }
   /** A failure for which a retry on the same node does not help: agent missing, bad arguments, no permission. */

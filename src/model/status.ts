@@ -8,6 +8,7 @@ import type { DataAnswer, DataStatus } from './local-data/data-status.ts';
 import type { AgentAction } from './operation.ts';
 import type { Outside } from './outside.ts';
 import type { Reason } from './reason.ts';
+import type { RunRecord } from './runs/run-record.ts';
 import type { LastReset } from './self-reset.ts';
 import type { UpdateStatus } from './updates/update-status.ts';
 
@@ -17,6 +18,8 @@ export interface ClusterStatus {
   readonly index: number;
   readonly members: readonly MemberStatus[];
   readonly instances: readonly InstanceStatus[];
+  /** Where each instance may run, whatever has become of its status. Since feature level 17. */
+  readonly runs?: readonly RunRecord[] | undefined;
   /** Orders that are not yet answered, oldest first. */
   readonly orders: readonly Order[];
   readonly failures: readonly Failure[];
@@ -153,7 +156,7 @@ export interface MemberAddress {
 /** What an instance is on a node; a started copy of a promotable clone is an unpromoted one. */
 export type InstanceRole = 'stopped' | 'started' | 'promoted';
 
-/** One instance on one node. Nodes on which nothing is known of it are not listed. */
+/** One instance in the present or last membership of one node. Without a status it may still run there: see `RunRecord`. */
 export interface InstanceStatus {
   readonly instance: InstanceId;
   readonly node: NodeId;

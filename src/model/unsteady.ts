@@ -1,5 +1,6 @@
 import { type ClusterConfig, defaultNode, defaultOptions } from './config.ts';
 import type { NodeId } from './ids.ts';
+import { isOutside } from './runs/run-record.ts';
 import { clusterSettings } from './settings/cluster.ts';
 import type { ClusterStatus, MemberStatus } from './status.ts';
 
@@ -21,21 +22,22 @@ export interface Unsteady {
  */
 export function unsteadyNodes(
   { options, nodes }: Pick<ClusterConfig, 'options' | 'nodes'>,
-  { members, instances }: Pick<ClusterStatus, 'members' | 'instances'>,
+  facts: Pick<ClusterStatus, 'members' | 'instances' | 'runs'>,
   wallMs: number,
 ): ReadonlyMap<NodeId, Unsteady> {
   const { lossLimit = defaultOptions.lossLimit } = options;
-  const workers = members.filter(({ node, presence, behind }) => {
+  const workers = facts.members.filter(({ node, presence, behind }) => {
     const { role, standby, maintenance } = nodes[node] ?? defaultNode;
     const isWorking = presence === 'joined' && behind === undefined;
     return isWorking && role !== 'witness' && !standby && !maintenance;
   });
   const found = workers.flatMap((member) => unsteady(member, lossLimit, wallMs) ?? []);
   if (found.length === workers.length) return new Map();
-  const busy = new Set(
-    instances.filter((item) => item.assignment !== undefined).map((item) => item.node),
-  );
-  return new Map(found.filter(({ node }) => !busy.has(node)).map((item) => [item.node, item]));
+  const running = facts.instances.filter((it) => (it.assignment ?? it.outside) !== undefined);
+  const released = facts.runs?.filter(isOutside) ?? [];
+  const busy = new Set([...running, ...released].map(({ node }) => node));
+  const idle = found.filter(({ node }) => !busy.has(node));
+  return new Map(idle.map((item) => [item.node, item]));
 }
 
 function unsteady(

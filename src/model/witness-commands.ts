@@ -51,6 +51,7 @@ const shapes = new Map<unknown, Check>([
   commandOf('join', {
     previous: isNumber,
     putDown: optional(isNumber),
+    isAfterBoot: optional(isFlag),
     addresses: listOf(isAddress),
     selfStopMs: isNumber,
     watchdogMs: optional(isNumber),

@@ -173,9 +173,7 @@ function recovered(
     if (state.member(node)?.presence === 'joined') {
       apply({ kind: 'lost', node, incarnation, atMs, ...silence });
     }
-    if (state.member(node)?.presence === 'lost') {
-      apply({ kind: 'down', node, incarnation, proof: 'confirmed', by, atMs });
-    }
+    apply({ kind: 'down', node, incarnation, proof: 'confirmed', by, atMs });
     const newDatagramSecret = randomBytes(32).toString('base64');
     apply({ kind: 'remove-node', node, newDatagramSecret, by, atMs });
   }

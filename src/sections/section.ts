@@ -4,9 +4,10 @@ import type { SectionKind } from '../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig, Rule } from '../model/config.ts';
 import type { ClusterEvent, Happening } from '../model/event.ts';
 import type { InstanceId, NodeId, ResourceId } from '../model/ids.ts';
-import type { Outcome } from '../model/outcome.ts';
+import type { Objection, Outcome } from '../model/outcome.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { PortAnswer, PortCall } from '../model/port-protocol.ts';
+import type { RunRecord } from '../model/runs/run-record.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
 import type { MemberStatus } from '../model/status.ts';
 import type { SectionCommandLine } from './section-command-line.ts';
@@ -59,6 +60,8 @@ export interface Section<
     node: NodeId,
     entry: SectionEntry,
   ): string | undefined;
+  /** Why the cluster must not be disarmed with this configuration. */
+  needsLease?(state: State, config: ClusterConfig): Objection | undefined;
   /** A node is no member any more. */
   removed?(state: State, node: NodeId): void;
   /** Memory and deadlines of the leader: made when a node begins to lead, dropped when it stops leading. */
@@ -92,6 +95,8 @@ export interface SectionEntry {
   members(): readonly MemberStatus[];
   /** The nodes that own an instance or are starting it, each with the order that gave it to them. */
   ownersOf(instance: InstanceId): readonly { readonly node: NodeId; readonly order: number }[];
+  /** Where each instance may run. Below feature level 17 there are no records. */
+  runs?(): readonly RunRecord[];
   /** The state of another section, to be read only. */
   stateOf<State>(section: Pick<Section<State>, 'name' | 'empty'>): State;
   /** Adds a line to the history of the cluster. */

@@ -3,6 +3,7 @@ import { string as text } from '@oclif/core/flags';
 import { presentChecks } from '../../api/fencing-problems.ts';
 import type { FencingReport } from '../../api/fencing-report.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { isDoubted } from '../../model/awaiting-proof.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { DISK_AGENT } from '../../model/fence-disk.ts';
 import type { FenceRequest } from '../../model/fencing.ts';
@@ -303,13 +304,12 @@ class FenceConfirm extends ChangeCommand {
     checkKnown('node', node, nodeNames(status));
     const member = status.facts.members.find((item) => item.node === node);
     // A node that is down by time alone is not proven off: resources that need the proof start by this command, too.
-    const isDoubted =
-      member?.presence === 'lost' || (member?.presence === 'down' && member.proof === 'lease');
+    const isNews = member !== undefined && isDoubted(member, status.facts);
     const question = `confirm that ${node} is powered off; if it is still running, its resources run twice (split brain)`;
-    await confirmOff(node, flags.typed, isDoubted && !options.dryRun ? question : undefined);
+    await confirmOff(node, flags.typed, isNews && !options.dryRun ? question : undefined);
     const write = async (): Promise<Done> => {
       if (!options.dryRun) return this.client.ask('fence-confirm', { node });
-      if (!isDoubted) return { changed: false };
+      if (!isNews) return { changed: false };
       const { node: id, incarnation } = member;
       return previewCommand(this.client, {
         kind: 'down',

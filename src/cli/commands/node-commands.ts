@@ -6,6 +6,7 @@ import { type NodeId, nodeId } from '../../model/ids.ts';
 import { whyNotRemoved } from '../../model/local-data/data-refusals.ts';
 import { isVoteNeeded } from '../../model/needed-vote.ts';
 import { listText } from '../../model/reason-text.ts';
+import { instancesAt } from '../../model/runs/run-record.ts';
 import { type NodeView, nodeViews } from '../../screen/node-view.ts';
 import { nodeLines } from '../../screen/status-screen.ts';
 import { type ChangeOptions, changeConfig, type Done, finish, makeChange } from '../change.ts';
@@ -104,9 +105,7 @@ async function waitUntilEmpty(
 ): Promise<void> {
   let left: readonly string[] = [];
   const isEmpty = (status: StatusReport): boolean => {
-    left = status.facts.instances
-      .filter((item) => item.node === node && item.assignment !== undefined)
-      .map(({ instance }) => instance);
+    left = instancesAt(status.facts, node);
     return status.raft.appliedIndex >= index && left.length === 0;
   };
   await waitUntil(client, withinMs, isEmpty).catch((error: unknown) => {

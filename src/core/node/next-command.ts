@@ -1,5 +1,6 @@
 import type { ApiResponse, ErrorCode } from '../../api/requests.ts';
 import type { Command } from '../../model/command.ts';
+import { objectionTo } from '../store/objections.ts';
 import type { Unstamped } from './context.ts';
 
 /** What the leader does about a request: it appends a command to the log, or answers immediately. */
@@ -13,6 +14,12 @@ export function append(command: Unstamped<Command>): Next {
 
 export function refuse(code: ErrorCode, message: string, hint?: string): Next {
   return { kind: 'answer', response: errorResponse(code, message, hint) };
+}
+
+/** The refusal of a command that the store would object to. */
+export function objected(...asked: Parameters<typeof objectionTo>): Next | undefined {
+  const objection = objectionTo(...asked);
+  return objection && refuse('unsafe', objection.text, objection.hint);
 }
 
 export function unchanged(index: number): Next {

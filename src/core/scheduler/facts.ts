@@ -91,7 +91,7 @@ export function isActive(local: Local): boolean {
   return local.state === 'started' || local.state === 'failed';
 }
 
-/** A copy that may have continued since before the last join of its node. */
+/** An instance that may have continued since before the last join of its node. */
 export function isUnprobed({ state, lookAgain }: Local): boolean {
   return state === 'unknown' && lookAgain;
 }

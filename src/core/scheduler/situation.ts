@@ -47,7 +47,7 @@ export interface Situation extends Units {
   readonly locks: readonly ShutdownLock[];
   readonly interrupted: readonly Interrupted[];
   readonly facts: FailureFacts &
-    Pick<ClusterStatus, 'members' | 'level' | 'health' | 'data' | 'updates' | 'halt'>;
+    Pick<ClusterStatus, 'members' | 'runs' | 'level' | 'health' | 'data' | 'updates' | 'halt'>;
   readonly lasting: LastingFailures;
   /** Bans and pauses that follow from failures at present. */
   readonly limits: readonly FailureLimit[];
@@ -55,6 +55,8 @@ export interface Situation extends Units {
   readonly changed: ReadonlySet<InstanceId>;
   readonly reloads: ReadonlySet<InstanceId>;
   readonly revisions: readonly InstanceRevision[];
+  /** Added primitives that have had no run yet. */
+  readonly newcomers: ReadonlySet<ResourceId>;
   /** Instances on nodes where the configuration has no place for them. */
   readonly orphans: readonly Orphan[];
 }
@@ -94,6 +96,7 @@ export function readSituation(snapshot: Snapshot): Situation {
     changed: new Set(snapshot.changed ?? []),
     reloads: new Set(snapshot.reloads ?? []),
     revisions: snapshot.revisions ?? [],
+    newcomers: new Set(snapshot.newcomers),
     orphans: findOrphans(units, nodes, facts),
   };
   return { ...situation, limits: limitsOf(situation) };
@@ -131,7 +134,7 @@ function findOrphans(units: Units, nodes: readonly NodeView[], facts: Facts): re
       const local = locals[node.index];
       if (local === undefined || known?.home === node.index) continue;
       const mayRunHere = isActive(local) || local.arrivingFrom !== undefined;
-      const isSought = isUnprobed(local) && units.spans.has(primitive);
+      const isSought = isUnprobed(local) && (units.spans.has(primitive) || !node.behind);
       const matters =
         mayRunHere || isSought || local.state === 'blocked' || local.order !== undefined;
       if (!matters || node.presence === 'left' || node.presence === 'absent') continue;

@@ -11,9 +11,10 @@ import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import { actingConfig, type Disarmed } from '../../model/disarmed.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import type { FencingStatus } from '../../model/fencing.ts';
-import type { InstanceId, NodeId } from '../../model/ids.ts';
-import { applied, type Outcome } from '../../model/outcome.ts';
+import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
+import { applied, type Outcome, refused } from '../../model/outcome.ts';
 import type { Snapshot, Wish } from '../../model/plan.ts';
+import type { RunRecord } from '../../model/runs/run-record.ts';
 import type { StateImage } from '../../model/saved-state.ts';
 import type {
   ClusterStatus,
@@ -40,6 +41,7 @@ import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } fr
 import { fitness } from './fitness.ts';
 import { halt } from './halt.ts';
 import { health } from './health.ts';
+import { instanceKey } from './instance-key.ts';
 import {
   degraded,
   failure,
@@ -66,14 +68,16 @@ import {
   shortenSelfStop,
 } from './members.ts';
 import { notified } from './notified.ts';
-import { adopted, isAdopting, seen } from './outside.ts';
+import { objectionAtEntry } from './objections.ts';
+import { adopted, awaitingAdoption, seen } from './outside.ts';
 import { program, raiseLevel } from './program.ts';
 import type { KeptRevision } from './revisions.ts';
+import { keepsRuns, runsOf } from './runs/run-notes.ts';
 import { entryOf } from './section-entry.ts';
 import type { SectionStates } from './section-states.ts';
 import { sharedWitness } from './shared-witness.ts';
 import { SnapshotText } from './snapshot-text.ts';
-import { emptyState, instanceKey, type State } from './state.ts';
+import { emptyState, type State } from './state.ts';
 import { dataOf, fromImage, fromSnapshot, stateOf, toImage, toSnapshot } from './state-data.ts';
 import { hasUnprobed, lacksProbes, unconfirmedOf } from './unconfirmed.ts';
 import { instanceRevisions, isChangedNow } from './updates/instance-revisions.ts';
@@ -98,6 +102,7 @@ const TIMED_VOTERS_LEVEL = 11;
  * - Every entry is applied once, without a gap (`AppliedLog`). This is asserted in production, because only this node
  *   can have lost or repeated an entry: its agent ends, and reads the state again from the disk.
  * - Among members and lost nodes, an exclusive instance has one owner (P1).
+ * - All that a member runs, starts or promotes has a record in `runs`, with its definition.
  * - An order is for the present incarnation of a member, and for each instance there is at most one on each node.
  *   Orders are sorted by their ids, and follow only earlier ones.
  * - Only a member leaves, and a node has at most one open request to fence it.
@@ -111,6 +116,7 @@ const TIMED_VOTERS_LEVEL = 11;
 export class ClusterState {
   #state: State;
   #facts: ClusterStatus | undefined;
+  #runs: readonly RunRecord[] | undefined;
   #changed = 0;
 
   constructor() {
@@ -158,9 +164,25 @@ export class ClusterState {
     return this.#state.outside !== undefined;
   }
 
-  /** Whether something that was found running is about to be taken over. */
-  get isAdopting(): boolean {
-    return isAdopting(this.#state);
+  /** The primitives that get no orders except probes, because they wait for a take-over. */
+  get awaitingAdoption(): ReadonlySet<ResourceId> {
+    return awaitingAdoption(this.#state);
+  }
+
+  /** Where each instance may run, at any feature level. */
+  get runs(): readonly RunRecord[] {
+    this.#runs ??= runsOf(this.#state).list;
+    return this.#runs;
+  }
+
+  /** The record of the run that an operation would meet, also if a proof has ended it. There is none below `RUNS_LEVEL`. */
+  lastRun(instance: InstanceId, node: NodeId): RunRecord | undefined {
+    return this.#state.runs.last(instanceKey(instance, node));
+  }
+
+  /** Added primitives that have had no run yet. */
+  get newcomers(): ReadonlySet<ResourceId> {
+    return this.#state.runs.newcomers;
   }
 
   get configVersion(): number {
@@ -260,7 +282,7 @@ export class ClusterState {
 
   /** The definition of the resource when the start of this instance on this node was ordered. */
   definition(instance: InstanceId, node: NodeId): PrimitiveConfig | undefined {
-    return this.#state.definitions.get(instanceKey(instance, node));
+    return this.#state.runs.definitions.get(instanceKey(instance, node));
   }
 
   /** Copies of clones that ran on a node before it joined again, and have not been probed since. */
@@ -325,6 +347,7 @@ export class ClusterState {
       index: state.index,
       members: state.members.list,
       instances: sortedEntries(state.instances).map(([, status]) => status),
+      ...(keepsRuns(state) && { runs: state.runs.list }),
       orders: [...state.orders.values()],
       failures: state.failures,
       locks: state.locks,
@@ -348,7 +371,8 @@ export class ClusterState {
     // The resources of an unarmed node stay when it leaves.
     const leaving = this.leaving.filter((node) => !isUnarmed(this.#state, node));
     const instances = { ...this.changes(), ...unconfirmedOf(this.#state) };
-    return { config, status: this.facts(), wallMs, wishes, leaving, ...instances };
+    const added = this.newcomers.size > 0 && { newcomers: sortedTexts(this.newcomers) };
+    return { config, status: this.facts(), wallMs, wishes, leaving, ...instances, ...added };
   }
 
   /** Plain data from which `fromImage` restores this state for the scheduler, without secrets and history. */
@@ -378,6 +402,7 @@ export class ClusterState {
     this.#moveTo(index);
     this.#changed = index;
     this.#facts = undefined;
+    this.#runs = undefined;
   }
 
   #moveTo(index: number): void {
@@ -406,7 +431,9 @@ export class ClusterState {
       if (state.updates !== updates) [this.#changed, this.#facts] = [index, undefined];
       return outcome;
     }
+    const objection = objectionAtEntry(this, command);
     this.skip(index);
+    if (objection !== undefined) return refused('unsafe', objection.text);
     const outcome = this.#applyCore(command);
     if (state.disarmed !== undefined || state.outside !== undefined) followDisarmed(state);
     return outcome;

@@ -18,6 +18,8 @@ import { pruneData } from './local-data.ts';
 import { noteKeepers } from './members.ts';
 import { forgetOutdatedFailures } from './outdated-failures.ts';
 import { keepRevision, noteKept } from './revisions.ts';
+import { followChange } from './runs/former-runs.ts';
+import { keepsRuns } from './runs/run-notes.ts';
 import { entryOf } from './section-entry.ts';
 import type { State } from './state.ts';
 import { noteTimedEnds } from './timed-ends.ts';
@@ -71,6 +73,7 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
   recallCopies(state, command.atMs);
   forgetLeftovers(state);
   followConfiguration(state, former);
+  if (before !== undefined && keepsRuns(state)) followChange(state, before, config);
   forgetOutdatedFailures(state, former);
   forgetChangedChecks(state, before);
   pruneInterrupted(state);

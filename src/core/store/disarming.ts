@@ -12,6 +12,7 @@ import { applied, type Outcome, refused, unchanged } from '../../model/outcome.t
 import { record } from './event-log.ts';
 import { endFencing, fenceLost } from './fencing.ts';
 import { disownAll, followOutside, noteArmed, noteSighting, runsOutside } from './outside.ts';
+import { keepsRuns } from './runs/run-notes.ts';
 import type { State } from './state.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
@@ -100,9 +101,9 @@ function reportedIn(
   return isMember && disarmed?.phase === phase && disarmed.index === index ? disarmed : undefined;
 }
 
-/** A5: called before the log forgets what a member runs, or stops hearing from it. */
+/** A5 below `RUNS_LEVEL`, where a join forgets what a member runs: the whole cluster waits for it. */
 export function noteMemberEnds(state: State, node: NodeId, atMs: number): void {
-  if (!runsOutside(state, node)) return;
+  if (keepsRuns(state) || !runsOutside(state, node)) return;
   const since = { index: state.index, by: 'the cluster', sinceMs: atMs };
   state.disarmed ??= { phase: 'ending', ...since, holding: [], unarmed: [] };
   state.disarmed = { ...state.disarmed, unarmed: union(state.disarmed.unarmed, [node]) };
@@ -122,12 +123,10 @@ export function isUnarmed({ disarmed }: Pick<State, 'disarmed'>, node: NodeId): 
   return disarmed?.unarmed.includes(node) === true;
 }
 
-/** An operator confirms that a node which has left, or has never joined, runs nothing. Returns whether that is news. */
+/** Removes the mark of a node that is confirmed to be off. Returns whether it had one. */
 export function confirmUnarmed(state: State, node: NodeId): boolean {
   const { disarmed } = state;
-  const presence = state.members.get(node)?.presence;
-  const isGone = presence === 'left' || presence === 'absent';
-  if (disarmed === undefined || !isGone || !isUnarmed(state, node)) return false;
+  if (disarmed === undefined || !isUnarmed(state, node)) return false;
   state.disarmed = { ...disarmed, unarmed: without(disarmed.unarmed, node) };
   return true;
 }

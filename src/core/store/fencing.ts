@@ -21,6 +21,7 @@ import type { NodeId } from '../../model/ids.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { storedTexts } from '../../model/stored-texts.ts';
 import { record } from './event-log.ts';
+import { noteOff } from './runs/run-proofs.ts';
 import type { State } from './state.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
@@ -173,6 +174,8 @@ export function fencePhase(state: State, command: Of<'fence-phase'>): Outcome {
   if (request?.phase !== phasesBefore[phase]) return unchanged;
   const start = phase === 'open' ? fromStart : {};
   replace(state, { ...request, ...start, phase, sinceMs: atMs });
+  // A node that was no member at the request gets no entry `down`.
+  if (phase === 'proven' && request.incarnation === 0) noteOff(state, request.node);
   if (phase === 'failed') {
     record(state, atMs, { kind: 'fence-failed', node: request.node, text: reason });
   }

@@ -4,7 +4,8 @@ import { primitiveOf } from '../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { record } from './event-log.ts';
-import { instanceKey, type State } from './state.ts';
+import { instanceKey } from './instance-key.ts';
+import type { State } from './state.ts';
 
 /** From this feature level on, nodes report copies that are not fit. */
 export const FITNESS_LEVEL = 8;

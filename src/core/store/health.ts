@@ -16,7 +16,8 @@ import { settingsOf } from '../../model/resource-settings.ts';
 import { resourceContains } from '../../model/resources.ts';
 import { type Failure, works } from '../../model/status.ts';
 import { record } from './event-log.ts';
-import { instanceKey, type State } from './state.ts';
+import { instanceKey } from './instance-key.ts';
+import type { State } from './state.ts';
 import { noteUpdateCheck } from './updates/update-turns.ts';
 
 type Report<News = HealthNews> = HealthCommand & { readonly news: News; readonly atMs: number };

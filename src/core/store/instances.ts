@@ -8,10 +8,13 @@ import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { sightingOf } from '../../model/outside.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { primitiveById } from '../../model/resources.ts';
+import { isConfigured } from '../../model/runs/configured-instance.ts';
+import { mayRunOnce } from '../../model/runs/rivals.ts';
 import type { Failure, InstanceStatus, Order, OrderAction } from '../../model/status.ts';
 import { definitionOn } from './definition-on.ts';
 import { record, recordEarlier } from './event-log.ts';
 import { uncheckedCopy } from './fitness.ts';
+import { fromInstanceKey, instanceKey, keyOf } from './instance-key.ts';
 import { noteInterrupted, noteRestored } from './interrupted.ts';
 import { noteDataAnswer, noteStart } from './local-data.ts';
 import { noteArrival, noteUnfinished } from './migrations.ts';
@@ -28,9 +31,17 @@ import {
 } from './order-result.ts';
 import { isOutdated } from './outdated-failures.ts';
 import { setSighting } from './outside.ts';
+import {
+  hasFormerDefinition,
+  keepsRuns,
+  noteOrder,
+  noteReloaded,
+  noteStatus,
+  noteUnprobed,
+} from './runs/run-notes.ts';
+import { followPresence } from './runs/run-proofs.ts';
 import { endLocks } from './shutdown-locks.ts';
-import { mayRunOnce } from './single-owner.ts';
-import { fromInstanceKey, instanceKey, type State } from './state.ts';
+import type { State } from './state.ts';
 import { keepUnconfirmed, skipsProbes } from './unconfirmed.ts';
 import { noteUpdateFailure } from './updates/update-turns.ts';
 
@@ -69,6 +80,7 @@ export function order(state: State, command: Of<'order'>): Outcome {
     state.orders.set(id, given);
     pending.add(given);
     if (bringsDefinition(state, wanted)) keepDefinition(state, wanted);
+    noteOrder(state, given);
     record(state, command.atMs, {
       kind: 'ordered',
       decision: command.decision,
@@ -104,7 +116,8 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
   state.orders.delete(answered.id);
   noteDataAnswer(state, answered, command);
   const before = state.instances.get(instanceKey(answered.instance, answered.node));
-  const definition = state.definitions.get(instanceKey(answered.instance, answered.node));
+  const definition = state.runs.definitions.get(instanceKey(answered.instance, answered.node));
+  if (isOutdatedProbe(state, answered, command)) return forgetFormer(state, answered, command);
   if (isFoundOutside(state, answered, before, command)) {
     const sighting = sightingOf(answered.instance, command);
     setSighting(state, answered.node, sighting, { order: answered.id, atMs: command.atMs });
@@ -118,7 +131,8 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
     return applied;
   }
   if (next === undefined) {
-    state.instances.delete(instanceKey(answered.instance, answered.node));
+    state.instances.delete(keyOf(answered));
+    noteUnprobed(state, answered);
     return applied;
   }
   const checked = answered.action === 'start' ? uncheckedCopy(state, next) : next;
@@ -127,7 +141,8 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
   const after = isNew
     ? { ...checked, failed: marked(state, { ...checked.failed, ...probe }, command) }
     : checked;
-  setInstance(state, after);
+  setInstance(state, after, answered.id);
+  if (answered.action === 'reload' && succeeded(command)) noteReloaded(state, answered);
   if (answered.action === 'migrate-to') noteTarget(state, answered, command, after);
   const hasFailed = after.failed !== undefined || after.blocked !== undefined;
   noteRestored(state, answered, hasFailed || command.status === 'not-installed');
@@ -162,6 +177,32 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
       durationMs: command.durationMs,
     });
   }
+  return applied;
+}
+
+/**
+ * Whether a probe with a former definition has found nothing that the cluster must stop. Only a run on record counts as running
+ * after an error.
+ */
+function isOutdatedProbe(state: State, order: Order, answer: StampedAnswer): boolean {
+  if (order.action !== 'probe' || answer.status === 'cancelled' || !keepsRuns(state)) return false;
+  if (!hasFormerDefinition(state, order)) return false;
+  const { role, failedWith } = sightingOf(order.instance, answer);
+  if (role === 'stopped') return true;
+  if (state.runs.get(keyOf(order)) !== undefined) return false;
+  return (
+    failedWith !== undefined || (answer.outside !== undefined && !state.runs.last(keyOf(order)))
+  );
+}
+
+/** The former definition does not run. The instance loses its status, so that it is probed with the present one. */
+function forgetFormer(state: State, order: Order, answer: StampedAnswer): Outcome {
+  const { id, action, instance, node } = order;
+  state.runs.delete(keyOf(order));
+  state.probedOnly.delete(keyOf(order));
+  state.instances.delete(keyOf(order));
+  const probe = { order: id, action, instance, node, durationMs: answer.durationMs };
+  recordEarlier(state, answer, { kind: 'done', ...probe, outcome: 'stopped' });
   return applied;
 }
 
@@ -209,10 +250,10 @@ export function failure(state: State, command: Of<'failure'>): Outcome {
   const what = { instance, node, action, exitCode, reason, atMs, ...(check && { check }) };
   const found = marked(state, what, command);
   if (command.byLease === true) noteInterrupted(state, status);
-  setInstance(state, { ...status, failed: found });
+  amend(state, { ...status, failed: found });
   recordFailure(state, found, command);
   if (command.byLease !== true) noteUpdateFailure(state, found, status.assignment);
-  addFailure(state, found, state.definitions.get(instanceKey(instance, node)));
+  addFailure(state, found, state.runs.definitions.get(instanceKey(instance, node)));
   return applied;
 }
 
@@ -245,7 +286,7 @@ export function degraded(state: State, command: Of<'degraded'>): Outcome {
   if ((status.degraded === undefined) === (reason === undefined)) return unchanged;
   const { degraded: _, ...whole } = status;
   const complaint = reason === undefined ? {} : { degraded: { reason, sinceMs: atMs } };
-  setInstance(state, { ...whole, ...complaint });
+  amend(state, { ...whole, ...complaint });
   record(state, atMs, { kind: 'degraded', instance, node, text: reason });
   return applied;
 }
@@ -258,7 +299,7 @@ export function finished(state: State, command: Of<'finished'>): Outcome {
   if (!isMember || status?.assignment !== assignment || status.finishedMs !== undefined) {
     return unchanged;
   }
-  setInstance(state, { ...status, finishedMs: atMs });
+  amend(state, { ...status, finishedMs: atMs });
   return applied;
 }
 
@@ -302,7 +343,7 @@ function bringsDefinition(
   state: State,
   { action, instance, node }: Pick<Order, 'action' | 'instance' | 'node'>,
 ): boolean {
-  if (action === 'probe') return !state.definitions.has(instanceKey(instance, node));
+  if (action === 'probe') return !state.runs.definitions.has(instanceKey(instance, node));
   return isBeginning(action) || action === 'reload';
 }
 
@@ -317,40 +358,46 @@ function keepDefinition(
   const primitive = definitionOn(state, instance, node);
   if (primitive === undefined) return;
   const key = instanceKey(instance, node);
-  state.definitions.set(key, primitive);
+  state.runs.define(key, primitive);
   if (action === 'probe') state.probedOnly.add(key);
   else state.probedOnly.delete(key);
 }
 
-function setInstance(state: State, status: InstanceStatus): void {
+/** A report about a run does not begin or end it: the report may be older than the proof that its node is down. */
+function amend({ instances }: State, status: InstanceStatus): void {
+  instances.set(keyOf(status), status);
+}
+
+function setInstance(state: State, status: InstanceStatus, order?: number): void {
   const key = instanceKey(status.instance, status.node);
   state.instances.set(key, status);
   state.probedOnly.delete(key);
-  if (status.role === 'stopped') state.definitions.delete(key);
+  noteStatus(state, status, order);
   if (isLeftover(state, status)) state.instances.delete(key);
 }
 
 /**
  * Copies outlive the membership of their node. A copy that was not probed since its node joined again, and is removed
- * from the configuration now, would run forever: it counts as running until it is stopped.
+ * from the configuration now, would run forever. Without a record it counts as running until it is stopped.
  */
 export function recallCopies(state: State, atMs: number): void {
   const asked = new Set(
     [...state.orders.values()].map((order) => instanceKey(order.instance, order.node)),
   );
-  for (const [key, { id }] of state.definitions) {
-    const isKnown = state.instances.has(key) || asked.has(key);
+  for (const [key, { id }] of state.runs.definitions) {
+    const isKnown = state.instances.has(key) || asked.has(key) || state.runs.last(key);
     if (isKnown) continue;
     const { instance, node } = fromInstanceKey(key);
     if (isExclusive(instance)) {
-      if (primitiveById(state.config, id) === undefined) state.definitions.delete(key);
+      if (primitiveById(state.config, id) === undefined) state.runs.dropUnused(key);
       continue;
     }
     if (isCopyConfigured(state, instance)) continue;
     const reason = 'may have gone on while its node was away';
     const failed: Failure = { instance, node, action: 'monitor', exitCode: 1, reason, atMs };
     const owned = { role: 'started', assignment: undefined, blocked: undefined } as const;
-    state.instances.set(key, { instance, node, ...owned, failed, sinceMs: atMs });
+    setInstance(state, { instance, node, ...owned, failed, sinceMs: atMs });
+    followPresence(state, node);
   }
 }
 
@@ -365,7 +412,7 @@ export function isCopyConfigured({ config, level }: State, instance: InstanceId)
 }
 
 export function unprobedCopies(state: State): readonly Pick<Order, 'instance' | 'node'>[] {
-  const unknown = [...state.definitions.keys()].filter((key) => !state.instances.has(key));
+  const unknown = [...state.runs.definitions.keys()].filter((key) => !state.instances.has(key));
   if (unknown.length === 0) return [];
   const starts = [...state.orders.values()].filter(({ action }) => action !== 'probe');
   const starting = new Set(starts.map((order) => instanceKey(order.instance, order.node)));
@@ -384,19 +431,20 @@ export function forgetLeftovers(state: State): void {
 
 function isLeftover(state: State, status: InstanceStatus): boolean {
   const isDown = status.role === 'stopped' && status.assignment === undefined;
+  if (keepsRuns(state)) return isDown && !isConfigured(state.config, status.instance);
   return isDown && primitiveById(state.config, primitiveOf(status.instance)) === undefined;
 }
 
-/** Once it runs elsewhere, the record of the node that lost it is dropped. */
+/** Once it runs elsewhere, its status on the node that lost it is dropped. */
 function dropFormerOwners(state: State, started: Order): void {
-  if (!mayRunOnce(state, started.instance)) return;
+  if (!mayRunOnce(state.config, started.instance)) return;
   for (const { node, presence } of state.members.values()) {
     if (node === started.node || presence === 'joined' || presence === 'lost') continue;
     const key = instanceKey(started.instance, node);
     const status = state.instances.get(key);
     state.instances.delete(key);
     if (status !== undefined) keepUnconfirmed(state, status);
-    if (!skipsProbes(state)) state.definitions.delete(key);
+    if (!skipsProbes(state)) state.runs.dropUnused(key);
   }
 }
 

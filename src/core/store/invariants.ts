@@ -2,7 +2,9 @@ import { assert } from '../../base/assert.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
-import { instanceKey, type State } from './state.ts';
+import { instanceKey, keyOf } from './instance-key.ts';
+import { keepsRuns } from './runs/run-notes.ts';
+import type { State } from './state.ts';
 
 /**
  * Checks the whole state, for tests and the simulator. Not in production: every node has the same state, so a failed
@@ -12,6 +14,7 @@ export function assertInvariants(state: State): void {
   assertKeys(state);
   assertOrders(state);
   assertSingleOwners(state);
+  if (keepsRuns(state)) assertRuns(state);
   for (const { number } of state.members.values()) {
     assert(number < state.nextNumber, 'store: a number of a node that was not given');
   }
@@ -37,6 +40,30 @@ function assertKeys({ members, instances, orders }: State): void {
     assert(key === instanceKey(instance, node), 'store: an instance under another key');
   }
   for (const [id, order] of orders) assert(id === order.id, 'store: an order under another id');
+}
+
+/** The records cover all that statuses and orders show, and each one on a member is followed by a status, an order or a probe. */
+function assertRuns({ members, instances, orders, runs }: State): void {
+  const ordered = new Set([...orders.values()].map(keyOf));
+  for (const [key, { node, role }] of instances) {
+    const presence = members.get(node)?.presence;
+    if (role === 'stopped' || (presence !== 'joined' && presence !== 'lost')) continue;
+    assert(runs.get(key) !== undefined, `store: ${key} runs without a record`);
+    assert(role !== 'promoted' || !!runs.get(key)?.isPromoted, `store: ${key} lacks its role`);
+  }
+  for (const order of orders.values()) {
+    const isKnown = order.action !== 'start' || runs.get(keyOf(order)) !== undefined;
+    assert(isKnown, 'store: a start without a record');
+  }
+  for (const run of runs.list) {
+    const key = keyOf(run);
+    const { presence, proof = 'lease' } = members.get(run.node) ?? {};
+    assert(proof === 'lease', `store: ${key} has outlived a proof`);
+    assert(presence !== undefined, `store: ${key} is on no node`);
+    const isActive = (instances.get(key)?.role ?? 'stopped') !== 'stopped';
+    const isFollowed = isActive || ordered.has(key) || run.isUnprobed === true;
+    assert(presence !== 'joined' || isFollowed, `store: nothing will end the record of ${key}`);
+  }
 }
 
 /** Each is for a present incarnation, and none for the same instance and node as another one. */

@@ -13,8 +13,9 @@ import { activeNodes, allowsNode, dataTieOf, ownerOf } from '../../model/local-d
 import { type DataUser, dataUsers } from '../../model/local-data/data-users.ts';
 import { tieText } from '../../model/reason-text.ts';
 import type { Order } from '../../model/status.ts';
+import { instanceKey } from './instance-key.ts';
 import { neverBegan, type StampedAnswer } from './order-result.ts';
-import { instanceKey, type State } from './state.ts';
+import type { State } from './state.ts';
 
 /** Number of places of removed resources that are remembered. */
 const ORPHANS_KEPT = 1000;

@@ -9,7 +9,7 @@ import { outlasting } from '../../model/outlasting.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { allPrimitives, primitiveById } from '../../model/resources.ts';
 import { delaysFailbacks } from '../../model/return-after.ts';
-import type { InstanceStatus, MemberStatus } from '../../model/status.ts';
+import type { InstanceStatus, MemberStatus, Order } from '../../model/status.ts';
 import { storedTexts } from '../../model/stored-texts.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
 import { LOSSES_KEPT } from '../../model/unsteady.ts';
@@ -18,15 +18,19 @@ import { confirmUnarmed, isUnarmed, noteArrival, noteMemberEnds } from './disarm
 import { record } from './event-log.ts';
 import { endFencing, fencedAlone, fenceLost } from './fencing.ts';
 import { joinedWhileHalted } from './halt.ts';
+import { instanceKey, keyOf } from './instance-key.ts';
 import { isCopyConfigured } from './instances.ts';
 import { noteAllInterrupted } from './interrupted.ts';
 import { noteNodeRemoved } from './local-data.ts';
 import { noteUnfinished } from './migrations.ts';
 import { dropListener } from './notified.ts';
+import { whyStillPresent } from './objections.ts';
+import { keepsRuns } from './runs/run-notes.ts';
+import { followPresence, forgetRuns, noteJoin, noteOff, outlastingOn } from './runs/run-proofs.ts';
 import { sharedWitness } from './shared-witness.ts';
 import { endLocks, lockWhatRuns } from './shutdown-locks.ts';
-import { fromInstanceKey, instanceKey, type State } from './state.ts';
-import { keepUnconfirmed } from './unconfirmed.ts';
+import type { State } from './state.ts';
+import { keepUnconfirmed, skipsProbes } from './unconfirmed.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
@@ -83,18 +87,10 @@ export function addNode(state: State, command: Of<'add-node'>): Outcome {
 export function removeNode(state: State, command: Of<'remove-node'>): Outcome {
   const member = state.members.get(command.node);
   if (member === undefined) return refused('not-found', `there is no node ${command.node}`);
-  if (member.presence === 'joined' || member.presence === 'lost') {
-    return refused(
-      'unsafe',
-      member.presence === 'joined'
-        ? `node ${command.node} is a working member; run "holdfast leave" on it first`
-        : `node ${command.node} is lost and not yet proven down`,
-    );
-  }
+  const present = whyStillPresent(member);
+  if (present !== undefined) return refused('unsafe', present);
   forgetNode(state, command.node);
-  for (const key of state.definitions.keys()) {
-    if (fromInstanceKey(key).node === command.node) state.definitions.delete(key);
-  }
+  forgetRuns(state, command.node);
   endFencing(state, command.node, 'it was removed from the cluster', command.atMs);
   state.members.delete(command.node);
   noteNodeRemoved(state, command.node);
@@ -110,7 +106,7 @@ export function removeNode(state: State, command: Of<'remove-node'>): Outcome {
   return applied;
 }
 
-/** R12: gives the node its next incarnation, and ends the previous one together with everything that it owned. */
+/** R12: gives the node its next incarnation, and ends the previous one together with its statuses and orders. */
 export function join(state: State, command: Of<'join'>): Outcome {
   const known = state.members.get(command.node);
   if (known === undefined) return refused('not-found', `there is no node ${command.node}`);
@@ -121,6 +117,7 @@ export function join(state: State, command: Of<'join'>): Outcome {
   if (member.presence === 'joined') noteMemberEnds(state, command.node, command.atMs);
   takeStartsForDone(state, command.node);
   if (command.putDown === member.incarnation) noteAllInterrupted(state, command.node);
+  noteJoin(state, known, command.isAfterBoot === true);
   forgetNode(state, command.node, (status) => isUnconfiguredCopy(state, status));
   doubtPeer(state, command.node);
   dropListener(state, command.node, command.atMs);
@@ -252,6 +249,7 @@ export function leave(state: State, command: Of<'leave'>): Outcome {
   forgetNode(state, command.node);
   endFencing(state, command.node, storedTexts.hasLeft, command.atMs);
   setPresence(state, member, 'left', command.atMs);
+  followPresence(state, command.node);
   dropListener(state, command.node, command.atMs);
   record(state, command.atMs, {
     kind: 'node-left',
@@ -320,7 +318,7 @@ export function alone(state: State, command: Of<'alone'>): Outcome {
 
 /** R7, or a confirmed fencing: nothing of the lost incarnation runs any more. */
 export function down(state: State, command: Of<'down'>): Outcome {
-  if (command.proof === 'confirmed' && confirmUnarmed(state, command.node)) return applied;
+  if (command.proof === 'confirmed' && confirmGone(state, command.node)) return applied;
   const member = current(state, command);
   // A node that was down by time alone can be proven off later: then resources that need the proof may start elsewhere.
   const isProvenLater =
@@ -335,6 +333,7 @@ export function down(state: State, command: Of<'down'>): Outcome {
   const after = { ...before, proof: command.proof, ...noteOf(left) };
   if (isProvenLater) state.members.set(member.node, after);
   else setPresence(state, after, 'down', command.atMs);
+  followPresence(state, command.node);
   record(state, command.atMs, {
     kind: 'node-down',
     node: command.node,
@@ -350,20 +349,25 @@ export function down(state: State, command: Of<'down'>): Outcome {
   return applied;
 }
 
-/**
- * Resources that the end of its lease has not stopped on a node. Noted while they are known: the record of an instance is
- * dropped as soon as another node runs it.
- */
-function leftRunning(
-  { config, instances, definitions }: State,
-  { node, keeps }: MemberStatus,
-): readonly ResourceId[] {
+/** An operator confirms that a node which has left, or has never joined, runs nothing. Returns whether that is news. */
+function confirmGone(state: State, node: NodeId): boolean {
+  const presence = state.members.get(node)?.presence;
+  if (presence !== 'left' && presence !== 'absent') return false;
+  const hadRuns = noteOff(state, node);
+  return confirmUnarmed(state, node) || hadRuns;
+}
+
+/** Resources that the end of its lease has not stopped on a node. */
+function leftRunning(state: State, member: MemberStatus): readonly ResourceId[] {
+  if (keepsRuns(state)) return outlastingOn(state, member);
+  const { config, instances, runs } = state;
+  const { node, keeps } = member;
   if (config === undefined) return [];
   const running = [...instances.values()]
     .filter((status) => status.node === node && status.role !== 'stopped')
     .flatMap(({ instance }) => {
       const present = primitiveById(config, primitiveOf(instance));
-      return definitions.get(instanceKey(instance, node)) ?? present ?? [];
+      return runs.definitions.get(instanceKey(instance, node)) ?? present ?? [];
     });
   return outlasting(config, running, keeps);
 }
@@ -394,8 +398,7 @@ function setPresence(
 function takeStartsForDone(state: State, node: NodeId): void {
   for (const order of [...state.orders.values()]) {
     if (order.node !== node) continue;
-    state.orders.delete(order.id);
-    noteUnfinished(state, order, state.lastMs);
+    dropOrder(state, order);
     if (order.action !== 'start' && order.action !== 'migrate-from') continue;
     state.instances.set(instanceKey(order.instance, node), {
       instance: order.instance,
@@ -410,14 +413,15 @@ function takeStartsForDone(state: State, node: NodeId): void {
 }
 
 /**
- * A copy of a clone that was removed from the configuration. Copies outlive the membership of their node, and one
- * that is not configured is not probed: if it were not known to have run, it would run forever.
+ * Below `RUNS_LEVEL`, a copy of a clone that was removed from the configuration keeps its status. Copies outlive the membership
+ * of their node, and nothing else would show that it has run.
  */
 function isUnconfiguredCopy(state: State, { instance, role }: InstanceStatus): boolean {
+  if (keepsRuns(state)) return false;
   return role !== 'stopped' && !isExclusive(instance) && !isCopyConfigured(state, instance);
 }
 
-/** Deletes the instances on a node, except those that it keeps, and all requests to the node. */
+/** Deletes the statuses of a node, except those that it keeps, and all its orders. The records of its runs stay. */
 function forgetNode(
   state: State,
   node: NodeId,
@@ -428,12 +432,15 @@ function forgetNode(
     if (status.node !== node || isKept(status)) continue;
     state.instances.delete(key);
     if (keepUnconfirmed(state, status)) continue;
-    // The definition is the record of a copy that may still run there, until it is probed (`recallCopies`).
-    if (isExclusive(status.instance) || status.role === 'stopped') state.definitions.delete(key);
+    // Below `RUNS_LEVEL`, only its definition shows that a copy may still run there (`recallCopies`).
+    if (isExclusive(status.instance) || status.role === 'stopped') state.runs.dropUnused(key);
   }
-  for (const order of state.orders.values()) {
-    if (order.node !== node) continue;
-    state.orders.delete(order.id);
-    noteUnfinished(state, order, state.lastMs);
-  }
+  for (const order of state.orders.values()) if (order.node === node) dropOrder(state, order);
+}
+
+/** The answer will never come. */
+function dropOrder(state: State, order: Order): void {
+  state.orders.delete(order.id);
+  noteUnfinished(state, order, state.lastMs);
+  if (keepsRuns(state) && !skipsProbes(state)) state.runs.dropUnused(keyOf(order));
 }

@@ -1,5 +1,8 @@
 import type { Failure, InstanceStatus, Order } from '../../model/status.ts';
-import { instanceKey, type State } from './state.ts';
+import { instanceKey, keyOf } from './instance-key.ts';
+import { keepsRuns, noteStatus } from './runs/run-notes.ts';
+import { followPresence } from './runs/run-proofs.ts';
+import type { State } from './state.ts';
 
 /** From this feature level on, the target of a migration that did not finish counts as running the instance (ADR 92). */
 export const UNFINISHED_MIGRATION_LEVEL = 12;
@@ -23,12 +26,18 @@ export function noteUnfinished(state: State, order: Order, atMs: number): void {
 }
 
 function noteTarget(
-  { instances, members, level }: State,
+  state: State,
   { instance, node: arrivingFrom, peer: node }: Order,
   sinceMs: number,
   known: Pick<InstanceStatus, 'assignment' | 'failed'>,
 ): void {
+  const { instances, members, level, runs } = state;
   if (node === undefined || (level >= UNFINISHED_MIGRATION_LEVEL && !members.has(node))) return;
   const status = { instance, node, role: 'started', ...known, arrivingFrom } as const;
-  instances.set(instanceKey(instance, node), { ...status, blocked: undefined, sinceMs });
+  const arrived = { ...status, blocked: undefined, sinceMs };
+  instances.set(keyOf(arrived), arrived);
+  if (!keepsRuns(state)) return;
+  runs.define(keyOf(arrived), runs.definitions.get(instanceKey(instance, arrivingFrom)));
+  noteStatus(state, arrived);
+  followPresence(state, node);
 }

@@ -3,7 +3,8 @@ import type { ClusterConfig } from '../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { primitivesOf } from '../../model/resources.ts';
 import type { NoticeType, Order, OrderAction } from '../../model/status.ts';
-import { instanceKey, type State } from './state.ts';
+import { instanceKey, keyOf } from './instance-key.ts';
+import type { State } from './state.ts';
 
 /** Actions of which the copies of a clone are notified. */
 const notifiedActions: readonly OrderAction[] = ['start', 'stop', 'promote', 'demote'];
@@ -15,8 +16,9 @@ export function listenersTo(
   type: NoticeType,
 ): readonly NodeId[] | undefined {
   const resource = primitiveOf(order.instance);
-  if (!notifiedActions.includes(order.action) || !wantsNotices(state.config, resource))
-    return undefined;
+  const { former } = state.runs.get(keyOf(order)) ?? {};
+  const isWanted = former?.shape?.notify ?? wantsNotices(state.config, resource);
+  if (!notifiedActions.includes(order.action) || !isWanted) return undefined;
   const active = new Map<string, NodeId>();
   for (const [key, { instance, node, role, assignment, blocked }] of state.instances) {
     if (primitiveOf(instance) !== resource || assignment === undefined) continue;

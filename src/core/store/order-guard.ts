@@ -1,13 +1,14 @@
-import { sortedTexts } from '../../base/order.ts';
 import type { NewOrder } from '../../model/command.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { promotedMaxOf } from '../../model/resources.ts';
+import { rivalsOf } from '../../model/runs/rivals.ts';
 import type { InstanceStatus, Order } from '../../model/status.ts';
 import { whyNotWhileDisarmed } from './disarming.ts';
+import { instanceKey, keyOf } from './instance-key.ts';
 import { whyNotWithData } from './local-data.ts';
-import { mayRun } from './may-run.ts';
-import { mayRunOnce } from './single-owner.ts';
-import { instanceKey, type State } from './state.ts';
+import { rivalByStatus } from './runs/rival-by-status.ts';
+import { keepsRuns } from './runs/run-notes.ts';
+import type { State } from './state.ts';
 import { needsProbe } from './unconfirmed.ts';
 
 /** The orders without an answer, by what they are about: a large cluster has thousands of them at its start. */
@@ -71,17 +72,17 @@ function whyNotDone(
     case 'stop':
       return undefined;
     case 'start':
-      return whyNotStarted(guarded, wanted, status, undefined);
+      return whyNotStarted(guarded, wanted, status);
     case 'migrate-from':
       return whyNotTaken(guarded, wanted, status);
     case 'promote':
-      return whyNotUp(status) ?? whyNotPromoted(guarded.state, wanted);
+      return whyNotUp(status) ?? whyNotAlone(guarded, wanted);
     case 'demote':
       return status?.role === 'promoted' ? undefined : 'it is not promoted there';
     case 'reload':
       return whyNotUp(status);
     case 'migrate-to':
-      return whyNotUp(status) ?? whyNotGiven(guarded, wanted);
+      return whyNotUp(status) ?? whyNotGiven(guarded, wanted) ?? whyNotAlone(guarded, wanted);
   }
 }
 
@@ -90,21 +91,17 @@ function whyNotUp(status: InstanceStatus | undefined): string | undefined {
   return status.failed === undefined ? undefined : 'it has failed there';
 }
 
-/** `giver`: the node from which a live migration takes it. */
 function whyNotStarted(
   guarded: Guarded,
-  { instance, node }: NewOrder,
+  wanted: NewOrder,
   status: InstanceStatus | undefined,
-  giver: NodeId | undefined,
 ): string | undefined {
+  const { instance, node } = wanted;
   if (status === undefined && needsProbe(guarded.state, instance, node)) {
     return 'it was not probed there';
   }
   if (status !== undefined && status.role !== 'stopped') return 'it is active there';
-  const lack = whyNotWithData(guarded.state, instance, node);
-  if (lack !== undefined || !mayRunOnce(guarded.state, instance)) return lack;
-  const owner = otherOwner(guarded, instance, node, giver);
-  return owner === undefined ? undefined : `${owner} may still run it`;
+  return whyNotWithData(guarded.state, instance, node) ?? whyNotAlone(guarded, wanted);
 }
 
 function whyNotTaken(
@@ -118,58 +115,33 @@ function whyNotTaken(
   if (status?.arrivingFrom !== peer || status === undefined) {
     return `it does not come from ${peer}`;
   }
-  return whyNotStarted(guarded, wanted, { ...status, role: 'stopped' }, peer);
+  return whyNotStarted(guarded, wanted, { ...status, role: 'stopped' });
 }
 
-function whyNotGiven(guarded: Guarded, { instance, node, peer }: NewOrder): string | undefined {
-  const { state } = guarded;
+function whyNotGiven({ state }: Guarded, { instance, peer }: NewOrder): string | undefined {
   const target = peer && state.instances.get(instanceKey(instance, peer));
   if (peer === undefined || state.members.get(peer)?.presence !== 'joined') {
     return `${peer ?? 'no node'} is no member now`;
   }
   const isStopped =
     target === undefined ? !needsProbe(state, instance, peer) : target.role === 'stopped';
-  if (!isStopped) return `it is not known to be stopped on ${peer}`;
-  const owner = otherOwner(guarded, instance, node, undefined);
-  return owner === undefined ? undefined : `${owner} may still run it`;
+  return isStopped ? undefined : `it is not known to be stopped on ${peer}`;
 }
 
-/** A promoted copy counts like an owner: there are never more than the clone asks for. */
-function whyNotPromoted(state: State, { instance, node }: NewOrder): string | undefined {
-  const primitive = primitiveOf(instance);
-  const holders = new Set<string>();
-  for (const status of state.instances.values()) {
-    if (primitiveOf(status.instance) !== primitive || status.role !== 'promoted') continue;
-    if (mayRun(state, status.node, instance))
-      holders.add(instanceKey(status.instance, status.node));
+function whyNotAlone({ state, pending }: Guarded, wanted: NewOrder): string | undefined {
+  const { config, members, runs } = state;
+  if (config === undefined) return undefined;
+  if (!keepsRuns(state)) return rivalByStatus(state, wanted, pending.of(wanted.instance));
+  const rivals = rivalsOf(wanted, {
+    config,
+    member: (node) => members.get(node),
+    concerning: (resource) => runs.concerning(resource),
+  });
+  const [first] = rivals;
+  if (wanted.action === 'promote' && promotedMaxOf(config, primitiveOf(wanted.instance)) === 0) {
+    return 'it is not promotable';
   }
-  for (const pending of state.orders.values()) {
-    if (primitiveOf(pending.instance) !== primitive || pending.action !== 'promote') continue;
-    if (mayRun(state, pending.node, instance))
-      holders.add(instanceKey(pending.instance, pending.node));
-  }
-  holders.delete(instanceKey(instance, node));
-  if (holders.size < promotedMaxOf(state.config, primitive)) return undefined;
-  return `${sortedTexts(holders).join(', ')} may still be promoted`;
-}
-
-/** Another node on which an exclusive instance may be active. */
-function otherOwner(
-  { state, pending }: Guarded,
-  instance: InstanceId,
-  node: NodeId,
-  giver: NodeId | undefined,
-): NodeId | undefined {
-  const counts = (other: NodeId): boolean =>
-    other !== node && other !== giver && mayRun(state, other, instance);
-  // Sorted, so that every node gives the same reason, also one that was restored from a snapshot.
-  for (const other of sortedTexts(state.members.keys())) {
-    const status = state.instances.get(instanceKey(instance, other));
-    if (status === undefined || !counts(other)) continue;
-    if (status.role !== 'stopped' || status.assignment !== undefined) return other;
-    if (status.blocked !== undefined) return other;
-  }
-  const isBeginning = ({ action }: Order): boolean =>
-    action === 'start' || action === 'migrate-from';
-  return pending.of(instance).find((order) => isBeginning(order) && counts(order.node))?.node;
+  if (first === undefined) return undefined;
+  if (wanted.action === 'promote') return `${rivals.map(keyOf).join(', ')} may still be promoted`;
+  return `${first.node} may still run ${first.instance === wanted.instance ? 'it' : first.instance}`;
 }

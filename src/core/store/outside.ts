@@ -1,17 +1,24 @@
 /*
  * Instances that run outside the lease, and their adoption:
  *
- *   found (no assignment) --all is probed, no maintenance--> assigned --`adopted`--> an ordinary instance
+ *   found (no assignment) --its probes are done, no maintenance--> assigned --`adopted`--> an ordinary instance
  *         \--an obstacle, or it runs on another node too--> failed: it is stopped, and started again
  */
 
 import { sortedTexts } from '../../base/order.ts';
 import type { Command } from '../../model/command.ts';
-import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
+import {
+  type InstanceId,
+  isExclusive,
+  type NodeId,
+  primitiveOf,
+  type ResourceId,
+} from '../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { isNews, type Sighting, staysInGate } from '../../model/outside.ts';
 import { listText } from '../../model/reason-text.ts';
 import { primitiveById, promotedMaxOf } from '../../model/resources.ts';
+import { influencesOf, reachedFrom } from '../../model/runs/neighbours.ts';
 import {
   type Failure,
   type InstanceStatus,
@@ -22,10 +29,13 @@ import { storedTexts } from '../../model/stored-texts.ts';
 import { definitionOn } from './definition-on.ts';
 import { record } from './event-log.ts';
 import { uncheckedCopy } from './fitness.ts';
+import { instanceKey, keyOf } from './instance-key.ts';
 import { isLeftAlone } from './interrupted.ts';
 import { mayRun } from './may-run.ts';
-import { instanceKey, type State } from './state.ts';
-import { lacksProbes } from './unconfirmed.ts';
+import { hasFormerDefinition, keepsRuns, noteAdopted, noteStatus } from './runs/run-notes.ts';
+import { followPresence } from './runs/run-proofs.ts';
+import type { State } from './state.ts';
+import { lackingProbes } from './unconfirmed.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
@@ -34,7 +44,7 @@ function outsideOf({ outside = [], instances }: State): readonly InstanceStatus[
 }
 
 /**
- * A5: whether a node runs something outside the lease that the cluster would start elsewhere after its loss. What a person has
+ * A5 below `RUNS_LEVEL`: whether a node runs something outside the lease that the cluster would start elsewhere after its loss. What a person has
  * started beside an armed cluster, and the cluster does not take over, was never protected.
  */
 export function runsOutside(state: State, node: NodeId): boolean {
@@ -50,19 +60,25 @@ export function runsOutside(state: State, node: NodeId): boolean {
 /** The cluster is armed again. */
 export function noteArmed(state: State): void {
   for (const status of outsideOf(state)) {
-    put(state, { ...status, outside: { ...status.outside, isFromDisarmed: true } });
+    const outside = { ...status.outside, isFromDisarmed: true } as const;
+    // The status of a node that is proven off must not become a record again.
+    if (keepsRuns(state)) state.instances.set(keyOf(status), { ...status, outside });
+    else put(state, { ...status, outside });
   }
 }
 
-/** Whether something is about to be taken over. A plan made before that would be for other facts. */
-export function isAdopting(state: State): boolean {
-  if (state.outside === undefined || state.disarmed !== undefined) return false;
-  return outsideOf(state).some(
+/** The primitives that are about to be taken over, and all that depend on them. A plan for these would be for other facts. */
+export function awaitingAdoption(state: State): ReadonlySet<ResourceId> {
+  const { config, outside, disarmed } = state;
+  if (config === undefined || outside === undefined || disarmed !== undefined) return new Set();
+  const found = outsideOf(state).filter(
     ({ instance, node, failed, assignment }) =>
       failed === undefined &&
       isWorking(state, node) &&
-      (assignment !== undefined || !isLeftAlone(state.config, instance, node)),
+      (assignment !== undefined || !isLeftAlone(config, instance, node)),
   );
+  const ids = found.map(({ instance }) => primitiveOf(instance));
+  return reachedFrom(ids, influencesOf(config).dependents);
 }
 
 function isWorking({ members }: State, node: NodeId): boolean {
@@ -73,7 +89,10 @@ function isWorking({ members }: State, node: NodeId): boolean {
 function put(state: State, status: InstanceStatus): void {
   const key = instanceKey(status.instance, status.node);
   state.instances.set(key, status);
-  if (status.role === 'stopped' || state.probedOnly.delete(key)) state.definitions.delete(key);
+  // Snapshots do not have `probedOnly`, so no record may depend on it.
+  const isOfProbe = status.role !== 'stopped' && state.probedOnly.delete(key);
+  if (isOfProbe && !keepsRuns(state)) state.runs.dropUnused(key);
+  noteStatus(state, status);
   if (status.outside === undefined || state.outside?.includes(key)) return;
   state.outside = sortedTexts([...(state.outside ?? []), key]);
 }
@@ -92,8 +111,9 @@ export function setSighting(
 ): void {
   const key = instanceKey(instance, node);
   const before = state.instances.get(key);
-  // Only what the cluster has released is known to run with an older definition.
-  if (before?.outside === undefined) state.definitions.delete(key);
+  const isFormer = keepsRuns(state) && hasFormerDefinition(state, { instance, node });
+  // Only what the cluster has started is known to run with an older definition.
+  if (before?.outside === undefined || keepsRuns(state)) state.runs.dropUnused(key);
   const isSameRole = before?.role === role && isAlive(before);
   const status = stoppedStatus(instance, node, isSameRole ? before.sinceMs : atMs);
   const failed: Failure | undefined =
@@ -103,6 +123,8 @@ export function setSighting(
   const outside = { ...(obstacle !== undefined && { obstacle }) };
   const running = { ...status, role, failed, outside, ...(reloadable && { reloadable }) };
   put(state, role === 'stopped' ? status : running);
+  // The present definition has not been probed.
+  if (isFormer && role === 'stopped') state.instances.delete(key);
   if (isSameRole) return;
   const probe = { order, action: 'probe', instance, node, durationMs: 0 } as const;
   record(state, atMs, { kind: 'done', ...probe, outcome: role });
@@ -115,13 +137,17 @@ export function noteSighting(
   atMs: number,
 ): boolean {
   const { instance } = sighting;
-  const isOrdered = [...state.orders.values()].some(
-    (order) => order.instance === instance && (order.node === node || order.peer === node),
-  );
+  const isOrdered = hasOrder(state, instance, node);
   if (isOrdered || !isNews(state.instances.get(instanceKey(instance, node)), sighting))
     return false;
   setSighting(state, node, sighting, { order: 0, atMs });
   return true;
+}
+
+function hasOrder({ orders }: State, instance: InstanceId, node: NodeId): boolean {
+  return [...orders.values()].some(
+    (order) => order.instance === instance && (order.node === node || order.peer === node),
+  );
 }
 
 export function seen(state: State, { node, incarnation, sighting, atMs }: Of<'seen'>): Outcome {
@@ -135,13 +161,13 @@ export function adopted(state: State, command: Of<'adopted'>): Outcome {
   const status = state.instances.get(instanceKey(instance, node));
   if (state.members.get(node)?.incarnation !== incarnation) return unchanged;
   if (status?.assignment !== assignment || !status.outside || status.failed) return unchanged;
-  if (obstacle !== undefined) {
-    refuse(state, status, obstacle);
-    return applied;
-  }
-  const { outside: _, ...inside } = status;
-  put(state, inside);
-  record(state, atMs, { kind: 'adopted', instance, node });
+  if (obstacle === undefined) {
+    const { outside: _, ...inside } = status;
+    put(state, inside);
+    noteAdopted(state, inside);
+    record(state, atMs, { kind: 'adopted', instance, node });
+  } else refuse(state, status, obstacle);
+  followPresence(state, node); // The report may have come after the loss of its node.
   return applied;
 }
 
@@ -156,7 +182,7 @@ export function disownAll(state: State): void {
     const isMoving = (status.migratedTo ?? status.arrivingFrom) !== undefined;
     if (blocked !== undefined || isMoving || ordered.has(key)) continue;
     if (state.members.get(node)?.presence !== 'joined') continue;
-    const definition = state.definitions.get(key);
+    const definition = state.runs.definitions.get(key);
     if (definition !== undefined && staysInGate(definition)) continue;
     const { degraded: _, unfit: __, ...rest } = status;
     const found = failed === undefined ? {} : { obstacle: failed.reason };
@@ -167,26 +193,28 @@ export function disownAll(state: State): void {
 /** Decides about each instance that was found, as soon as that is possible. */
 export function followOutside(state: State): void {
   if (state.outside === undefined) return;
-  let isProbed: boolean | undefined;
+  let isProbed: ((id: ResourceId) => boolean) | undefined;
   // All are judged by the same facts, so that two of one instance both fail.
   const found = outsideOf(state).filter(({ assignment }) => assignment === undefined);
   for (const status of found) {
     const { instance, node, failed } = status;
     const key = instanceKey(instance, node);
-    if (!state.definitions.has(key) && !primitiveById(state.config, primitiveOf(instance))) {
+    if (!state.runs.definitions.has(key) && !primitiveById(state.config, primitiveOf(instance))) {
       state.instances.delete(key);
+      if (state.members.get(node)?.presence === 'joined') state.runs.delete(key);
       continue;
     }
     if (state.members.get(node)?.presence !== 'joined') continue;
     if (failed === undefined) forgetDeadOwners(state, status);
     if (state.disarmed !== undefined || isLeftAlone(state.config, instance, node)) continue;
     const obstacle = obstacleOf(state, status);
-    if (obstacle === undefined) isProbed ??= isAllProbed(state);
-    if (obstacle === undefined && !isProbed) continue;
-    const definition = state.definitions.get(key) ?? definitionOn(state, instance, node);
-    if (definition !== undefined) state.definitions.set(key, definition);
+    if (obstacle === undefined) isProbed ??= probedIn(state);
+    if (obstacle === undefined && !isProbed?.(primitiveOf(instance))) continue;
+    const definition = state.runs.definitions.get(key) ?? definitionOn(state, instance, node);
+    state.runs.define(key, definition);
     if (obstacle === undefined) assign(state, status);
     else if (failed === undefined) refuse(state, status, obstacle);
+    else noteStatus(state, status);
   }
   const keys = outsideOf(state).map(({ instance, node }) => instanceKey(instance, node));
   state.outside = keys.length === 0 ? undefined : keys;
@@ -197,7 +225,9 @@ function forgetDeadOwners(state: State, { instance, node }: InstanceStatus): voi
   if (!isExclusive(instance) || !isLeftAlone(state.config, instance, node)) return;
   for (const other of othersOf(state, instance, node)) {
     const isDead = other.assignment !== undefined && other.blocked === undefined && !isAlive(other);
-    if (isDead) put(state, stoppedStatus(instance, other.node, other.failed?.atMs ?? state.lastMs));
+    const isOrdered = keepsRuns(state) && hasOrder(state, instance, other.node);
+    if (isDead && !isOrdered)
+      put(state, stoppedStatus(instance, other.node, other.failed?.atMs ?? state.lastMs));
   }
 }
 
@@ -207,11 +237,22 @@ function othersOf(state: State, instance: InstanceId, node: NodeId): readonly In
     .filter((status) => status.node !== node && status.role !== 'stopped');
 }
 
-function isAllProbed(state: State): boolean {
-  for (const { action, node } of state.orders.values()) {
-    if (action === 'probe' && isWorking(state, node)) return false;
-  }
-  return !state.members.list.some(({ node }) => isWorking(state, node) && lacksProbes(state, node));
+/** A primitive waits for its own probes, and for those of the primitives that can move it; below `RUNS_LEVEL` for all. */
+function probedIn(state: State): (id: ResourceId) => boolean {
+  const { config, orders, members } = state;
+  const probes = [...orders.values()].filter(
+    ({ action, node }) => action === 'probe' && isWorking(state, node),
+  );
+  const open = [
+    ...probes.map(({ instance }) => primitiveOf(instance)),
+    ...members.list.flatMap(({ node }) =>
+      isWorking(state, node) ? lackingProbes(state, node) : [],
+    ),
+  ];
+  if (config === undefined || !keepsRuns(state)) return () => open.length === 0;
+  const { dependents, prerequisites } = influencesOf(config);
+  const waiting = reachedFrom(open, dependents, prerequisites);
+  return (id) => !waiting.has(id);
 }
 
 /** Why an instance that was found needs a restart; undefined: it can be taken over. */
@@ -220,6 +261,12 @@ function obstacleOf(state: State, status: InstanceStatus): string | undefined {
   if (failed !== undefined || outside?.obstacle !== undefined) {
     return outside?.obstacle ?? failed?.reason;
   }
+  const id = primitiveOf(instance);
+  const isForeign = state.runs.get(instanceKey(instance, node))?.custody === 'foreign';
+  const [former] = state.runs
+    .concerning(id)
+    .filter((run) => isForeign && run.node === node && run.successors?.includes(id));
+  if (former !== undefined) return `it was started as ${former.instance}, which has to stop`;
   const orders = [...state.orders.values()];
   const counts = (other: { readonly node: NodeId }): boolean =>
     other.node !== node && mayRun(state, other.node, instance);
@@ -229,7 +276,6 @@ function obstacleOf(state: State, status: InstanceStatus): string | undefined {
   const places = nodesOf([...othersOf(state, instance, node), ...starts]);
   if (places.length > 1) return `it runs on ${listText(places)}`;
   if (role !== 'promoted') return undefined;
-  const id = primitiveOf(instance);
   const holders = nodesOf([
     ...[...state.instances.values()].filter(
       (other) => other.role === 'promoted' && primitiveOf(other.instance) === id,
@@ -245,10 +291,10 @@ function assign(state: State, status: InstanceStatus): void {
   const { instance, node, role } = status;
   put(state, uncheckedCopy(state, { ...status, assignment: state.nextOrder }));
   state.nextOrder += 1;
-  // The proof that a former owner is off does not last beyond its next join, which forgets this record too.
+  // The proof that a former owner is off does not last beyond its next join, which forgets this status too.
   for (const other of othersOf(state, instance, node)) {
     state.instances.delete(instanceKey(instance, other.node));
-    state.definitions.delete(instanceKey(instance, other.node));
+    state.runs.dropUnused(instanceKey(instance, other.node));
   }
   if (role === 'promoted') keepPromoted(state, status);
 }

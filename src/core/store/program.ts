@@ -2,6 +2,8 @@ import type { Command } from '../../model/command.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { record } from './event-log.ts';
 import { noteDataUpgrade } from './local-data.ts';
+import { keepsRuns, noteAll } from './runs/run-notes.ts';
+import { followPresence } from './runs/run-proofs.ts';
 import { entryOf } from './section-entry.ts';
 import type { State } from './state.ts';
 
@@ -32,6 +34,10 @@ export function raiseLevel(state: State, command: Of<'raise-level'>): Outcome {
   const from = state.level;
   state.level = level;
   noteDataUpgrade(state, from);
+  if (keepsRuns(state) && !keepsRuns({ level: from })) {
+    noteAll(state);
+    for (const { node } of state.members.list) followPresence(state, node);
+  }
   state.sections.raised(from, entryOf(state));
   record(state, atMs, { kind: 'level-raised', level, by });
   return applied;

@@ -1,7 +1,10 @@
+import { primitiveOf } from '../../model/ids.ts';
 import { ownersOf } from '../../model/owners.ts';
 import type { SectionEntry } from '../../sections/section.ts';
 import { record } from './event-log.ts';
-import { instanceKey, type State } from './state.ts';
+import { instanceKey } from './instance-key.ts';
+import { keepsRuns } from './runs/run-notes.ts';
+import type { State } from './state.ts';
 import { followSecret, noteSecretHeld } from './updates/update-causes.ts';
 
 /** The part of the present entry, and of the rest of the state, that a section can read. */
@@ -21,7 +24,9 @@ export function entryOf(state: State): SectionEntry {
           ({ node }) => state.instances.get(instanceKey(instance, node)) ?? [],
         ),
         orders: [...state.orders.values()],
+        runs: keepsRuns(state) ? state.runs.concerning(primitiveOf(instance)) : undefined,
       }),
+    runs: () => state.runs.list,
     stateOf: (section) =>
       state.sections.find(section.name)?.state as ReturnType<typeof section.empty>,
     record: (what) => record(state, atMs, what),

@@ -1,7 +1,8 @@
 import { assert } from '../../base/assert.ts';
 import type { SectionCommand } from '../../model/command.ts';
+import type { ClusterConfig } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { applied, type Outcome, refused } from '../../model/outcome.ts';
+import { applied, type Objection, type Outcome, refused } from '../../model/outcome.ts';
 import { registry } from '../../sections/registry.ts';
 import type { Section, SectionEntry, SectionLeader } from '../../sections/section.ts';
 
@@ -96,6 +97,13 @@ export class SectionStates {
       if (section.level > entry.level) continue;
       if (section.raised?.(state, from, entry)) this.#changed(held, entry.index);
     }
+  }
+
+  /** Why the cluster must not be disarmed with this configuration. */
+  needLease(config: ClusterConfig): Objection | undefined {
+    return [...this.all].flatMap(
+      ({ section, state }) => section.needsLease?.(state, config) ?? [],
+    )[0];
   }
 
   removed(node: NodeId): void {

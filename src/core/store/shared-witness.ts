@@ -3,7 +3,8 @@ import type { NodeId } from '../../model/ids.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { withWitnessRole } from '../../model/shared-witness.ts';
 import { endStopFencing } from './fencing.ts';
-import { fromInstanceKey, type State } from './state.ts';
+import { forgetRuns } from './runs/run-proofs.ts';
+import type { State } from './state.ts';
 
 /** A member is a shared witness until it is removed. From here on no configuration can give it another role. */
 export function sharedWitness(
@@ -21,10 +22,9 @@ export function sharedWitness(
 }
 
 /** It has never run anything, and from here on it can neither read an order nor answer one. */
-function forgetWork({ orders, instances, definitions }: State, node: NodeId): void {
+function forgetWork(state: State, node: NodeId): void {
+  const { orders, instances } = state;
   for (const [id, order] of orders) if (order.node === node) orders.delete(id);
   for (const [key, status] of instances) if (status.node === node) instances.delete(key);
-  for (const key of definitions.keys()) {
-    if (fromInstanceKey(key).node === node) definitions.delete(key);
-  }
+  forgetRuns(state, node);
 }

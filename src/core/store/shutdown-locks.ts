@@ -1,7 +1,7 @@
 import { sortedBy } from '../../base/order.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { mayRunOnce } from '../../model/runs/rivals.ts';
 import type { ShutdownLock } from '../../model/status.ts';
-import { mayRunOnce } from './single-owner.ts';
 import type { State } from './state.ts';
 
 /** Instances that run only once, on a node that asks to leave, wait for its return if the option says so. */
@@ -10,7 +10,7 @@ export function lockWhatRuns(state: State, node: NodeId, atMs: number): void {
   const locks: ShutdownLock[] = [];
   for (const { instance, node: at, role, assignment } of state.instances.values()) {
     if (at !== node || role === 'stopped' || assignment === undefined) continue;
-    if (mayRunOnce(state, instance)) locks.push({ instance, node, sinceMs: atMs });
+    if (mayRunOnce(state.config, instance)) locks.push({ instance, node, sinceMs: atMs });
   }
   // Sorted, as in a state that was restored from a snapshot.
   const inOrder = sortedBy(locks, (lock) => lock.instance);

@@ -1,12 +1,14 @@
-import { sortedEntries, sortedTexts } from '../../base/order.ts';
-import { defaultOptions, type PrimitiveConfig } from '../../model/config.ts';
+import { sortedTexts } from '../../base/order.ts';
+import { defaultOptions } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { StateImage } from '../../model/saved-state.ts';
 import type { ClusterStatus, InstanceStatus } from '../../model/status.ts';
+import { instanceKey } from './instance-key.ts';
 import { InstanceTable } from './instance-table.ts';
 import { MemberTable } from './member-table.ts';
+import { RunTable, type SavedRuns } from './runs/run-table.ts';
 import type { SavedSection } from './section-states.ts';
-import { emptyState, instanceKey, type State } from './state.ts';
+import { emptyState, type State } from './state.ts';
 
 type Listed = 'members' | 'instances' | 'orders';
 
@@ -15,10 +17,10 @@ type Listed = 'members' | 'instances' | 'orders';
  * images are this data. They differ in what an image leaves out, and in how their released formats write maps.
  */
 export interface StateData
-  extends Readonly<Omit<State, Listed | 'leaving' | 'definitions' | 'probedOnly' | 'sections'>>,
-    Pick<ClusterStatus, Listed> {
+  extends Readonly<Omit<State, Listed | 'leaving' | 'runs' | 'probedOnly' | 'sections'>>,
+    Pick<ClusterStatus, Listed>,
+    SavedRuns {
   readonly leaving: readonly NodeId[];
-  readonly definitions: readonly (readonly [key: string, PrimitiveConfig])[];
   /** The later sections are only in snapshots, which add them in parts (`SnapshotText`). */
   readonly sections?: Readonly<Record<string, SavedSection>>;
 }
@@ -44,10 +46,10 @@ export type SnapshotData = Omit<StateData, 'instances'> & {
 /** The data shares the state's own objects and the sorted lists of its `facts`, so that making it costs little. */
 export function dataOf(state: State, { members, instances, orders }: ClusterStatus): StateData {
   const { sections, members: _, leaving, instances: __, orders: ___, ...all } = state;
-  const { probedOnly: ____, ...rest } = all;
+  const { probedOnly: ____, runs, ...rest } = all;
   return {
     ...rest,
-    definitions: sortedEntries(state.definitions),
+    ...runs.save(),
     ...sections.saveReleased(),
     members,
     leaving: sortedTexts(leaving),
@@ -59,13 +61,14 @@ export function dataOf(state: State, { members, instances, orders }: ClusterStat
 /** Parts that the data lacks, because it is older or an image, are empty. */
 export function stateOf(data: StateData): State {
   const empty = emptyState();
+  const { definitions: _, endedRuns: __, newcomers: ___, ...rest } = empty.sections.load(data);
   return {
     ...empty,
-    ...empty.sections.load(data),
+    ...rest,
     members: MemberTable.from(data.members),
     leaving: new Set(data.leaving),
     instances: InstanceTable.from(data.instances.map(withKey)),
-    definitions: new Map(data.definitions),
+    runs: new RunTable(data),
     probedOnly: new Set(),
     orders: new Map(data.orders.map((order) => [order.id, order])),
   };

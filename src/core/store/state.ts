@@ -1,16 +1,17 @@
 import type { ClusterSecrets } from '../../model/command.ts';
-import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
+import type { ClusterConfig } from '../../model/config.ts';
 import type { Disarmed } from '../../model/disarmed.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { type FencingStatus, noFencingStatus } from '../../model/fencing.ts';
 import type { HealthStatus } from '../../model/health/health-status.ts';
-import { type InstanceId, instanceId, type NodeId, nodeId } from '../../model/ids.ts';
+import type { NodeId } from '../../model/ids.ts';
 import type { DataStatus } from '../../model/local-data/data-status.ts';
 import type { Wish } from '../../model/plan.ts';
 import type { Failure, HaltStatus, Interrupted, Order, ShutdownLock } from '../../model/status.ts';
 import { InstanceTable } from './instance-table.ts';
 import { MemberTable } from './member-table.ts';
 import type { KeptRevision } from './revisions.ts';
+import { RunTable } from './runs/run-table.ts';
 import { SectionStates } from './section-states.ts';
 import type { StoredUpdate } from './updates/stored-update.ts';
 
@@ -32,8 +33,8 @@ export interface State {
   readonly leaving: Set<NodeId>;
   /** The instances by `instance@node`. */
   readonly instances: InstanceTable;
-  /** The definitions by `instance@node`: the resource as it was when its start was ordered; its stop uses this definition. */
-  readonly definitions: Map<string, PrimitiveConfig>;
+  /** Where each instance may run, and the definition of its start. */
+  readonly runs: RunTable;
   /** The keys of the definitions that only a probe has brought. For screens only, so not in snapshots. */
   readonly probedOnly: Set<string>;
   /** The orders by id, oldest first. */
@@ -79,7 +80,7 @@ export function emptyState(): State {
     members: new MemberTable(),
     leaving: new Set(),
     instances: new InstanceTable(),
-    definitions: new Map(),
+    runs: new RunTable(),
     probedOnly: new Set(),
     orders: new Map(),
     failures: [],
@@ -97,17 +98,4 @@ export function emptyState(): State {
     nextNumber: 1,
     nextEvent: 1,
   };
-}
-
-export function instanceKey(instance: InstanceId, node: NodeId): string {
-  return `${instance}@${node}`;
-}
-
-/** The instance and the node of a key; no name has an `@`. */
-export function fromInstanceKey(key: string): {
-  readonly instance: InstanceId;
-  readonly node: NodeId;
-} {
-  const at = key.lastIndexOf('@');
-  return { instance: instanceId(key.slice(0, at)), node: nodeId(key.slice(at + 1)) };
 }

@@ -4,12 +4,19 @@
  * Any other instance without a status may count as stopped (`scheduler/skipped-probes.ts`).
  */
 
-import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
+import {
+  type InstanceId,
+  isExclusive,
+  type NodeId,
+  primitiveOf,
+  type ResourceId,
+} from '../../model/ids.ts';
 import type { Snapshot } from '../../model/plan.ts';
 import { allPrimitives } from '../../model/resources.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { definitionOn } from './definition-on.ts';
-import { fromInstanceKey, instanceKey, type State } from './state.ts';
+import { fromInstanceKey, instanceKey, keyOf } from './instance-key.ts';
+import type { State } from './state.ts';
 
 /** The feature level from which on all nodes accept a start without a probe. */
 const SKIPPED_PROBES_LEVEL = 12;
@@ -26,7 +33,8 @@ export function skipsProbes({ config, level, disarmed }: State): boolean {
 
 /** Whether an instance without a status must be probed on a node before it starts there. */
 export function needsProbe(state: State, instance: InstanceId, node: NodeId): boolean {
-  return !skipsProbes(state) || state.definitions.has(instanceKey(instance, node));
+  const key = instanceKey(instance, node);
+  return !skipsProbes(state) || state.runs.definitions.has(key) || !!state.runs.get(key);
 }
 
 /** Called when a status is dropped without a stop. Returns whether its definition must remain. */
@@ -34,15 +42,18 @@ export function keepUnconfirmed(state: State, { instance, node, role }: Instance
   if (role === 'stopped' || !skipsProbes(state)) return false;
   const key = instanceKey(instance, node);
   // The target of a live migration has none yet.
-  const definition = state.definitions.get(key) ?? definitionOn(state, instance, node);
-  if (definition !== undefined) state.definitions.set(key, definition);
+  const definition = state.runs.definitions.get(key) ?? definitionOn(state, instance, node);
+  state.runs.define(key, definition);
   return true;
 }
 
 export function unconfirmedOf(state: State): Pick<Snapshot, 'unconfirmed' | 'unprobed'> {
-  const keys = [...state.definitions.keys()].filter((key) => !state.instances.has(key));
-  const unconfirmed = keys.sort().map(fromInstanceKey);
-  const unprobed = unconfirmed.filter(({ instance }) => !isExclusive(instance));
+  const keys = [...state.runs.definitions.keys()].filter((key) => !state.instances.has(key));
+  const returned = state.runs.list.filter(({ isUnprobed }) => isUnprobed).map(keyOf);
+  const unconfirmed = [...new Set([...keys, ...returned])].sort().map(fromInstanceKey);
+  const unprobed = unconfirmed.filter(
+    (it) => !isExclusive(it.instance) || state.runs.last(keyOf(it)) !== undefined,
+  );
   return {
     ...(skipsProbes(state) ? { unconfirmed } : {}),
     ...(unprobed.length > 0 ? { unprobed } : {}),
@@ -53,16 +64,23 @@ export function unconfirmedOf(state: State): Pick<Snapshot, 'unconfirmed' | 'unp
 export function hasUnprobed(state: State, node: NodeId): boolean {
   const isUnconfirmed = (key: string): boolean =>
     !state.instances.has(key) && fromInstanceKey(key).node === node;
-  return [...state.definitions.keys()].some(isUnconfirmed) || lacksStatus(state, node);
+  return (
+    [...state.runs.definitions.keys()].some(isUnconfirmed) || withoutStatus(state, node).length > 0
+  );
 }
 
 /** Whether the cluster has yet to order or get the first probe of some resource on a node. */
 export function lacksProbes(state: State, node: NodeId): boolean {
-  return state.config?.nodes[node]?.role !== 'witness' && lacksStatus(state, node);
+  return lackingProbes(state, node).length > 0;
 }
 
-function lacksStatus(state: State, node: NodeId): boolean {
-  if (state.config === undefined || skipsProbes(state)) return false;
+/** The primitives without that first probe. */
+export function lackingProbes(state: State, node: NodeId): readonly ResourceId[] {
+  return state.config?.nodes[node]?.role === 'witness' ? [] : withoutStatus(state, node);
+}
+
+function withoutStatus(state: State, node: NodeId): readonly ResourceId[] {
+  if (state.config === undefined || skipsProbes(state)) return [];
   const known = new Set(state.instances.on(node).map(({ instance }) => primitiveOf(instance)));
-  return allPrimitives(state.config).some(({ id }) => !known.has(id));
+  return allPrimitives(state.config).flatMap(({ id }) => (known.has(id) ? [] : [id]));
 }

@@ -1,6 +1,6 @@
 import { belowLevel } from '../../api/below-level.ts';
 import type { FeatureNode } from '../../core/node/feature-node.ts';
-import { append, type Next, refuse } from '../../core/node/next-command.ts';
+import { append, type Next, objected, refuse } from '../../core/node/next-command.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { DISARM_LEVEL } from '../../model/disarmed.ts';
@@ -28,7 +28,7 @@ export const featureNode: FeatureNode = {
     }
     if (request.kind !== 'disarm') return undefined;
     const { kind, manager, reason, forMs, by } = request;
-    const refusal = otherManager(manager, state) ?? automaticTicket(state);
+    const refusal = otherManager(manager, state) ?? objected(state, request);
     return refusal ?? append({ kind, manager, reason, forMs, by });
   },
 };
@@ -39,11 +39,4 @@ function otherManager(named: string | undefined, { disarmed }: ClusterState): Ne
   if (manager === undefined || manager === named) return undefined;
   const message = `${manager} runs the resources, and the cluster only watches`;
   return refuse('unsafe', message, 'to take over: holdfast adopt finish');
-}
-
-function automaticTicket({ config }: ClusterState): Next | undefined {
-  const ticket = config?.tickets?.find(({ failover }) => failover === 'automatic');
-  if (ticket === undefined) return undefined;
-  const message = `another site would take the ticket ${ticket.id} while its resources still run here`;
-  return refuse('unsafe', message, 'first give it `failover: manual` on all sites');
 }

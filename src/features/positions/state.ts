@@ -3,6 +3,7 @@ import { isMap, readText } from '../../model/arguments/readers.ts';
 import { instanceId, isName, type NodeId, type ResourceId } from '../../model/ids.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { resourceById } from '../../model/resources.ts';
+import { isOutside } from '../../model/runs/run-record.ts';
 import type { Section, SectionEntry } from '../../sections/section.ts';
 import { readRequest, writeRequest } from '../../sections/section-request.ts';
 import { tasksById } from '../tasks/model.ts';
@@ -136,7 +137,9 @@ function reset(
   { name: id, value }: Extract<Command, { readonly kind: 'reset' }>,
   entry: SectionEntry,
 ): Outcome {
-  const owner = ownerOf(id, entry);
+  // Outside the lease, it also runs while its node is away.
+  const outside = entry.runs?.().find((it) => it.instance === String(id) && isOutside(it));
+  const owner = ownerOf(id, entry) ?? outside;
   const isTask = tasksById(entry.config).has(id);
   if (owner !== undefined) {
     const stop = `holdfast ${isTask ? 'task' : 'resource'} stop ${id}`;

@@ -9,9 +9,9 @@ import { type Plain, some } from '../../model/config-file/plain.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import { readNamed } from '../../model/config-file/texts.ts';
 import { primitivesNamed } from '../../model/primitives-named.ts';
+import { usersOf } from '../../model/runs/ticket-users.ts';
 import { complete, type Given, type Settings, usualValues } from '../../model/settings/setting.ts';
 import { outlivers } from './config/refusals.ts';
-import { usersOf } from './model/ticket-resources.ts';
 import {
   SITE_PORT,
   SITES_LEVEL,

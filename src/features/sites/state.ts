@@ -5,6 +5,7 @@ import type { Section } from '../../sections/section.ts';
 import { type SectionWrite, writeRequest } from '../../sections/section-request.ts';
 import { isFingerprint } from './model/trust.ts';
 import { otherSites, SITES_LEVEL, SITES_MAX } from './model.ts';
+import { automaticTicket, earlyRelease } from './state/run-checks.ts';
 import {
   applyCommand,
   emptyState,
@@ -101,7 +102,9 @@ export const sites: Section<SiteState, SiteCommand, SiteItem> = {
   },
 
   empty: emptyState,
-  apply: (state, command, { atMs }) => applyCommand(state, command, atMs),
+  apply: (state, command, entry) =>
+    earlyRelease(state, command, entry) ?? applyCommand(state, command, entry.atMs),
+  needsLease: automaticTicket,
   save: itemsOf,
   load(state, items): void {
     for (const item of items) applyCommand(state, item, 0);

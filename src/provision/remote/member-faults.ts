@@ -1,5 +1,5 @@
 import type { StatusReport } from '../../api/requests.ts';
-import { isProofAwaited } from '../../model/awaiting-proof.ts';
+import { unprovenOn } from '../../model/awaiting-proof.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import type { Fault } from './fault.ts';
 import type { SurveyedHost } from './preflight.ts';
@@ -58,5 +58,5 @@ export function memberFaults(
 
 function awaitsFencing(member: MemberStatus, status: StatusReport): boolean {
   const canBeFenced = status.fencing?.unfenceable.includes(member.node) === false;
-  return isProofAwaited(member, status.facts, status, canBeFenced);
+  return unprovenOn(member, status.facts, status, canBeFenced) !== undefined;
 }

@@ -1,8 +1,9 @@
 import { addMs, earliest, type Instant, latest } from '../../../base/instant.ts';
 import { holdsUp } from '../../../model/behind.ts';
 import { EVICTION_LEVEL, type Eviction } from '../../../model/eviction.ts';
-import type { NodeId } from '../../../model/ids.ts';
+import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Progress } from '../../../model/progress.ts';
+import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
 import type { MemberStatus, Order } from '../../../model/status.ts';
 import { isHeard, isWorker, type NodeContext, progressOf } from '../context.ts';
 import type { Applied, NodePart } from '../node-part.ts';
@@ -22,7 +23,7 @@ interface Ordered {
 }
 
 /**
- * R20: the leader ends the lease of a member that is behind, once an order or a failure has waited for it for `agent-grace`
+ * R20: the leader ends the lease of a member that is behind, once an order, a failure or the arming has waited for it for `agent-grace`
  * (docs/dev/adr/0106). It does not if most nodes are behind, or if a resource of the member could run nowhere else.
  */
 export class Evictions implements NodePart {
@@ -33,6 +34,8 @@ export class Evictions implements NodePart {
   #stuckSince: ReadonlyMap<NodeId, Instant> = new Map();
   /** The incarnations that were reported as spared. */
   readonly #spared = new Map<NodeId, number>();
+  /** Since when this node has known that the cluster is being armed. */
+  #armingSince: Instant | undefined;
   #lookAt: Instant | undefined;
 
   constructor(troubles: Pick<Troubles, 'areMostBehind'>) {
@@ -53,6 +56,8 @@ export class Evictions implements NodePart {
   advance(context: NodeContext): void {
     const { state, self, now, isLeading } = context;
     this.#lookAt = undefined;
+    const isArming = state.disarmed?.phase === 'ending' && state.level >= RUNS_LEVEL;
+    this.#armingSince = isArming ? (this.#armingSince ?? now) : undefined;
     const members = isLeading && state.level >= EVICTION_LEVEL ? state.members() : [];
     const marked = members.filter(
       ({ node, presence, behind, evicted }) =>
@@ -74,14 +79,20 @@ export class Evictions implements NodePart {
   /** Undefined: the member works at present, or nothing has waited long enough. */
   #reason(member: MemberStatus, context: NodeContext): Eviction | undefined {
     const progress = isHeard(context, member.node) ? progressOf(context, member.node) : undefined;
-    const { config, level } = context.state;
+    const { config, level, disarmed, newcomers } = context.state;
     if (progress?.behind === undefined || config === undefined) return undefined;
     const isLong = (since: Instant | undefined): boolean =>
       since !== undefined &&
       this.#hasCome(addMs(since, config.options.agentGraceMs - CONFIRM_MS), context);
     if (isLong(progress.waitingSince)) return { cause: progress.behind, waited: 'report' };
+    if (disarmed?.unarmed.includes(member.node) && isLong(this.#armingSince)) {
+      return { cause: progress.behind, waited: 'arming' };
+    }
+    // The end of the lease would not stop a new resource that something else has started.
     const waits = (order: Order): boolean =>
-      holdsUp(member, order, config, level) && isLong(this.#waitsSince(order, progress, context));
+      !newcomers.has(primitiveOf(order.instance)) &&
+      holdsUp(member, order, config, level) &&
+      isLong(this.#waitsSince(order, progress, context));
     return [...context.state.orders()].some(waits)
       ? { cause: progress.behind, waited: 'order' }
       : undefined;

@@ -2,10 +2,9 @@ import { cloneShapeOf, isBound } from '../../../model/clone-shape.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { canBeFenced } from '../../../model/fencing.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { mayRunTwice } from '../../../model/outlasting.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
-import { mayOverlap } from '../../../model/takeover-needs.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext } from '../context.ts';
@@ -45,13 +44,12 @@ function withoutHeir(node: NodeId, { state, wallMs }: Facts): readonly ResourceI
   const left = servicesOf(schedule(copy.schedulerInput(wallMs) ?? present), config, node);
   const stranded = state.instancesOn(node).filter((status) => {
     const service = serviceOf(status, config);
-    if (service === undefined || status.assignment === undefined) return false;
+    if (service === undefined || (status.assignment ?? status.outside) === undefined) return false;
     return (wanted.has(service) || status.failed !== undefined) && !left.has(service);
   });
-  const doubled = (copy.member(node)?.outlasting ?? []).filter((id) => {
-    const settings = settingsOf(config, id);
-    return !mayOverlap(settings, level) && settings.acceptSplitBrain !== true;
-  });
+  const doubled = (copy.member(node)?.outlasting ?? []).filter(
+    (id) => !mayRunTwice(config, id, level),
+  );
   return [...new Set([...stranded.map(({ instance }) => primitiveOf(instance)), ...doubled])];
 }
 

@@ -238,9 +238,10 @@ export class Decisions {
       this.#append({ kind: 'keep-attribute', ...note, by: 'the cluster' }, context);
     }
     const lacksSource = startsWithoutSource(context);
-    const { isAdopting } = context.state;
+    const { awaitingAdoption } = context.state;
     const isWithheld = (action: PlannedAction): boolean =>
-      (isAdopting && action.action !== 'probe') || lacksSource(action);
+      (action.action !== 'probe' && awaitingAdoption.has(primitiveOf(action.instance))) ||
+      lacksSource(action);
     // The source may be heard again without any new fact in the log.
     if (plan.actions.some(isWithheld))
       this.#lookAt = earliest(this.#lookAt, later(context, WITHHELD_LOOK_MS));

@@ -15,8 +15,9 @@ export function planNow(context: NodeContext): Planned | undefined {
   const input = snapshotNow(context);
   if (input === undefined) return undefined;
   const plan = schedule(input);
-  const { isAdopting, disarmed } = context.state;
-  return { plan, settled: isSettled(plan) && !isAdopting && disarmed?.phase !== 'ending' };
+  const { awaitingAdoption, disarmed } = context.state;
+  const isArming = awaitingAdoption.size > 0 || disarmed?.phase === 'ending';
+  return { plan, settled: isSettled(plan) && !isArming };
 }
 
 /**

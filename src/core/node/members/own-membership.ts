@@ -5,6 +5,7 @@ import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
 import { defaultOptions } from '../../../model/config.ts';
 import { isBeingFenced } from '../../../model/fencing.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import { TRIAL_LEVEL } from '../../../model/watchdog-trial.ts';
 import type { HeartToAgent, MemberFact } from '../../membership/heart-protocol.ts';
@@ -65,6 +66,8 @@ export class OwnMembership {
   #sawHalt: boolean;
   /** The last incarnation that the heart has stopped on this boot; 0: none. */
   #putDownLast = 0;
+  /** No incarnation has ended on this boot. */
+  #isAfterBoot = false;
   #joinedAt: Instant | undefined;
   /** Delay before the next join; 0 while joins last. */
   #waitMs = 0;
@@ -163,6 +166,7 @@ export class OwnMembership {
   /** `retired`: no gate opens again up to this incarnation. Only that answers the request to stop (R12). */
   allDown(retired: number, context: NodeContext): void {
     if (this.#phase.kind !== 'putting-down' || retired < this.#phase.former) return;
+    this.#isAfterBoot = retired === 0;
     if (this.#phase.then === 'leave') {
       this.#phase = { kind: 'asking-leave' };
       this.#askLeave(context);
@@ -366,13 +370,14 @@ export class OwnMembership {
 
   /** What could not be stopped does not count: it ends when the heart stops everything. */
   #hasDuties(context: NodeContext): boolean {
-    const { instances, orders } = context.state.facts();
+    const { instances, orders, disarmed } = context.state.facts();
+    const isArmed = disarmed === undefined;
     const isOurs = (node: NodeId): boolean => node === context.self;
     return (
       featureNodes.some((feature) => feature.hasWork?.(context.state, context.self)) ||
       instances.some(
-        ({ node, assignment, blocked }) =>
-          isOurs(node) && assignment !== undefined && blocked === undefined,
+        ({ node, assignment, outside, blocked }) =>
+          isOurs(node) && !blocked && (assignment !== undefined || (isArmed && !!outside)),
       ) ||
       orders.some(({ node, peer }) => isOurs(node) || (peer !== undefined && isOurs(peer)))
     );
@@ -412,6 +417,7 @@ export class OwnMembership {
         node: context.self,
         previous,
         ...(this.#putDownLast === 0 ? {} : { putDown: this.#putDownLast }),
+        ...(this.#isAfterBoot && context.state.level >= RUNS_LEVEL && { isAfterBoot: true }),
         addresses: this.#links.addresses,
         selfStopMs: context.state.config?.options.selfStopMs ?? defaultOptions.selfStopMs,
         watchdogMs: this.#watchdogMs,

@@ -1,6 +1,7 @@
 import type { RequestOf } from '../../../api/declared/declaration.ts';
 import type { featureRequests } from '../../../api/declared/declared.ts';
 import type { ApiRequest, ApiResponse, SectionChange } from '../../../api/requests.ts';
+import { isDoubted } from '../../../model/awaiting-proof.ts';
 import { markText } from '../../../model/behind.ts';
 import { AGREED_CLOCK_LEVEL } from '../../../model/command.ts';
 import { type ClusterConfig, INFINITY_SCORE } from '../../../model/config.ts';
@@ -21,7 +22,7 @@ import type { ClusterState } from '../../store/cluster-state.ts';
 import { isHeard, type NodeContext } from '../context.ts';
 import { featureNodes } from '../feature-node.ts';
 import { planNow, planWith, snapshotNow } from '../leader/planning.ts';
-import { append, errorResponse, type Next, refuse, unchanged } from '../next-command.ts';
+import { append, errorResponse, type Next, objected, refuse, unchanged } from '../next-command.ts';
 import { dataCommand } from './data-command.ts';
 import { removeCommand } from './remove-command.ts';
 
@@ -183,7 +184,7 @@ function configureCommand(
     const message = `the configuration has ${Math.ceil(size / 1_000_000)} MB with all templates written out: at most ${CONFIG_MAX / 1_000_000} MB fit into the log`;
     return refuse('bad-request', message, 'long texts belong into files on the nodes');
   }
-  const trouble = linkTrouble(request.config, context);
+  const trouble = linkTrouble(request.config, context) ?? objected(state, request);
   if (trouble !== undefined) return trouble;
   if (request.dryRun) {
     const plan = planWith(context, request.config)?.actions;
@@ -278,13 +279,12 @@ function fenceCommand({ node, action, by }: Of<'fence'>, context: NodeContext): 
 function confirmCommand({ node, by }: Of<'fence-confirm'>, { state }: NodeContext): Next {
   const member = state.member(node);
   if (member === undefined) return refuse('not-found', `there is no node ${node}`);
-  const { presence, incarnation, proof } = member;
+  const { presence, incarnation } = member;
   if (presence === 'joined') {
     const hint = `holdfast fence ${node} switches it off`;
     return refuse('unsafe', `${node} is a working member: it is not off`, hint);
   }
-  const isDoubted = presence === 'lost' || (presence === 'down' && proof === 'lease');
-  if (!isDoubted && !state.disarmed?.unarmed.includes(node)) return unchanged(state.index);
+  if (!isDoubted(member, state.facts())) return unchanged(state.index);
   return append({ kind: 'down', node, incarnation, proof: 'confirmed', by });
 }
 

@@ -1,11 +1,10 @@
 import type { ApiRequest } from '../../../api/requests.ts';
 import { whyNotRemoved } from '../../../model/local-data/data-refusals.ts';
 import { isVoteNeeded } from '../../../model/needed-vote.ts';
-import { unprovenRemoval } from '../../store/unproven-removal.ts';
 import { isHeard, type NodeContext } from '../context.ts';
-import { append, type Next, refuse } from '../next-command.ts';
+import { append, type Next, objected, refuse } from '../next-command.ts';
 
-/** The leader's answer to `node remove`. The store refuses a working member and a lost one. */
+/** The leader's answer to `node remove`. */
 export function removeCommand(
   { node, newDatagramSecret, by }: Extract<ApiRequest, { kind: 'remove-node' }>,
   context: NodeContext,
@@ -17,8 +16,8 @@ export function removeCommand(
     const hint = 'try again when "holdfast quorum status" shows that it no longer votes';
     return refuse('unavailable', text, hint);
   }
-  const unproven = unprovenRemoval(context.state, node);
-  if (unproven !== undefined) return refuse('unsafe', unproven.text, unproven.hint);
+  const refusal = objected(context.state, { kind: 'remove-node', node });
+  if (refusal !== undefined) return refusal;
   const { config } = context.state;
   const loss = config && whyNotRemoved(config, context.state.facts(), node);
   if (loss !== undefined) return refuse('unsafe', loss.text, loss.hint);

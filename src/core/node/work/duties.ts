@@ -7,6 +7,7 @@ import { nodesThatMayRun } from '../../../model/may-run.ts';
 import { monitorsOf } from '../../../model/monitors.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
 import { primitivesOf } from '../../../model/resources.ts';
+import { isOutside } from '../../../model/runs/run-record.ts';
 import type { InstanceRole, InstanceStatus, Order } from '../../../model/status.ts';
 import { endsWithLease, mayOverlap } from '../../../model/takeover-needs.ts';
 import type {
@@ -104,7 +105,8 @@ export function workOf(state: ClusterState, instance: InstanceId, self: NodeId):
       ? (started ?? present)
       : { ...started, operations: present.operations };
   if (primitive === undefined || state.config === undefined) return undefined;
-  const shape = cloneShapeOf(state.config, id, membersOf(state));
+  const { former } = state.lastRun(instance, self) ?? {};
+  const shape = former ? former.shape : cloneShapeOf(state.config, id, membersOf(state));
   const mayContinue = isKept(state.config, id) || isKeptInPair(state, id, self);
   return {
     ...{ primitive, shape },
@@ -236,6 +238,7 @@ export function roleAfter(
 
 function isReleased(state: ClusterState, instance: InstanceId, self: NodeId): boolean {
   const status = state.instance(instance, self);
+  if (isOutside(state.lastRun(instance, self))) return true;
   return status?.outside !== undefined || (!!state.disarmed && status?.assignment === undefined);
 }
 

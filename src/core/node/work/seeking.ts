@@ -3,6 +3,7 @@ import { isExclusive, type NodeId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { isInMaintenance, isUnwatched, type Seeking } from '../../../model/outside.ts';
+import { isOutside } from '../../../model/runs/run-record.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 
 /** How an operation on this node treats what the cluster has not started; undefined: it knows nothing of that. */
@@ -18,19 +19,24 @@ export function seekingOf(
   const status = state.instance(operation.instance, self);
   const isObserved = status !== undefined && isInMaintenance(config, operation.instance, self);
   return {
-    isDisarmed: disarmed !== undefined || status?.outside !== undefined,
+    isDisarmed: disarmed !== undefined || wasOutside(state, self, operation),
     isReadOnly: disarmed === undefined ? isObserved : disarmed.phase === 'on',
     links: state.member(self)?.addresses.map(({ host }) => host) ?? [],
   };
 }
 
+function wasOutside(state: ClusterState, self: NodeId, { instance }: Operation): boolean {
+  return !!state.instance(instance, self)?.outside || isOutside(state.lastRun(instance, self));
+}
+
 function seeks(state: ClusterState, self: NodeId, operation: Operation): boolean {
   const { instance, action, meta, agent } = operation;
   const status = state.instance(instance, self);
-  if (['adopt', 'stop', 'kill'].includes(action)) return status?.outside !== undefined;
+  if (['adopt', 'stop', 'kill'].includes(action)) return wasOutside(state, self, operation);
   if (action !== 'monitor' || meta.interval !== '0') return false;
   if (status?.assignment !== undefined && !status.outside && !isUnwatched(status)) return false;
   if (!kindOf(agent).setsAddresses || !isExclusive(instance)) return true;
+  if (state.lastRun(instance, self)?.custody === 'released') return true;
   // Beside an owner, an address that the host has set itself is not the cluster's to remove.
   return !state
     .members()

@@ -9,6 +9,7 @@ import type { Draft } from './draft.ts';
 import { type ActionInput, type DraftBook, isHere } from './draft-book.ts';
 import { mustWaitFor, waitForLost } from './lost-owners.ts';
 import { type Migration, migrationsOf } from './migrations.ts';
+import { waitForRuns } from './run-waits.ts';
 import { notWarm, serversOn, type WarmUnits, warmUnits } from './warm-addresses.ts';
 
 export interface Waits {
@@ -49,6 +50,11 @@ class WaitFinder {
       for (const then of link.then.instances) this.#guardRestart(link, then);
     }
     for (const units of warmUnits(situation)) this.#orderWarm(units);
+    waitForRuns(situation, this.#book, {
+      before: this.#before,
+      blocked: this.#blocked,
+      wait: (later, earlier) => this.#wait(later, earlier),
+    });
     this.#dropImplied();
     return { before: this.#before, blocked: this.#blocked };
   }
@@ -165,7 +171,8 @@ class WaitFinder {
     for (const { primitive, draft } of this.#book.orphans) {
       for (const other of this.#book.orphans) {
         const isSame = other.draft.instance === draft.instance && other.draft.node === draft.node;
-        if (isSame && other.draft.inFlight && !draft.inFlight) this.#wait(draft, other.draft);
+        const isEarlier = other.draft.inFlight || other.draft.action === 'demote';
+        if (isSame && isEarlier && !draft.inFlight) this.#wait(draft, other.draft);
       }
       const span = situation.spans.get(primitive);
       for (const instance of span?.unit.parts[span.from]?.instances ?? []) {

@@ -150,7 +150,9 @@ export function isProbeDeferred(situation: Situation, instance: Instance, node: 
   if (local.state !== 'unknown') return isActive(local) && local.order === undefined;
   const { config, facts } = situation;
   const member = facts.members.find((item) => item.node === node.id) ?? {};
-  return !needsProbeOn(member, partOf(situation, instance).primitive.id, config, facts.level);
+  const { id } = partOf(situation, instance).primitive;
+  // The start of a new resource waits without an order (`run-waits.ts`), because an eviction would prove nothing.
+  return situation.newcomers.has(id) || !needsProbeOn(member, id, config, facts.level);
 }
 
 /** Without those that are emptied anyway. */

@@ -1,6 +1,6 @@
 import type { ResourceId } from '../../../model/ids.ts';
 import type { Reason } from '../../../model/reason.ts';
-import { isActive, isUnprobed } from '../facts.ts';
+import { isActive, isUnprobed, type Local } from '../facts.ts';
 import type { Orphan, Situation } from '../situation.ts';
 import type { Draft, DraftPad } from './draft.ts';
 
@@ -34,10 +34,16 @@ export function orphanDrafts(
   } else if (!isLeftAlone && local.order?.action !== 'stop') {
     const arrives = local.arrivingFrom !== undefined;
     if (isActive(local) || local.order?.action === 'start' || arrives) {
+      if (needsDemotion(local)) drafts.push(pad.write('demote', instance, node, orphan.reason));
       drafts.push(pad.write('stop', instance, node, orphan.reason));
     }
   }
   return drafts.map((draft) => ({ primitive, draft }));
+}
+
+/** Agents refuse to stop a promoted copy. After a failed demotion the stop is tried all the same. */
+function needsDemotion({ isPromoted, failure, order }: Local): boolean {
+  return isPromoted && failure?.action !== 'demote' && order?.action !== 'demote';
 }
 
 function orphanBlock({ instance, node, local }: Orphan): Reason {

@@ -18,6 +18,7 @@
  *    the instance has ended on its source.
  *  - While a node that is gone may still run an exclusive instance, its start is blocked (`lost-owners.ts`). The same
  *    is true for a promotion while that node may hold the promoted role.
+ *  - No action is ready while the store would refuse it because of a run on record (`run-waits.ts`).
  *  - Resources and nodes in maintenance get no new actions except probes, with two exceptions: stops on a node that
  *    leaves the cluster, and the restoration of what a lost lease has interrupted.
  */

@@ -11,6 +11,8 @@ import { unfitText } from '../../../model/fitness.ts';
 import type { HealthCheck } from '../../../model/health/health-checks.ts';
 import { currentSightings, isFailing } from '../../../model/health/health-status.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import type { Reason } from '../../../model/reason.ts';
+import { isOutside, type RunRecord } from '../../../model/runs/run-record.ts';
 import { healthSettings } from '../../../model/settings/health.ts';
 import { usualValues } from '../../../model/settings/setting.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
@@ -236,10 +238,17 @@ export class UpdateCourse {
 
   #end(): void {
     const { copies } = this.#input;
-    const { turns, halt } = this.#update;
+    const { turns, halt, primitives } = this.#update;
     if (turns.length > 0 || halt !== undefined) return;
+    const isSeen = ({ node, isUnprobed }: RunRecord): boolean =>
+      !isUnprobed && this.#input.situation.nodes.some((it) => it.id === node && it.worker);
     const lost = copies.some(({ serves }) => serves) ? undefined : this.#lostNode();
+    // A copy outside the lease may be due although its node is away, or has not probed it yet.
+    const unseen = this.#input.situation.facts.runs?.find(
+      (run) => isOutside(run) && primitives.includes(primitiveOf(run.instance)) && !isSeen(run),
+    );
     if (copies.some((copy) => this.#isInMotion(copy))) this.#wait = busy;
+    else if (unseen !== undefined) this.#wait = { kind: 'held', reason: unprobed(unseen) };
     else if (lost !== undefined) this.#wait = { kind: 'last-copy', node: lost };
     else this.#steps.push({ kind: 'end' });
   }
@@ -336,6 +345,10 @@ export class UpdateCourse {
 }
 
 const busy: UpdateWait = { kind: 'busy' };
+
+function unprobed({ instance, node }: RunRecord): Reason {
+  return { rule: 'not-probed', resource: primitiveOf(instance), node };
+}
 
 function rankOf(copy: UpdateCopy): number {
   if (copy.isPromoted) return 3;

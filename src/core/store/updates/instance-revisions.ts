@@ -1,6 +1,7 @@
 import type { PrimitiveConfig } from '../../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Reason } from '../../../model/reason.ts';
+import { isOutside } from '../../../model/runs/run-record.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
 import {
   copyOf,
@@ -12,10 +13,11 @@ import {
   updateOf,
 } from '../../../model/updates/update-status.ts';
 import { changeOf, definitionOn } from '../definition-on.ts';
-import { instanceKey, type State } from '../state.ts';
+import { instanceKey } from '../instance-key.ts';
+import type { State } from '../state.ts';
 import type { StoredUpdate } from './stored-update.ts';
 
-/** One start of an instance. Without an assignment it does not run. */
+/** One start of an instance. */
 export type Run = Pick<InstanceStatus, 'instance' | 'node' | 'assignment' | 'reloadable'>;
 
 /** For each instance of a resource with an update: its revision, and whether it needs a turn. */
@@ -41,9 +43,10 @@ export function isChangedNow(state: State, known: InstanceRevision): boolean {
 }
 
 export function revisionOfRun(state: State, update: StoredUpdate, run: Run): InstanceRevision {
-  const { instance, node, assignment } = run;
+  const { instance, node } = run;
+  const began = beginOf(state, run);
   const copy = copyOf(instance);
-  const started = assignment === undefined ? undefined : startedWith(state, instance, node);
+  const started = began === undefined ? undefined : startedWith(state, instance, node);
   const own = started ?? definitionOn(state, instance, node);
   const changeTo = (revision: number): ReturnType<typeof changeOf> => {
     const wanted = definitionOn(state, instance, node, revision);
@@ -52,7 +55,7 @@ export function revisionOfRun(state: State, update: StoredUpdate, run: Run): Ins
   const [next, goal] = [revisionOf(update, copy), goalOf(update, copy)];
   const known = [next, ...Object.keys(update.definitions).map(Number)];
   const place = { instance, node, revision: known.find((it) => changeTo(it) === 'none') ?? next };
-  const restarts = update.restarts.filter((restart) => isDue(restart, run));
+  const restarts = update.restarts.filter((restart) => isDue(restart, run, began));
   const [lacks] = restarts.flatMap((it) =>
     it.kind === 'secret' && it.afterOrders[node] === undefined ? [it.secret] : [],
   );
@@ -65,18 +68,28 @@ export function revisionOfRun(state: State, update: StoredUpdate, run: Run): Ins
   return { ...place, ...(due && { due }), ...(isReload && { isReload }), ...(lacks && { lacks }) };
 }
 
+/** The order that started it, which a take-over or a return does not repeat; undefined: the cluster does not run it. */
+function beginOf({ runs }: State, { instance, node, assignment }: Run): number | undefined {
+  const run = runs.get(instanceKey(instance, node));
+  return assignment !== undefined || isOutside(run) ? (run?.began ?? assignment) : undefined;
+}
+
 function startedWith(
   state: State,
   instance: InstanceId,
   node: NodeId,
 ): PrimitiveConfig | undefined {
-  return state.definitions.get(instanceKey(instance, node));
+  return state.runs.definitions.get(instanceKey(instance, node));
 }
 
-function isDue(restart: UpdateRestart, { instance, node, assignment }: Run): boolean {
-  if (assignment === undefined || !restart.primitives.includes(primitiveOf(instance))) return false;
+function isDue(
+  restart: UpdateRestart,
+  { instance, node }: Run,
+  began: number | undefined,
+): boolean {
+  if (began === undefined || !restart.primitives.includes(primitiveOf(instance))) return false;
   const afterOrder = restart.kind === 'asked' ? restart.afterOrder : restart.afterOrders[node];
-  return afterOrder === undefined || assignment <= afterOrder;
+  return afterOrder === undefined || began <= afterOrder;
 }
 
 function reasonOf(restart: UpdateRestart, { instance }: Run): Reason {

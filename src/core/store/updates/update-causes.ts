@@ -5,12 +5,15 @@ import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { chainTo } from '../../../model/resource-settings.ts';
 import { primitiveById, resourceContains } from '../../../model/resources.ts';
-import { type InstanceStatus, works } from '../../../model/status.ts';
+import type { RunRecord } from '../../../model/runs/run-record.ts';
+import { works } from '../../../model/status.ts';
 import { UPDATE_LEVEL, type UpdateRule, updateRules } from '../../../model/updates/update-rules.ts';
 import type { UpdateRestart } from '../../../model/updates/update-status.ts';
 import { changeOf, definitionOn } from '../definition-on.ts';
-import { isAdopting } from '../outside.ts';
-import { instanceKey, type State } from '../state.ts';
+import { instanceKey } from '../instance-key.ts';
+import { awaitingAdoption } from '../outside.ts';
+import { keepsRuns } from '../runs/run-notes.ts';
+import type { State } from '../state.ts';
 import {
   type Definition,
   putUpdate,
@@ -97,11 +100,11 @@ export function tryUpdateAgain(state: State, resource: ResourceId | undefined): 
   return true;
 }
 
-/** While another manager runs the resources, no copy could finish a turn. */
 function rulesOf(state: State): ReadonlyMap<ResourceId, UpdateRule> {
   const { config, level } = state;
-  if (config === undefined || level < UPDATE_LEVEL || isAdopting(state)) return new Map();
-  return updateRules(config);
+  if (config === undefined || level < UPDATE_LEVEL) return new Map();
+  // Nodes below `RUNS_LEVEL` know no rules during a take-over, and all nodes must reach the same state.
+  return keepsRuns(state) || awaitingAdoption(state).size === 0 ? updateRules(config) : new Map();
 }
 
 function ruleFor(state: State, resource: ResourceId): UpdateRule | undefined {
@@ -109,15 +112,20 @@ function ruleFor(state: State, resource: ResourceId): UpdateRule | undefined {
   return top && rulesOf(state).get(top.id);
 }
 
-function workingInstances({ instances, members }: State): Map<ResourceId, InstanceStatus[]> {
-  const working = [...instances.values()].filter(
-    (status) => works(status) && members.get(status.node)?.presence === 'joined',
-  );
+type Place = Pick<RunRecord, 'instance' | 'node'>;
+
+/** A released instance also works while its node is away. */
+function workingInstances({ instances, members, runs }: State): Map<ResourceId, Place[]> {
+  const isJoined = ({ node }: Place): boolean => members.get(node)?.presence === 'joined';
+  const working: Place[] = [
+    ...[...instances.values()].filter((status) => works(status) && isJoined(status)),
+    ...runs.list.filter((run) => run.custody === 'released' && (run.isUnprobed || !isJoined(run))),
+  ];
   return Map.groupBy(working, ({ instance }) => primitiveOf(instance));
 }
 
-function hasChanged(state: State, { instance, node }: InstanceStatus): boolean {
-  const running = state.definitions.get(instanceKey(instance, node));
+function hasChanged(state: State, { instance, node }: Place): boolean {
+  const running = state.runs.definitions.get(instanceKey(instance, node));
   const wanted = definitionOn(state, instance, node);
   return running !== undefined && wanted !== undefined && changeOf(running, wanted) !== 'none';
 }

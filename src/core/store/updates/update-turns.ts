@@ -19,9 +19,10 @@ import {
 } from '../../../model/updates/update-status.ts';
 import { harmText } from '../../../model/updates/update-text.ts';
 import { record } from '../event-log.ts';
+import { instanceKey } from '../instance-key.ts';
 import { forgetOutdatedFailures } from '../outdated-failures.ts';
 import { entryOf } from '../section-entry.ts';
-import { instanceKey, type State } from '../state.ts';
+import type { State } from '../state.ts';
 import { type Run, revisionOfRun } from './instance-revisions.ts';
 import {
   putUpdate,

@@ -61,8 +61,9 @@ function formerRoutes(
   configured: readonly PlannedRoute[],
 ): readonly PlannedRoute[] {
   const known = new Set(configured.flatMap(({ prefixes }) => prefixes));
-  return state.instancesOn(node).flatMap(({ instance, role }): readonly PlannedRoute[] => {
-    const started = role === 'stopped' ? undefined : state.definition(instance, node);
+  const own = state.runs.filter((run) => run.node === node);
+  return own.flatMap(({ instance }): readonly PlannedRoute[] => {
+    const started = state.definition(instance, node);
     const prefixes = (started ? prefixesOf(started) : []).filter((prefix) => !known.has(prefix));
     const resource = primitiveOf(instance);
     const { use = 'announce', why } = configured.find((it) => it.resource === resource) ?? {};

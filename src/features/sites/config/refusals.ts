@@ -3,8 +3,8 @@ import type { ClusterConfig } from '../../../model/config.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import { mustRunOnce } from '../../../model/outlasting.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
+import { rulesOf, type TicketUser, usersOf } from '../../../model/runs/ticket-users.ts';
 import { warmGroupOf } from '../../../model/warm-standby.ts';
-import { rulesOf, type TicketUser, usersOf } from '../model/ticket-resources.ts';
 
 export interface Refusal {
   readonly message: string;

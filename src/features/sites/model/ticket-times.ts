@@ -4,9 +4,9 @@ import { kindOf } from '../../../model/kinds/kinds.ts';
 import { primitivesNamed } from '../../../model/primitives-named.ts';
 import { relationsOf } from '../../../model/relations.ts';
 import { promotedMaxOf } from '../../../model/resources.ts';
+import { usersOf } from '../../../model/runs/ticket-users.ts';
 import { certainEndMs, type StopTimes } from '../../../model/watchdog.ts';
 import type { TicketConfig } from '../model.ts';
-import { usersOf } from './ticket-resources.ts';
 
 /** The times of an automatic ticket at this site, in ms. They follow each other. */
 export interface TicketTimes {

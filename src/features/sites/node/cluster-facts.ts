@@ -1,10 +1,13 @@
 import { sortedTexts } from '../../../base/order.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
+import { isDoubted } from '../../../model/awaiting-proof.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { actingConfig } from '../../../model/disarmed.ts';
 import { unfitText } from '../../../model/fitness.ts';
 import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
+import { isOutside } from '../../../model/runs/run-record.ts';
+import { type TicketUsers, usersOf, usesTicket } from '../../../model/runs/ticket-users.ts';
 import { complete } from '../../../model/settings/setting.ts';
 import {
   type ClusterStatus,
@@ -14,7 +17,7 @@ import {
 } from '../../../model/status.ts';
 import { TEXT_MAX } from '../model/messages.ts';
 import type { Electorate } from '../model/records.ts';
-import { dataOf, type TicketUsers, usersOf } from '../model/ticket-resources.ts';
+import { dataOf } from '../model/ticket-resources.ts';
 import { type TicketTimes, ticketTimes } from '../model/ticket-times.ts';
 import { type TicketConfig, ticketSettings } from '../model.ts';
 import { sites } from '../state.ts';
@@ -46,8 +49,8 @@ export function localState({ tickets = [] }: ClusterStatus, name: string): Local
   return status.standby ? 'standby' : 'granted';
 }
 
-/** Whether an instance may be doing what needs the ticket. */
-export function isUsing(users: TicketUsers, { instance, role }: InstanceStatus): boolean {
+/** Whether the status of an instance has the role that needs the ticket. */
+function isUsing(users: TicketUsers, { instance, role }: InstanceStatus): boolean {
   const user = users.get(primitiveOf(instance));
   return user !== undefined && (user.isPromotedOnly ? role === 'promoted' : role !== 'stopped');
 }
@@ -69,6 +72,7 @@ export function ticketFacts(
   const users = usersOf(config, ticket);
   const written = config.tickets?.find(({ id }) => id === ticket);
   const local = localState(facts, ticket);
+  const runs = state.runs.filter((run) => usesTicket(config, ticket, run));
   const using = facts.instances.filter((status) => isUsing(users, status));
   const outlasts = facts.members.some(({ outlasting = [] }) =>
     outlasting.some((id) => users.has(id)),
@@ -78,7 +82,7 @@ export function ticketFacts(
   const isComplete = ![...users.keys()].some(isMissing);
   const acting = actingConfig(config, facts.disarmed);
   const obstacle = obstacleOf(acting, facts, users);
-  const gaveUpMs = state.sections.of(sites).records.get(ticket)?.gaveUpMs;
+  const { claim, gaveUpMs } = state.sections.of(sites).records.get(ticket) ?? {};
   const hasGivenUp = gaveUpMs !== undefined && Math.abs(wallMs - gaveUpMs) < GAVE_UP_MS;
   const unfit =
     obstacle ??
@@ -90,7 +94,8 @@ export function ticketFacts(
     config: written,
     local,
     times,
-    isActive: using.length > 0 || outlasts || facts.orders.some((it) => beginsUse(users, it)),
+    isActive: runs.length > 0 || outlasts || (claim !== undefined && hasUnseenNode(state)),
+    isOutsideLease: facts.disarmed !== undefined || runs.some(isOutside),
     isFailing: local === 'granted' && !isComplete && !acting.options.maintenance,
     isBusy: facts.orders.some(({ instance }) => users.has(primitiveOf(instance))),
     canRun: obstacle === undefined,
@@ -103,6 +108,15 @@ export function ticketFacts(
       isRunning: local === 'granted' && isComplete,
     },
   };
+}
+
+/** A1: a person may have started the resources on an unarmed node that cannot report it now. */
+function hasUnseenNode(state: ClusterState): boolean {
+  return (state.disarmed?.unarmed ?? []).some((node) => {
+    const member = state.member(node);
+    if (member?.presence === 'joined') return !!member.behind || state.lacksProbes(node);
+    return member !== undefined && isDoubted(member, state.facts());
+  });
 }
 
 /** Not if a person has stopped it, or has taken it out of the care of the cluster. */

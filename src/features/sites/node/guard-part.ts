@@ -4,11 +4,11 @@ import type { NodeContext } from '../../../core/node/context.ts';
 import type { PartAround } from '../../../core/node/feature-node.ts';
 import type { NodePart } from '../../../core/node/node-part.ts';
 import type { PortAnswer } from '../../../model/port-protocol.ts';
+import { usersOf, usesTicket } from '../../../model/runs/ticket-users.ts';
 import type { Order } from '../../../model/status.ts';
 import { type StopDeadline, siteProtocol } from '../model/protocol.ts';
-import { usersOf } from '../model/ticket-resources.ts';
 import { sites } from '../state.ts';
-import { beginsUse, isUsing, localState, sharedTickets, timesOf } from './cluster-facts.ts';
+import { beginsUse, localState, sharedTickets, timesOf } from './cluster-facts.ts';
 import { type GuardEffect, type GuardView, TicketGuard, type TicketUse } from './ticket-guard.ts';
 
 interface OwnUse extends TicketUse {
@@ -118,7 +118,11 @@ function ownUses({ state, self, incarnation }: NodeContext): readonly OwnUse[] {
     const facts = state.facts();
     const users = usersOf(config, ticket);
     const starts = facts.orders.filter((order) => order.node === self && beginsUse(users, order));
-    const isActive = facts.instances.some((it) => it.node === self && isUsing(users, it));
+    const isActive = state.instancesOn(self).some(({ instance, role }) => {
+      const run = { instance, former: state.lastRun(instance, self)?.former };
+      const isPromoted = role === 'promoted' || undefined;
+      return role !== 'stopped' && usesTicket(config, ticket, { ...run, isPromoted });
+    });
     if (!isActive && starts.length === 0) return [];
     const isGranted = localState(facts, ticket) !== 'revoked';
     return [{ ticket, claim, times: timesOf(config, facts, ticket), isActive, starts, isGranted }];

@@ -23,6 +23,8 @@ export interface TicketFacts {
   readonly local: LocalState;
   /** A resource that needs the ticket may be running here, or is about to start. */
   readonly isActive: boolean;
+  /** The end of the ticket's lease would not stop them. */
+  readonly isOutsideLease?: boolean;
   /** One of them should run and does not. */
   readonly isFailing: boolean;
   /** An operation of one of them is in progress. */

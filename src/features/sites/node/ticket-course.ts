@@ -239,7 +239,8 @@ export class TicketCourse {
   /** The resources keep running, and one of the two protections is always in force. */
   #changeFailover(situation: Situation, claim: Claim): TicketRecord {
     const { view, facts, record } = situation;
-    const isManual = facts.config?.failover === 'manual';
+    const staysManual = claim.isManual && facts.isOutsideLease === true;
+    const isManual = staysManual || facts.config?.failover === 'manual';
     const answers = (site: string): boolean =>
       site === view.self || situation.answerOf(site) !== undefined;
     if (isManual !== claim.isManual && isQuorum(quorumOf(situation, isManual), answers)) {

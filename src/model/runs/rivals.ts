@@ -1,0 +1,77 @@
+/** The rule against a second owner (P1). The scheduler plans by it, and the store refuses each order that breaks it. */
+
+import { cloneShapeOf } from '../clone-shape.ts';
+import type { ClusterConfig } from '../config.ts';
+import { canBeFenced } from '../fencing.ts';
+import { type InstanceId, isExclusive, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
+import { settingsOf } from '../resource-settings.ts';
+import { primitiveById, promotedMaxOf } from '../resources.ts';
+import type { MemberStatus, Order } from '../status.ts';
+import { mayOverlap, mayStillRun, needsProof, waitsForProof } from '../takeover-needs.ts';
+import { isOutside, RUNS_LEVEL, type RunRecord } from './run-record.ts';
+
+export interface RunFacts {
+  readonly config: ClusterConfig;
+  member(node: NodeId): MemberStatus | undefined;
+  /** The runs of a primitive, and those that have it as a successor. */
+  concerning(resource: ResourceId): readonly RunRecord[];
+}
+
+type Wanted = Pick<Order, 'action' | 'instance' | 'node' | 'peer'>;
+
+/** The runs that must end, or lose their role, before an action may be ordered. */
+export function rivalsOf(wanted: Wanted, facts: RunFacts): readonly RunRecord[] {
+  const { action, instance, node, peer } = wanted;
+  if (!['start', 'promote', 'migrate-to', 'migrate-from'].includes(action)) return [];
+  const resource = primitiveOf(instance);
+  const giver = action === 'migrate-from' ? peer : undefined;
+  const others = facts
+    .concerning(resource)
+    .filter((run) => run.instance !== instance || (run.node !== node && run.node !== giver));
+  const counts = (run: RunRecord): boolean => isBinding(run, resource, facts);
+  const isPredecessor = (run: RunRecord): boolean => run.successors?.includes(resource) === true;
+  if (action === 'promote') {
+    const holders = others
+      .filter((run) => run.isPromoted || isExclusive(run.instance))
+      .filter(counts);
+    return holders.length < promotedMaxOf(facts.config, resource) ? [] : holders;
+  }
+  return others
+    .filter((run) => run.instance === instance || isPredecessor(run))
+    .filter((run) => run.node === node || mayRunOnce(facts.config, instance))
+    .filter(counts);
+}
+
+/** Whether an instance may be active on only one node: true for all except interchangeable copies of clones. */
+export function mayRunOnce(config: ClusterConfig | undefined, instance: InstanceId): boolean {
+  if (isExclusive(instance)) return true;
+  return config !== undefined && cloneShapeOf(config, primitiveOf(instance))?.unique === true;
+}
+
+/** Whether a resource waits for the end of a run. Its settings may accept one that the cluster cannot stop at present. */
+function isBinding(run: RunRecord, resource: ResourceId, facts: RunFacts): boolean {
+  const member = facts.member(run.node);
+  if (member === undefined) return false;
+  const isJoined = member.presence === 'joined';
+  if (isJoined && !run.isUnprobed) return true;
+  const settings = settingsOf(facts.config, resource);
+  if (mayOverlap(settings, RUNS_LEVEL)) return false;
+  if ((isJoined || isOutside(run)) && settings.acceptSplitBrain !== true) return true;
+  return mayStillRun(member, primitiveOf(run.instance), awaitsProof(facts.config, resource, run));
+}
+
+/** Whether the settings of a resource ask for the proof that the node of a run is off. */
+export function awaitsProof(
+  config: ClusterConfig,
+  resource: ResourceId,
+  { node }: Pick<RunRecord, 'node'>,
+): boolean {
+  const [primitive, settings] = [primitiveById(config, resource), settingsOf(config, resource)];
+  if (primitive === undefined) return needsProof(settings.needs, config.options);
+  return waitsForProof({ primitive, settings }, config.options, canBeFenced(config.fencing, node));
+}
+
+/** The resources whose orders a run may hold up. */
+export function concernedBy({ instance, successors = [] }: RunRecord): ReadonlySet<ResourceId> {
+  return new Set([primitiveOf(instance), ...successors]);
+}

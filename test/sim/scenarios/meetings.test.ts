@@ -1,0 +1,281 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
+import { instanceId, primitiveOf } from '../../../src/model/ids.ts';
+import { runCommand } from '../../cli/support/run-command.ts';
+import { ServedCluster } from '../../cli/support/served-cluster.ts';
+import { grayFaults } from '../gray-faults.ts';
+import { goodAgents } from '../operation-script.ts';
+import type { Cluster } from '../support/cluster.ts';
+import { Changes } from '../support/disarmed.ts';
+import { SiteClusters } from '../tickets/site-clusters.ts';
+
+const [UNSAFE, UNSATISFIED] = [107, 113];
+const [ALPHA, BRAVO, CHARLIE] = [0, 1, 2];
+const options = 'options: { loss-limit: 0, detect: { min: 1s } }\n';
+const db = 'db: { agent: "systemd:db" }';
+const ledger = 'ledger: { agent: "systemd:ledger" }';
+const web = (version: string) =>
+  `web: { agent: "ocf:heartbeat:nginx", with: { version: "${version}" } }`;
+const resources = (...lines: string[]) => `resources: { ${lines.join(', ')} }\n`;
+const webs = 'clones: { webs: { of: web, update: { drain: 200ms, settle: 1s } } }';
+
+let served: ServedCluster | undefined;
+let cluster: Cluster;
+let changes: Changes;
+
+afterEach(async () => {
+  vi.restoreAllMocks();
+  await served?.stop();
+  served = undefined;
+});
+
+async function begin(text: string, ...onBravo: string[]) {
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  changes = new Changes();
+  served = await ServedCluster.start({ resources: [], hasNtp: true, observers: [changes] });
+  cluster = served.cluster;
+  await type(apply(text, '--wait'));
+  for (const id of onBravo) await type(`resource move ${id} bravo --wait`);
+  cluster.askAndWait(
+    ALPHA,
+    { kind: 'transfer-leadership', to: cluster.host(ALPHA).id, by: '' },
+    2000,
+  );
+  cluster.run(2000);
+  changes.clear();
+}
+
+function apply(text: string, ...flags: string[]) {
+  const file = join(served?.directory ?? '', 'cluster.yaml');
+  writeFileSync(file, text.startsWith('part:') ? text : `cluster: simulated\n${options}${text}\n`);
+  return ['apply', '-f', file, '--yes', ...flags];
+}
+
+/** Runs a command, and returns all that it has printed. */
+async function type(line: string | string[], exitCode = 0, host = ALPHA) {
+  const words = typeof line === 'string' ? line.split(' ') : line;
+  const end = await runCommand(served?.socket(host) ?? '', ...words);
+  expect(end, JSON.stringify(end)).toMatchObject({ exitCode });
+  return JSON.stringify(end);
+}
+
+function until(isSo: () => unknown, withinMs = 20_000) {
+  const hasCome = cluster.simulation.waitFor(withinMs, () => Boolean(isSo()), 50);
+  expect(cluster.simulation.failure).toBeUndefined();
+  expect(hasCome, String(isSo)).toBe(true);
+}
+
+const status = () => cluster.status(ALPHA) ?? expect.fail();
+const member = (host: number) => status().facts.members[host];
+const problems = () =>
+  problemsOf(status())
+    .map(({ text, next }) => `${text}: ${next}`)
+    .join('\n');
+const block = (host: number) => grayFaults['port blocked'](cluster.simulation, cluster.host(host));
+const kill = (host: number, name: string) =>
+  cluster.simulation.world.kill(host, instanceId(name), true);
+
+function cut(host: number) {
+  const heal = cluster.faults.isolate(host);
+  until(() => member(host)?.presence === 'down');
+  return () => {
+    heal();
+    until(() => member(host)?.presence === 'joined');
+  };
+}
+
+function startLedger(host: number) {
+  cluster.simulation.world.startOutside(host, instanceId('ledger'), {
+    kind: 'systemd',
+    unit: 'ledger',
+  });
+  changes.clear();
+}
+
+/** What the hosts run, each with its version. */
+function things() {
+  const { hosts, world } = cluster.simulation;
+  return hosts
+    .flatMap(({ index }) => [...world.kernel(index).things.values()])
+    .map(({ instance, version }) => `${primitiveOf(instance)} ${version ?? ''}`.trim())
+    .sort();
+}
+
+describe('a disarmed time', () => {
+  it('loses no change although the owner has lost its lease once', async () => {
+    await begin(resources(db, ledger, web('v1')), 'db', 'ledger', 'web');
+    await type('maintenance on --disarm');
+    await type(apply(resources(db.replace('db:', 'database:'), web('v2'))));
+    cut(BRAVO)();
+    await type('maintenance off --wait');
+    expect(things()).toEqual(['database', 'web v2']);
+  });
+
+  it.each(['is cut off', 'has left'])(
+    'keeps a node that %s until it is confirmed to be off',
+    async (how) => {
+      await begin(resources(db), 'db');
+      await type('maintenance on --disarm');
+      if (how === 'is cut off') cut(BRAVO);
+      else cluster.askAndWait(BRAVO, { kind: 'leave', by: 'test' } as never, 5000);
+      until(() => member(BRAVO)?.presence !== 'joined');
+      for (const flag of ['--dry-run', '--yes']) {
+        expect(await type(`node remove bravo ${flag}`, UNSAFE)).toMatch(
+          /may still run db.*fence confirm bravo/,
+        );
+      }
+      cluster.host(BRAVO).powerOff();
+      await type('fence confirm bravo --typed bravo');
+      await type('node remove bravo --yes');
+      await type('maintenance off --wait');
+      expect(things()).toEqual(['db']);
+    },
+  );
+
+  it('restarts all copies for a secret that was set meanwhile, also one whose node was away', async () => {
+    await begin(resources(web('secret://key')) + webs);
+    const tell = (request: string, body: Record<string, unknown>) =>
+      cluster.askAndWait(
+        ALPHA,
+        { kind: 'change-section', section: 'secrets', request, body, what: '', by: '' },
+        2000,
+      );
+    tell('set', { name: 'key', id: 'first' });
+    await type('maintenance on --disarm');
+    const heal = cut(BRAVO);
+    tell('set', { name: 'key', id: 'second' });
+    heal();
+    for (const { id: node } of cluster.simulation.hosts) tell('held', { node, ids: ['second'] });
+    await type('maintenance off --wait');
+    expect(changes.inWorld.map((it) => it.split(': ')[1]).join(' ')).toBe(
+      'stop start stop start stop start',
+    );
+  });
+
+  it('lets the owner save its position, and nobody reset it', async () => {
+    await begin(resources(db), 'db');
+    await type('maintenance on --disarm');
+    await type('position save db 2', 0, BRAVO);
+    await type('position save db 3', UNSAFE);
+    await type('position reset db', UNSAFE);
+    cut(BRAVO);
+    await type('position reset db', UNSAFE);
+  });
+
+  it('treats an idle node that is behind at its end like one that is away', async () => {
+    await begin(resources(db), 'db');
+    await type('maintenance on --disarm --for 5s');
+    block(CHARLIE);
+    kill(BRAVO, 'db');
+    until(() => member(CHARLIE)?.presence === 'down');
+    expect(problems()).toContain('holdfast fence confirm charlie');
+    await type('fence confirm charlie --typed charlie');
+    until(() => things().length === 1, 3000);
+  });
+
+  it('leaves the lease to a node that fell behind before it could release its service', async () => {
+    await begin(resources(db), 'db');
+    block(BRAVO);
+    cluster.askAndWait(ALPHA, { kind: 'disarm', forMs: 1000, by: '' } as never, 2000);
+    cluster.run(15_000);
+    expect(changes.inWorld).toEqual([]);
+    expect(problems()).toMatch(/bravo is behind, and may run .*fence confirm bravo/);
+  });
+});
+
+describe('a take-over', () => {
+  it('waits for a node that is behind, and says so', async () => {
+    await begin(resources(db), 'db');
+    startLedger(BRAVO);
+    const repair = block(BRAVO);
+    until(() => member(BRAVO)?.behind);
+    const cause = /bravo is behind .* cannot report whether ledger runs there/;
+    expect(await type(apply(resources(db, ledger), '--wait'), UNSATISFIED)).toMatch(cause);
+    cluster.run(8000);
+    expect(problems()).toMatch(cause);
+    repair();
+    cluster.untilWhole(30_000);
+    expect(changes.inWorld).toEqual([]);
+  });
+
+  it('does not give a rejected version to the copies of another resource', async () => {
+    await begin(resources(web('v1')) + webs);
+    await type(apply(resources(web('fails')) + webs, '--wait'), UNSATISFIED);
+    cluster.run(3000);
+    startLedger(BRAVO);
+    await type('maintenance on');
+    await type(apply(`part: books\n${resources(ledger)}`));
+    cluster.run(3000);
+    await type('maintenance off');
+    cluster.run(3000);
+    expect(changes.inWorld).toEqual([]);
+  });
+
+  it.each(['dies', 'loses its node'])('does not hold up another service that %s', async (how) => {
+    await begin(resources(db), 'db');
+    startLedger(BRAVO);
+    cluster.host(CHARLIE).quality = { ...goodAgents, slowness: 3000 };
+    await type(apply(resources(db, ledger)));
+    until(() => status().facts.instances.some(({ outside }) => outside));
+    cluster.host(CHARLIE).healAgents();
+    if (how === 'dies') kill(BRAVO, 'db');
+    else cluster.host(BRAVO).powerOff();
+    until(() => things().includes('db'), 4000);
+    if (how === 'dies') return;
+    expect(problems()).toMatch(/bravo is away, and may run ledger outside.*fence confirm bravo/);
+  });
+});
+
+describe('the ticket of a disarmed site', () => {
+  const site = (failover: string, name = 'db') =>
+    `${options}${resources(db.replace('db:', `${name}:`))}rules: [{ ticket: { name: shop, resource: ${name} } }]
+tickets: { shop: { failover: ${failover}, profile: fast } }\n`;
+
+  function disarmedParis() {
+    const runs = (it: Cluster) => ['db', 'database'].some((name) => it.ownersOf(name).length > 0);
+    const sites = new SiteClusters(site('manual'), runs);
+    sites.run(3000);
+    sites.request('paris', 'grant', { ticket: 'shop' });
+    sites.untilUsing('paris', 10_000);
+    expect(sites.ask('paris', { kind: 'disarm', by: '' } as never)?.kind).toBe('done');
+    sites.run(1000);
+    return sites;
+  }
+
+  it.each(['db', 'database'])(
+    'moves only after the stop of the service, which is now called %s',
+    (name) => {
+      const sites = disarmedParis();
+      sites.configure('paris', site('manual', name));
+      const owner = sites.paris.ownerOf('db');
+      owner.quality = { ...goodAgents, slowness: 100 };
+      expect(sites.request('paris', 'move', { ticket: 'shop', to: 'oslo' })?.kind).toBe('done');
+      const heal = sites.paris.faults.isolate(owner.index);
+      sites.run(6000);
+      heal();
+      sites.run(8000);
+      owner.healAgents();
+      sites.ask('paris', { kind: 'arm', by: '' } as never);
+      sites.untilUsing('oslo', 15_000);
+    },
+  );
+
+  it('cannot become automatic', () => {
+    const sites = disarmedParis();
+    const read = sites.ask('paris', { kind: 'config' });
+    if (read?.kind !== 'config') return expect.fail();
+    const tickets =
+      read.config.tickets?.map((it) => ({ ...it, failover: 'automatic' as const })) ?? [];
+    const change = { config: { ...read.config, tickets }, ifVersion: read.version, source: '' };
+    for (const dryRun of [true, false]) {
+      expect(
+        sites.ask('paris', { kind: 'configure', ...change, by: '', what: '', dryRun }),
+      ).toMatchObject({
+        code: 'unsafe',
+        hint: 'first: holdfast maintenance off',
+      });
+    }
+  });
+});
