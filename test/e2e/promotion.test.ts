@@ -87,4 +87,17 @@ describe('a promotable clone of a Pacemaker agent', () => {
     await cluster.configure(config);
     await untilPromoted(3);
   });
+
+  it('is demoted and stopped when it leaves the configuration', async () => {
+    await cluster.configure(config);
+    await untilPromoted(3);
+    await cluster.configure('cluster: lab\n');
+    const { facts } = await cluster.until(
+      'nothing is left to do',
+      (it) => it.settled && it.resources.length === 0,
+    );
+    expect(facts.instances).toEqual([]);
+    for (const host of cluster.hosts)
+      expect(await host.execOrThrow(['ls', '/run'])).not.toContain('Stateful');
+  });
 });

@@ -136,21 +136,24 @@ describe('an address that a provider assigns', () => {
     expect(serverOf(cluster)).toBe('another');
   });
 
-  it('is waited for by a move, and is not assigned in maintenance', async () => {
-    const served = await ServedCluster.start(shape(3));
-    onTestFinished(() => served.stop());
-    const { cluster } = served;
-    const target = cluster.otherThan(cluster.ownerOf('vip'));
-    expect(await served.run('resource', 'move', 'front', target.id, '--wait')).toMatchObject({
-      exitCode: 0,
-    });
-    expect([serverOf(cluster), problemsOn(cluster, cluster.host(0))]).toEqual([target.id, []]);
-    expect(await served.run('maintenance', 'on')).toMatchObject({ exitCode: 0 });
-    cluster.run(1000);
-    providerOf(cluster).servers.set('vip', 'another');
-    cluster.run(20_000);
-    expect(problemsOn(cluster, target)).toEqual([
-      `critical vip: the provider sends 10.0.0.100 to another instead of ${target.id}, and in maintenance the cluster changes nothing`,
-    ]);
-  });
+  it.each(['on', 'on --disarm'])(
+    'is waited for by a move, and is not assigned after maintenance %s',
+    async (words) => {
+      const served = await ServedCluster.start(shape(3));
+      onTestFinished(() => served.stop());
+      const { cluster } = served;
+      const target = cluster.otherThan(cluster.ownerOf('vip'));
+      expect(await served.run('resource', 'move', 'front', target.id, '--wait')).toMatchObject({
+        exitCode: 0,
+      });
+      expect([serverOf(cluster), problemsOn(cluster, cluster.host(0))]).toEqual([target.id, []]);
+      expect(await served.run('maintenance', ...words.split(' '))).toMatchObject({ exitCode: 0 });
+      cluster.run(1000);
+      providerOf(cluster).servers.set('vip', 'another');
+      cluster.run(20_000);
+      expect(problemsOn(cluster, target)).toEqual([
+        `critical vip: the provider sends 10.0.0.100 to another instead of ${target.id}, and in maintenance the cluster changes nothing`,
+      ]);
+    },
+  );
 });

@@ -59,9 +59,5 @@ function runsOnlyOverlap(voter: NodeId, { state, raft }: NodeContext): boolean {
   const needsLog = ({ instance }: { readonly instance: InstanceId }): boolean =>
     isBound(instance, cloneShapeOf(config, primitiveOf(instance))) &&
     !mayRunAlone(instance, config, level);
-  const owned = state.instancesOn(voter).filter(({ assignment }) => assignment !== undefined);
-  const starts = [...state.orders()].filter(
-    ({ node, action }) => node === voter && action === 'start',
-  );
-  return ![...owned, ...starts].some(needsLog);
+  return !state.runs.some((run) => run.node === voter && needsLog(run));
 }

@@ -3,6 +3,7 @@
 import { sortedTexts } from '../../../base/order.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { mustRunOnce } from '../../../model/outlasting.ts';
+import { concernedBy } from '../../../model/runs/rivals.ts';
 import { isOutside, type RunRecord } from '../../../model/runs/run-record.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import { resourceNeedsProof } from '../../../model/takeover-needs.ts';
@@ -53,7 +54,7 @@ export function noteJoin(state: State, before: MemberStatus, isAfterBoot: boolea
 function endWithLease(state: State, node: NodeId, isSpared: (id: ResourceId) => boolean): void {
   const isUnarmed = state.disarmed?.unarmed.includes(node) === true;
   for (const run of isUnarmed ? [] : runsOn(state, node)) {
-    if (isSpared(primitiveOf(run.instance))) continue;
+    if ([...concernedBy(run)].some(isSpared)) continue;
     if (run.custody === 'gate') state.runs.end(run);
     if (run.custody === 'copy') state.runs.set({ ...run, isPromoted: undefined });
   }

@@ -10,6 +10,7 @@ import {
 } from '../model/assigned-addresses.ts';
 import type { ProviderAddress } from '../problems.ts';
 import { findingKey, providers } from '../state.ts';
+import { releasedUnder } from './own-duties.ts';
 
 export function addressReports(state: ClusterState): readonly ProviderAddress[] {
   const { config } = state;
@@ -35,7 +36,9 @@ function holderOf(resource: ResourceId, state: ClusterState): ProviderAddress['h
     .flatMap(
       ({ node, presence }) => (presence === 'joined' && state.instance(instance, node)) || [],
     )
-    .find((it) => works(it) && it.assignment !== undefined);
+    .filter(works)
+    .map(({ node, assignment = releasedUnder(state, instance, node) }) => ({ node, assignment }))
+    .find(({ assignment }) => assignment !== undefined);
   if (running === undefined) return undefined;
   const { node, assignment } = running;
   const known = state.sections.of(providers).get(findingKey(resource, node));

@@ -1,7 +1,8 @@
 import type { NodeContext } from '../../../core/node/context.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import { isLeftAlone } from '../../../core/store/interrupted.ts';
-import { instanceId } from '../../../model/ids.ts';
+import { type InstanceId, instanceId, type NodeId } from '../../../model/ids.ts';
+import { isOutside } from '../../../model/runs/run-record.ts';
 import {
   assignedAddresses,
   isAssigned,
@@ -30,16 +31,27 @@ export function ownDuties(
   return all.flatMap((primitive): readonly OwnDuty[] => {
     const instance = instanceId(primitive.id);
     const order = own.find((it) => it.instance === instance);
-    const assignment =
-      order?.action === 'start' ? order.id : state.instance(instance, self)?.assignment;
+    const owned = order?.action === 'start' ? order.id : state.instance(instance, self)?.assignment;
+    const assignment = owned ?? releasedUnder(state, instance, self);
     // The address that is set is that of its start, until the restart after a change.
     const started = state.definition(instance, self) ?? primitive;
     if (assignment !== undefined && order?.action !== 'stop' && isAssigned(started)) {
-      const kind = isLeftAlone(state.actingConfig, instance, self) ? 'watch' : 'assign';
+      const isWatched = owned === undefined || isLeftAlone(state.actingConfig, instance, self);
+      const kind = isWatched ? 'watch' : 'assign';
       return [{ target: targetOf(started, config, self), duty: { kind, assignment, addresses } }];
     }
     if (!testingNodes(config, primitive.id, members).includes(self)) return [];
     const duty: Duty = { kind: 'standby', assignment: 0, addresses };
     return [{ target: targetOf(primitive, config, self), duty }];
   });
+}
+
+/** The last assignment of an address that a node still has, although the cluster has released it. */
+export function releasedUnder(
+  { runs }: ClusterState,
+  instance: InstanceId,
+  node: NodeId,
+): number | undefined {
+  return runs.find((it) => isOutside(it) && it.instance === instance && it.node === node)
+    ?.assignment;
 }
