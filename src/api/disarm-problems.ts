@@ -9,8 +9,10 @@ import { isOutside } from '../model/runs/run-record.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
-/** The command that lets the cluster act again. */
+/** The command that lets the cluster act again, or shows the node for which that waits. */
 export function endOfMaintenance({ facts }: Pick<StatusReport, 'facts'>): string {
+  const [awaited] = facts.disarmed?.phase === 'ending' ? facts.disarmed.unarmed : [];
+  if (awaited !== undefined) return `holdfast status ${awaited}`;
   return facts.disarmed?.manager === undefined
     ? 'holdfast maintenance off'
     : 'holdfast adopt status';

@@ -13,6 +13,7 @@ import type { Reason, ReasonOf } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
 import { chainTo, settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf } from '../model/resources.ts';
+import { isOutside } from '../model/runs/run-record.ts';
 import { sharedUnits } from '../model/shared-units.ts';
 import {
   type InstanceStatus,
@@ -253,7 +254,7 @@ function awaitsFirstPrimary(status: StatusReport, cause: Reason): boolean {
   return awaitsPromotion(status, clone);
 }
 
-/** Instances that run, or may still run on a lost node. On a node that is down nothing runs. */
+/** Instances that run, or may still run on a lost node. On a node that is down, only those outside the lease do. */
 function runningInstances({ facts }: StatusReport): ReadonlySet<string> {
   const ended = new Set<string>(
     facts.members
@@ -266,7 +267,8 @@ function runningInstances({ facts }: StatusReport): ReadonlySet<string> {
   const unanswered = openStarts(facts).filter((order) =>
     facts.members.some(({ node, presence }) => node === order.node && presence === 'lost'),
   );
-  return new Set([...running, ...unanswered].map(({ instance }) => instance));
+  const outside = facts.runs?.filter(isOutside) ?? [];
+  return new Set([...running, ...unanswered, ...outside].map(({ instance }) => instance));
 }
 
 /** The failures of an independent member are a problem beside those of the other members. */

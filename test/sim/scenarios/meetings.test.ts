@@ -121,6 +121,7 @@ describe('a disarmed time', () => {
       if (how === 'is cut off') cut(BRAVO);
       else cluster.askAndWait(BRAVO, { kind: 'leave', by: 'test' } as never, 5000);
       until(() => member(BRAVO)?.presence !== 'joined');
+      expect(problems()).not.toContain('db does not run');
       for (const flag of ['--dry-run', '--yes']) {
         expect(await type(`node remove bravo ${flag}`, UNSAFE)).toMatch(
           /may still run db.*fence confirm bravo/,
@@ -171,6 +172,7 @@ describe('a disarmed time', () => {
     kill(BRAVO, 'db');
     until(() => member(CHARLIE)?.presence === 'down');
     expect(problems()).toContain('holdfast fence confirm charlie');
+    expect(problems()).not.toContain('maintenance off');
     await type('fence confirm charlie --typed charlie');
     until(() => things().length === 1, 3000);
   });

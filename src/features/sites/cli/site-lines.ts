@@ -2,6 +2,7 @@ import { spanText } from '../../../model/duration.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import type { Screen } from '../../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../../screen/table.ts';
+import { IN_MAINTENANCE } from '../model/records.ts';
 import { isSilent, type SharedTicket, type SiteStatus, type SitesReport } from '../problems.ts';
 
 /** The screen of `holdfast site status`. */
@@ -55,8 +56,9 @@ function ticketState(ticket: SharedTicket, site: string, report: SitesReport): s
   if (isSilent(site, report)) return site === holder ? 'had it last' : 'unknown';
   if (site === report.self && phase === 'lapsed') return 'has lost it, stopping';
   if (site === report.self && phase === 'stopping') return 'has it, stopping';
-  if (site === holder) return known?.isRunning ? 'has it, running' : 'has it, not running';
-  return dataText(ticket, site);
+  if (site !== holder) return dataText(ticket, site);
+  if (known?.isRunning) return 'has it, running';
+  return known?.unfit === IN_MAINTENANCE ? 'has it, in maintenance' : 'has it, not running';
 }
 
 /** Whether a site is fit, and how much data it may lack. */

@@ -167,3 +167,6 @@ export function isSameElectorate(a: Electorate | undefined, b: Electorate | unde
   if (a === b) return true;
   return String(a?.voters) === String(b?.voters) && String(a?.clusters) === String(b?.clusters);
 }
+
+/** The `unfit` of a site that starts and stops nothing. Its resources may run although `isRunning` is false. */
+export const IN_MAINTENANCE = 'the cluster is in maintenance';

@@ -16,7 +16,7 @@ import {
   works,
 } from '../../../model/status.ts';
 import { TEXT_MAX } from '../model/messages.ts';
-import type { Electorate } from '../model/records.ts';
+import { type Electorate, IN_MAINTENANCE } from '../model/records.ts';
 import { dataOf } from '../model/ticket-resources.ts';
 import { type TicketTimes, ticketTimes } from '../model/ticket-times.ts';
 import { type TicketConfig, ticketSettings } from '../model.ts';
@@ -134,7 +134,7 @@ function obstacleOf(
 ): string | undefined {
   if (users.size === 0) return 'no rule names the ticket';
   if (halt !== undefined) return 'the cluster is stopped';
-  if (config.options.maintenance) return 'the cluster is in maintenance';
+  if (config.options.maintenance) return IN_MAINTENANCE;
   const hasNode = members.some(({ node, presence }) => {
     const settings = config.nodes[node];
     const isEmptied = settings?.standby === true && settings.softStandby !== true;
