@@ -1,5 +1,6 @@
 import type { NodeContext } from '../../../core/node/context.ts';
 import type { ResourceId } from '../../../model/ids.ts';
+import { forgetRemoved } from '../model/forget-removed.ts';
 import { taskProtocol } from '../model/protocol.ts';
 import type { DueAnswer, DueQuestion, TaskConfig } from '../model.ts';
 
@@ -20,6 +21,11 @@ export class LocalCalendar {
     this.#known.set(task, { asked: question });
     context.emit(taskProtocol.call({ kind: 'find-dues', questions: [question] }));
     return undefined;
+  }
+
+  /** Forgets the tasks that were removed. */
+  follow({ state }: NodeContext): void {
+    forgetRemoved(state.config, [this.#known]);
   }
 
   found(answers: readonly DueAnswer[]): void {

@@ -7,6 +7,7 @@ import type { NodePart } from '../../../core/node/node-part.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import type { PortAnswer } from '../../../model/port-protocol.ts';
+import { forgetRemoved } from '../model/forget-removed.ts';
 import { type LocalRun, localTasksOf } from '../model/local-run.ts';
 import { taskProtocol } from '../model/protocol.ts';
 import {
@@ -115,6 +116,8 @@ export class LocalWork implements NodePart {
 
   advance(context: NodeContext): void {
     this.#wakeAt = undefined;
+    forgetRemoved(context.state.config, [this.#leftOutMs, this.#choices]);
+    this.#calendar.follow(context);
     const configs = localTasksOf(context.state.config);
     if (configs.length === 0 && !this.#runs?.length) return;
     if (this.#runs === undefined) return this.load(context);

@@ -4,6 +4,7 @@ import type { ResourceId } from '../../../model/ids.ts';
 import type { PortAnswer } from '../../../model/port-protocol.ts';
 import type { LeaderAround, SectionEffect, SectionLeader } from '../../../sections/section.ts';
 import { awaitsFencing } from '../model/awaits-fencing.ts';
+import { forgetRemoved } from '../model/forget-removed.ts';
 import { taskProtocol } from '../model/protocol.ts';
 import {
   CRON_LEVEL,
@@ -139,8 +140,13 @@ export class TaskLeader implements SectionLeader<TaskBook, TaskCommand> {
     const isNew = config !== this.#config;
     if (isNew && !book.follows(config)) return [append({ kind: 'follow' })];
     this.#config = config;
-    if (book.size === 0) return none;
+    if (isNew) forgetRemoved(config, [this.#calendars, this.#asked, this.#attempts, this.#spreads]);
     const news = book.takeNews();
+    if (book.size === 0) {
+      this.#nextMs = Number.POSITIVE_INFINITY;
+      this.#wakeAt = undefined;
+      return none;
+    }
     const isDue = wallMs >= this.#nextMs || (this.#wakeAt !== undefined && now >= this.#wakeAt);
     const hasStepped = Math.abs(wallMs - now - this.#offsetMs) > STEP_MS;
     const isRaised = level !== this.#level;

@@ -44,6 +44,10 @@ export class TaskCluster {
     this.settle();
   }
 
+  get deadline(): number | undefined {
+    return this.#leader.deadline();
+  }
+
   /** Another node leads: it knows only the log. */
   changeLeader(): void {
     this.#leader = new TaskLeader();

@@ -371,3 +371,13 @@ test('a schedule keeps its former days until all nodes read it as cron does', ()
   cluster.settle();
   expect([5, 7, 9, 14, 21].filter(runsOn)).toEqual([7, 21]);
 });
+
+test.each([
+  ['beside another one', '  stays: { run: "true" }'],
+  ['as the last one', '  {}'],
+])('a task that is removed %s causes nothing at its due time', (_, rest) => {
+  const cluster = hourly();
+  cluster.configure(rest);
+  cluster.until(noon + 1000);
+  expect(cluster.deadline).toBeUndefined();
+});
