@@ -4,9 +4,23 @@ import { abstainingVoters, quorumState, votersInReach } from './quorum.ts';
 import type { LogTrouble, StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
-/** Nodes whose log is damaged, or has another history. */
+/** Nodes whose log is damaged, or has another history, and a leader whose entries are refused. */
 export function logProblems(status: StatusReport): readonly StatusProblem[] {
-  return (status.logTroubles ?? []).map((trouble) => logProblem(trouble, status));
+  const ofNodes = (status.logTroubles ?? []).map((trouble) => logProblem(trouble, status));
+  return [...ofNodes, ...refusalProblems(status)];
+}
+
+function refusalProblems({
+  refusedEntries,
+  raft: { leader },
+}: StatusReport): readonly StatusProblem[] {
+  if (refusedEntries === undefined || leader === undefined) return [];
+  const text =
+    `the leader ${leader} repeats log entries that the cluster refuses (${refusedEntries.join(', ')}). ` +
+    'This is a bug in holdfast: its journal has the reason. A restart stops no service';
+  return [
+    problem('warning', 'entries-refused', leader, text, `on ${leader}: systemctl restart holdfast`),
+  ];
 }
 
 /** Set if the quorum is missing because such nodes do not vote. */

@@ -307,6 +307,8 @@ export interface StatusReport {
   };
   /** The nodes whose log is not in order, as far as this node is in contact with them; absent: none. */
   readonly logTroubles?: readonly LogTrouble[];
+  /** The topics of log entries that the leader repeats although they are refused; absent: none. */
+  readonly refusedEntries?: readonly string[];
   readonly lease: {
     readonly standing: boolean;
     readonly incarnation: number;

@@ -36,6 +36,7 @@ export type CoreProblemCode =
   | 'disk-trouble'
   | 'log-damaged'
   | 'log-differs'
+  | 'entries-refused'
   | 'node-silent'
   | 'reports-late'
   | 'node-behind'

@@ -86,6 +86,7 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'disk-trouble': 'a node cannot write to its disk, so it does not vote.',
   'log-damaged':
     'the log of a node is damaged or in an older state; it does not vote until it is repaired.',
+  'entries-refused': 'the leader repeats a log entry that the cluster refuses.',
   'log-differs': 'the log of a node has another history than that of other nodes.',
   'node-silent': 'this node receives no heartbeats from another one.',
   'reports-late': 'the reports of a node do not reach the log, so its resources are unknown.',

@@ -76,7 +76,12 @@ export function nodeNoteText(note: NodeNote): Line | undefined {
         ? { urgency: 'notice', text: 'the disk is writable again: this node votes again' }
         : { urgency: 'error', text: `this node no longer votes: ${note.reason}` };
     case 'refused':
-      return { urgency: 'info', text: `refused: ${note.text}` };
+      return note.times === undefined
+        ? { urgency: 'info', text: `refused: ${note.text}` }
+        : {
+            urgency: 'warning',
+            text: `a log entry of this leader was refused ${note.times} times, so it retries more slowly: ${note.text}`,
+          };
     default:
       return unreachable(note);
   }

@@ -48,6 +48,11 @@ export const testedElsewhere: readonly {
     code: 'fence-order',
     proposes: 'on beta: systemctl stop holdfast && systemctl start holdfast',
   },
+  {
+    file: 'test/sections/refused.test.ts',
+    code: 'entries-refused',
+    proposes: 'systemctl restart holdfast',
+  },
   { file: 'test/sim/scenarios/updates.test.ts', proposes: 'holdfast config rollback 41' },
   { file: 'test/e2e/providers.test.ts', code: 'address-elsewhere', proposes: 'holdfast doctor' },
   { file: 'test/e2e/providers.test.ts', code: 'provider-fails', proposes: 'holdfast doctor' },

@@ -86,6 +86,7 @@ export class ClientRequests {
       own: ownReport(this.#parts, context),
       ownReset: history.resets.last(context),
       isOutdated: commits.isOutdated(context.now),
+      refusedEntries: this.#parts.health.refusedTopics(context),
       logTroubles: this.#parts.health.troubles(context),
       progress: this.#parts.statements.reports(this.#parts.progress.testimony, context),
       assumed: interim.state,

@@ -46,6 +46,8 @@ export interface NodeContext {
   toHeart(message: AgentToHeart): void;
   /** Leader only: appends commands to the log. Returns the index of the first, or undefined if that is impossible now. */
   append(...commands: readonly Unstamped<Command>[]): number | undefined;
+  /** The same without a pause after refusals (`RefusedEntries`): for commands of clients and other nodes, and for queues. */
+  appendNow(...commands: readonly Unstamped<Command>[]): number | undefined;
   raftStep(input: RaftInput): void;
   /** Makes all parts look at the state again at the end of this step. */
   changed(): void;

@@ -20,6 +20,7 @@ import { LogRelay } from './log/log-relay.ts';
 import { LogSource } from './log/log-source.ts';
 import { PendingProposals } from './log/pending-proposals.ts';
 import { ProposalBatch } from './log/proposal-batch.ts';
+import { RefusedEntries } from './log/refused-entries.ts';
 import { ClusterClock } from './members/cluster-clock.ts';
 import { FenceController } from './members/fence-controller.ts';
 import { FormerJoins } from './members/former-joins.ts';
@@ -87,6 +88,7 @@ export class NodeAssembly {
   readonly leadership: Leadership;
   readonly witnessRole: WitnessRole = new WitnessRole();
   readonly batch: ProposalBatch = new ProposalBatch();
+  readonly refusals: RefusedEntries = new RefusedEntries();
   readonly relay: LogRelay = new LogRelay();
   readonly source: LogSource = new LogSource();
   readonly distances: Distances = new Distances();
@@ -149,7 +151,7 @@ export class NodeAssembly {
     );
     this.heartLink = new HeartLink(disk.floor, disk.detectMaxMs);
     this.deadlines = new HeartDeadlines(this.heartLink);
-    this.health = new LogHealth(this.heartLink, this.membership);
+    this.health = new LogHealth(this.heartLink, this.membership, this.refusals);
     this.history = new LocalHistory(start, this.proposals, this.heard);
     const failures = new FailureTimes(this.runs);
     this.interim = new InterimWork(start.firstOperation, {
@@ -240,6 +242,7 @@ export class NodeAssembly {
       this.progress,
       this.heartLink,
       this.log,
+      this.refusals,
       this.health,
     ];
     this.listening = [this.gates, this.deadlines, this.statements, ...this.all, this.membership];

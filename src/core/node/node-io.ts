@@ -250,4 +250,9 @@ export type NodeNote =
   | { readonly kind: 'disk-check'; readonly error: string | undefined }
   /** This node cannot work, or can again (undefined). */
   | { readonly kind: 'behind'; readonly cause: BehindCause | undefined }
-  | { readonly kind: 'refused'; readonly text: string };
+  | {
+      readonly kind: 'refused';
+      readonly text: string;
+      /** Set if the leader keeps repeating this entry of its own. */
+      readonly times?: number;
+    };

@@ -324,11 +324,6 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     // Of the contents of sections, this machine depends only on its own proposals.
     const isSettled = this.#parts.proposals.settle(this.#parts.log.state);
     if (isSettled || this.#parts.log.state.changed === entry.index) this.#isDirty = true;
-    // Only the leader that has appended it: each start applies the log again.
-    const { role, term } = this.#context.raft;
-    if (done?.outcome.kind === 'refused' && role === 'leader' && entry.term === term) {
-      this.#out.push({ kind: 'note', note: { kind: 'refused', text: done.outcome.message } });
-    }
     for (const part of this.#parts.all) part.applied?.({ entry, done }, this.#context);
   }
 
@@ -453,7 +448,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       toHeart: (message) => {
         this.#out.push({ kind: 'heart', message });
       },
-      append: (...commands) => this.#append(commands),
+      append: (...commands) => this.#parts.refusals.append(commands, this.#context),
+      appendNow: (...commands) => this.#append(commands),
       raftStep: (input) => this.#raftStep(input),
       persist: (write, done) => this.#disk.write(write, done),
       changed: () => {

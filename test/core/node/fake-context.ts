@@ -91,6 +91,10 @@ export class FakeContext {
     return 100 + this.appended.length;
   }
 
+  appendNow(command: unknown): number | undefined {
+    return this.append(command);
+  }
+
   /** The answers to clients so far. */
   get answers(): readonly unknown[] {
     return this.effects.flatMap((effect) => (effect.kind === 'respond' ? [effect.response] : []));

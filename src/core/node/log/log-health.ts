@@ -8,6 +8,7 @@ import type { HeartLink } from '../members/heart-link.ts';
 import type { OwnMembership } from '../members/own-membership.ts';
 import type { NodePart } from '../node-part.ts';
 import type { PeerMessage } from '../peer-message.ts';
+import type { RefusedEntries } from './refused-entries.ts';
 
 /** Time between two reports, and for which one counts. */
 const REPORT_EVERY_MS = 1000;
@@ -21,6 +22,8 @@ export interface LogHealthMessage {
   readonly condition: LogCondition;
   /** From the leader: the members that have another history than it has. */
   readonly disputed: readonly NodeId[];
+  /** From the leader: the topics of its own entries that are refused again and again. */
+  readonly refused?: readonly string[];
 }
 
 /** Whether a message asks for or gives a vote outside Raft: a promise, a pledge, or the confirmation of a term. */
@@ -35,6 +38,7 @@ export function needsWholeLog({ kind }: PeerMessage): boolean {
 export class LogHealth implements NodePart {
   readonly #heartLink: Pick<HeartLink, 'mayHaveGranted'>;
   readonly #membership: Pick<OwnMembership, 'giveUp'>;
+  readonly #refusals: Pick<RefusedEntries, 'topics'>;
   readonly #connected = new Set<NodeId>();
   readonly #reports = new Map<
     NodeId,
@@ -49,7 +53,9 @@ export class LogHealth implements NodePart {
   constructor(
     heartLink: Pick<HeartLink, 'mayHaveGranted'>,
     membership: Pick<OwnMembership, 'giveUp'>,
+    refusals: Pick<RefusedEntries, 'topics'>,
   ) {
+    this.#refusals = refusals;
     this.#heartLink = heartLink;
     this.#membership = membership;
   }
@@ -92,6 +98,13 @@ export class LogHealth implements NodePart {
     return [...found].map(([node, condition]) => ({ node, condition }));
   }
 
+  /** For `status`: the topics of the leader's own entries that are refused again and again. */
+  refusedTopics({ raft: { leader }, self, now }: NodeContext): readonly string[] {
+    if (leader === self || leader === undefined) return this.#refusals.topics;
+    const refused = this.#reportOf(leader, now)?.refused;
+    return Array.isArray(refused) ? refused : [];
+  }
+
   applied(_applied: unknown, context: NodeContext): void {
     this.#recallGrants(context);
   }
@@ -101,9 +114,8 @@ export class LogHealth implements NodePart {
     this.#recallGrants(context);
     this.#damagedSince = raft.condition === 'damaged' ? (this.#damagedSince ?? now) : undefined;
     if (raft.condition === 'differs' || this.#isOverdue(now)) this.#membership.giveUp(context);
-    if (abstains(context) || this.#sent !== undefined || raft.disputed.length > 0) {
-      this.#report(context);
-    }
+    const hasNews = raft.disputed.length > 0 || this.#refusals.topics.length > 0;
+    if (abstains(context) || this.#sent !== undefined || hasNews) this.#report(context);
   }
 
   /** R8 needs the greatest Dmax with which this voter has granted. It was on the lost disk, but also in the log. */
@@ -123,11 +135,12 @@ export class LogHealth implements NodePart {
   }
 
   #report(context: NodeContext): void {
-    const report = ownReport(context);
-    const text = [report.condition, ...report.disputed].join();
+    const refused = this.#refusals.topics;
+    const report = { ...ownReport(context), ...(refused.length > 0 && { refused }) };
+    const text = [report.condition, ...report.disputed, ...refused].join();
     if (text === this.#sent?.text && context.now < this.#sent.againAt) return;
     for (const peer of this.#connected) context.send(peer, report);
-    const isOver = report.condition === 'whole' && report.disputed.length === 0;
+    const isOver = report.condition === 'whole' && report.disputed.length + refused.length === 0;
     this.#sent = isOver ? undefined : { text, againAt: later(context, REPORT_EVERY_MS) };
   }
 

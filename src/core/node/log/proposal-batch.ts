@@ -24,7 +24,7 @@ export class ProposalBatch implements NodePart {
   /** Only the leader can append it; the sender repeats the proposal until the log shows it. */
   take(command: Command, context: NodeContext): void {
     if (context.raft.role !== 'leader') return;
-    if (!isLarge(context)) context.append(command);
+    if (!isLarge(context)) context.appendNow(command);
     else if (!this.#isRepeatedJoin(command)) this.#commands.push(command);
   }
 
@@ -49,7 +49,7 @@ export class ProposalBatch implements NodePart {
     this.#commands = [];
     this.#collectUntil = later(context, COLLECT_MS);
     const joins = commands.filter((command) => command.kind === 'join');
-    if (context.append(...commands) === undefined) return;
+    if (context.appendNow(...commands) === undefined) return;
     for (const { node, previous } of joins) this.#joins.set(node, previous);
   }
 }

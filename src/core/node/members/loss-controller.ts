@@ -326,7 +326,7 @@ export class LossController implements NodePart {
       const command = this.#deferred[0];
       const silence =
         command.kind === 'lost' && context.silenceOf(command.node, command.incarnation);
-      if (context.append({ ...command, ...silence }) === undefined) return;
+      if (context.appendNow({ ...command, ...silence }) === undefined) return;
       this.#deferred.shift();
     }
   }

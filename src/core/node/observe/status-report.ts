@@ -33,6 +33,7 @@ export interface OwnKnowledge
   extends Pick<StatusReport, 'twoNode' | 'interim' | 'own' | 'ownReset' | 'progress'> {
   readonly isOutdated: boolean;
   readonly logTroubles: readonly LogTrouble[];
+  readonly refusedEntries: readonly string[];
   readonly peersLateMs: number | undefined;
   /** The state by which it acts while it continues alone. */
   readonly assumed: ClusterState | undefined;
@@ -52,6 +53,7 @@ export function statusReport(
     progress,
     isOutdated,
     logTroubles,
+    refusedEntries,
     peersLateMs,
     hearsForMs,
     assumed,
@@ -72,6 +74,7 @@ export function statusReport(
     configVersion: state.configVersion,
     raft: { ...raftReport(context), ...(isOutdated ? { outdated: true } : {}) },
     ...(logTroubles.length === 0 ? {} : { logTroubles }),
+    ...(refusedEntries.length === 0 ? {} : { refusedEntries }),
     lease: {
       standing: view?.leaseMs !== undefined,
       incarnation,

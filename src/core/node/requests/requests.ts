@@ -233,7 +233,7 @@ export class Requests implements NodePart {
       return;
     }
     const passedOn = asker.kind === 'peer' ? { node: asker.node, id: asker.id } : undefined;
-    const index = context.append(
+    const index = context.appendNow(
       passedOn === undefined ? next.command : { ...next.command, passedOn },
     );
     if (index !== undefined) {

@@ -1,0 +1,34 @@
+import './with-counter.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { problemsOf } from '../../src/api/problems.ts';
+import { refused } from '../../src/model/outcome.ts';
+import { Cluster } from '../sim/support/cluster.ts';
+import { counter, REST_MS } from './counter/counter.ts';
+
+test('a leader whose own entry is refused slows down, and every node says so while it lasts', () => {
+  const { apply } = counter;
+  onTestFinished(() => {
+    counter.apply = apply;
+  });
+  const indexes = new Set<number>();
+  counter.apply = (state, command, entry) => {
+    if (command.kind !== 'rest') return apply(state, command, entry);
+    indexes.add(entry.index);
+    return refused('conflict', 'no rest');
+  };
+  const cluster = new Cluster({ nodes: 3 }).start();
+  const problems = () =>
+    cluster
+      .reports()
+      .flatMap((report) => (report === undefined ? [] : problemsOf(report)))
+      .filter(({ code }) => code === 'entries-refused');
+  cluster.run(REST_MS + 20_000);
+  expect(indexes.size).toBeGreaterThan(3);
+  expect(indexes.size).toBeLessThan(20);
+  expect(problems()).toHaveLength(3);
+  expect(problems()[0]?.next).toContain('systemctl restart holdfast');
+  const add = { section: 'counter', request: 'add', body: { amount: 1, secret: '' }, by: 'test' };
+  expect(cluster.askAndWait(0, { kind: 'change-section', ...add }, 500)?.kind).toBe('done');
+  cluster.run(5000);
+  expect(problems()).toEqual([]);
+});
