@@ -91,6 +91,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/runtime/net/streams-chaos.test.ts',
   'test/runtime/net/streams.test.ts',
   'test/runtime/resources/unit-protection.test.ts',
+  'test/sections/refused.test.ts',
   'test/sections/real-agent.test.ts',
   'test/sections/simulated.test.ts',
   'test/sim/coordination/run-group.test.ts',

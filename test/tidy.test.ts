@@ -36,6 +36,7 @@ const startsProcesses: readonly string[] = [
   'src/features/coordination/cli/guarded-command.ts',
   'src/features/patch/cli/this-host.ts',
   'src/heart/agent-process.ts',
+  'src/heart/guard/guard.ts',
   'src/heart/host-reset.ts',
   'src/heart/reset-note-file.ts',
   'src/heart/service-manager.ts',

@@ -104,6 +104,7 @@ const networkHooks: readonly string[] = [
 
 const plainFiles: Readonly<Record<string, string>> = {
   'packaging/holdfast.service': 'usr/lib/systemd/system/holdfast.service',
+  'packaging/before-holdfast.target': 'usr/lib/systemd/system/before-holdfast.target',
   'packaging/holdfast-coordination.path': 'usr/lib/systemd/system/holdfast-coordination.path',
   'packaging/holdfast-coordination.service': 'usr/lib/systemd/system/holdfast-coordination.service',
   'packaging/holdfast-discovery.path': 'usr/lib/systemd/system/holdfast-discovery.path',

@@ -69,6 +69,8 @@ export interface HostCheckUp {
     readonly resource: string;
     readonly own: string;
   }[];
+  /** Whether a guard would end the lease without a heart. Older versions do not say. */
+  readonly hasGuard?: boolean;
   /** Whether the node comes back by itself after a boot. */
   readonly startsAtBoot: boolean | undefined;
   /** Units that the cluster runs, and that the host would start by itself as well. */

@@ -8,6 +8,13 @@ import type { VoterNote } from '../core/membership/voter.ts';
 import { bootId } from '../runtime/time/boot-id.ts';
 import { isShortage } from './start-problem.ts';
 
+/** The first line of the memory that this process saves. A guard that finds another one knows that a heart has taken over. */
+export const memorySignature: string = `{"heart":"${process.pid}.${process.hrtime.bigint()}",`;
+
+export function memoryPath(runDirectory: string): string {
+  return join(runDirectory, 'heart.json');
+}
+
 /**
  * What a heart leaves to the next one on the same boot, in the run directory (memory, no disk). The boot is named, for
  * instants of another boot mean nothing. The end of the lease changes with every round, and has a file of its own: two
@@ -21,7 +28,7 @@ export class HeartMemoryFile {
   #leaseFile: number | undefined;
 
   constructor(runDirectory: string) {
-    this.#path = join(runDirectory, 'heart.json');
+    this.#path = memoryPath(runDirectory);
     this.#notePath = join(runDirectory, 'heart-voter.json');
     this.#leasePath = join(runDirectory, 'heart-lease');
     this.#boot = bootId();
@@ -42,7 +49,7 @@ export class HeartMemoryFile {
   }
 
   store(memory: HeartMemory): void {
-    const text = JSON.stringify({ boot: this.#boot, memory });
+    const text = `${memorySignature}\n${JSON.stringify({ boot: this.#boot, memory }).slice(1)}`;
     writeFileSync(`${this.#path}.new`, text, { mode: 0o600 });
     renameSync(`${this.#path}.new`, this.#path);
   }

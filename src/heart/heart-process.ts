@@ -10,6 +10,7 @@ import type { MemberAddress } from '../model/status.ts';
 import { watchdogIn, watchdogVariable } from '../model/watchdog.ts';
 import type { HeldAddress } from '../runtime/gate/addresses.ts';
 import { processesBelow } from '../runtime/gate/control-group.ts';
+import { ControlGroupGate } from '../runtime/gate/control-group-gate.ts';
 import { IpBatch } from '../runtime/gate/ip-batch.ts';
 import { MacAddresses } from '../runtime/gate/mac-addresses.ts';
 import { openGates } from '../runtime/gate/open-gates.ts';
@@ -28,6 +29,7 @@ import { DeferredWrites } from './deferred-writes.ts';
 import type { DiskLink } from './disk-link.ts';
 import { exitConfig } from './exit-config.ts';
 import { FormerAgent } from './former-agent.ts';
+import { Guard } from './guard/guard.ts';
 import { HeartMemoryFile } from './heart-memory.ts';
 import { heartNoteText } from './heart-note-text.ts';
 import { LateStops } from './late-stops.ts';
@@ -86,6 +88,7 @@ export class HeartProcess {
   readonly #outages: OutageNotices;
   readonly #stops: LateStops;
   readonly #gate;
+  readonly #guard: Guard | undefined;
   // Renewals and removals cannot wait for a turn on a busy processor.
   readonly #addresses = new MacAddresses(new IpBatch(inRealTime(['ip'])));
   readonly #datagrams: Datagrams;
@@ -122,6 +125,7 @@ export class HeartProcess {
     this.#formerAgent = new FormerAgent(directories.run);
     this.#stops = new LateStops(options.resets);
     this.#gate = openGates(directories.run);
+    this.#guard = this.#newGuard();
     this.#outages = new OutageNotices(directories.run, () =>
       this.#driver.feed({ kind: 'outage-ahead' }),
     );
@@ -175,6 +179,16 @@ export class HeartProcess {
     );
   }
 
+  #newGuard(): Guard | undefined {
+    if (!(this.#gate instanceof ControlGroupGate)) return undefined;
+    return new Guard({
+      directories: this.#options.directories,
+      gates: this.#gate,
+      writes: this.#deferredWrites,
+      now: () => this.#clock.now(),
+    });
+  }
+
   /** Throws a `PortError` where a port is taken. */
   async start(): Promise<void> {
     await this.#datagrams.start();
@@ -184,6 +198,7 @@ export class HeartProcess {
     // After a boot the heart waits for its agent: the key in node.json may have been replaced since the join.
     const network = this.#network.load();
     if (network !== undefined) this.#configureNetwork(network);
+    this.#guard?.start();
     this.#driver.feed({ kind: 'wake' });
     this.#outages.open();
   }
@@ -378,6 +393,7 @@ export class HeartProcess {
         this.#gateOpen = true;
         return this.#gate.open(effect.gate);
       case 'put-down':
+        this.#guard?.endFormer();
         return this.#putDown(effect);
       case 'set-address': {
         const { request, held } = effect;
@@ -401,10 +417,12 @@ export class HeartProcess {
       case 'renew-addresses':
         return this.#addresses.renew(effect.held, effect.forMs);
       case 'remember':
+        this.#guard?.remember(effect.memory);
         return this.#deferredWrites.write('memory', () => this.#memory.store(effect.memory));
       case 'remember-voter':
         return this.#memory.storeNote(effect.note);
       case 'remember-lease':
+        this.#guard?.rememberLease(effect.incarnation, effect.until);
         return this.#memory.storeLease(effect.incarnation, effect.until);
       case 'feed-watchdog':
         this.#options.watchdog.feed();

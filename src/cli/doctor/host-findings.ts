@@ -147,6 +147,11 @@ function unitFindings({ checkUp }: ExaminedHost, say: Say): readonly Finding[] {
     const text = 'holdfast does not start at boot: its unit is not enabled';
     found.push(say('warning', 'units', text, 'systemctl enable holdfast'));
   }
+  if (checkUp.hasGuard === false) {
+    const text =
+      'the lease has no guard: if holdfast is killed and does not start again, its resources may run twice';
+    found.push(say('note', 'units', text, 'journalctl -u holdfast -e'));
+  }
   for (const unit of enabledUnits) {
     const text = `${unit} is enabled and starts at boot, although the cluster manages it`;
     found.push(say('warning', 'units', text, `systemctl disable ${unit}`));

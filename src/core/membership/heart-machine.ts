@@ -142,6 +142,8 @@ export interface HeartMemory {
   readonly retired: Incarnation;
   /** Since its boot the node has neither been a member nor continued alone. */
   readonly isUnused?: true;
+  /** No other node votes, so none can declare this one lost. */
+  readonly isSoleVoter?: true;
   /** The heart guards nothing. Addresses in this memory are yet to be released. */
   readonly isDisarmed?: true | undefined;
   /**

@@ -48,6 +48,7 @@ const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
  */
 export class LeaseGuard {
   readonly lease: Lease;
+  readonly #self: HeartStart['self'];
   readonly #out: HeartOutbox;
   readonly #gate: Gate;
   /** The gate for resources that continue without a lease: others start them only when this node is proven to be off. */
@@ -89,6 +90,7 @@ export class LeaseGuard {
 
   constructor(start: HeartStart, out: HeartOutbox) {
     const { memory, now } = start;
+    this.#self = start.self;
     this.#out = out;
     this.lease = new Lease(start.self);
     this.#gate = new Gate(memory?.retired ?? 0);
@@ -398,6 +400,7 @@ export class LeaseGuard {
   remember(): void {
     this.#remembered = this.lease.until;
     const kept = this.#alone === undefined ? this.#keptGate.incarnation : undefined;
+    const voters = this.#voters?.voters ?? [];
     const memory: HeartMemory = {
       incarnation: this.#gate.incarnation ?? kept ?? this.lease.incarnation,
       leaseUntil: this.lease.until === longAgo ? undefined : this.lease.until,
@@ -411,6 +414,7 @@ export class LeaseGuard {
       retired: this.#gate.retired,
       ...(this.#isUnused ? { isUnused: true } : {}),
       ...(this.isDisarmed ? { isDisarmed: true } : {}),
+      ...(voters.length === 1 && voters[0] === this.#self ? { isSoleVoter: true } : {}),
       configure: this.#configure,
       voters: this.#voters,
       peerRuns: this.#peerRuns,

@@ -12,6 +12,7 @@ import { networkOf } from '../../model/networks.ts';
 import { architectureOf, localManager } from '../../model/package-manager/managers.ts';
 import type { MemberAddress, MemberStatus } from '../../model/status.ts';
 import type { Device } from '../../runtime/gate/devices.ts';
+import { hasGuard } from '../../runtime/gate/guard-record.ts';
 import { isRealTime } from '../../runtime/gate/proc.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
 import { lookAtDevices } from '../../runtime/resources/host-devices.ts';
@@ -86,6 +87,7 @@ export async function checkUp(view: HostView): Promise<HostCheckUp> {
     ways,
     floatingSources: config === undefined ? [] : floatingSources(present, config),
     ...units,
+    hasGuard: hasGuard(directories.run),
   };
 }
 

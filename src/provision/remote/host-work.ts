@@ -284,7 +284,7 @@ systemd-sysusers holdfast.conf && systemctl daemon-reload && systemctl enable ho
 
 function tarballRemoval(path: string): string {
   return `systemctl disable holdfast 2>/dev/null
-systemctl stop holdfast-coordination.path holdfast-discovery.path holdfast-coordination holdfast-discovery 2>/dev/null
+systemctl stop before-holdfast.target holdfast-coordination.path holdfast-discovery.path holdfast-coordination holdfast-discovery 2>/dev/null
 tar -tzf ${quoted(path)} | sed 's,^[^/]*/,/,' | grep -v '/$' | tr '\\n' '\\0' | xargs -0 rm -f
 rm -rf /usr/lib/holdfast /usr/share/doc/holdfast /var/cache/holdfast; systemctl daemon-reload`;
 }

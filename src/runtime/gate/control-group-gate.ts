@@ -157,6 +157,23 @@ export class ControlGroupGate implements Gate {
     return found.filter((pid) => !inside.has(pid));
   }
 
+  /** Where `putDown` looks, for the guard, which does the same without Node.js. */
+  places(
+    gate: GateNumber,
+    controlGroups: readonly string[],
+  ): Readonly<Record<'gateGroups' | 'ownGroups' | 'unitGroups' | 'traces', readonly string[]>> {
+    const ownGroups = controlGroups.filter((group) => this.#isOwn(group));
+    return {
+      gateGroups: this.#directories(gate),
+      ownGroups,
+      unitGroups: controlGroups.filter((group) => !this.#isOwn(group)),
+      traces: [
+        this.#descendants.pathPrefix(gateName(gate)),
+        ...ownGroups.map((group) => this.#descendants.pathPrefix(sharedName, basename(group))),
+      ],
+    };
+  }
+
   gates(): readonly number[] {
     const names = new Set(this.#roots.flatMap(childGroups).map((group) => basename(group)));
     return [...names].map(gateNumberOf).filter((gate) => gate !== undefined);

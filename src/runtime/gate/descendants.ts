@@ -56,6 +56,11 @@ export class Descendants {
     ].join('\n');
   }
 
+  /** How the paths of the traces of a place begin, or those of one instance in it. */
+  pathPrefix(...names: readonly string[]): string {
+    return join(this.#directory, `${names.join(',')},`);
+  }
+
   /** Living processes that descend from these operations. Looks at every process of the host if there are any. */
   of(isMeant: (trace: Trace) => boolean): readonly number[] {
     return [...this.#living(this.#traces(isMeant)).keys()];

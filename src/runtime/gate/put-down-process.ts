@@ -6,7 +6,7 @@ import { processStat, signalProcess } from './proc.ts';
  * as complete; killed then, it refuses to start ("Found 2 prepared transactions"). Its shutdown also ends the wait for
  * semi-synchronous replicas, and so commits what no replica has.
  */
-const saferKilled: ReadonlySet<string | undefined> = new Set(['mariadbd', 'mysqld']);
+export const saferKilled: ReadonlySet<string | undefined> = new Set(['mariadbd', 'mysqld']);
 
 /** Signals one process of a gate that is being closed. */
 export function putDownProcess(pid: number, signal: PutDownSignal): void {

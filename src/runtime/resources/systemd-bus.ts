@@ -19,7 +19,7 @@ const serviceInterface = 'org.freedesktop.systemd1.Service';
 const serviceProperties = ['RemainAfterExit', 'ControlGroup', 'Slice', 'Result', 'ExecMainStatus'];
 
 /** The unit of this node: those that the cluster runs are ordered before it. */
-export const ownUnit = 'holdfast.service';
+const ownUnit = 'holdfast.service';
 
 /**
  * How a job of systemd ended: `done`, `failed`, `assert`, `dependency`, `timeout`, `canceled`,

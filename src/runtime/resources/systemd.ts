@@ -307,6 +307,10 @@ export class SystemdUnits {
     patience: Patience,
   ): Promise<Answer> {
     const state = await this.#bus.unitState(path, patience);
+    if (isOnItsWayUp(state) && !this.#followed.has(path) && this.#ties.hasStarted(unit)) {
+      // It is restarted together with holdfast.
+      await this.#follow(path, operation.instance, unit);
+    }
     if (this.#isRestarted(path, state)) return [ocf.ok, `${unit} is being restarted`];
     const { activeState, subState } = state;
     if (working.includes(activeState)) {
@@ -370,6 +374,7 @@ export class SystemdUnits {
 
   async #follow(path: string, instance: InstanceId, unit: string): Promise<void> {
     this.#followed.set(path, { instance, unit });
+    this.#ties.noteStarted(unit);
     await this.#bus.follow(path);
     await this.#look(path); // It may have ended before it was followed.
   }
@@ -420,10 +425,13 @@ export class SystemdUnits {
   }
 
   /** An upgrade or `systemctl restart` restarts the unit: only the end of that job says whether it runs. */
-  #isRestarted(path: string, { activeState, job }: UnitState): boolean {
-    if (activeState === 'active' || !this.#followed.has(path)) return false;
-    return job === 'restart' || job === 'start';
+  #isRestarted(path: string, state: UnitState): boolean {
+    return this.#followed.has(path) && isOnItsWayUp(state);
   }
+}
+
+function isOnItsWayUp({ activeState, job }: UnitState): boolean {
+  return activeState !== 'active' && (job === 'restart' || job === 'start');
 }
 
 type Answer = readonly [exitCode: number, reason: string, status?: OperationResult['status']];

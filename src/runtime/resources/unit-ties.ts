@@ -1,9 +1,17 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import type { GateNumber } from '../../model/gate-number.ts';
 import type { Gate } from '../gate/gate.ts';
 import { timerSlackNs } from '../gate/timer-slack.ts';
-import { ownUnit } from './systemd-bus.ts';
 
 /** The file in `UNIT.d` with which a unit is tied to the cluster. */
 export const dropInName = '50-holdfast.conf';
@@ -97,6 +105,16 @@ export class UnitTies {
     writeFileSync(this.#permit(unit), '');
   }
 
+  /** Notes for the next agent that the permitted start is complete. */
+  noteStarted(unit: string): void {
+    // A size needs no room in a full directory.
+    if (this.isPermitted(unit)) truncateSync(this.#permit(unit), 1);
+  }
+
+  hasStarted(unit: string): boolean {
+    return statSync(this.#permit(unit), { throwIfNoEntry: false })?.size === 1;
+  }
+
   revoke(unit: string): void {
     rmSync(this.#permit(unit), { force: true });
   }
@@ -107,10 +125,10 @@ export class UnitTies {
 
   /**
    * systemd itself never restarts the unit. At shutdown it is stopped after holdfast, which stops it in its own order
-   * first.
+   * first. The target is between them so that a restart of holdfast does not wait for the unit.
    */
   #text(unit: string, gate: GateNumber | undefined): string {
-    const order = [`Before=${ownUnit}`, 'StartLimitIntervalSec=0'];
+    const order = ['Before=before-holdfast.target', 'StartLimitIntervalSec=0'];
     const service = serviceLines(gate, ['Restart=no']);
     return dropInText([...order, ...this.#conditions(unit, gate), ...service]);
   }

@@ -145,6 +145,11 @@ describe('holdfast doctor', () => {
     ]);
   });
 
+  test('names a node whose lease has no guard', async () => {
+    spoil('alpha', { hasGuard: false });
+    expect((await findings()).join()).toContain('the lease has no guard');
+  });
+
   test('finds settings that contradict each other, and such that do nothing', async () => {
     agent.config = configOf(`${siteText}
 nodes: { mars: { standby: true } }

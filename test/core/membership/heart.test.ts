@@ -444,6 +444,13 @@ describe('Heart: lease and gate', () => {
     expect(world.leaseStands(host)).toBe(true);
   });
 
+  it('only a lone voter saves that no other node can take over', () => {
+    const world = warmWorld({ ...three, voters: ['a'] });
+    expect(world.host('a').memory?.isSoleVoter).toBe(true);
+    expect(world.host('b').memory?.isSoleVoter).toBeUndefined();
+    expect(warmWorld().host('a').memory?.isSoleVoter).toBeUndefined();
+  });
+
   it('a lone voter holds its lease by its own send times', () => {
     const world = warmWorld({ nodes: ['a'] });
     expect(world.leaseStands(world.host('a'))).toBe(true);

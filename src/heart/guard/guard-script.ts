@@ -1,0 +1,159 @@
+/**
+ * The program of the guard, in POSIX sh (docs/dev/adr/0132). It blocks on its standard input, which only the heart holds. Then it
+ * reads the two files of `guard-plan.ts`, and does for each gate what `ControlGroupGate.putDown` does. It decides nothing.
+ *
+ * Its settings are variables of the environment. Lists have one item a line, and times are ms of /proc/uptime.
+ */
+export const guardScript: string = `
+trap '' HUP INT PIPE TERM
+exec 3>&2 2>/dev/null
+echo -1000 >/proc/self/oom_score_adj
+umask 077
+IFS='
+'
+
+clock() {
+  IFS='. ' read -r seconds hundredths _ </proc/uptime
+  now=$((seconds * 1000 + 1$hundredths * 10 - 1000))
+}
+
+# sleep(1) does not count suspended time, so the clock is read again and again.
+wait_until() {
+  while clock && [ "$now" -lt "$1" ]; do
+    ms=$((1000 + ($1 - now < 250 ? $1 - now : 250)))
+    sleep "0.\${ms#1}"
+  done
+}
+
+is_replaced() {
+  read -r line <"$memory"
+  [ -e "$memory" ] && [ "$line" != "$signature" ] && [ "$line" != "$former_signature" ]
+}
+
+say() { printf '<%s>guard: %s\\n' "$1" "$2" >&3 & }
+
+add_below() {
+  [ -d "$1" ] || return 0
+  while read -r pid; do [ "$pid" = 0 ] || pids=$pids$pid$IFS; done <"$1/cgroup.procs"
+  for child in "$1"/*/ "$1"/.[!.]*/; do add_below "\${child%/}"; done
+}
+
+# The marks of processes that have left their groups are those of descendants.ts and timer-slack.ts.
+add_escaped() {
+  sessions= variables= units= files=
+  for prefix in $traces; do
+    for trace in "$prefix"*; do
+      [ -e "$trace" ] || continue
+      case \${trace##*,} in
+        '') variables=$variables\${variables:+$IFS}HOLDFAST_OPERATION=\${trace%,} ;;
+        *.service) units=$units$IFS\${trace##*,} ;;
+        *) sessions=$sessions\${sessions:+$IFS}\${trace##*,} ;;
+      esac
+    done
+  done
+  [ -z "$units" ] || for group in $(find "$mount" -type d -name '*.service'); do
+    case $units$IFS in *"$IFS\${group##*/}$IFS"*) add_below "$group" ;; esac
+  done
+  [ -z "$sessions" ] || files=$(grep -lxF "$sessions" /proc/[0-9]*/sessionid)
+  [ -z "$variables" ] || files=$files$IFS$(grep -lzxF "$variables" /proc/[0-9]*/environ)
+  [ -z "$unit_groups" ] || for file in $(grep -lxF "$slack" /proc/[0-9]*/timerslack_ns); do
+    while read -r line; do
+      case $line in 0::*.scope | 0::*.scope/*) files=$files$IFS$file ;; esac
+    done <"\${file%/*}/cgroup"
+  done
+  for file in $files; do
+    read -r line <"\${file%/*}/stat" || continue
+    case \${line##*) } in [ZX]*) continue ;; esac
+    case $IFS$pids in *"$IFS\${line%% *}$IFS"*) ;; *) pids=$pids\${line%% *}$IFS ;; esac
+  done
+}
+
+# Sets "left" if anything was still there. A process gets TERM only once.
+put_down() {
+  if [ "$1" = KILL ]; then
+    for group in $unit_groups; do echo 1 >"$group/cgroup.freeze"; done
+    for group in $gate_groups $own_groups $unit_groups; do echo 1 >"$group/cgroup.kill"; done
+  fi
+  pids= left=
+  for group in $gate_groups $own_groups $unit_groups; do add_below "$group"; done
+  add_escaped
+  for pid in $pids; do
+    read -r name <"/proc/$pid/comm"
+    case $IFS$safer_killed$IFS in
+      *"$IFS$name$IFS"*) kill -s KILL "$pid" ;;
+      *) kill -s "$1" "$pid" ;;
+    esac
+    case $name in *[!A-Za-z0-9_.:-]*) name=process ;; esac
+    left="$name (pid $pid)"
+  done
+  find \${gate_groups:?} -depth -type d -delete
+  for group in $gate_groups; do [ ! -d "$group" ] || left=\${left:-a control group}; done
+  [ -z "$remover" ] || ! kill -0 "$remover" || left=\${left:-a floating address}
+}
+
+# An address without a lifetime belongs to the host.
+deletions() {
+  ip -o addr show dynamic | while IFS=' ' read -r _ device _ address _; do
+    case $IFS$addresses$IFS in *"$IFS\${address%/*}$IFS"*) echo "addr del $address dev $device" ;; esac
+  done
+}
+
+remove_addresses() {
+  while commands=$(deletions); [ -n "$commands" ]; do
+    echo "$commands" | ip -force -batch - || sleep 0.02
+  done
+  for device in $mac_devices; do ip link set dev "$device" down; done
+}
+
+put_note() { printf '%-1023s\\n' "$1" 1<>"$note" && sync -d "$note"; }
+
+# A reset waits for no disk, so its reason is written ahead, and taken back if the host outlives the stop.
+foresee_reset() {
+  read -r line </proc/self/stat
+  {
+    read -r former <"$note"
+    put_note "{\\"atMs\\":$(date +%s)000,\\"reason\\":\\"$reason\\"}"
+    while kill -0 "\${line%% *}"; do sleep 0.1; done
+    put_note "$former"
+  } &
+}
+
+reset_host() {
+  [ ! -e "$kernel_log" ] || echo "<2>holdfast: resetting this host: $reason" >>"$kernel_log"
+  say 3 "resetting this host: $reason"
+  if [ -n "$reset_command" ]; then eval "$reset_command"; else [ -e "$reset_file" ] && printf b >"$reset_file"; fi
+}
+
+stop_gate() {
+  [ "$1" -ge 0 ] || return
+  wait_until "$1"
+  ! is_replaced || return
+  true >"$acted"
+  echo 0 >"\${open%/*}/cgroup.max.descendants"
+  rmdir "$open"
+  remover= kills=0
+  [ -z "$addresses" ] || { remove_addresses & remover=$!; }
+  kill_at=$(($1 - late_ms + self_stop_ms / 2))
+  [ "$now" -ge "$kill_at" ] || put_down TERM
+  say 4 'stopping all exclusive resources: their lease has ended, and no heart is running'
+  wait_until "$kill_at"
+  reset_at=$((now + self_stop_ms / 2))
+  until is_replaced; do
+    clock
+    put_down KILL
+    [ -n "$left" ] || return
+    kills=$((kills + 1))
+    reason="holdfast was not running when its lease ended, and $left did not stop in time"
+    [ "$kills" != 2 ] || foresee_reset
+    if [ "$kills" -ge 2 ] && [ "$now" -ge "$reset_at" ]; then
+      reset_host || { say 3 'cannot reset this host'; return; }
+      sleep 1
+    fi
+    sleep 0.02
+  done
+}
+
+read -r _
+IFS=' ' read -r normal_at kept_at <"$times" && . "$plan"
+wait
+`;

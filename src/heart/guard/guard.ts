@@ -1,0 +1,187 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import {
+  constants,
+  existsSync,
+  openSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
+import type { Socket } from 'node:net';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Instant } from '../../base/instant.ts';
+import type { HeartMemory } from '../../core/membership/heart-machine.ts';
+import { withLease } from '../../core/membership/memory-lease.ts';
+import type { NodeDirectories } from '../../model/node-directories.ts';
+import { resetVariable } from '../../model/reset-note.ts';
+import { quoted } from '../../model/shell-words.ts';
+import { findUnifiedMount } from '../../runtime/gate/control-group.ts';
+import type { ControlGroupGate } from '../../runtime/gate/control-group-gate.ts';
+import { recordGuard, runningGuards } from '../../runtime/gate/guard-record.ts';
+import { readText } from '../../runtime/gate/proc.ts';
+import { saferKilled } from '../../runtime/gate/put-down-process.ts';
+import { journal } from '../../runtime/journal.ts';
+import { bootName, resetNoteDirectory } from '../../runtime/reset-notes.ts';
+import { programPath } from '../../runtime/run-program.ts';
+import type { DeferredWrites } from '../deferred-writes.ts';
+import { memoryPath, memorySignature } from '../heart-memory.ts';
+import { kernelLogVariable } from '../kernel-log.ts';
+import { inRealTime } from '../real-time.ts';
+import { isShortage } from '../start-problem.ts';
+import { guardPlan, guardTimes } from './guard-plan.ts';
+import { enterScope } from './guard-scope.ts';
+import { guardScript } from './guard-script.ts';
+
+const AGAIN_MS = 250;
+const AGAIN_MAX_MS = 60_000;
+
+export interface GuardOptions {
+  readonly directories: NodeDirectories;
+  readonly gates: ControlGroupGate;
+  readonly writes: DeferredWrites;
+  readonly now: () => Instant;
+}
+
+/**
+ * The heart's side of the guard: a shell that stops the exclusive resources if the lease ends while no heart runs (R10). Each heart
+ * starts its own, which acts only as long as the saved memory is that of its heart (docs/dev/adr/0132).
+ */
+export class Guard {
+  readonly #options: GuardOptions;
+  #shell: ChildProcess | undefined;
+  #memory: HeartMemory | undefined;
+  #plan: string | undefined;
+  #timesFile: number | undefined;
+  #hasEndedFormer = false;
+
+  constructor(options: GuardOptions) {
+    this.#options = options;
+  }
+
+  /** To be called immediately before the first step of the heart, which takes the duty from the former guard. */
+  start(): void {
+    const { directories, writes } = this.#options;
+    // The script is in the environment, so that lists of processes stay readable.
+    const [program = '', ...args] = inRealTime(['/bin/sh', '-c', 'eval "$script"', 'lease-guard']);
+    const shell = spawn(program, args, {
+      env: this.#environment(),
+      cwd: '/',
+      detached: true,
+      stdio: ['pipe', 'ignore', 'inherit'],
+    });
+    const over = (): void => {
+      if (this.#shell !== shell) return;
+      this.#shell = undefined;
+      journal('warning', 'heart: the guard of the lease has ended; starting it again');
+      setTimeout(() => this.start(), AGAIN_MS).unref();
+    };
+    shell.on('error', over).on('exit', over).unref();
+    (shell.stdin as Socket | undefined)?.unref();
+    this.#shell = shell;
+    const { pid } = shell;
+    if (pid === undefined) return;
+    writes.write('guard', () => recordGuard(directories.run, pid));
+    setImmediate(() => void this.#leaveService(pid));
+  }
+
+  /** Before the same memory is saved for the next heart. */
+  remember(memory: HeartMemory): void {
+    const { gates, writes, now } = this.#options;
+    this.#memory = memory;
+    this.#writeTimes();
+    const plan = guardPlan(memory, gates, now());
+    if (plan === this.#plan) return;
+    this.#plan = plan;
+    writes.write('plan for the guard', () => {
+      writeFileSync(this.#path('plan.new'), plan, { mode: 0o600 });
+      renameSync(this.#path('plan.new'), this.#path('plan'));
+    });
+  }
+
+  /** Before the same lease is saved for the next heart, so that the guard never has an earlier end. */
+  rememberLease(incarnation: number, until: Instant): void {
+    this.#memory = withLease(this.#memory, incarnation, until);
+    this.#writeTimes();
+  }
+
+  /** Also before this heart stops anything: no late step of a former guard may hit a gate that opens again. */
+  endFormer(): void {
+    if (this.#hasEndedFormer) return;
+    this.#hasEndedFormer = true;
+    for (const pid of runningGuards(this.#options.directories.run)) {
+      try {
+        if (pid !== this.#shell?.pid) process.kill(-pid, 'SIGKILL');
+      } catch {
+        // It has just ended.
+      }
+    }
+    if (!existsSync(this.#path('acted'))) return;
+    rmSync(this.#path('acted'), { force: true });
+    journal(
+      'warning',
+      'heart: the lease ended while no heart was running, so the guard stopped the exclusive resources',
+    );
+  }
+
+  /** The former guard holds the scope until this one is in it. */
+  async #leaveService(pid: number): Promise<void> {
+    const scope = this.#options.gates.containerScope?.replace(/containers(?=\.scope$)/, 'guard');
+    for (let tries = 0; this.#shell?.pid === pid; tries += 1) {
+      const trouble = scope === undefined ? undefined : await enterScope(scope, pid);
+      this.endFormer();
+      if (trouble === undefined) return;
+      // The first try may meet a scope that is just ending.
+      if (tries === 1) journal('warning', `heart: the guard of the lease has no scope: ${trouble}`);
+      await pause(Math.min(AGAIN_MS * 2 ** tries, AGAIN_MAX_MS), undefined, { ref: false });
+    }
+  }
+
+  /** In place, which needs no room after the first time. */
+  #writeTimes(): void {
+    if (this.#memory === undefined) return;
+    try {
+      this.#timesFile ??= openSync(
+        this.#path('times'),
+        constants.O_WRONLY | constants.O_CREAT,
+        0o600,
+      );
+      writeSync(this.#timesFile, guardTimes(this.#memory, this.#options.now()), 0);
+    } catch (error) {
+      if (!isShortage(error)) throw error;
+    }
+  }
+
+  #environment(): NodeJS.ProcessEnv {
+    const { run, state } = this.#options.directories;
+    const reset = process.env[resetVariable] ?? '';
+    return Object.fromEntries([
+      ['PATH', `${process.env.PATH ?? programPath}:${programPath}`],
+      ['script', guardScript],
+      ['memory', memoryPath(run)],
+      ['signature', memorySignature],
+      // That one stays while the run directory is full.
+      ['former_signature', /^.*(?=\n)/.exec(readText(memoryPath(run)) ?? '')?.[0]],
+      ...['plan', 'times', 'acted'].map((name) => [name, this.#path(name)]),
+      ['mount', findUnifiedMount()],
+      ['safer_killed', [...saferKilled].join('\n')],
+      ['note', join(resetNoteDirectory(state), bootName())],
+      ['kernel_log', process.env[kernelLogVariable]],
+      reset.startsWith('[') ? ['reset_command', commandLine(reset)] : ['reset_file', reset],
+    ]);
+  }
+
+  #path(name: string): string {
+    return join(this.#options.directories.run, `guard-${name}`);
+  }
+}
+
+/** A setting that is no list of words fails when it is needed, as in the heart. */
+function commandLine(json: string): string {
+  try {
+    return (JSON.parse(json) as string[]).map(quoted).join(' ');
+  } catch {
+    return 'false';
+  }
+}
