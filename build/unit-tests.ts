@@ -21,6 +21,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/cli/config-commands.test.ts',
   'test/cli/doctor/doctor.test.ts',
   'test/cli/drill/two-nodes.test.ts',
+  'test/cli/dry-run-writes.test.ts',
   'test/cli/dry-run.test.ts',
   'test/cli/hostile-text.test.ts',
   'test/cli/input-limits.test.ts',

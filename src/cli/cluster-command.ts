@@ -1,7 +1,9 @@
 import { Command } from '@oclif/core/command';
+import type { Input, OutputFlags, ParserOutput } from '@oclif/core/interfaces';
 import { API_VERSION } from '../api/requests.ts';
 import { ClusterError } from '../client/cluster-error.ts';
 import { ControlClient } from '../client/control-client.ts';
+import { setDryRun } from '../client/dry-run.ts';
 import { socketPath } from '../client/socket-file.ts';
 import { type Paint, paintFor } from '../screen/paint.ts';
 import { safeJson, safeText } from '../screen/safe-text.ts';
@@ -9,6 +11,8 @@ import { type Row, tableLines } from '../screen/table.ts';
 import type { CommandClass } from './command-table.ts';
 import { ANSWER_TIMEOUT_MS, commandLine, invoker, screenWidth } from './invoker.ts';
 import { UserError } from './user-error.ts';
+
+type Parsed = OutputFlags<Record<string, never>>;
 
 /** The base of all commands: a client, and one typed result that `--json` prints. */
 export abstract class ClusterCommand extends Command {
@@ -28,7 +32,17 @@ export abstract class ClusterCommand extends Command {
 
   /** Runs the command like the framework, but does not load a configuration for it. */
   perform(): Promise<unknown> {
-    return this._run();
+    return this._run().finally(() => setDryRun(false));
+  }
+
+  /** From here on, `--dry-run` lets nothing in this process write. */
+  protected override async parse<F extends Parsed, B extends Parsed, A extends Parsed>(
+    options?: Input<F, B, A>,
+    argv?: string[],
+  ): Promise<ParserOutput<F, B, A>> {
+    const parsed = await super.parse(options, argv);
+    if (parsed.flags['dry-run'] === true) setDryRun(true);
+    return parsed;
   }
 
   /** The words of the command, such as `node standby`. */

@@ -17,6 +17,7 @@ import type { ApiResponse, StatusReport } from '../api/requests.ts';
 import type { Values } from '../model/arguments/argument.ts';
 import type { SavedState } from '../model/saved-state.ts';
 import { ClusterError } from './cluster-error.ts';
+import { isDryRun, refuseInDryRun } from './dry-run.ts';
 import { type Exchange, exchange } from './exchange.ts';
 import { checkSocket } from './socket-file.ts';
 
@@ -50,7 +51,7 @@ export interface ControlClientOptions {
   readonly timeoutMs: number;
 }
 
-type Callable = Pick<Declaration, 'route' | 'args' | 'answer' | 'takesMs'>;
+type Callable = Pick<Declaration, 'route' | 'args' | 'answer' | 'takesMs' | 'text'>;
 
 /**
  * Asks the agent of this node; every method rejects with a `ClusterError`. `ask` has every request of `src/api/declared`;
@@ -166,12 +167,13 @@ export class ControlClient {
   }
 
   #change(path: string, body: Values): Promise<DoneAnswer> {
-    return this.send({ route: `POST /v1/${path}` }, body);
+    return this.send({ route: `POST /v1/${path}`, text: () => `change ${path}` }, body);
   }
 
   /** Sends a request by its declaration; `K` is the kind of answer that it declares. */
   async send<K = 'done'>(declaration: Callable, args: Values): Promise<Answer<K>> {
     const { socket, by, command, timeoutMs } = this.#options;
+    if (isDryRun() && writes(declaration, args)) refuseInDryRun(`send ${declaration.route}`);
     checkSocket(socket);
     const call = httpCall(declaration, args);
     const headers = {
@@ -192,6 +194,10 @@ export class ControlClient {
     }
     return answer as Answer<K>;
   }
+}
+
+function writes({ route, text }: Callable, args: Values): boolean {
+  return route.startsWith('DELETE ') || text?.(args) !== undefined;
 }
 
 function parseAnswer(text: string): ApiResponse {

@@ -1,4 +1,5 @@
 import { canonicalJson } from '../base/canonical-json.ts';
+import { refuseInDryRun } from '../client/dry-run.ts';
 import { nodeId } from '../model/ids.ts';
 import { withAddresses } from '../model/member-links.ts';
 import { loadNodeFile, type NodeFile, storeNodeFile } from '../runtime/identity/node-file.ts';
@@ -22,6 +23,7 @@ export function moveNode(options: MoveOptions): Promise<MoveReport> {
       ? { ...file, links: withAddresses(file.links, changed) }
       : { ...file, moved: movedWith(file, options.node, changed) };
     const isChanged = canonicalJson(next) !== canonicalJson(file);
+    if (!dryRun) refuseInDryRun('change the node file');
     if (isChanged && !dryRun) storeNodeFile(directories, next);
     return {
       node: options.node,

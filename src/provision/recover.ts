@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { assert } from '../base/assert.ts';
+import { refuseInDryRun } from '../client/dry-run.ts';
 import type { RaftSnapshot } from '../core/raft/entry.ts';
 import { type Command, HISTORY_LEVEL } from '../model/command.ts';
 import { type NodeId, nodeId } from '../model/ids.ts';
@@ -46,6 +47,7 @@ async function recover(options: RecoverOptions): Promise<RecoverReport> {
   refuseWrongSelf(self, absent, damage);
   refuseNeedless(seen, absent);
   if (options.dryRun) return report;
+  refuseInDryRun('replace the log');
   const written = Promise.withResolvers<void>();
   const store = await openOwnLog(directories, written);
   try {

@@ -135,7 +135,7 @@ export const floors: readonly Floor[] = [
   { folder: 'client', imports: [...ground, 'api'], isPure: false },
   {
     folder: 'features/coordination/client',
-    imports: [...ground, 'features/coordination/tree'],
+    imports: [...ground, 'client', 'features/coordination/tree'],
     isPure: false,
   },
   {

@@ -228,7 +228,7 @@ async function unreachable(
     tried.map(async ({ node, link, host: address, port }): Promise<readonly Fault[]> => {
       // The time counts from the attempt: a slow host may need as long to start bash.
       const attempt = `(sleep 3; kill $$) >/dev/null & exec 3<>/dev/tcp/${address}/${port}; code=$?; kill $!; exit $code`;
-      const { exitCode } = await remote.sh(`bash -c ${quoted(attempt)} 2>/dev/null`);
+      const { exitCode } = await remote.read(`bash -c ${quoted(attempt)} 2>/dev/null`);
       if (exitCode === 0) return [];
       const text = `does not reach TCP port ${port} of ${node} on ${link} (${address})`;
       const fix = `look at the cable, the routes and the firewalls of both`;

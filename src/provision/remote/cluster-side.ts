@@ -29,9 +29,9 @@ const commandMs = 120_000;
 
 /** The cluster as the command line of one of its nodes shows it. */
 export class RemoteCluster implements ClusterSide {
-  readonly #remote: Pick<RemoteHost, 'host' | 'sh'>;
+  readonly #remote: Pick<RemoteHost, 'host' | 'sh' | 'read'>;
 
-  constructor(remote: Pick<RemoteHost, 'host' | 'sh'>) {
+  constructor(remote: Pick<RemoteHost, 'host' | 'sh' | 'read'>) {
     this.#remote = remote;
   }
 
@@ -40,18 +40,24 @@ export class RemoteCluster implements ClusterSide {
   }
 
   async status(): Promise<StatusReport> {
-    const answer = await this.#ask<{ readonly status: StatusReport }>('holdfast status --json');
+    const answer = await this.#ask<{ readonly status: StatusReport }>(
+      'holdfast status --json',
+      'read',
+    );
     return answer.status;
   }
 
   async config(): Promise<ClusterConfig | undefined> {
-    const { text } = await this.#ask<{ readonly text: string }>('holdfast config show --json');
+    const { text } = await this.#ask<{ readonly text: string }>(
+      'holdfast config show --json',
+      'read',
+    );
     const read = readConfig(text);
     return read.kind === 'valid' ? read.config : undefined;
   }
 
   async repository(): Promise<Repository | undefined> {
-    const { stdout } = await this.#remote.sh(onAnyHost((manager) => manager.showRepository));
+    const { stdout } = await this.#remote.read(onAnyHost((manager) => manager.showRepository));
     return parseRepository(stdout);
   }
 
@@ -94,7 +100,7 @@ export class RemoteCluster implements ClusterSide {
   /** Whether a configuration file would change anything. */
   async differs(text: string): Promise<boolean> {
     const command = `printf %s ${quoted(text)} | holdfast apply -f - --dry-run --json`;
-    return (await this.#ask<{ readonly changed: boolean }>(command)).changed;
+    return (await this.#ask<{ readonly changed: boolean }>(command, 'read')).changed;
   }
 
   /** Applies a configuration file. Returns what does not run afterwards, in words; undefined: everything does. */
@@ -107,8 +113,8 @@ export class RemoteCluster implements ClusterSide {
     throw new Error(words);
   }
 
-  async #ask<T>(command: string): Promise<T> {
-    const result = await this.#remote.sh(command, commandMs);
+  async #ask<T>(command: string, way: 'sh' | 'read' = 'sh'): Promise<T> {
+    const result = await this.#remote[way](command, commandMs);
     if (result.exitCode === 0) return JSON.parse(result.stdout) as T;
     throw new Error(errorWords(result.stdout) ?? (result.stderr.trim() || command));
   }

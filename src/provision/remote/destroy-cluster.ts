@@ -83,7 +83,7 @@ export async function destroyCluster(options: DestroyOptions): Promise<DestroyRe
 
 async function withFacts(host: OpenHost): Promise<Doomed> {
   const script = probeScript({ names: [], port: 0, agents: [], fenceAgents: [] });
-  const answer = await host.remote.shOrThrow('the questions to it', script);
+  const answer = await host.remote.readOrThrow('the questions to it', script);
   return { ...host, facts: parseHostFacts(answer) };
 }
 

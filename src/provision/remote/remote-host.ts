@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
+import { refuseInDryRun } from '../../client/dry-run.ts';
 import { quoted } from '../../model/shell-words.ts';
 import { openSession } from '../ssh/open-session.ts';
 import { SshError } from '../ssh/ssh-error.ts';
@@ -73,14 +74,25 @@ export class RemoteHost {
 
   /** Runs a script of sh(1) as root. It is never seen in the list of processes: secrets may be in it. */
   async sh(script: string, timeoutMs: number = shortMs): Promise<RemoteResult> {
+    refuseInDryRun(`change ${this.host}`);
+    return await this.read(script, timeoutMs);
+  }
+
+  /** `sh` for a script that changes nothing, so it also runs under `--dry-run`. */
+  async read(script: string, timeoutMs: number = shortMs): Promise<RemoteResult> {
     const whole = `echo ${mark}\n${words}${script}`;
     const result = await runRemote(this.#connection, this.#shell, whole, timeoutMs);
     return { ...result, stdout: ownWords(result.stdout) };
   }
 
-  /** The same; throws a `RemoteCommandError` with the last lines of the script if it fails. */
+  /** Like `sh`; throws a `RemoteCommandError` with the last lines of the script if it fails. */
   async shOrThrow(what: string, script: string, timeoutMs: number = shortMs): Promise<string> {
-    const result = await this.sh(script, timeoutMs);
+    refuseInDryRun(`change ${this.host}`);
+    return await this.readOrThrow(what, script, timeoutMs);
+  }
+
+  async readOrThrow(what: string, script: string, timeoutMs: number = shortMs): Promise<string> {
+    const result = await this.read(script, timeoutMs);
     if (result.exitCode === 0) return result.stdout;
     throw new RemoteCommandError(`${what}: ${lastWords(result)}`, result);
   }

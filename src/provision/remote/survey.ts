@@ -66,6 +66,6 @@ function topicOf({ kind }: SshError): FaultTopic {
 /** Asks one host for all that counts. Changes nothing there. */
 export async function surveyHost({ remote }: OpenHost, question: ProbeQuestion): Promise<Survey> {
   const clock = await remote.clock();
-  const answer = await remote.shOrThrow('the questions to it', probeScript(question));
+  const answer = await remote.readOrThrow('the questions to it', probeScript(question));
   return { facts: parseHostFacts(answer), clock };
 }

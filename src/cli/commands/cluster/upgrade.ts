@@ -6,7 +6,8 @@ import type { NodeId } from '../../../model/ids.ts';
 import { withoutRevision } from '../../../model/package-manager/package-manager.ts';
 import { checkReconnect, reconnectObstacle } from '../../check-reconnect.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
-import { confirm } from '../../confirm.ts';
+import { confirm, isAtTerminal } from '../../confirm.ts';
+import { upgradeFindings } from '../../doctor/upgrade-findings.ts';
 import { dryRunFlag, durationFlag, switchFlag, yesFlag } from '../../flags.ts';
 import { otherBuilds, otherKinds } from '../../installed-package.ts';
 import { readPackageFile, refuseFormerLog, type UpgradePackage } from '../../package-version.ts';
@@ -77,7 +78,7 @@ export default class ClusterUpgrade extends ClusterCommand {
       );
     }
     const found = await wantedPackage(flags.to, flags.package);
-    if (found === undefined) return this.#finish([], undefined);
+    if (found === undefined) return this.#finishAlone(undefined, flags);
     refuseFormerLog(found);
     const status = await this.client.status();
     const rebuilt = await otherBuilds(this.client, status, found);
@@ -101,9 +102,7 @@ export default class ClusterUpgrade extends ClusterCommand {
     }
     if (flags['dry-run'] || nodes.length === 0) {
       const changed = nodes.length > 0;
-      if (!changed && !flags['dry-run'] && !flags['keep-level']) {
-        return this.#finish([], found.version);
-      }
+      if (!changed && !flags['keep-level']) return this.#finishAlone(found.version, flags);
       return {
         ...this.#result(status, found.version, [], nodes),
         changed: changed && flags['dry-run'],
@@ -167,6 +166,32 @@ export default class ClusterUpgrade extends ClusterCommand {
     if (obstacle !== undefined) this.log(`it cannot begin yet: ${obstacle}`);
   }
 
+  /** No node is upgraded, so no question has been asked yet. Scripts need no `--yes` for this. */
+  async #finishAlone(
+    version: string | undefined,
+    { yes, 'dry-run': dryRun }: { readonly yes: boolean; readonly 'dry-run': boolean },
+  ): Promise<UpgradeResult> {
+    if (!dryRun && (yes || !isAtTerminal())) return this.#finish([], version);
+    const status = await this.client.status();
+    const { level = 1, members } = status.facts;
+    const next = Math.min(...members.map((member) => member.level ?? 1));
+    const result = { ...this.#result(status, version, [], []), dryRun };
+    if (next <= level) {
+      this.log(unchangedText(level));
+      return result;
+    }
+    const what = `raise the feature level from ${level} to ${next}: a downgrade is no longer possible then`;
+    if (dryRun) this.log(`would ${what}`);
+    const { config } = await this.client.config();
+    const { facts, wallMs } = status;
+    for (const { text } of await upgradeFindings(config, { facts, wallMs }))
+      this.log(`note: ${text}`);
+    this.log('the changes of each version: /usr/share/doc/holdfast/operations.md');
+    if (dryRun) return { ...result, changed: true };
+    await confirm(what, status.cluster, false);
+    return this.#finish([], version);
+  }
+
   /** Raises the feature level to the highest one that all nodes support. */
   async #finish(upgraded: readonly string[], version: string | undefined): Promise<UpgradeResult> {
     const done = await this.client.ask('raise-level', {});
@@ -175,7 +200,7 @@ export default class ClusterUpgrade extends ClusterCommand {
     this.log(
       done.changed
         ? `the feature level is now ${level}: a downgrade is no longer possible`
-        : `unchanged: feature level ${level} is the highest that all nodes support`,
+        : unchangedText(level),
     );
     if (done.changed) this.log('holdfast doctor names the settings whose meaning has changed');
     const changed = done.changed || upgraded.length > 0;
@@ -191,6 +216,10 @@ export default class ClusterUpgrade extends ClusterCommand {
     const level = status.facts.level ?? 1;
     return { changed: upgraded.length > 0, dryRun: false, version, upgraded, left, level };
   }
+}
+
+function unchangedText(level: number): string {
+  return `unchanged: feature level ${level} is the highest that all nodes support`;
 }
 
 async function wantedPackage(

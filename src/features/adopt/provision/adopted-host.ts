@@ -30,7 +30,7 @@ export async function lookAt(
   manager: FormerManager,
   timeoutMs?: number,
 ): Promise<AdoptedHost> {
-  const answer = await host.remote.shOrThrow(
+  const answer = await host.remote.readOrThrow(
     `the state of ${manager.title}`,
     stateScript(manager),
     timeoutMs,

@@ -42,7 +42,7 @@ function parseRecord(text: string): AdoptionRecord | undefined {
 }
 
 export async function recordOn(remote: RemoteHost): Promise<AdoptionRecord | undefined> {
-  return parseRecord((await remote.sh(`cat ${nodeFile}`)).stdout);
+  return parseRecord((await remote.read(`cat ${nodeFile}`)).stdout);
 }
 
 export async function storeOn(remote: RemoteHost, record: AdoptionRecord): Promise<void> {

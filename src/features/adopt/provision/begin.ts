@@ -128,7 +128,7 @@ async function actingFaults(
 ): Promise<readonly Fault[]> {
   const found = await Promise.all(
     open.map(async ({ host, remote }): Promise<readonly Fault[]> => {
-      if ((await remote.sh('[ -e /etc/holdfast/node.json ]')).exitCode !== 0) return [];
+      if ((await remote.read('[ -e /etc/holdfast/node.json ]')).exitCode !== 0) return [];
       const status = await new RemoteCluster(remote).status().catch(() => undefined);
       if (status?.facts.disarmed?.manager === name) return [];
       const fault = { host, severity: 'fault', topic: 'leftover' } as const;

@@ -36,7 +36,7 @@ const endMs = 60_000;
  */
 export function finishAdoption(options: FinishOptions): Promise<FinishReport> {
   return withHandover<FinishReport>(options, async (handover, unreached) => {
-    const view = await handover.holdfast<NodeView>('adopt step plan', answerMs);
+    const view = await handover.holdfast<NodeView>('adopt step plan', answerMs, 'read');
     const { manager, managed } = handover;
     if (view.status.facts.disarmed?.manager === undefined) {
       const changed = managed.some(

@@ -80,10 +80,10 @@ export class Handover {
   }
 
   /** Runs `holdfast WORDS --json` on a node, and on the next one if that host or its agent does not answer. */
-  async holdfast<T>(words: string, timeoutMs: number): Promise<T> {
+  async holdfast<T>(words: string, timeoutMs: number, way: 'sh' | 'read' = 'sh'): Promise<T> {
     let trouble = 'no host can be reached';
     for (const host of this.#hosts) {
-      const ask = ({ remote }: AdoptedHost) => remote.sh(`holdfast ${words} --json`, timeoutMs);
+      const ask = ({ remote }: AdoptedHost) => remote[way](`holdfast ${words} --json`, timeoutMs);
       const [result] = (await this.#onEach([host], ask)).results;
       if (result === undefined) continue;
       if (result.exitCode === 0) return JSON.parse(result.stdout) as T;

@@ -6,7 +6,7 @@ import type { RemoteHost } from '../../../provision/remote/remote-host.ts';
 import type { OpenHost } from '../../../provision/remote/survey.ts';
 import type { KeepalivedSource } from './former-manager.ts';
 
-type Remote = Pick<RemoteHost, 'shOrThrow'>;
+type Remote = Pick<RemoteHost, 'readOrThrow'>;
 
 /** The command line of the daemon, the active services, and the unit behind each listening TCP port. */
 const questions = `pid=$(systemctl show --value -p MainPID keepalived.service)
@@ -19,7 +19,7 @@ true`;
 
 /** Reads the files that the keepalived of a host reads. */
 export async function readKeepalived({ remote, node }: OpenHost): Promise<KeepalivedSource> {
-  const answer = await remote.shOrThrow('the questions about keepalived', questions);
+  const answer = await remote.readOrThrow('the questions about keepalived', questions);
   const all = (pattern: RegExp): readonly RegExpExecArray[] => [...answer.matchAll(pattern)];
   const words = all(/^word (.*)$/gm).map(([, word = '']) => word);
   const path = posix.resolve(
@@ -90,7 +90,7 @@ async function matching(remote: Remote, patterns: readonly string[]): Promise<re
     const root = quoted(parts.slice(0, fixed).join('/') || '/');
     return `find -L ${root} -maxdepth ${parts.length - fixed} -type f 2>/dev/null`;
   });
-  const found = await remote.shOrThrow('the included files', `${searches.join('\n')}\ntrue`);
+  const found = await remote.readOrThrow('the included files', `${searches.join('\n')}\ntrue`);
   return [...new Set(found.split('\n'))].filter((file) =>
     patterns.some((pattern) => posix.matchesGlob(file, pattern)),
   );
@@ -107,7 +107,7 @@ async function readFiles(
       (path, index) =>
         `[ -z "$(find -L ${path} -maxdepth 0 -type f -size -1024k 2>/dev/null)" ] || echo ${index} "$(base64 -w 0 ${path})"`,
     );
-  const answer = await remote.shOrThrow('the files of keepalived', reads.join('\n'));
+  const answer = await remote.readOrThrow('the files of keepalived', reads.join('\n'));
   return new Map(
     [...answer.matchAll(/^(\d+) (.*)$/gm)].map(([, index, text = '']) => [
       paths[Number(index)] ?? '',

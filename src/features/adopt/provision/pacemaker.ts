@@ -48,7 +48,7 @@ export const pacemaker: FormerManager = {
 
   async read(hosts) {
     const answers = await Promise.all(hosts.map(namesAndDependents));
-    const cib = (await hosts[0]?.remote.shOrThrow('cibadmin', 'cibadmin --query')) ?? '';
+    const cib = (await hosts[0]?.remote.readOrThrow('cibadmin', 'cibadmin --query')) ?? '';
     const names = answers.map(({ name }) => name);
     const first = hosts[0]?.host ?? '';
     const faults = [
@@ -77,7 +77,7 @@ export const pacemaker: FormerManager = {
     if (first === undefined || hosts.some(({ manager }) => manager === 'paused'))
       return [{ hosts }];
     const idle = `for try in $(seq 40); do ${isIdle} && exec crmadmin --quiet --dc_lookup 2>&1; sleep 0.5; done`;
-    const dc = (await first.remote.sh(idle)).stdout.trim();
+    const dc = (await first.remote.read(idle)).stdout.trim();
     if (dc === '') {
       throw new HandoverError(
         'Pacemaker is busy or has no DC, and nothing was changed: wait until crm_mon shows no pending action',
@@ -162,7 +162,7 @@ async function namesAndDependents({
   host,
 }: OpenHost): Promise<{ readonly name: string; readonly faults: readonly Fault[] }> {
   const script = `crm_node --name && cat /proc/[0-9]*/comm 2>/dev/null | sort -u`;
-  const [name = '', ...programs] = (await remote.shOrThrow('crm_node', script)).split('\n');
+  const [name = '', ...programs] = (await remote.readOrThrow('crm_node', script)).split('\n');
   const running = Object.entries(dependents).filter(([program]) => programs.includes(program));
   return {
     name,

@@ -25,7 +25,7 @@ const slowMs = 150_000;
 export function undoAdoption(options: UndoOptions): Promise<HandoverReport> {
   return withHandover<HandoverReport>(options, async (handover, unreached) => {
     const { managed } = handover;
-    const view = await handover.holdfast<NodeView>('adopt step plan', answerMs);
+    const view = await handover.holdfast<NodeView>('adopt step plan', answerMs, 'read');
     const { disarmed } = view.status.facts;
     const isWatching = disarmed?.manager !== undefined && disarmed.phase === 'on';
     const changed =

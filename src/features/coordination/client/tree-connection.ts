@@ -1,4 +1,5 @@
 import { connect, type Socket } from 'node:net';
+import { refuseInDryRun } from '../../../client/dry-run.ts';
 import { op } from '../tree/operations.ts';
 import { textOf, WireReader, WireWriter } from '../tree/wire.ts';
 import { ConnectionError, TreeError } from './tree-error.ts';
@@ -7,6 +8,18 @@ export interface TreeServer {
   readonly host: string;
   readonly port: number;
 }
+
+const writes: ReadonlySet<number> = new Set([
+  op.create,
+  op.create2,
+  op.createContainer,
+  op.createTtl,
+  op.delete,
+  op.setData,
+  op.setAcl,
+  op.multi,
+  op.reconfig,
+]);
 
 /** The kinds of events, by their numbers from 1 on. */
 const eventKinds = ['created', 'deleted', 'changed', 'children'] as const;
@@ -112,6 +125,7 @@ export class TreeConnection {
     const xid = operation === op.auth ? authXid : this.#nextXid;
     if (operation !== op.auth) this.#nextXid += 1;
     return new Promise((resolve, reject) => {
+      if (writes.has(operation)) refuseInDryRun('change the tree');
       if (this.#ended !== undefined) return reject(this.#ended);
       const answered: Pending['answered'] = (record, zxid) => resolve(read(record, zxid));
       this.#pending.push({ path, answered, failed: reject });

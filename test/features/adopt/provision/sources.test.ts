@@ -22,7 +22,9 @@ import { runOrThrow } from '../../../lab/command.ts';
 describe('the files of keepalived', () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-sources-'));
   afterAll(() => rmSync(directory, { recursive: true }));
-  const remote = { shOrThrow: (_what: string, script: string) => runOrThrow(['sh', '-c', script]) };
+  const remote = {
+    readOrThrow: (_what: string, script: string) => runOrThrow(['sh', '-c', script]),
+  };
 
   test('includes are followed: relative, absolute, with patterns and in a circle', async () => {
     const files = {
