@@ -30,6 +30,7 @@ export const sapHanaTest = 'test/e2e/sap-hana/sap-hana.test.ts';
 export const leftToSoak: readonly string[] = [
   'test/e2e/behind.test.ts',
   'test/e2e/bgp.test.ts',
+  'test/e2e/remnants.test.ts',
   'test/e2e/boot-loop.test.ts',
   'test/e2e/tasks-without-quorum.test.ts',
   'test/e2e/chaos-checks.test.ts',

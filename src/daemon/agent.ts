@@ -65,6 +65,7 @@ import { PeerGate } from './peer-gate.ts';
 import { PeerRequests } from './peer-requests.ts';
 import { ReadinessWatch } from './readiness-watch.ts';
 import { Refusals } from './refusals.ts';
+import { RemnantSweeper, resourceRemnants } from './remnants.ts';
 import { resourceInputs } from './resource-inputs.ts';
 import { lesserSockets } from './role-socket.ts';
 import { writeStandIns } from './stand-ins.ts';
@@ -101,6 +102,7 @@ export class Agent {
   readonly #commands: CommandServer;
   readonly #decisions: DecisionKeeper;
   readonly #guards: GuardUnits;
+  readonly #remnants: RemnantSweeper;
   readonly #ports: FeaturePorts;
   readonly #fenceDevices: FenceDevices;
   readonly #trials = new WatchdogTrials({
@@ -202,6 +204,11 @@ export class Agent {
       },
       () => this.#machine.raft.condition !== 'whole',
     );
+    this.#remnants = new RemnantSweeper([
+      () =>
+        resourceRemnants({ self: node.node, directories, gate, state: () => this.#machine.state }),
+      () => this.#ports.remnants(),
+    ]);
     this.#pairs = new PairSecrets({
       node,
       keyPem: options.credentials.keyPem,
@@ -342,6 +349,7 @@ export class Agent {
       this.#ports.look();
       this.#fenceDevices.look();
       this.#readiness.look();
+      if (!this.#machine.isOutdated) this.#remnants.look(this.#machine.state.configVersion);
     });
     this.#driver.feed({ kind: 'wake' });
   }

@@ -7,7 +7,7 @@ import type { NodeId } from '../model/ids.ts';
 import type { Operation, OperationResult } from '../model/operation.ts';
 import { type PortCall, performCall } from '../model/port-protocol.ts';
 import type { NodeQuestion } from './peer-questions.ts';
-import type { FeaturePort, Port, PortAround, PortMessage } from './port.ts';
+import type { FeaturePort, Port, PortAround, PortMessage, Remnant } from './port.ts';
 
 /** The ports of all features as one. `Port` describes the methods. */
 export class FeaturePorts {
@@ -71,6 +71,10 @@ export class FeaturePorts {
       if (answer !== undefined) return answer;
     }
     return undefined;
+  }
+
+  async remnants(): Promise<readonly Remnant[]> {
+    return (await Promise.all(this.#ports.map((port) => port.remnants?.() ?? []))).flat();
   }
 
   async close(): Promise<void> {

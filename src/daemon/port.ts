@@ -39,8 +39,17 @@ export interface Port<Call = unknown> extends Partial<CalledPort<Call>> {
   connected?(peer: NodeId): void;
   /** Answers a question to this node alone; undefined: it is not about this feature. */
   answer?(question: NodeQuestion): Promise<ApiResponse> | undefined;
+  /** What this host still has of things that the configuration no longer names. */
+  remnants?(): Promise<readonly Remnant[]>;
   /** The agent ends. Processes that the port has started keep running. */
   close?(): Promise<void> | void;
+}
+
+/** The files and control groups of one removed thing. */
+export interface Remnant {
+  readonly name: string;
+  /** Does nothing while the thing may still run. */
+  readonly remove: () => Promise<void>;
 }
 
 /** From a port to that of the same feature on another node. It may be lost, and never reaches a shared witness. */

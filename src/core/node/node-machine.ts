@@ -126,6 +126,11 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     return this.#parts.log.wantsSnapshot;
   }
 
+  /** The applied state may lack what has happened some seconds ago. */
+  get isOutdated(): boolean {
+    return this.#parts.commits.isOutdated(this.#now);
+  }
+
   get incarnation(): number {
     return this.#parts.membership.incarnation;
   }

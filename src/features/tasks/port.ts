@@ -2,12 +2,14 @@ import { setImmediate as turn } from 'node:timers/promises';
 import type { HostAnswer } from '../../api/host-questions.ts';
 import type { ApiResponse } from '../../api/requests.ts';
 import type { NodeQuestion } from '../../daemon/peer-questions.ts';
-import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
+import type { FeaturePort, Port, PortAround, Remnant } from '../../daemon/port.ts';
 import { journal } from '../../runtime/journal.ts';
 import type { LocalRunner } from './host/local-runner.ts';
+import { tasksOnHost } from './host/task-places.ts';
 import type { TaskRunner, TaskRunnerOptions } from './host/task-runner.ts';
 import { type TaskCall, taskProtocol } from './model/protocol.ts';
-import type { DueAnswer, DueQuestion } from './model.ts';
+import { type DueAnswer, type DueQuestion, tasksById } from './model.ts';
+import { tasks } from './state.ts';
 
 /** Answers that are computed in one turn of the event loop: each may take half a millisecond. */
 const ANSWERS_PER_TURN = 10;
@@ -47,6 +49,19 @@ class TaskPort implements Port<TaskCall> {
           : { kind: question.kind, parts: await runner.failures(task, run) };
       return { kind: 'host', node: this.#around.self, answer, clock: undefined };
     });
+  }
+
+  async remnants(): Promise<readonly Remnant[]> {
+    const { gate, directories, state } = this.#around;
+    return (await tasksOnHost(gate, directories.state))
+      .filter(({ task }) => !tasksById(state().config).has(task))
+      .map(({ task, remove }) => ({
+        name: `task ${task}`,
+        remove: async () => {
+          // A removed task stays in the section until its last run has ended.
+          if (state().sections.of(tasks).get(task) === undefined) await remove();
+        },
+      }));
   }
 
   async close(): Promise<void> {

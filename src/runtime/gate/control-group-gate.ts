@@ -226,6 +226,13 @@ export class ControlGroupGate implements Gate {
     return this.#descendants.releaseUnits((trace) => trace.instance === instance);
   }
 
+  forget(instance: InstanceId): boolean {
+    const gates = [undefined, ...this.gates()].flatMap(this.#directories);
+    const groups = gates.map((directory) => join(directory, instance));
+    if (groups.some(isPopulated) || this.escaped(instance) !== undefined) return false;
+    return groups.every(removeEmptyBelow);
+  }
+
   instances(): readonly InstanceId[] {
     const gates = [undefined, ...this.gates()].flatMap(this.#directories);
     const names = gates.flatMap(childGroups).map((directory) => basename(directory));

@@ -58,6 +58,8 @@ export interface Gate {
    * @returns those that no other instance has started
    */
   releaseUnits(instance: InstanceId): readonly string[];
+  /** Removes the places of an instance that is no longer configured. False: processes of it are left. */
+  forget(instance: InstanceId): boolean;
   /** Everything that has cells. */
   instances(): readonly InstanceId[];
   /**

@@ -8,6 +8,7 @@ import {
   killGroup,
   makeGroup,
   processesBelow,
+  removeGroup,
   writeControl,
 } from './control-group.ts';
 import { cellFileName } from './control-group-gate.ts';
@@ -137,6 +138,12 @@ export class MarkerGate implements Gate {
 
   releaseUnits(instance: InstanceId): readonly string[] {
     return this.#descendants?.releaseUnits((trace) => trace.instance === instance) ?? [];
+  }
+
+  forget(instance: InstanceId): boolean {
+    if (!this.cellsOf(instance).every((cell) => cell.remove())) return false;
+    const gates = [undefined, ...this.gates()].map(this.#directory);
+    return gates.every((directory) => removeGroup(join(directory, instance)));
   }
 
   instances(): readonly InstanceId[] {

@@ -5,9 +5,8 @@ import type { ResourceId } from '../../../model/ids.ts';
 import { journal } from '../../../runtime/journal.ts';
 import type { LocalRun } from '../model/local-run.ts';
 import type { LocalCall, TaskAnswer } from '../model/protocol.ts';
+import { LOCAL_FOLDER } from './task-places.ts';
 import { TaskRunner, type TaskRunnerOptions } from './task-runner.ts';
-
-const FOLDER = 'without-quorum';
 
 /**
  * The runs that this node begins without a quorum. Their list is in `/run` before a run begins, for the next agent process.
@@ -21,8 +20,8 @@ export class LocalRunner {
   #writing: Promise<void> = Promise.resolve();
 
   constructor(options: Omit<TaskRunnerOptions, 'onEnd'>, answer: (answer: TaskAnswer) => void) {
-    const runDirectory = join(options.runDirectory, FOLDER);
-    const stateDirectory = join(options.stateDirectory, FOLDER);
+    const runDirectory = join(options.runDirectory, LOCAL_FOLDER);
+    const stateDirectory = join(options.stateDirectory, LOCAL_FOLDER);
     this.#answer = answer;
     this.#inMemory = join(runDirectory, `${options.clusterId}.json`);
     this.#onDisk = join(stateDirectory, `${options.clusterId}.json`);

@@ -2,7 +2,7 @@ import { closeSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { unreachable } from '../../../base/assert.ts';
 import { gateNumber } from '../../../model/gate-number.ts';
-import { type InstanceId, instanceId, type NodeId, type ResourceId } from '../../../model/ids.ts';
+import type { InstanceId, NodeId, ResourceId } from '../../../model/ids.ts';
 import { counted } from '../../../model/reason-text.ts';
 import type { Cell, Gate } from '../../../runtime/gate/gate.ts';
 import { signalProcess } from '../../../runtime/gate/proc.ts';
@@ -25,6 +25,7 @@ import {
 import { OutputStore } from './output-store.ts';
 import { PartMemory } from './part-memory.ts';
 import { forgetRuns, partLimits, RunFiles } from './run-files.ts';
+import { outputDirectory, taskPlace } from './task-places.ts';
 import { taskProcess } from './task-process.ts';
 
 const REASON_MAX = 200;
@@ -124,7 +125,7 @@ export class TaskRunner {
   constructor(options: TaskRunnerOptions) {
     this.#options = options;
     this.#directory = join(options.runDirectory, 'tasks', options.clusterId);
-    this.#outputs = new OutputStore(join(options.stateDirectory, 'tasks'));
+    this.#outputs = new OutputStore(outputDirectory(options.stateDirectory));
   }
 
   do(wish: TaskOrder): void {
@@ -389,9 +390,8 @@ export class TaskRunner {
 const GONE_AFTER_MS = 15_000;
 const notBegun = 'it had not begun';
 
-/** The place of a task or part among the instances of resources. No resource can have this name. */
 function placeOf({ task, part }: Pick<Followed, 'task' | 'part'>): InstanceId {
-  return instanceId(part === undefined ? `.task-${task}` : `.task-${task}+${part.part}`);
+  return taskPlace(task, part?.part);
 }
 
 /** Identifies a run or a part on this host. */

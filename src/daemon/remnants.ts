@@ -1,0 +1,80 @@
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type InstanceId, instanceId, primitiveOf } from '../model/ids.ts';
+import { allPrimitives } from '../model/resources.ts';
+import { journal } from '../runtime/journal.ts';
+import type { PortAround, Remnant } from './port.ts';
+
+/** Number of looks from one sweep to the next, while something is left. */
+const LOOKS_PER_SWEEP = 3;
+
+/**
+ * Deletes what removed resources and tasks have left on this host. It compares the host with the configuration, so it also works on a
+ * node that was off at the removal.
+ */
+export class RemnantSweeper {
+  readonly #finders: readonly (() => Promise<readonly Remnant[]>)[];
+  /** The version of the configuration for which nothing is left to do. */
+  #doneVersion: number | undefined;
+  /** A remnant goes only when it is found for the second time: its last operation may just be ending. */
+  #seen: ReadonlySet<string> = new Set();
+  #looks = 0;
+  #isSweeping = false;
+
+  constructor(finders: readonly (() => Promise<readonly Remnant[]>)[]) {
+    this.#finders = finders;
+  }
+
+  /** To be called every second while the applied state is current. */
+  look(configVersion: number): void {
+    if (configVersion === this.#doneVersion || this.#isSweeping) return;
+    this.#looks += 1;
+    if (this.#looks % LOOKS_PER_SWEEP === 0) void this.#sweep(configVersion);
+  }
+
+  async #sweep(configVersion: number): Promise<void> {
+    this.#isSweeping = true;
+    try {
+      const found = (await Promise.all(this.#finders.map((find) => find()))).flat();
+      for (const { name, remove } of found) if (this.#seen.has(name)) await remove();
+      this.#seen = new Set(found.map(({ name }) => name));
+      if (found.length === 0) this.#doneVersion = configVersion;
+    } catch (error) {
+      this.#doneVersion = configVersion;
+      journal('warning', `agent: files of a removed resource or task cannot be deleted: ${error}`);
+    }
+    this.#isSweeping = false;
+  }
+}
+
+type Around = Pick<PortAround, 'self' | 'state' | 'gate' | 'directories'>;
+
+/** The control groups and output logs of instances that the configuration does not have. */
+export async function resourceRemnants(around: Around): Promise<readonly Remnant[]> {
+  const { state, gate, directories } = around;
+  const directory = join(directories.run, 'output');
+  const logs = Map.groupBy(
+    await readdir(directory),
+    (file) => /^(.+)\.(?:container-)?log$/.exec(file)?.[1],
+  );
+  const { config } = state();
+  if (config === undefined) return [];
+  const known = new Set(allPrimitives(config).map(({ id }) => id));
+  return [...new Set([...gate.instances(), ...logs.keys()])]
+    .flatMap((name) => (name === undefined || name.startsWith('.') ? [] : instanceId(name)))
+    .filter((instance) => !known.has(primitiveOf(instance)))
+    .map((instance) => ({
+      name: instance,
+      remove: async () => {
+        if (state().config !== config || mayRun(instance, around) || !gate.forget(instance)) return;
+        for (const file of logs.get(instance) ?? [])
+          await rm(join(directory, file), { force: true });
+      },
+    }));
+}
+
+function mayRun(instance: InstanceId, { self, state }: Around): boolean {
+  return [...state().runs, ...state().orders()].some(
+    (item) => item.instance === instance && item.node === self,
+  );
+}
