@@ -7,6 +7,9 @@ const units: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
+/** 24.8 days. A timer of Node.js takes a longer time for 1 ms, and HAProxy refuses it. */
+export const TIMER_MAX_MS: number = 2 ** 31 - 1;
+
 /** What a duration looks like, for schemas: a whole or decimal number and its unit. */
 export const durationPattern: RegExp = /^(\d{1,9}(?:\.\d{1,3})?)\s*(ms|s|min|m|h|d)$/;
 

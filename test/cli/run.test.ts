@@ -70,6 +70,10 @@ describe('a command on several nodes', () => {
     await expect.poll(() => existsSync(`/proc/${pid}/exe`)).toBe(false);
   });
 
+  test('may have a timeout that is too long for one timer', async () => {
+    expect((await run('--nodes=alpha', '--timeout=25d', '--', 'sleep 0.2')).exitCode).toBe(0);
+  });
+
   test('is known in the audit of each node, without its secrets', async () => {
     await run('--all', '--', 'true --password=hush');
     await expect

@@ -6,6 +6,7 @@ import type { Cell } from '../../runtime/gate/gate.ts';
 import { signalProcess } from '../../runtime/gate/proc.ts';
 import { notExecutedCodes, programTrouble } from '../../runtime/resources/program-trouble.ts';
 import { programPath } from '../../runtime/run-program.ts';
+import { longTimer } from '../../runtime/time/long-timer.ts';
 
 export interface HostCommandOptions {
   readonly argv: readonly string[];
@@ -36,7 +37,7 @@ export class HostCommand {
   #output = new BoundedOutput(HEAD_MAX, TAIL_MAX);
   readonly #begunMs = performance.now();
   readonly #ended = Promise.withResolvers<void>();
-  readonly #timer: NodeJS.Timeout | undefined;
+  readonly #cancelTimer: (() => void) | undefined;
   /** Set once it is being ended from outside. */
   #cause: 'timed-out' | 'interrupted' | 'abandoned' | undefined;
   #state: Extract<HostCommandState, { readonly kind: 'ended' }> | undefined;
@@ -64,7 +65,8 @@ export class HostCommand {
         .then(() => this.#explain(code, programOf(argv), env.PATH))
         .then(() => this.#finish(end));
     });
-    if (timeoutMs !== undefined) this.#timer = setTimeout(() => this.end('timed-out'), timeoutMs);
+    if (timeoutMs !== undefined)
+      this.#cancelTimer = longTimer(timeoutMs, () => this.end('timed-out'));
   }
 
   get state(): HostCommandState {
@@ -116,7 +118,7 @@ export class HostCommand {
   }
 
   async #finish(end: HostCommandEnd): Promise<void> {
-    clearTimeout(this.#timer);
+    this.#cancelTimer?.();
     const durationMs = Math.round(performance.now() - this.#begunMs);
     const until = performance.now() + KILL_MAX_MS;
     while (!this.#cell.remove() && performance.now() < until) {

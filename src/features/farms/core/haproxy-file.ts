@@ -1,6 +1,6 @@
 import { textHash } from '../../../base/text-hash.ts';
 import { readAddressPort } from '../../../model/address-port.ts';
-import { durationText } from '../../../model/duration.ts';
+import { durationText, TIMER_MAX_MS } from '../../../model/duration.ts';
 import { readStatuses } from '../../../model/health/health-form.ts';
 import { isName } from '../../../model/ids.ts';
 import { usualValues } from '../../../model/settings/setting.ts';
@@ -248,7 +248,7 @@ function escaped(word: string): string {
 }
 
 function time(ms: number): string {
-  return durationText(ms).replace('min', 'm');
+  return durationText(Math.min(ms, TIMER_MAX_MS)).replace('min', 'm');
 }
 
 /** The whole file. */

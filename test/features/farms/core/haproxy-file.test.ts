@@ -31,6 +31,10 @@ describe("HAProxy's file", () => {
     expectGolden(import.meta.dirname, 'tcp', whole(tcp));
   });
 
+  test('has no time that is too long for HAProxy', () => {
+    expect(whole(sampleFarm('timeout: { idle: 30d }'))).toContain('timeout tunnel 2147483647ms');
+  });
+
   test('shares the table with the balancers whose certificates it has', () => {
     const others = [
       { node: 'bravo', host: '2001:db8::2', certificate: 'of bravo', runs: true },
