@@ -31,6 +31,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/cli/shared-config.test.ts',
   'test/cli/simulate.test.ts',
   'test/cli/small-mistakes.test.ts',
+  'test/cli/timeline-long-ago.test.ts',
   'test/cli/two-nodes.test.ts',
   'test/cli/unfenced-node.test.ts',
   'test/cli/upgrade-run.test.ts',

@@ -207,6 +207,8 @@ type CoreResponse =
       readonly kind: 'events';
       readonly events: readonly ClusterEvent[];
       readonly last: number;
+      /** The last few of each instance and node from before `events`, if all events were asked for. */
+      readonly earlier?: readonly ClusterEvent[];
       /** Only the asked node knows these so far, because it has no quorum. They have no number yet. */
       readonly unreported?: readonly ClusterEvent[];
     }

@@ -45,7 +45,8 @@ export const statusRequests = {
     }),
     watch: 'events',
     answer: 'events',
-    means: '`events`, `last`; `unreported`: those of this node that wait for a quorum',
+    means:
+      '`events`, `last`; `unreported`: those of this node that wait for a quorum; `earlier`: the last older ones of each instance and node, if `after` is 0 and `limit` leaves room',
   },
   links: {
     route: 'GET /v1/links',

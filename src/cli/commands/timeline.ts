@@ -7,6 +7,7 @@ import { partsOf } from '../../screen/resource-view.ts';
 import { seenTimeline } from '../../screen/seen-timeline.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../screen/table.ts';
+import { earlierEventsOf, withPresentSpans } from '../../timeline/long-ago.ts';
 import {
   type Downtime,
   downtimesIn,
@@ -21,7 +22,7 @@ import { checkKnown, resourceNames } from '../known-names.ts';
 export default class Timeline extends ClusterCommand {
   static override summary = 'Show where a resource ran, and each downtime with its cause.';
   static override description =
-    'A downtime counts from the last moment at which the resource was known to work; with a health check also while it gave no answer. It covers the events that the cluster keeps: about the last thousand of all resources.';
+    'A downtime counts from the last moment at which the resource was known to work; with a health check also while it gave no answer. It covers the events that the cluster keeps: about the last thousand of all resources, and the last few of each.';
   static override examples: string[] = ['timeline web', 'timeline site --json'];
   static override args: ArgInput<{ resource: string }> = {
     resource: string({ description: 'resource, group or clone', required: true }),
@@ -33,18 +34,21 @@ export default class Timeline extends ClusterCommand {
     readonly unanswered: readonly MeasuredOutage[];
   }> {
     const { args } = await this.parse(Timeline);
-    const events = knownEvents(await this.client.events(0, 10_000, 0));
+    const answer = await this.client.events(0, 10_000, 0);
+    const recent = knownEvents(answer);
     // The status has the last word about the present, so it must not be the older answer.
     const status = await this.client.status();
     // A deleted resource has a past, too.
     const past = new Set<string>(
-      events.flatMap(({ what }) => ('instance' in what ? [primitiveOf(what.instance)] : [])),
+      recent.flatMap(({ what }) => ('instance' in what ? [primitiveOf(what.instance)] : [])),
     );
     checkKnown('resource', args.resource, [...resourceNames(status.resources), ...past]);
     const parts = new Set([args.resource, ...partsOf(status, args.resource)]);
     const isAsked = (instance: InstanceId): boolean => parts.has(primitiveOf(instance));
-    const spans = seenTimeline(status, timelineOf(events, isAsked));
-    const unanswered = measuredOutages(events, status.facts).filter(({ resource }) =>
+    const events = [...earlierEventsOf(answer.earlier ?? [], isAsked), ...recent];
+    const statuses = status.facts.instances.filter(({ instance }) => isAsked(instance));
+    const spans = seenTimeline(status, withPresentSpans(timelineOf(events, isAsked), statuses));
+    const unanswered = measuredOutages(recent, status.facts).filter(({ resource }) =>
       [resource, ...partsOf(status, resource)].some((id) => parts.has(id)),
     );
     const all = [...downtimesOf(events, isAsked), ...unanswered];

@@ -40,6 +40,7 @@ export function clockSet(
   state.disarmed &&= moved(state.disarmed, byMs, ['untilMs']);
   state.revisions = move(state.revisions);
   state.events.splice(0, state.events.length, ...move(state.events));
+  state.earlierEvents &&= move(state.earlierEvents);
   const movesEnds = state.level >= AGREED_CLOCK_LEVEL;
   state.sections.convert(
     (items, { timeKeys }) => moved(items, byMs, movesEnds ? timeKeys : []),

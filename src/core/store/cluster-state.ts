@@ -35,6 +35,7 @@ import { bootstrap, configure, wish, wishDone } from './configuration.ts';
 import { placeData, restoreData } from './data-commands.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
 import { arm, armed, disarm, followDisarmed, isUnarmed, released } from './disarming.ts';
+import { keepEarlier } from './earlier-events.ts';
 import { localEvents, record } from './event-log.ts';
 import { applyOfFeature } from './feature-store.ts';
 import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } from './fencing.ts';
@@ -329,6 +330,11 @@ export class ClusterState {
     return this.sections.of(kept).get(node ?? '');
   }
 
+  /** The last few events of each instance and node that `eventsAfter` no longer has. */
+  get earlierEvents(): readonly ClusterEvent[] {
+    return this.#state.earlierEvents ?? [];
+  }
+
   /** Events with a number above `after`, oldest first, at most `limit`. */
   eventsAfter(after: number, limit: number): readonly ClusterEvent[] {
     const events = this.#state.events;
@@ -435,6 +441,7 @@ export class ClusterState {
     this.skip(index);
     if (objection !== undefined) return refused('unsafe', objection.text);
     const outcome = this.#applyCore(command);
+    if (command.kind === 'configure' || command.kind === 'remove-node') keepEarlier(state, []);
     if (state.disarmed !== undefined || state.outside !== undefined) followDisarmed(state);
     return outcome;
   }

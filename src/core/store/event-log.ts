@@ -2,6 +2,7 @@ import type { Command } from '../../model/command.ts';
 import type { ClusterEvent, Happening } from '../../model/event.ts';
 import type { InstanceId, NodeId } from '../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
+import { keepEarlier } from './earlier-events.ts';
 import type { State } from './state.ts';
 
 /** From this feature level on, a late event may precede what has happened to its instance on other nodes. */
@@ -17,7 +18,7 @@ export function record(state: State, atMs: number, what: Happening, follows?: nu
   state.nextEvent += 1;
   // Cut in larger steps, so that a long history is not shifted with every event.
   if (state.events.length > EVENTS_KEPT * 1.25) {
-    state.events.splice(0, state.events.length - EVENTS_KEPT);
+    keepEarlier(state, state.events.splice(0, state.events.length - EVENTS_KEPT));
   }
 }
 

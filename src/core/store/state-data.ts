@@ -29,7 +29,7 @@ export interface StateData
 const secret: readonly string[] = ['secrets', 'tokens', 'sections'];
 
 /** No decision depends on these parts, so images leave them out. */
-const forDisplay: readonly string[] = ['events', 'configSource', 'revisions'];
+const forDisplay: readonly string[] = ['events', 'earlierEvents', 'configSource', 'revisions'];
 
 /** An image writes these lists of pairs as records. */
 const records: readonly string[] = ['definitions', 'tickets', 'kept'];

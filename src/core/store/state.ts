@@ -60,6 +60,8 @@ export interface State {
   readonly sections: SectionStates;
   /** The newest ones, oldest first. */
   readonly events: ClusterEvent[];
+  /** The last few of each instance and node from before those, oldest first. Since feature level 17. */
+  earlierEvents?: readonly ClusterEvent[] | undefined;
   nextOrder: number;
   nextWish: number;
   nextFence: number;

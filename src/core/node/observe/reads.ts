@@ -46,7 +46,14 @@ export function readAnswer(
         : { kind: 'state', state: savedState(context) };
     case 'events': {
       const events = state.eventsAfter(request.after, request.limit);
-      return { kind: 'events', events, last: state.lastEvent };
+      const room = request.after === 0 ? request.limit - events.length : 0;
+      const earlier = room > 0 ? state.earlierEvents.slice(-room) : [];
+      return {
+        kind: 'events',
+        events,
+        last: state.lastEvent,
+        ...(earlier.length > 0 && { earlier }),
+      };
     }
     default:
       return undefined;
