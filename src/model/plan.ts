@@ -32,7 +32,7 @@ export interface Snapshot {
    * its name, also if the node would now get another one, or none.
    */
   readonly unprobed?: readonly { readonly instance: InstanceId; readonly node: NodeId }[];
-  /** Added primitives that have had no run yet. Only probes can show whether something else has started them. */
+  /** Added primitives that have neither had a run, nor a probe on each node. Something else may have started them. */
   readonly newcomers?: readonly ResourceId[] | undefined;
 }
 

@@ -55,7 +55,7 @@ export interface Situation extends Units {
   readonly changed: ReadonlySet<InstanceId>;
   readonly reloads: ReadonlySet<InstanceId>;
   readonly revisions: readonly InstanceRevision[];
-  /** Added primitives that have had no run yet. */
+  /** Added primitives that have neither had a run, nor a probe on each node. */
   readonly newcomers: ReadonlySet<ResourceId>;
   /** Instances on nodes where the configuration has no place for them. */
   readonly orphans: readonly Orphan[];

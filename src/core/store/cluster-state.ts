@@ -181,7 +181,7 @@ export class ClusterState {
     return this.#state.runs.last(instanceKey(instance, node));
   }
 
-  /** Added primitives that have had no run yet. */
+  /** Added primitives that have neither had a run, nor a probe on each node. */
   get newcomers(): ReadonlySet<ResourceId> {
     return this.#state.runs.newcomers;
   }

@@ -170,6 +170,16 @@ describe('what leaves the configuration', () => {
 });
 
 describe('a new resource beside a node that is behind', () => {
+  it('does not wait if all nodes have probed it once, although it has never run', () => {
+    const world = running({ one: 'a' }, 'rules: [{ ticket: { name: shop, resource: one } }]');
+    world.join(gamma);
+    const incarnation = world.log.incarnation(gamma);
+    world.apply({ kind: 'behind', node: gamma, incarnation, cause: 'stream' });
+    configure(world, { one: 'a' });
+    world.settle();
+    expect(world.done).toEqual(['start a on alpha']);
+  });
+
   it('waits for the probe there, and does not stop the group that it joins meanwhile', () => {
     const world = running({ one: 'a' });
     const mark = {

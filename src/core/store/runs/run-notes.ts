@@ -2,7 +2,7 @@
 
 import { beyondLease } from '../../../model/beyond-lease.ts';
 import { cloneShapeOf, isBound } from '../../../model/clone-shape.ts';
-import { isExclusive } from '../../../model/ids.ts';
+import { isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { isOnlyDemoted } from '../../../model/lease-lost.ts';
 import { isConfigured } from '../../../model/runs/configured-instance.ts';
 import { type Custody, RUNS_LEVEL, type RunRecord } from '../../../model/runs/run-record.ts';
@@ -40,7 +40,7 @@ export function noteReloaded(state: State, place: Place): void {
 export function noteStatus(state: State, status: InstanceStatus, began?: number): void {
   const { instance, node, role, outside } = status;
   const key = keyOf(status);
-  if (role === 'stopped') return state.runs.delete(key);
+  if (role === 'stopped') return noteStopped(state, status);
   if (!keepsRuns(state)) return;
   const known = state.runs.get(key);
   const custody = outside ? outsideCustody(state, status) : known?.custody;
@@ -58,6 +58,16 @@ export function noteStatus(state: State, status: InstanceStatus, began?: number)
     isPromoted: role === 'promoted' || (known?.isPromoted && isPromoting(state, key)) || undefined,
     isUnprobed: undefined,
   });
+}
+
+/** A resource that no node runs may stay stopped for long, as on a site without its ticket. Its start must not wait then. */
+function noteStopped({ runs, members, instances, config }: State, place: Place): void {
+  const { instance } = place;
+  runs.delete(keyOf(place));
+  if (!runs.newcomers.has(primitiveOf(instance))) return;
+  const isProbed = ({ node }: { readonly node: NodeId }): boolean =>
+    config?.nodes[node]?.role === 'witness' || instances.has(keyOf({ instance, node }));
+  if (members.list.every(isProbed)) runs.newcomers.delete(primitiveOf(instance));
 }
 
 /** A probe was cancelled, and the instance has no status. */

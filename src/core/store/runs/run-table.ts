@@ -29,7 +29,7 @@ export class RunTable {
   /** The entries of `#runs` under each resource in their `concernedBy`. */
   readonly #byResource = new Map<ResourceId, Map<string, RunRecord>>();
   #list: readonly RunRecord[] | undefined;
-  /** Added primitives that have had no run yet. */
+  /** Added primitives that have neither had a run, nor a probe on each node. */
   readonly newcomers: Set<ResourceId> = new Set();
 
   constructor(saved: SavedRuns = { definitions: [] }) {
