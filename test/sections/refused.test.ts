@@ -1,6 +1,8 @@
 import './with-counter.ts';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
+import { PendingOrders } from '../../src/core/store/order-guard.ts';
+import { resourceId } from '../../src/model/ids.ts';
 import { refused } from '../../src/model/outcome.ts';
 import { Cluster } from '../sim/support/cluster.ts';
 import { counter, REST_MS } from './counter/counter.ts';
@@ -31,4 +33,16 @@ test('a leader whose own entry is refused slows down, and every node says so whi
   expect(cluster.askAndWait(0, { kind: 'change-section', ...add }, 500)?.kind).toBe('done');
   cluster.run(5000);
   expect(problems()).toEqual([]);
+});
+
+test('the same is said of orders that the store keeps refusing', () => {
+  const cluster = new Cluster({ nodes: 3 }).start();
+  const bug = vi.spyOn(PendingOrders.prototype, 'at').mockReturnValue({ id: 0 } as never);
+  onTestFinished(() => bug.mockRestore());
+  cluster.askAndWait(0, { kind: 'restart', resource: resourceId('db'), by: 'test' }, 500);
+  cluster.run(8000);
+  expect(cluster.status(0)?.refusedEntries).toEqual(['order']);
+  bug.mockRestore();
+  cluster.run(2000);
+  expect(cluster.status(0)?.refusedEntries).toBeUndefined();
 });

@@ -1,5 +1,6 @@
 import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.ts';
 import type { Command } from '../../../model/command.ts';
+import type { Outcome } from '../../../model/outcome.ts';
 import { later, type NodeContext, type Unstamped } from '../context.ts';
 import type { Applied, NodePart } from '../node-part.ts';
 
@@ -79,12 +80,13 @@ export class RefusedEntries implements NodePart {
     if (done === undefined || raft.role !== 'leader' || entry.term !== raft.term) return;
     const isOwn = this.#own.delete(entry.index);
     const { command, outcome } = done;
-    if (outcome.kind === 'refused') {
-      const series = isOwn ? this.#count(command, context) : undefined;
-      this.#report(outcome.message, series, context);
+    const refusal = refusalOf(command, outcome);
+    if (refusal !== undefined) {
+      this.#report(refusal, isOwn ? this.#count(command, context) : undefined, context);
     } else if (this.#series.size > 0) {
       if (isOwn) this.#series.delete(keyOf(command));
-      if (outcome.changed) for (const series of this.#series.values()) series.pausedUntil = now;
+      if (outcome.kind !== 'applied' || !outcome.changed) return;
+      for (const series of this.#series.values()) series.pausedUntil = now;
     }
   }
 
@@ -96,7 +98,8 @@ export class RefusedEntries implements NodePart {
     this.#series.set(key, series);
     series.count += 1;
     const doublings = series.count - FREE_REFUSALS - 1;
-    if (doublings >= 0) {
+    // After refused orders the leader waits by itself, before it makes the next plan.
+    if (doublings >= 0 && command.kind !== 'order') {
       series.pausedUntil = addMs(now, Math.min(PAUSE_MIN_MS * 2 ** doublings, PAUSE_MAX_MS));
     }
     return series;
@@ -112,11 +115,18 @@ export class RefusedEntries implements NodePart {
   }
 }
 
+function refusalOf({ kind }: Command, outcome: Outcome): string | undefined {
+  if (outcome.kind === 'refused') return outcome.message;
+  if (kind !== 'order' || outcome.changed) return undefined;
+  return 'all orders of a decision; "holdfast events" has the reasons';
+}
+
 function lasts({ since, wantedAt }: Series): boolean {
   return msBetween(since, wantedAt) >= LASTING_MS;
 }
 
-/** Repetitions of an entry differ only in their times. */
+/** Repetitions of an entry differ only in their times, and orders also in their decision. */
 function keyOf(command: Unstamped<Command>): string {
+  if (command.kind === 'order') return command.kind;
   return JSON.stringify(command, (key, value) => (key.endsWith('Ms') ? undefined : value));
 }
