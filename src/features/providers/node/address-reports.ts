@@ -37,7 +37,7 @@ function holderOf(resource: ResourceId, state: ClusterState): ProviderAddress['h
       ({ node, presence }) => (presence === 'joined' && state.instance(instance, node)) || [],
     )
     .filter(works)
-    .map(({ node, assignment = releasedUnder(state, instance, node) }) => ({ node, assignment }))
+    .map((it) => ({ ...it, assignment: it.assignment ?? releasedUnder(state, instance, it.node) }))
     .find(({ assignment }) => assignment !== undefined);
   if (running === undefined) return undefined;
   const { node, assignment } = running;
