@@ -4,12 +4,13 @@ import { defaultOptions } from '../../model/config.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { isKept } from '../../model/lease-lost.ts';
 import { numberLinks } from '../../model/member-links.ts';
+import { onFailOf } from '../../model/on-fail.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { outlasting } from '../../model/outlasting.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { allPrimitives, primitiveById } from '../../model/resources.ts';
 import { delaysFailbacks } from '../../model/return-after.ts';
-import type { InstanceStatus, MemberStatus, Order } from '../../model/status.ts';
+import type { Failure, InstanceStatus, MemberStatus, Order } from '../../model/status.ts';
 import { storedTexts } from '../../model/stored-texts.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
 import { LOSSES_KEPT } from '../../model/unsteady.ts';
@@ -93,6 +94,7 @@ export function removeNode(state: State, command: Of<'remove-node'>): Outcome {
   forgetRuns(state, command.node);
   endFencing(state, command.node, 'it was removed from the cluster', command.atMs);
   state.members.delete(command.node);
+  if (keepsRuns(state)) forgetFindings(state, command.node);
   noteNodeRemoved(state, command.node);
   state.sections.removed(command.node);
   if (command.newDatagramSecret !== undefined) {
@@ -104,6 +106,17 @@ export function removeNode(state: State, command: Of<'remove-node'>): Outcome {
   }
   record(state, command.atMs, { kind: 'node-removed', node: command.node });
   return applied;
+}
+
+/** A new node with the same name must not inherit these. A failure that keeps its resource stopped stays until a cleanup. */
+function forgetFindings(state: State, node: NodeId): void {
+  const { config, failures, fencing } = state;
+  const isElsewhere = (item: { readonly node: NodeId }): boolean => item.node !== node;
+  const stops = (failure: Failure): boolean => !!config && onFailOf(config, failure) === 'stop';
+  state.failures = failures.filter((failure) => isElsewhere(failure) || stops(failure));
+  state.locks = state.locks.filter(isElsewhere);
+  state.interrupted = state.interrupted.filter(isElsewhere);
+  state.fencing = { ...fencing, checks: fencing.checks.filter(({ runner }) => runner !== node) };
 }
 
 /** R12: gives the node its next incarnation, and ends the previous one together with its statuses and orders. */

@@ -131,6 +131,18 @@ describe('the record of a run', () => {
   });
 });
 
+describe('a removed node', () => {
+  it('takes its failures with it', () => {
+    const world = running({ one: 'a' });
+    world.host(alpha).services.clear();
+    world.tend(alpha);
+    world.cut(alpha);
+    expect(world.state.facts().failures).toHaveLength(1);
+    remove(world);
+    expect(world.state.facts().failures).toEqual([]);
+  });
+});
+
 describe('what leaves the configuration', () => {
   it('stops in the order of its group and its rules', () => {
     const order = '\nrules: [{ order: { first: all, then: three } }]';
