@@ -52,7 +52,7 @@ export class AgentDialogue {
         voter.drain(message.configuration, guard.lease.until, now);
         break;
       case 'guard':
-        guard.setStopPlan(message.version, message.entries, now);
+        guard.setStopPlan(message, now);
         break;
       case 'deadlines':
         guard.setDeadlines(message.deadlines);

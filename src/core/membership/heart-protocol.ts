@@ -79,6 +79,8 @@ export interface GuardEntry {
   readonly keeps?: true;
   /** This node cannot stop it (a virtual machine of libvirt, a mount), so it must not be reported as stopped. */
   readonly outlives?: true;
+  /** Set by the heart: a plan from this index of the log on knows of it. Undefined: that is not known of any. */
+  readonly knownFrom?: number | undefined;
 }
 
 /** K5: when everything of an incarnation must be killed, because it runs resources of this ticket. */
@@ -154,7 +156,13 @@ export type AgentToHeart =
   /** R15: report as soon as every grant made before now has expired. */
   | { readonly kind: 'drain'; readonly configuration: ConfigurationIndex }
   /** Replaces all guard entries; answered by `guarded`. Operations begin only after that. */
-  | { readonly kind: 'guard'; readonly version: number; readonly entries: readonly GuardEntry[] }
+  | {
+      readonly kind: 'guard';
+      readonly version: number;
+      readonly entries: readonly GuardEntry[];
+      /** The applied index of which the plan was made; undefined: the node also runs what the log does not show. */
+      readonly index?: number | undefined;
+    }
   /** Replaces all deadlines. Only for a heart whose `hello` has some: an older one would end at this message. */
   | { readonly kind: 'deadlines'; readonly deadlines: readonly TicketDeadline[] }
   /** Sets an address inside a gate (R11); answered by `address-done`. */

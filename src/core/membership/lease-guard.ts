@@ -69,7 +69,8 @@ export class LeaseGuard {
   #guards: readonly GuardEntry[] = [];
   /**
    * Entries of earlier agent processes in this incarnation: a restarted agent whose log lags behind may not yet know
-   * everything that runs. Also those that are being stopped. They are dropped when everything has stopped.
+   * everything that runs. Also those that are being stopped. They are dropped when the agent has caught up, or when
+   * everything has stopped.
    */
   #inherited: readonly GuardEntry[] = [];
   /** The connection that sent the present plan. */
@@ -231,7 +232,10 @@ export class LeaseGuard {
     this.#keptGate.retire(incarnation);
   }
 
-  setStopPlan(version: number, entries: readonly GuardEntry[], now: Instant): void {
+  setStopPlan(
+    { version, entries, index }: AgentToHeart & { readonly kind: 'guard' },
+    now: Instant,
+  ): void {
     // A stop that has begun is finished, also if the log has forgotten the instance. Only a demotion may end it.
     const isEnding = ({ keeps, demotes }: GuardEntry): boolean =>
       this.#gateOf(keeps === true).isClosing && demotes !== true;
@@ -240,9 +244,17 @@ export class LeaseGuard {
     );
     const names = new Set(taken.map(({ instance }) => instance));
     const others = this.#inherited.filter(({ instance }) => !names.has(instance));
-    this.#inherited = this.isDisarmed ? [] : [...taken, ...others];
+    const isNeeded = (guard: GuardEntry): boolean =>
+      isEnding(guard) || (index ?? -1) < (guard.knownFrom ?? Number.POSITIVE_INFINITY);
+    this.#inherited = this.isDisarmed ? [] : [...taken, ...others].filter(isNeeded);
     this.#guardedBy = this.#connection;
-    this.#guards = entries;
+    // An agent that lags behind may name an earlier run of the same instance.
+    const newer = new Map(this.#inherited.map((guard) => [guard.instance, guard.knownFrom]));
+    this.#guards = entries.map((entry) => {
+      const before = newer.has(entry.instance) ? newer.get(entry.instance) : index;
+      if (index === undefined || before === undefined) return entry;
+      return { ...entry, knownFrom: Math.max(index, before) };
+    });
     this.#guarded = true;
     this.remember(); // Before the agent may begin an operation.
     this.#out.toAgent({ kind: 'guarded', version });

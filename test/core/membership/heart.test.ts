@@ -356,6 +356,20 @@ describe('Heart: lease and gate', () => {
     expect(tellTimes(host, 'all-down')).toHaveLength(2);
   });
 
+  it('a unit leaves the plan of a former agent only when a new one has applied as much of the log', () => {
+    const world = warmWorld();
+    const host = world.host('a');
+    const web = { instance: instanceId('web'), controlGroups: ['unit:web'] };
+    const afterPlan = (index: number, ...entries: (typeof web)[]) => {
+      world.stopAgent('a');
+      world.runFor(1000);
+      world.say(host, { kind: 'guard', version: 2, entries, index });
+      return host.memory?.guards.length;
+    };
+    expect([afterPlan(20, web), afterPlan(5, web), afterPlan(10)]).toEqual([1, 1, 1]);
+    expect(afterPlan(21)).toBe(0);
+  });
+
   it('what is kept goes on without a lease, and ends with its incarnation', () => {
     const world = warmWorld();
     const host = world.host('a');

@@ -117,7 +117,8 @@ export class HeartLink implements NodePart {
     this.#sayOnce('guard', { entries, selfStopMs: this.#selfStopMs }, () => {
       this.#guardedSelfStopMs = this.#selfStopMs;
       this.#guardVersion += 1;
-      context.toHeart({ kind: 'guard', version: this.#guardVersion, entries });
+      const index = interim.state === undefined ? context.state.index : undefined;
+      context.toHeart({ kind: 'guard', version: this.#guardVersion, entries, index });
     });
   }
 
