@@ -56,7 +56,7 @@ export function downProblem(status: StatusReport, member: MemberStatus): StatusP
     return said(': switch it on, or repair its network', look);
   }
   const text =
-    '. If it is off or cut off, its exclusive resources have stopped; if holdfast was killed there, ' +
+    '. If it is off or cut off, its exclusive resources have stopped; if holdfast and its guard were killed there, ' +
     'they keep running until holdfast starts again';
   return said(text, look);
 }

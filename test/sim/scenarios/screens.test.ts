@@ -137,7 +137,7 @@ describe('the status', () => {
     expect(cluster.ownersOf('backup')).toContain(owner.index);
     const problems = problemsOf(statusOf(cluster, cluster.otherThan(owner)));
     expect(problems.find(({ about }) => about === owner.id)?.text).toContain(
-      'if holdfast was killed there, they keep running until holdfast starts again',
+      'if holdfast and its guard were killed there, they keep running until holdfast starts again',
     );
   });
 
