@@ -13,6 +13,7 @@ export function whatIsAmiss(status: StatusReport | undefined, load: Load): strin
   if (raft.leader === undefined) return 'there is no leader';
   if (!lease.standing) return 'there is no lease';
   if (trouble[0] !== undefined) return trouble[0];
+  if (facts.disarmed !== undefined) return 'it is disarmed';
   const joined = facts.members.filter(({ presence }) => presence === 'joined');
   if (joined.length !== load.hosts) return `${joined.length} of ${load.hosts} nodes are members`;
   const [action] = actions;

@@ -129,6 +129,7 @@ export function chaosConfig(load: Load): string {
       groups: Object.assign({}, ...parts.map(({ groups }) => groups)),
       clones: Object.assign({}, ...parts.map(({ clones }) => clones)),
       rules: parts.flatMap(({ rules }) => rules),
+      tasks: { chore: { run: 'sleep 3' } },
       ...(fencing ? { fencing: { 'retry-after': '10s', devices } } : {}),
     },
     { lineWidth: 0 },

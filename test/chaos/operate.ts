@@ -1,6 +1,7 @@
 import type { Host } from '../lab/host.ts';
 import type { ChaosCluster } from './chaos-cluster.ts';
 import { type Load, movable } from './chaos-config.ts';
+import { requestOf } from './requests.ts';
 import type { OperatorKind } from './schedule.ts';
 
 const commandTimeoutMs = 30_000;
@@ -30,6 +31,12 @@ export async function operate(
       return void (await command('resource', 'restart', resource));
     case 'cleanup':
       return void (await command('resource', 'cleanup'));
+    case 'request': {
+      const { path, body } = requestOf(chaos.options, draw);
+      const answer = await chaos.cluster.post(path, body, shell);
+      if (answer?.kind === 'error') throw new Error(answer.message);
+      return;
+    }
     case 'apply': {
       const edit = `holdfast config show > /var/chaos.yaml &&
         sed -i 's/fake: "[0-9]*"/fake: "${draw}"/' /var/chaos.yaml &&
@@ -55,6 +62,10 @@ export function operationText(load: Load, kind: OperatorKind, host: string, draw
       return 'apply: dummy changed';
     case 'cleanup':
       return 'cleanup';
+    case 'request': {
+      const { path, body } = requestOf(load, draw);
+      return `POST ${path} ${JSON.stringify(body)}`;
+    }
   }
 }
 
@@ -66,6 +77,8 @@ function resourceOf(load: Load, draw: number): string {
 /** Takes back what operators did that keeps something from running. */
 export async function undoOperations({ cluster }: ChaosCluster): Promise<void> {
   const status = await cluster.status();
+  if (status?.facts.disarmed?.phase === 'on') await cluster.post('/v1/arm', {});
+  if (status?.facts.halt !== undefined) await cluster.post('/v1/halt', { on: false });
   for (const [node, { standby }] of Object.entries(status?.nodes ?? {})) {
     if (!standby) continue;
     const [shell] = cluster.running;

@@ -33,7 +33,14 @@ const deviceShares = {
 } as const;
 
 /** What operators do in the middle of it. */
-const operatorShares = { standby: 2, move: 3, restart: 2, apply: 2, cleanup: 1 } as const;
+const operatorShares = {
+  standby: 2,
+  move: 3,
+  restart: 2,
+  apply: 2,
+  cleanup: 1,
+  request: 10,
+} as const;
 
 /** One of these alone must not touch a service. */
 const harmlessKinds = ['cut-one-path', 'loss', 'agent-killed', 'heart-killed'] as const;
@@ -114,7 +121,7 @@ export function roundOf(
   const faults = bagOf(sharesOf(options)).filter(isWanted);
   const operations = bagOf(operatorShares).filter(isWanted);
   const choose = (): StepKind => {
-    const isOperator = prng.chance(0.2) || faults.length === 0;
+    const isOperator = prng.chance(0.3) || faults.length === 0;
     return prng.pick(isOperator && operations.length > 0 ? operations : faults);
   };
   const steps = Array.from({ length: prng.integer(1, 5) }, () => step(choose()));

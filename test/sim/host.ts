@@ -110,10 +110,17 @@ export class Host {
   frozen = false;
   /** It has left the cluster; only a power-on starts it again. */
   left = false;
+  /** A person makes sure that it gets no power. */
+  isKeptOff = false;
+  /** The id of the value that it has of a secret. */
+  secret: (name: string) => string | undefined = () => undefined;
   memory: HeartMemory | undefined;
   /** What its next agent finds out about the host. */
   examined: Pick<NodeStart, 'formerBoots' | 'weaknesses'> = {};
   #note: VoterNote | undefined;
+  /** The agent has left because the whole cluster is stopped. Unless the host shuts down, the agent keeps running then. */
+  #sawHalt = false;
+  #isShuttingDown = false;
   #heartRun = 0;
   #agentRuns = 0;
   #agentBrokenUntil = 0;
@@ -154,7 +161,7 @@ export class Host {
   }
 
   powerOn(): void {
-    if (this.powered) return;
+    if (this.powered || this.isKeptOff) return;
     this.powered = true;
     this.left = false;
     this.#boots += 1;
@@ -177,6 +184,8 @@ export class Host {
   }
 
   #goDark(): void {
+    this.#sawHalt = false;
+    this.#isShuttingDown = false;
     this.memory = undefined;
     this.#note = undefined;
     this.ports.poweredOff();
@@ -319,6 +328,7 @@ export class Host {
   request(id: number, request: ApiRequest): boolean {
     const { agent } = this;
     if (agent === undefined || agent.stalled) return false;
+    if (request.kind === 'leave') this.#isShuttingDown = true;
     agent.deliver({ kind: 'request', id, request });
     return true;
   }
@@ -427,18 +437,20 @@ export class Host {
       }
       case 'remove-address': {
         const { request, held } = effect;
-        world.removeAddress(this.index, held.instance, () => this.#addressDone(request, undefined));
+        world.removeAddress(this.index, world.addressName(this.index, held), () =>
+          this.#addressDone(request, undefined),
+        );
         break;
       }
       case 'renew-addresses':
         world.renewAddresses(
           this.index,
-          effect.held.map((held) => held.instance),
+          effect.held.map((held) => world.addressName(this.index, held)),
           effect.forMs,
         );
         break;
       case 'release-addresses': {
-        const instances = effect.held.map((held) => held.instance);
+        const instances = effect.held.map((held) => world.addressName(this.index, held));
         const answer = (): HeartInput => ({ kind: 'addresses-released', error: undefined });
         world.releaseAddresses(this.index, instances, () => this.#feedHeart(0.1, answer));
         break;
@@ -477,7 +489,7 @@ export class Host {
   #putDown(effect: Extract<HostEffect, { kind: 'put-down' }>): void {
     const { world } = this.#world;
     const { gate, controlGroups, spared } = effect;
-    const addresses = effect.addresses.map((held) => held.instance);
+    const addresses = effect.addresses.map((held) => world.addressName(this.index, held));
     world.putDown(this.index, gate, effect.signal, controlGroups, addresses);
     this.#feedHeart(between(this.#prng, 1, 6), () => ({
       kind: 'put-down-progress',
@@ -544,6 +556,7 @@ export class Host {
       firstOperation: this.#firstOperation,
       // The timeout for which the others wait just that long.
       watchdogMs: this.#world.watchdogMs && this.#world.watchdogMs / watchdogWaitMs(1),
+      sawHalt: this.#sawHalt,
       ...this.examined,
     });
     this.#firstOperation += 100_000;
@@ -571,6 +584,8 @@ export class Host {
         this.#traceItem('agent <', input);
       },
       onEffect: (effect) => {
+        if (effect.kind === 'note' && effect.note.kind === 'halted') this.#sawHalt = true;
+        if (effect.kind === 'note' && effect.note.kind === 'member') this.#sawHalt = false;
         for (const observer of this.#world.observers) observer.onNodeEffect(this.index, effect);
         this.#traceItem('agent >', effect);
       },
@@ -616,6 +631,7 @@ export class Host {
           agent().deliver({ kind: 'ended', instance, detail, certain: this.#prng.chance(0.7) }),
         toHeart: (message) => this.#toHeart(message),
         connections: (facts) => agent().deliver({ kind: 'connections', facts }),
+        secret: (name) => this.secret(name),
         hasCarrier: () => this.#world.network.hasCarrier(this.index, 0),
         reaches: (other) =>
           this.#world.network.reaches(this.index, other) &&
@@ -643,6 +659,7 @@ export class Host {
   }
 
   #leave(reason: string): void {
+    if (this.#sawHalt && !this.#isShuttingDown) return;
     this.#trace(() => `agent ends: ${reason}`);
     this.left = true;
     this.#endAgent('closed');

@@ -1,4 +1,4 @@
-import type { InstanceId } from '../../src/model/ids.ts';
+import { type InstanceId, instanceId } from '../../src/model/ids.ts';
 
 /**
  * How long the kernel may keep an address after a renewal for `seconds`, in ms. It checks lifetimes at most once a
@@ -8,8 +8,22 @@ export function addressLifetimeMs(seconds: number = 1): number {
   return (seconds + 1) * 1000;
 }
 
+/** What a host knows of a service beside its name. Only services that are found by their definitions have these. */
+export interface Marks {
+  /** As `serviceOf` and `handleOf` give them. */
+  service?: string | undefined;
+  handle?: string | undefined;
+  /** The instance that has started or adopted it, and in whose control group its processes are. */
+  owner?: InstanceId | undefined;
+  /** The parameters, and the value of the secret, with which the cluster has started it. */
+  parameters?: Readonly<Record<string, string>> | undefined;
+  secret?: { readonly name: string; readonly id: string | undefined } | undefined;
+  /** A person has started it beside a cluster in this state, which has not taken it over yet. */
+  byHand?: 'armed' | 'disarmed' | undefined;
+}
+
 /** Something that runs on a host, other than an address: a daemon with its processes. */
-export interface RunningThing {
+export interface RunningThing extends Marks {
   readonly instance: InstanceId;
   /** It runs inside the gate of this incarnation; undefined: in no gate, because it may run many times. */
   readonly gate: number | undefined;
@@ -26,7 +40,7 @@ export interface RunningThing {
   version?: string | undefined;
 }
 
-export interface KernelAddress {
+export interface KernelAddress extends Marks {
   readonly instance: InstanceId;
   /** It stays when the lease ends. */
   readonly keeps: boolean;
@@ -41,6 +55,24 @@ export class HostKernel {
   readonly addresses: Map<InstanceId, KernelAddress> = new Map();
   /** Address commands are carried out one after the other. */
   commandsUntilMs = 0;
+
+  /** The handle of the last operation on each instance. */
+  readonly handles: Map<InstanceId, string> = new Map();
+
+  item(name: InstanceId): RunningThing | KernelAddress | undefined {
+    return this.things.get(name) ?? this.addresses.get(name);
+  }
+
+  /** The name of the service that an operation finds by this handle; if it finds none, a name that nothing has. */
+  nameOf(instance: InstanceId, handle: string | undefined): InstanceId {
+    if (handle === undefined || this.item(instance)?.handle === handle) return instance;
+    const all = [...this.things.values(), ...this.addresses.values()];
+    return all.find((it) => it.handle === handle)?.instance ?? this.freeName(instance);
+  }
+
+  freeName(name: InstanceId): InstanceId {
+    return this.item(name) === undefined ? name : this.freeName(instanceId(`${name}~`));
+  }
 
   isOpen(gate: number | undefined): boolean {
     return gate === undefined || this.gates.get(gate) === true;

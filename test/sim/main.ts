@@ -49,7 +49,9 @@ async function runSeeds(options: SimOptions): Promise<number> {
     const text = failureLine(result, replayCommand(result.seed, fixedOptions(options)), commit);
     if (options.json) console.error(text);
     else console.log(text);
-    if (options.trace) console.log(result.failure.text);
+    const stacks = result.findings.filter(({ text }) => text.includes('\n'));
+    if (options.trace || (options.hasStory && !options.json))
+      for (const it of stacks) console.log(it.text);
     return options.stop;
   });
   const summary = summarize(results, (performance.now() - began) / 1000);
@@ -69,13 +71,16 @@ function fixedOptions(options: SimOptions): string[] {
   if (options.protection !== undefined) fixed.push(`--protection ${options.protection}`);
   if (options.screensEveryMs !== 'usual') fixed.push(`--screens ${options.screensEveryMs}`);
   if (options.witness) fixed.push('--witness');
-  if (options.hasUpdates) fixed.push('--updates');
+  if (options.forced !== undefined) fixed.push('--updates');
+  if (options.features !== 'drawn')
+    fixed.push(`--features ${options.features?.join(',') || 'none'}`);
+  if (options.without?.length) fixed.push(`--without ${options.without}`);
   if (options.profile !== undefined) fixed.push(`--profile ${options.profile}`);
   return fixed;
 }
 
 function exitCode(failures: readonly RunResult[]): number {
-  const kinds = new Set(failures.map((result) => result.failure?.kind));
+  const kinds = new Set(failures.flatMap(({ findings }) => findings.map(({ kind }) => kind)));
   if (kinds.has('safety')) return exitCodes.safety;
   if (kinds.has('crash')) return exitCodes.crash;
   return kinds.has('liveness') ? exitCodes.liveness : exitCodes.ok;

@@ -3,8 +3,9 @@ import { allKinds, type PlanWishes, type Profile } from './fault-plan.ts';
 import { logDrills } from './log-drill.ts';
 import type { Protection } from './simulation.ts';
 import { type Sites, siteNames } from './sites.ts';
+import { type Feature, type FeatureWishes, featureNames } from './users/features.ts';
 
-export interface SimOptions extends PlanWishes {
+export interface SimOptions extends PlanWishes, FeatureWishes {
   readonly firstSeed: number;
   readonly seeds: number;
   readonly nodes: number | undefined;
@@ -15,7 +16,7 @@ export interface SimOptions extends PlanWishes {
   readonly minutes: number | undefined;
   /** Mean time between two looks at the screens of all nodes, in ms. */
   readonly screensEveryMs: number | 'usual';
-  readonly hasUpdates: boolean;
+  readonly hasStory: boolean;
   readonly jobs: number;
   readonly json: boolean;
   readonly trace: boolean;
@@ -31,7 +32,7 @@ export interface SimOptions extends PlanWishes {
 
 export const usage = `npm run sim -- [--seeds N] [--seed FIRST] [--nodes 1..50] [--profile storm|calm|loss|night]
                 [--hours H] [--minutes M] [--kinds NAME,NAME] [--protection none|lease|fencing|keep|watchdog]
-                [--sites N,N,… [--rtt MS]]
+                [--sites N,N,… [--rtt MS]] [--features NAME,NAME|none] [--without NAME,NAME] [--story]
                 [--witness] [--updates] [--screens MS] [--jobs J] [--json] [--trace] [--freeze] [--stop] [--bugs [--sample]] [--bug NAME]
                 coordination [--seeds N] [--seed FIRST] [--trace] [--bugs]
                 tasks [--seeds N | --dues N] [--seed FIRST] [--jobs J] [--trace]
@@ -44,11 +45,14 @@ Runs whole clusters in virtual time, each under one seed. A failing seed prints 
   --protection  what take-overs need: time, or fence devices; keep: a lost lease stops nothing;
              watchdog: time, and watchdogs that reset their hosts
   --witness  the last of three nodes is a witness (otherwise in every other seed)
-  --updates  storms in which users change and restart clones, also to broken versions
+  --features  storms whose users have exactly these features: ${featureNames.join(', ')}
+  --without  the features that each seed draws, but not these
+  --updates  storms that have the feature updates, beside those that they draw
+  --story    print the faults, commands, starts and stops of each seed that fails
   --screens  mean time between two comparisons of status, why, timeline, check and metrics with what really runs
   --hours    continue until this number of virtual hours is simulated
   --minutes  continue for this time
-  --trace    print the story of each seed
+  --trace    print all events of each seed
   --freeze   make every message immutable (slow)
   --bugs     put deliberate bugs into the machines and report after how many seeds each is found; with --sample every third
 With "coordination" it runs groups of the coordination service with their clients instead, with "tasks" clusters with many
@@ -82,6 +86,9 @@ export function readOptions(args: readonly string[]): SimOptions | string {
         bug: { type: 'string' },
         witness: { type: 'boolean' },
         updates: { type: 'boolean' },
+        features: { type: 'string' },
+        without: { type: 'string' },
+        story: { type: 'boolean' },
       },
     });
     const sites = sitesOf(values.sites, values.rtt);
@@ -91,8 +98,9 @@ export function readOptions(args: readonly string[]): SimOptions | string {
     if (nodes !== undefined && (nodes < 1 || nodes > 50)) return '--nodes must be from 1 to 50';
     const screensEveryMs = numberOf(values.screens, 'screens') ?? 'usual';
     if (screensEveryMs !== 'usual' && screensEveryMs < 10) return '--screens must be at least 10';
-    const profile = values.profile ?? (values.updates ? 'storm' : undefined);
-    if (values.updates && profile !== 'storm') return '--updates needs the profile storm';
+    const needsStorm = values.updates || values.features !== undefined;
+    const profile = values.profile ?? (needsStorm ? 'storm' : undefined);
+    if (needsStorm && profile !== 'storm') return '--updates and --features need the profile storm';
     if (profile !== undefined && !isProfile(profile)) return `no profile ${profile}`;
     const protection = values.protection;
     if (protection !== undefined && !isProtection(protection)) {
@@ -109,7 +117,10 @@ export function readOptions(args: readonly string[]): SimOptions | string {
       profile,
       protection,
       witness: values.witness,
-      hasUpdates: values.updates ?? false,
+      features: featuresOf(values.features) ?? 'drawn',
+      forced: values.updates ? ['updates'] : undefined,
+      without: featuresOf(values.without),
+      hasStory: values.story ?? false,
       kinds,
       hours: numberOf(values.hours, 'hours'),
       minutes: numberOf(values.minutes, 'minutes'),
@@ -126,6 +137,15 @@ export function readOptions(args: readonly string[]): SimOptions | string {
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
   }
+}
+
+function featuresOf(text: string | undefined): readonly Feature[] | undefined {
+  if (text === 'none') return [];
+  return text?.split(',').map((name) => {
+    const feature = featureNames.find((it) => it === name.trim());
+    if (feature === undefined) throw new RangeError(`no feature is called "${name}"`);
+    return feature;
+  });
 }
 
 function sitesOf(text: string | undefined, rtt: string | undefined): Sites | undefined {

@@ -4,6 +4,8 @@ import { type InstanceId, isExclusive } from '../../src/model/ids.ts';
 export interface DoubleOwner {
   readonly atMs: number;
   readonly instance: InstanceId;
+  /** The name of the same service on the first host, if it is another one. */
+  readonly twin?: InstanceId;
   readonly hosts: readonly [number, number];
   /**
    * `limit`: a known limit, outside the proof: the host or heart of the older owner was frozen, so that no process
@@ -16,6 +18,8 @@ export interface DoubleOwner {
 export interface WorldView {
   /** Whether an observer would find the instance active on that host now. */
   isActive(host: number, instance: InstanceId): boolean;
+  /** The name under which `other` runs the service that `host` runs as this instance, if that is another name. */
+  twinOn(other: number, host: number, instance: InstanceId): InstanceId | undefined;
   /** Whether a double owner on that host is outside what is promised. */
   isExcused(host: number, instance: InstanceId): boolean;
   /** Whether others may run the instance while that host still does. */
@@ -37,12 +41,15 @@ export class OwnershipJudge {
   activated(host: number, instance: InstanceId, nowMs: number): void {
     if (!isExclusive(instance)) return;
     for (let other = 0; other < this.#hosts; other += 1) {
-      if (other === host || !this.#view.isActive(other, instance)) continue;
+      if (other === host) continue;
+      const twin = this.#view.twinOn(other, host, instance) ?? instance;
+      if (!this.#view.isActive(other, twin)) continue;
       if ([host, other].some((owner) => this.#view.mayOverlap(owner, instance))) continue;
-      const limit = this.#view.isExcused(other, instance) || this.#view.isExcused(host, instance);
+      const limit = this.#view.isExcused(other, twin) || this.#view.isExcused(host, instance);
       this.doubles.push({
         atMs: nowMs,
         instance,
+        ...(twin !== instance && { twin }),
         hosts: [other, host],
         kind: limit ? 'limit' : 'violation',
       });

@@ -1,4 +1,5 @@
 import { runProgram } from '../../src/programs/run-program.ts';
+import { type FindingClass, findingClasses } from './findings.ts';
 import type { RunResult } from './run-seed.ts';
 
 /** Exit codes of the simulator: nothing found, wrong use, and one for each kind of failure. */
@@ -11,13 +12,15 @@ export async function commitName(): Promise<string> {
   return exitCode === 0 ? stdout.trim() : 'unknown commit';
 }
 
-/** One line with the failure and the command that repeats it. */
+/** A line for each finding, with the command that repeats it; before them the story, if the result has one. */
 export function failureLine(result: RunResult, replay: string, commit: string): string {
-  const { failure, seed } = result;
-  if (failure === undefined) return `seed ${seed}: nothing found`;
-  const what = firstLine(failure.text);
-  const at = (failure.atMs / 1000).toFixed(3);
-  return `FAIL ${failure.kind}/${failure.rule} at ${at} s: ${what} | replay: ${replay} | commit ${commit}`;
+  const { findings, seed, story = [] } = result;
+  if (findings.length === 0) return `seed ${seed}: nothing found`;
+  const lines = findings.map((it) => {
+    const at = (it.atMs / 1000).toFixed(3);
+    return `FAIL ${it.kind}/${it.rule} (${it.class}) at ${at} s: ${firstLine(it.text)} | replay: ${replay} | commit ${commit}`;
+  });
+  return [...story, ...lines].join('\n');
 }
 
 /** The command that replays one seed and prints its story. */
@@ -29,6 +32,8 @@ export function replayCommand(seed: number, options: readonly string[]): string 
 export interface Summary {
   readonly seeds: number;
   readonly failures: number;
+  /** The number of seeds with a finding of each class. */
+  readonly classes: Readonly<Record<FindingClass, number>>;
   /** Those of the failures that are only a wrong screen. */
   readonly wrongScreens: number;
   readonly knownCases: number;
@@ -51,10 +56,15 @@ export function summarize(results: readonly RunResult[], wallSeconds: number): S
   const sum = (figure: (result: RunResult) => number): number =>
     results.reduce((total, result) => total + figure(result), 0);
   const virtualMs = sum((result) => result.virtualMs);
+  const classes = findingClasses.map((name) => [
+    name,
+    sum(({ findings }) => Number(findings.some((it) => it.class === name))),
+  ]);
   const gaps = results.flatMap((result) => result.takeoverMs).sort((a, b) => a - b);
   return {
     seeds: results.length,
     failures: results.filter((result) => result.failure !== undefined).length,
+    classes: Object.fromEntries(classes),
     wrongScreens: results.filter((result) => result.failure?.rule === 'truth').length,
     knownCases: sum((result) => result.knownCases),
     virtualHours: virtualMs / 3_600_000,
@@ -75,6 +85,7 @@ export function summarize(results: readonly RunResult[], wallSeconds: number): S
 export function summaryText(summary: Summary): string {
   const lines = [
     `${summary.seeds} seeds, ${summary.failures} with a failure`,
+    findingClasses.map((name) => `${name}: ${summary.classes[name]}`).join(', '),
     `${summary.virtualHours.toFixed(2)} cluster-hours in ${summary.wallSeconds.toFixed(1)} s (${summary.speed.toFixed(0)} in one hour)`,
     `${summary.losses} losses, ${summary.takeovers} takeovers, ${summary.fencings} fencings, ${summary.commands} entries, ${summary.acknowledged} acknowledged writes`,
     `${summary.statements} statements of screens compared with what really ran`,

@@ -2,11 +2,13 @@ import type { Prng } from '../../src/base/prng.ts';
 import type { AgentToHeart } from '../../src/core/membership/heart-protocol.ts';
 import type { ConnectionFacts, ConnectionNeeds } from '../../src/core/node/node-io.ts';
 import { gateNumber, gateOf } from '../../src/model/gate-number.ts';
-import type { InstanceId } from '../../src/model/ids.ts';
+import { type InstanceId, primitiveOf } from '../../src/model/ids.ts';
 import type { Operation, OperationResult } from '../../src/model/operation.ts';
+import { handleOf, serviceOf } from './definitions.ts';
+import type { Marks } from './kernel.ts';
 import { type AgentQuality, drawOperation, type OperationScript } from './operation-script.ts';
 import { between } from './random-streams.ts';
-import { DIES_AFTER_MS, flawOf } from './updates/versions.ts';
+import { DIES_AFTER_MS, flawOf, versionOf } from './updates/versions.ts';
 import { controlGroupOf, type HostListener, type World } from './world.ts';
 
 /** An address that still answers elsewhere is waited for this long when its owner was lost. */
@@ -25,6 +27,8 @@ export interface RunnerOutlets {
   ended(instance: InstanceId, detail: string): void;
   toHeart(message: AgentToHeart): void;
   connections(facts: ConnectionFacts): void;
+  /** The id of the value that the host has of a secret. */
+  secret(name: string): string | undefined;
   /** Whether the device of floating addresses has a carrier. */
   hasCarrier(): boolean;
   /** Whether the other host could answer a question from this one. */
@@ -87,13 +91,22 @@ export class ResourceRunner {
     this.#alive = false;
   }
 
+  get watched(): readonly InstanceId[] {
+    return [...this.#watched];
+  }
+
   operate(operation: Operation): void {
+    const handle = this.#handle(operation);
+    if (handle !== undefined)
+      this.#world.kernel(this.#host).handles.set(operation.instance, handle);
+    if (handle !== undefined && operation.action === 'stop')
+      this.#watched.delete(operation.instance);
     this.#running.set(operation.id, { operation, startedMs: this.#now() });
     const script = drawOperation(this.#prng, this.#quality(), operation);
     this.#later(operation.timeoutMs, () => {
       this.#finish(operation.id, 'timed-out', 1, 'no answer within its timeout');
     });
-    const fails = operation.action === 'start' && flawOf(operation.parameters.version) === 'fails';
+    const fails = operation.action === 'start' && this.#cannotStart(operation);
     const broken = fails ? brokenVersion : this.#quality().broken?.(operation);
     if (broken !== undefined) {
       const { exitCode, reason } = broken;
@@ -105,10 +118,11 @@ export class ResourceRunner {
   }
 
   /** The network is asked now whether another host has the address; the answer may be old when the start follows. */
-  prepare({ instance, agent }: Operation): void {
+  prepare(operation: Operation): void {
+    const { instance, agent } = operation;
     if (agent.kind !== 'address') return;
     this.#later(DUPLICATE_ASK_MS, () => {
-      if (this.#holderOf(instance) === undefined) this.#foundFree.set(instance, this.#now());
+      if (this.#holderOf(operation) === undefined) this.#foundFree.set(instance, this.#now());
     });
   }
 
@@ -126,7 +140,9 @@ export class ResourceRunner {
     }
     this.#watched.add(instance);
     this.#later(between(this.#prng, 2, 50), () => {
-      if (!this.#watched.has(instance) || this.#isThere(instance)) return;
+      const kernel = this.#world.kernel(this.#host);
+      const name = kernel.nameOf(instance, kernel.handles.get(instance));
+      if (!this.#watched.has(instance) || this.#isThere(name)) return;
       this.#outlets.ended(instance, 'not running');
     });
   }
@@ -155,6 +171,59 @@ export class ResourceRunner {
     if (error === undefined) this.#finish(operation, 'done', 0, '');
     else this.#finish(operation, 'done', 1, error);
     return true;
+  }
+
+  #handle(operation: Operation): string | undefined {
+    return this.#world.findsByDefinition ? handleOf(operation.instance, operation) : undefined;
+  }
+
+  /** The name of the service that the agent of an operation finds on a host. */
+  #found(operation: Operation, host = this.#host): InstanceId {
+    return this.#world.kernel(host).nameOf(operation.instance, this.#handle(operation));
+  }
+
+  /** The services in the control group of an instance or of its unit, whatever its parameters are now. */
+  #inGroup(operation: Operation): readonly InstanceId[] {
+    const { instance, agent, seeks } = operation;
+    if (!this.#world.findsByDefinition || agent.kind === 'systemd') return [this.#found(operation)];
+    return [...this.#world.kernel(this.#host).things.values()]
+      .filter((it) => it.owner === instance && !it.controlGroup && (!it.isOutside || seeks))
+      .map((it) => it.instance);
+  }
+
+  #marks(operation: Operation): Marks {
+    if (!this.#world.findsByDefinition) return {};
+    const { instance: owner, parameters } = operation;
+    const name = parameters.key?.replace('secret://', '');
+    const secret = name === undefined ? undefined : { name, id: this.#outlets.secret(name) };
+    return {
+      service: serviceOf(operation),
+      handle: this.#handle(operation),
+      owner,
+      parameters,
+      secret,
+    };
+  }
+
+  #cannotStart(operation: Operation): boolean {
+    const { secret } = this.#marks(operation);
+    const lacksSecret = secret !== undefined && secret.id === undefined;
+    return lacksSecret || flawOf(versionOf(operation.parameters)) === 'fails';
+  }
+
+  #adopt(operation: Operation, gate: number | undefined): void {
+    const { instance } = operation;
+    const kernel = this.#world.kernel(this.#host);
+    this.#world.claim(this.#host, instance, this.#handle(operation));
+    for (const name of [instance, ...this.#inGroup(operation)]) kernel.move(name, gate);
+    const thing = kernel.things.get(instance);
+    if (thing?.handle === undefined) return;
+    // The probe alone decides whether the service of another resource runs as configured.
+    const unknown = primitiveOf(thing.owner ?? instance) !== primitiveOf(instance) && {
+      parameters: undefined,
+      secret: undefined,
+    };
+    Object.assign(thing, { owner: instance, byHand: undefined }, unknown);
   }
 
   #isSucceeded(): boolean {
@@ -187,7 +256,8 @@ export class ResourceRunner {
 
   /** What the operation does to the world, and its exit code; undefined: the gate was shut. */
   #effect(operation: Operation, script: OperationScript): number | undefined {
-    const { instance, action } = operation;
+    const { action } = operation;
+    const instance = this.#found(operation);
     const { outcome } = script;
     const gate = gateOf(operation);
     if (gate !== undefined && !this.#world.kernel(this.#host).isOpen(gate)) return undefined;
@@ -199,7 +269,8 @@ export class ResourceRunner {
         return error ? 1 : 0;
       case 'stop':
       case 'kill':
-        if (acts) this.#world.stop(this.#host, instance);
+        if (acts && action === 'stop') this.#world.stop(this.#host, instance);
+        for (const name of acts ? this.#inGroup(operation) : []) this.#world.stop(this.#host, name);
         return error ? 1 : 0;
       case 'promote':
       case 'demote': {
@@ -207,9 +278,12 @@ export class ResourceRunner {
         return error ? 1 : runs ? 0 : 7;
       }
       case 'adopt':
+        if (!error) this.#adopt(operation, gate);
+        return error ? 1 : 0;
       case 'release':
-        if (!error)
-          this.#world.kernel(this.#host).move(instance, action === 'adopt' ? gate : 'outside');
+        for (const name of error ? [] : this.#inGroup(operation)) {
+          this.#world.kernel(this.#host).move(name, 'outside');
+        }
         return error ? 1 : 0;
       case 'monitor':
         if (error) return 1;
@@ -220,10 +294,12 @@ export class ResourceRunner {
     }
   }
 
-  #start({ instance, agent, parameters: { version } }: Operation, gate: number | undefined): void {
+  #start(operation: Operation, gate: number | undefined): void {
+    const { instance, agent, parameters } = operation;
+    const version = versionOf(parameters);
     const running = () => this.#world.kernel(this.#host).things.get(instance);
-    const isNew = running() === undefined;
-    this.#world.start(this.#host, instance, gate, controlGroupOf(agent));
+    const isNew = !this.#isThere(this.#found(operation));
+    this.#world.start(this.#host, instance, gate, controlGroupOf(agent), this.#marks(operation));
     const thing = running();
     if (thing === undefined || !isNew) return;
     thing.version = version;
@@ -234,7 +310,8 @@ export class ResourceRunner {
   }
 
   #address(operation: Operation, script: OperationScript): void {
-    const { instance, action } = operation;
+    const { action } = operation;
+    const instance = this.#found(operation);
     // An address without a lifetime is the host's own, unless the operation looks for such.
     const isOfHost = this.#world.kernel(this.#host).isOutside(instance) && !operation.seeks;
     if (action === 'monitor') {
@@ -245,7 +322,9 @@ export class ResourceRunner {
       this.#later(1, () => this.#finish(operation.id, 'done', 0, ''));
     } else if (action === 'stop') {
       this.#later(1, () => this.#ask(operation, 'remove-address'));
-    } else if (this.#isFoundFree(instance)) {
+    } else if (isOfHost && this.#world.findsByDefinition) {
+      this.#later(1, () => this.#finish(operation.id, 'done', 1, 'it is a static address'));
+    } else if (this.#isFoundFree(operation.instance)) {
       this.#later(1, () => this.#ask(operation, 'set-address'));
     } else {
       this.#later(20 + Math.min(script.durationMs, 60), () => {
@@ -263,7 +342,7 @@ export class ResourceRunner {
 
   #setUnlessDouble(operation: Operation, untilMs: number): void {
     if (!this.#running.has(operation.id)) return;
-    const holder = this.#holderOf(operation.instance);
+    const holder = this.#holderOf(operation);
     if (holder === undefined) {
       this.#ask(operation, 'set-address');
     } else if (operation.meta.takeover === 'yes' && this.#now() < untilMs) {
@@ -273,10 +352,10 @@ export class ResourceRunner {
     }
   }
 
-  #holderOf(instance: InstanceId): number | undefined {
+  #holderOf(operation: Operation): number | undefined {
     for (let other = 0; other < this.#world.hosts; other += 1) {
       if (other === this.#host || !this.#outlets.reaches(other)) continue;
-      if (this.#world.isActive(other, instance)) return other;
+      if (this.#world.isActive(other, this.#found(operation, other))) return other;
     }
     return undefined;
   }
@@ -322,8 +401,9 @@ export class ResourceRunner {
     if ((action === 'start' || action === 'adopt') && works) this.#watched.add(instance);
     if (action === 'release') this.#watched.delete(instance);
     const { seeks } = running.operation;
-    const isOutside =
-      seeks?.isDisarmed || (seeks && this.#world.kernel(this.#host).isOutside(instance));
+    const [kernel, name] = [this.#world.kernel(this.#host), this.#found(running.operation)];
+    const isOfOther = (kernel.item(name)?.owner ?? instance) !== instance;
+    const isOutside = seeks?.isDisarmed || (seeks && (isOfOther || kernel.isOutside(name)));
     const found = action === 'monitor' && works && isOutside ? { outside: {} } : {};
     const durationMs = Math.round(this.#now() - running.startedMs);
     this.#outlets.done(id, {

@@ -31,11 +31,15 @@ export async function runMany(
     if (onResult(result)) isEnough = true;
   };
   const { nodes, profile, protection, witness, kinds, freeze, screensEveryMs, jobs } = options;
-  const { sites, hasUpdates } = options;
+  const { sites, features, forced, without, hasStory } = options;
   const wishes = {
     nodes,
     sites,
-    hasUpdates,
+    features,
+    forced,
+    without,
+    hasStory,
+    checksRest: true,
     profile,
     protection,
     witness,

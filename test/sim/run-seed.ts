@@ -1,4 +1,3 @@
-import type { StatusReport } from '../../src/api/requests.ts';
 import { canonicalJson } from '../../src/base/canonical-json.ts';
 import type { NodeEffect } from '../../src/core/node/node-io.ts';
 import { schedule } from '../../src/core/scheduler/schedule.ts';
@@ -12,7 +11,14 @@ import { withAllFeatures } from './all-features.ts';
 import { Balancers } from './balancers.ts';
 import { CalmChecker } from './checkers/calm-checker.ts';
 import { LogChecker } from './checkers/log-checker.ts';
-import { checkFailedStops, exclusiveInstances, missing } from './checkers/recovery-checker.ts';
+import { PromotionChecker } from './checkers/promotion-checker.ts';
+import {
+  checkFailedStops,
+  exclusiveInstances,
+  missing,
+  reportsOf,
+} from './checkers/recovery-checker.ts';
+import { RestChecker } from './checkers/rest-checker.ts';
 import { TakeoverChecker } from './checkers/takeover-checker.ts';
 import { TaskChecker } from './checkers/task-checker.ts';
 import { TruthChecker } from './checkers/truth-checker.ts';
@@ -25,6 +31,7 @@ import {
   type Profile,
   Storm,
 } from './fault-plan.ts';
+import { classified, type Finding } from './findings.ts';
 import { GrayDrill } from './gray-drill.ts';
 import { agentLoop, clockAhead } from './lasting-faults.ts';
 import { drawLogDrills, runLogDrill } from './log-drill.ts';
@@ -47,16 +54,25 @@ import { ServiceDrill, sampleServices } from './service-drill.ts';
 import { simulatedFeatures } from './simulated-feature.ts';
 import { type Protection, Simulation } from './simulation.ts';
 import { longestRoundTripMs, type Sites, withSites } from './sites.ts';
+import { Story } from './story.ts';
 import { ANSWER_AGE_MS } from './truth/reality.ts';
 import { type KnownCase, WrongScreens } from './truth/wrong-screens.ts';
 import { UpdateChecker } from './updates/update-checker.ts';
-import { UpdateLoad, withUpdates } from './updates/update-load.ts';
-import { Workload } from './workload.ts';
+import {
+  drawFeatures,
+  type Feature,
+  type FeatureWishes,
+  hasPlainUpdates,
+} from './users/features.ts';
+import { firstConfig } from './users/things.ts';
+import { UserStorm } from './users/user-storm.ts';
+import { type Acknowledged, Workload } from './workload.ts';
 
 /** Time within which the whole cluster must run after its first start, in ms. */
 const START_LIMIT_MS = 10_000;
 /** Rare enough to add only about a tenth to the time of a seed. */
 const SCREENS_EVERY_MS = 6000;
+const SCREENS_WITH_USERS_MS = 20_000;
 const NIGHT_MS = 3_600_000;
 /** The storms of a night: their number, their longest time, and the mean time between two looks at the screens. */
 const OUTBREAKS = 3;
@@ -78,7 +94,7 @@ const ROUND_TRIPS_OF_TAKEOVER = 3;
  */
 const waitsMs: Partial<Readonly<Record<Protection, number>>> = { watchdog: 2000, pair: 6500 };
 
-export interface RunOptions extends PlanWishes {
+export interface RunOptions extends PlanWishes, FeatureWishes {
   readonly seed: number;
   /** 2 to 50; undefined: the seed draws. */
   readonly nodes: number | undefined;
@@ -87,8 +103,10 @@ export interface RunOptions extends PlanWishes {
   readonly machines: Machines;
   /** Whether the cluster has tasks; undefined: in every third seed. */
   readonly hasTasks?: boolean;
-  /** Whether users change and restart clones during the faults; undefined: they do not. */
-  readonly hasUpdates?: boolean | undefined;
+  /** Whether the run ends with the check that the cluster comes to rest. */
+  readonly checksRest?: boolean | undefined;
+  /** Whether a result with findings has the short story of its run. */
+  readonly hasStory?: boolean | undefined;
   /** Whether the wall clocks of the hosts agree; undefined: the seed draws. */
   readonly hasNtp?: boolean | undefined;
   /** Length of the profile `night`, in ms; undefined: an hour. */
@@ -109,7 +127,13 @@ export interface RunResult {
   readonly seed: number;
   readonly nodes: number;
   readonly profile: Profile;
+  readonly features: readonly Feature[];
+  /** The first of the findings. A wrong screen comes last. */
   readonly failure: Failure | undefined;
+  readonly findings: readonly Finding[];
+  readonly story?: readonly string[];
+  /** The names of the requests of users that the cluster has carried out. */
+  readonly accepted: readonly string[];
   /** Number of known wrong screens that it has shown. */
   readonly knownCases: number;
   readonly virtualMs: number;
@@ -149,7 +173,11 @@ class Run {
   readonly #screens: WrongScreens;
   readonly #workload: Workload;
   readonly #sections: SectionLoad;
-  readonly #updates: UpdateLoad | undefined;
+  readonly #features: readonly Feature[];
+  /** Undefined: the seed has no features, so its configuration stays close to the sample. */
+  readonly #users: UserStorm | undefined;
+  readonly #rest: RestChecker;
+  readonly #story: Story | undefined;
   /** Undefined: the configuration has no services. */
   readonly #services: ServiceDrill | undefined;
   readonly #takeoverMs: number[] = [];
@@ -162,37 +190,47 @@ class Run {
     this.#plan = drawPlan(seed, options);
     const { protection } = this.#plan;
     const isNight = this.#plan.profile === 'night';
-    const drawn = options.nodes ?? prng.pick(isNight ? [2, 2, 3, 3, 3] : [3, 3, 4, 5, 5, 5, 6, 7]);
+    const features = this.#plan.profile === 'storm' ? drawFeatures(seed, options) : [];
+    this.#features = features;
+    const hasUsers = features.length > 0;
+    const usual = hasUsers ? [2, 3, 3, 3, 3, 4, 5] : [3, 3, 4, 5, 5, 5, 6, 7];
+    const drawn = options.nodes ?? prng.pick(isNight ? [2, 2, 3, 3, 3] : usual);
     const size = protection === 'pair' ? 2 : drawn;
     const names = hostNames.slice(0, size);
     const hasOverlap = protection === 'none' && (size === 2 || seed % 2 === 0);
     const resources = drawResources(
       prng,
       hasOverlap,
-      options.hasUpdates || (options.warmStandby ?? forkPrng(seed, 'warm').chance(0.3)),
+      options.warmStandby ?? forkPrng(seed, 'warm').chance(0.3),
     );
     const guarded = protect(sampleConfig(resources), protection, names);
     const plain = this.#plan.profile === 'loss' ? withoutFenceLimit(guarded, size) : guarded;
-    const hasWitness = options.witness ?? forkPrng(seed, 'witness').chance(0.5);
+    const hasWitness = options.witness ?? forkPrng(seed, 'witness').chance(hasUsers ? 0.2 : 0.5);
     const voting = hasWitness ? withWitness(plain, names) : plain;
-    const whole = options.hasUpdates ? withUpdates(voting, names, seed) : voting;
-    const hasTasks = !isNight && (options.hasTasks ?? seed % 3 === 0);
-    const hasServices = !isNight && (options.services ?? forkPrng(seed, 'services').chance(0.25));
+    const whole = features.includes('tickets') ? { ...voting, name: 'paris' } : voting;
+    const hasTasks =
+      !isNight && (options.hasTasks ?? (hasUsers ? features.includes('tasks') : seed % 3 === 0));
+    const hasServices =
+      !isNight && !hasUsers && (options.services ?? forkPrng(seed, 'services').chance(0.25));
     const sample: ClusterConfig = {
       ...withSites(whole, names, options.sites),
       ...(hasServices || isNight ? { services: sampleServices } : {}),
       ...(hasTasks ? { tasks: sampleTasks } : {}),
     };
-    this.#config = simulatedFeatures.reduce(
+    const complete = simulatedFeatures.reduce(
       (config, feature) => feature.configure?.(config, seed) ?? config,
       isNight ? withAllFeatures(sample, names) : sample,
     );
+    this.#config = hasUsers ? firstConfig(complete, names, features, seed) : complete;
+    this.#rest = new RestChecker(this.#config);
     this.#hasNtp = isNight || (options.hasNtp ?? forkPrng(seed, 'ntp').chance(0.6));
     this.#services = hasServices ? new ServiceDrill() : undefined;
-    this.#tasks = new TaskChecker(this.#config.tasks ?? []);
+    this.#tasks = new TaskChecker(hasUsers ? [] : (this.#config.tasks ?? []));
     this.#takeover = new TakeoverChecker(protection, this.#config);
     this.#calm = new CalmChecker(names, protection === 'pair');
     this.#log = new LogChecker(names, (entry) => {
+      this.#story?.onCommit(entry);
+      this.#rest.onCommit(entry);
       this.#takeover.onCommit(entry);
       this.#calm.onCommit(entry);
       this.#tasks.onCommit(entry);
@@ -207,7 +245,9 @@ class Run {
       screens,
     };
     this.#truth = options.screensEveryMs === undefined ? undefined : new TruthChecker(parts);
-    const updates = options.hasUpdates ? new UpdateChecker(parts.simulation) : undefined;
+    this.#story = options.hasStory ? new Story(parts.simulation) : undefined;
+    const promotions = hasUsers ? new PromotionChecker(parts.simulation) : undefined;
+    const updates = hasPlainUpdates(features) ? new UpdateChecker(parts.simulation) : undefined;
     this.#simulation = new Simulation({
       seed,
       nodes: size,
@@ -215,7 +255,9 @@ class Run {
       image: createdCluster(names, firstVoters(names, protection), this.#config),
       observers: [
         ...[this.#log, this.#takeover, this.#calm, this.#tasks, new DecisionChecker()],
-        ...[this.#services, this.#truth, updates].filter((observer) => observer !== undefined),
+        ...[this.#services, this.#truth, updates, promotions, this.#rest].filter(
+          (observer) => observer !== undefined,
+        ),
       ],
       driftMax: this.#plan.driftMax,
       trace: options.trace,
@@ -223,25 +265,35 @@ class Run {
       protection,
       hasNtp: this.#hasNtp,
       sites: options.sites,
+      continues: hasUsers,
+      story: this.#story?.add,
     });
+    this.#simulation.world.findsByDefinition = hasUsers;
     this.#takeover.watch(this.#simulation);
     this.#truth?.watch();
-    this.#askEvery(SCREENS_EVERY_MS);
+    this.#askEvery(hasUsers ? SCREENS_WITH_USERS_MS : SCREENS_EVERY_MS);
     this.#services?.follow(this.#simulation);
     const writesEveryMs = between(forkPrng(seed, 'load'), 1000, 15_000);
     this.#workload = new Workload(this.#simulation, writesEveryMs);
     this.#sections = new SectionLoad(this.#simulation);
-    this.#updates = updates && new UpdateLoad(this.#simulation);
+    this.#users = hasUsers ? new UserStorm(this.#simulation, this.#config, features) : undefined;
   }
 
   result(): RunResult {
     const simulation = this.#simulation;
-    this.#drive();
+    this.#judged(() => void this.#drive());
+    const failures = [...simulation.findings, simulation.failure, this.#screens.failure].filter(
+      (it) => it !== undefined,
+    );
     return {
       seed: this.#options.seed,
       nodes: simulation.hosts.length,
       profile: this.#plan.profile,
-      failure: simulation.failure ?? this.#screens.failure,
+      features: this.#features,
+      failure: failures[0],
+      findings: failures.map(classified),
+      ...(this.#story && failures.length > 0 && { story: this.#story.lines }),
+      accepted: [...(this.#users?.users.client.accepted ?? [])],
       knownCases: this.#screens.known,
       virtualMs: simulation.now,
       hash: simulation.queue.hash,
@@ -251,16 +303,21 @@ class Run {
       takeovers: this.#takeover.takeovers,
       fencings: this.#takeover.fencings,
       commands: this.#log.last,
-      acknowledged: this.#workload.acknowledged.length,
+      acknowledged: this.#acknowledged.length,
       statements: this.#truth?.statements ?? 0,
       takeoverMs: this.#takeoverMs,
     };
+  }
+
+  get #acknowledged(): readonly Acknowledged[] {
+    return (this.#users?.users.client ?? this.#workload).acknowledged;
   }
 
   #drive(): void {
     const simulation = this.#simulation;
     const { kinds, profile } = this.#plan;
     simulation.note(`profile ${profile}: ${kinds.map((kind) => kind.name).join(', ')}`);
+    if (this.#users !== undefined) return this.#driveUsers(this.#users);
     simulation.powerOnAll();
     if (!this.#awaitWhole('start', START_LIMIT_MS, 'started')) return;
     if (!(profile === 'night' ? this.#night() : this.#faults())) return;
@@ -269,6 +326,27 @@ class Run {
     this.#checkScreensAtRest();
     if (profile === 'storm' && simulation.failure === undefined) this.#drillLogs();
     if (this.#plan.gray.length > 0 && simulation.failure === undefined) this.#drillGray();
+    this.#checkRest();
+  }
+
+  #driveUsers(users: UserStorm): void {
+    const { hosts } = this.#simulation;
+    this.#simulation.tell(
+      `${hosts.length} nodes, protection ${this.#plan.protection}, features ${this.#features}`,
+    );
+    if (!users.start() || !users.rage(this.#plan) || !users.finish()) return;
+    this.#checkLog();
+    const { second } = users;
+    second?.rest.begin(second.users.simulation);
+    this.#checkRest();
+    if (this.#options.checksRest) second?.rest.check(second.users.simulation);
+  }
+
+  #checkRest(): void {
+    if (!this.#options.checksRest || this.#simulation.failure !== undefined) return;
+    this.#askEvery(SCREENS_IN_QUIET_MS);
+    this.#rest.begin(this.#simulation);
+    this.#rest.check(this.#simulation);
   }
 
   #drillGray(): void {
@@ -293,7 +371,7 @@ class Run {
     const simulation = this.#simulation;
     for (const drill of drawLogDrills(simulation.seed, this.#options)) {
       if (!simulation.runFor(SETTLE_MS)) return;
-      const { voters = [] } = this.#reports()[0]?.raft ?? {};
+      const { voters = [] } = reportsOf(this.#simulation)[0]?.raft ?? {};
       const hosts = simulation.hosts.filter(({ id }) => voters.includes(id));
       if (hosts.length < 3 || !runLogDrill(drill, simulation, hosts)) return;
       if (!this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'repaired')) return;
@@ -306,7 +384,7 @@ class Run {
     const { profile } = this.#plan;
     const storm = new Storm(simulation, this.#plan);
     if (profile === 'storm') this.#workload.begin();
-    this.#updates?.begin();
+
     this.#sections.begin();
     this.#calm.arm(profile === 'calm');
     // R8: hearts that have just started promise nothing, so no node can be declared lost yet.
@@ -352,7 +430,7 @@ class Run {
     this.#sections.end();
     storm.heal();
     for (const { ports } of this.#simulation.hosts) ports.settle();
-    if (this.#updates?.finish(() => this.#tidy()) === false) return false;
+
     return this.#awaitWhole('recovery', RECOVERY_LIMIT_MS, 'healed');
   }
 
@@ -410,11 +488,11 @@ class Run {
 
   #checkLog(): void {
     this.#judged(() => {
-      this.#reports().forEach((report, host) => {
-        const { image } = this.#simulation.host(host).disk;
-        this.#log.settle(host, image, report?.raft.commitIndex ?? 0);
-      });
-      this.#log.checkAcknowledged(this.#workload.acknowledged);
+      const reports = reportsOf(this.#simulation);
+      for (const [at, { index, disk }] of this.#simulation.members.entries()) {
+        this.#log.settle(index, disk.image, reports[at]?.raft.commitIndex ?? 0);
+      }
+      this.#log.checkAcknowledged(this.#acknowledged);
       this.#log.checkAcknowledged(this.#sections.acknowledged);
       this.#log.checkMadeOnce();
       return undefined;
@@ -442,13 +520,14 @@ class Run {
     let cleanAt = began + 5000;
     while (simulation.now < began + limitMs) {
       if (!simulation.runFor(250)) return false;
-      lacks = this.#judged(() => missing(simulation, this.#reports()));
+      lacks = this.#judged(() => missing(simulation, reportsOf(this.#simulation)));
       if (lacks === undefined) return true;
       simulation.trace(0, () => `still missing: ${lacks}`);
       if (simulation.now < cleanAt) continue;
       cleanAt = simulation.now + 5000;
       this.#judged(() => {
-        for (const report of this.#reports()) if (report !== undefined) checkFailedStops(report);
+        for (const report of reportsOf(this.#simulation))
+          if (report !== undefined) checkFailedStops(report);
         return undefined;
       });
       this.#tidy();
@@ -482,17 +561,6 @@ class Run {
       const cleanup = { kind: 'cleanup', resource: undefined, node: undefined, by } as const;
       simulation.queue.after(100, () => simulation.request(host, cleanup, () => {}));
     }
-  }
-
-  #reports(): (StatusReport | undefined)[] {
-    const simulation = this.#simulation;
-    return simulation.hosts.map((_host, index) => {
-      let report: StatusReport | undefined;
-      simulation.request(index, { kind: 'status' }, (response) => {
-        if (response.kind === 'status') report = response.status;
-      });
-      return report;
-    });
   }
 
   /** P4: after each loss every service is active again within the limit, seen by the world. */

@@ -152,7 +152,7 @@ export function cachesClone(): ResourceConfig {
   };
 }
 
-/** Only runs with updates restart copies one after the other (`updates/update-load.ts`). */
+/** Only runs with updates restart copies one after the other (`users/things.ts`). */
 const together: MetaConfig = { update: complete(updateSettings, { copiesMax: UNLIMITED }) };
 
 /** The resources of a run: the group, which may overlap and have a warm standby, two single ones, and sometimes a clone. */

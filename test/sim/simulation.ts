@@ -4,6 +4,7 @@ import type { Packet } from '../../src/core/membership/packet.ts';
 import type { NodeEffect } from '../../src/core/node/node-io.ts';
 import type { PeerMessage } from '../../src/core/node/peer-message.ts';
 import type { InstanceId, NodeId } from '../../src/model/ids.ts';
+import { familyOf } from './definitions.ts';
 import type { DiskImage } from './disk-image.ts';
 import { EventQueue } from './event-queue.ts';
 import { AlertSink } from './features/alerts.ts';
@@ -38,6 +39,12 @@ export interface SimulationOptions {
   readonly hasNtp?: boolean;
   /** Undefined: all hosts are in one room. */
   readonly sites?: Sites | undefined;
+  /** Whether the run continues after a finding that leaves the machines intact. */
+  readonly continues?: boolean;
+  /** Takes the short story: faults, commands, and what starts and ends on the hosts. */
+  readonly story?: ((line: string) => void) | undefined;
+  /** For a further site: its name, and the simulation whose time and findings it shares. */
+  readonly beside?: { readonly site: string; readonly first: Simulation };
 }
 
 const WALL_MS = 1_700_000_000_000;
@@ -67,7 +74,9 @@ interface Ambush {
 /** A whole cluster with its network, disks, processes and what they run, in one process under one seed. */
 export class Simulation {
   readonly seed: number;
-  readonly queue: EventQueue = new EventQueue();
+  readonly queue: EventQueue;
+  /** The first finding of each rule after which the run has continued. */
+  readonly findings: Failure[] = [];
   readonly world: World;
   readonly devices: FenceDevices;
   readonly alertSink: AlertSink = new AlertSink();
@@ -77,7 +86,10 @@ export class Simulation {
   readonly hosts: readonly Host[];
   readonly driftMax: number;
   readonly ambushes: Ambushes = new Ambushes();
-  readonly #observers: readonly Observer[];
+  readonly #options: SimulationOptions;
+  readonly #retired = new Set<Host>();
+  #judged = 0;
+  readonly #observers: Observer[];
   readonly #trace: ((line: string) => void) | undefined;
   readonly #requests = new Map<number, Answered>();
   #nextRequest = 1;
@@ -85,6 +97,8 @@ export class Simulation {
 
   constructor(options: SimulationOptions) {
     this.seed = options.seed;
+    this.#options = options;
+    this.queue = options.beside?.first.queue ?? new EventQueue();
     this.driftMax = options.driftMax;
     this.#observers = [...options.observers, this.ambushes];
     this.#trace = options.trace;
@@ -92,6 +106,9 @@ export class Simulation {
     const size = { hosts: options.nodes, links: linkNames.length };
     this.world = new World(this.queue, forkPrng(options.seed, 'world'), size.hosts, (change) => {
       this.trace(change.host, () => describeActivation(change));
+      options.story?.(
+        `${stamp(this.now)} ${this.names[change.host]}: ${describeActivation(change)}`,
+      );
       for (const observer of this.#observers) observer.onActivation(change);
     });
     this.devices = new FenceDevices(this.queue, forkPrng(options.seed, 'devices'), this.names, {
@@ -145,7 +162,40 @@ export class Simulation {
   }
 
   get failure(): Failure | undefined {
-    return this.#failure;
+    return this.#options.beside?.first.failure ?? this.#failure;
+  }
+
+  /** The hosts whose nodes were not removed from the cluster. */
+  get members(): readonly Host[] {
+    return this.hosts.filter((host) => !this.#retired.has(host));
+  }
+
+  /** Switches the host of a removed node off for good. */
+  retire(host: Host): void {
+    this.#retired.add(host);
+    host.isKeptOff = true;
+    host.powerOff();
+  }
+
+  observe(observer: Observer): void {
+    this.#observers.push(observer);
+  }
+
+  /** Makes the cluster of a further site, without fence devices. */
+  beside(site: string, own: Pick<SimulationOptions, 'nodes' | 'image' | 'observers'>): Simulation {
+    const { trace, story } = this.#options;
+    const other = new Simulation({
+      ...this.#options,
+      ...own,
+      seed: forkPrng(this.seed, site).uint32(),
+      protection: 'none',
+      sites: undefined,
+      trace: trace && ((line) => trace(`${line} [${site}]`)),
+      story: story && ((line) => story(`${line} [${site}]`)),
+      beside: { site, first: this },
+    });
+    other.world.findsByDefinition = this.world.findsByDefinition;
+    return other;
   }
 
   /** True time in ms. */
@@ -160,6 +210,8 @@ export class Simulation {
 
   /** Runs on until the condition holds (looked at after each event) or the time has come. */
   runUntil(endMs: number, done: () => boolean): boolean {
+    const { beside } = this.#options;
+    if (beside !== undefined) return beside.first.runUntil(endMs, done);
     if (this.#failure !== undefined) return false;
     try {
       this.queue.runUntil(endMs, () => this.#failure !== undefined || done());
@@ -182,7 +234,18 @@ export class Simulation {
   }
 
   fail(kind: Failure['kind'], rule: string, text: string): void {
+    this.#options.beside?.first.fail(kind, rule, text);
     this.#failure ??= { kind, rule, text, atMs: Math.round(this.now * 1000) / 1000 };
+  }
+
+  /** Reports a finding after which the run can continue, so that it does not hide others. */
+  found(kind: Failure['kind'], rule: string, text: string): void {
+    const { beside, continues } = this.#options;
+    if (beside !== undefined) return beside.first.found(kind, rule, `${beside.site}: ${text}`);
+    if (!continues) return this.fail(kind, rule, text);
+    if (this.findings.some((it) => it.rule === rule)) return;
+    this.tell(`FOUND ${rule}: ${text}`);
+    this.findings.push({ kind, rule, text, atMs: Math.round(this.now * 1000) / 1000 });
   }
 
   powerOnAll(): void {
@@ -206,7 +269,12 @@ export class Simulation {
   note(text: string): void {
     this.queue.mix(text.length);
     for (const observer of this.#observers) observer.onFault(text);
-    this.#trace?.(`${stamp(this.now)} -- ${text}`);
+    this.tell(text);
+  }
+
+  /** Adds a line to the story, without any effect on the run. */
+  tell(text: string): void {
+    (this.#trace ?? this.#options.story)?.(`${stamp(this.now)} -- ${text}`);
   }
 
   trace(host: number, text: () => string | undefined): void {
@@ -226,14 +294,15 @@ export class Simulation {
   }
 
   #judge(): void {
-    const double = this.world.judge.violation;
-    if (double === undefined) return;
-    const names = double.hosts.map((host) => this.names[host]).join(' and ');
-    this.fail(
-      'safety',
-      'two-owners',
-      `${double.instance} was active on ${names} at ${stamp(double.atMs)}`,
-    );
+    const { doubles } = this.world.judge;
+    for (const { kind, instance, twin, hosts, atMs } of doubles.slice(this.#judged)) {
+      if (kind === 'limit') continue;
+      const names = hosts.map((host) => this.names[host]).join(' and ');
+      const text = `${instance} was active on ${names} at ${stamp(atMs)}`;
+      if (twin === undefined) this.found('safety', 'two-owners', text);
+      else this.found('safety', 'two-names', `${text}, on the first as ${twin}`);
+    }
+    this.#judged = doubles.length;
   }
 }
 
@@ -250,7 +319,7 @@ function excuseOf(
   if (protection === 'watchdog') return () => false;
   if (protection === 'keep' || protection === 'pair') return (host) => devices.wasLiedAbout(host);
   return (host, instance) => {
-    const isKept = instance === dataResource && keepsData(protection, nodes);
+    const isKept = familyOf(instance) === dataResource && keepsData(protection, nodes);
     const isUnproven = !waitsForProof(protection, instance) || devices.wasLiedAbout(host);
     return (isKept || world.wasImpaired(host)) && isUnproven;
   };
@@ -271,9 +340,9 @@ export function waitsForProof(protection: Protection, instance: InstanceId): boo
     case 'watchdog':
       return false;
     case 'lease':
-      return instance === dataResource;
+      return familyOf(instance) === dataResource;
     case 'fencing':
-      return instance !== harmlessResource;
+      return familyOf(instance) !== harmlessResource;
     case 'keep':
     case 'pair':
       return true;

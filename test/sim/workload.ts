@@ -14,6 +14,34 @@ export interface Acknowledged {
   readonly atMs: number;
 }
 
+/** Reads of the configuration are linearizable: each shows what any client had seen or written before it was asked for. */
+export class KnownVersion {
+  readonly #simulation: Simulation;
+  #newest = 0;
+
+  constructor(simulation: Simulation) {
+    this.#simulation = simulation;
+  }
+
+  written(version: number): void {
+    this.#newest = Math.max(this.#newest, version);
+  }
+
+  read(host: number, answered: (response: Extract<ApiResponse, { kind: 'config' }>) => void): void {
+    const least = this.#newest;
+    this.#simulation.request(host, { kind: 'config' }, (response) => {
+      if (response.kind !== 'config') return;
+      const { isCurrent, version } = response;
+      if (isCurrent) this.written(version);
+      if (isCurrent && version < least) {
+        const text = `${this.#simulation.names[host]} showed version ${version} of the configuration after a client knew version ${least}`;
+        this.#simulation.fail('safety', 'stale-read', text);
+      }
+      answered(response);
+    });
+  }
+}
+
 /** Clients that ask agents for changes, and remember what was promised to them. */
 export class Workload {
   readonly #simulation: Simulation;
@@ -23,13 +51,13 @@ export class Workload {
   asked = 0;
   /** Grows with each `end`, so that the clients of an earlier `begin` stop. */
   #round = 0;
-  /** The newest version of the configuration that a client has seen or written. */
-  #versionKnown = 0;
+  readonly #version: KnownVersion;
 
   constructor(simulation: Simulation, everyMs: number) {
     this.#simulation = simulation;
     this.#prng = forkPrng(simulation.seed, 'workload');
     this.#everyMs = everyMs;
+    this.#version = new KnownVersion(simulation);
   }
 
   begin(): void {
@@ -77,25 +105,13 @@ export class Workload {
   #reconfigure(host: number, by: string): void {
     const change = this.#prng.fraction();
     const node = this.#prng.pick(this.#simulation.names);
-    const leastVersion = this.#versionKnown;
-    this.#simulation.request(host, { kind: 'config' }, (response) => {
-      if (response.kind !== 'config') return;
-      if (response.isCurrent) this.#checkRead(host, response.version, leastVersion);
+    this.#version.read(host, (response) => {
       const config = changed(response.config, change, node, by);
       const ifVersion = response.version;
       const what = `change by ${by}`;
       const request = { config, source: by, ifVersion, by, what, dryRun: false };
       this.#write(host, by, { kind: 'configure', ...request });
     });
-  }
-
-  /** Linearizable: a read shows what any client had seen or written before it was asked for. */
-  #checkRead(host: number, version: number, leastVersion: number): void {
-    this.#versionKnown = Math.max(this.#versionKnown, version);
-    if (version >= leastVersion) return;
-    const node = this.#simulation.names[host];
-    const text = `${node} showed version ${version} of the configuration after a client knew version ${leastVersion}`;
-    this.#simulation.fail('safety', 'stale-read', text);
   }
 
   #write(host: number, by: string, request: ApiRequest): void {
@@ -109,7 +125,7 @@ export class Workload {
     if (response.kind !== 'done' || request.kind === 'transfer-leadership') return;
     // The client that wrote it may notify another one, which then reads.
     if (request.kind === 'configure' && response.changed) {
-      this.#versionKnown = Math.max(this.#versionKnown, response.index);
+      this.#version.written(response.index);
     }
     this.acknowledged.push({ by, index: response.index, atMs: this.#simulation.now });
   }

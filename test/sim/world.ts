@@ -1,8 +1,9 @@
 import type { Prng } from '../../src/base/prng.ts';
 import type { AgentSpec } from '../../src/model/agent-spec.ts';
-import type { InstanceId } from '../../src/model/ids.ts';
+import { type InstanceId, isExclusive } from '../../src/model/ids.ts';
+import { addressService, type Definition, handleOf, serviceOf } from './definitions.ts';
 import type { EventQueue } from './event-queue.ts';
-import { addressLifetimeMs, HostKernel, type RunningThing } from './kernel.ts';
+import { addressLifetimeMs, HostKernel, type Marks, type RunningThing } from './kernel.ts';
 import { OwnershipJudge, type WorldView } from './ownership-judge.ts';
 import { between } from './random-streams.ts';
 
@@ -30,6 +31,13 @@ interface HostWorld {
   listener: HostListener | undefined;
 }
 
+interface Held {
+  readonly instance: InstanceId;
+  readonly address?: string;
+  /** It stays when the lease ends. */
+  readonly keeps?: boolean | undefined;
+}
+
 /** One change of what is active, for the checkers and the trace. */
 export interface Activation {
   readonly atMs: number;
@@ -50,6 +58,9 @@ export class World implements WorldView {
   excuse: (host: number, instance: InstanceId) => boolean = (host) => this.wasImpaired(host);
   /** Instances that others may start while a host may still run them. */
   overlaps: (host: number, instance: InstanceId) => boolean = () => false;
+
+  /** Whether operations find services as on a real host. Otherwise by their instances: sample resources define nothing. */
+  findsByDefinition = false;
 
   constructor(queue: EventQueue, prng: Prng, hosts: number, report: (change: Activation) => void) {
     this.#queue = queue;
@@ -87,7 +98,49 @@ export class World implements WorldView {
   }
 
   isExcused(host: number, instance: InstanceId): boolean {
-    return this.excuse(host, instance);
+    // The lease protects a service that was started beside an armed cluster only after it was taken over.
+    return this.kernel(host).item(instance)?.byHand === 'armed' || this.excuse(host, instance);
+  }
+
+  twinOn(other: number, host: number, instance: InstanceId): InstanceId | undefined {
+    const service = this.kernel(host).item(instance)?.service;
+    if (service === undefined) return undefined;
+    return this.running(other).find(
+      (it) => isExclusive(it) && this.kernel(other).item(it)?.service === service,
+    );
+  }
+
+  /** The name on a host of an address that its heart holds. */
+  addressName(host: number, { instance, address }: Held): InstanceId {
+    return this.kernel(host).nameOf(instance, this.#addressMarks(address).handle);
+  }
+
+  #addressMarks(address: string | undefined): Marks {
+    if (!this.findsByDefinition || address === undefined) return {};
+    return { service: addressService(address), handle: addressService(address) };
+  }
+
+  /** From now on the service with this handle has the name of the instance. Another one with that name keeps running. */
+  claim(host: number, instance: InstanceId, handle: string | undefined): void {
+    const kernel = this.kernel(host);
+    const name = kernel.nameOf(instance, handle);
+    if (name === instance) return;
+    const isThere = kernel.item(name) !== undefined;
+    this.#rename(host, instance, kernel.freeName(instance));
+    if (isThere) this.#rename(host, name, instance);
+  }
+
+  #rename(host: number, from: InstanceId, to: InstanceId): void {
+    const { things, addresses } = this.kernel(host);
+    const [thing, address] = [things.get(from), addresses.get(from)];
+    if (!things.delete(from) && !addresses.delete(from)) return;
+    if (thing !== undefined) things.set(to, Object.assign(thing, { instance: to }));
+    if (address !== undefined) {
+      addresses.set(to, { ...address, instance: to });
+      this.#watchExpiry(host, to, this.#queue.now);
+    }
+    this.#note(host, from, false, `is now called ${to}`);
+    this.#note(host, to, true, `was called ${from}`);
   }
 
   mayOverlap(host: number, instance: InstanceId): boolean {
@@ -224,11 +277,14 @@ export class World implements WorldView {
     instance: InstanceId,
     gate: number | undefined,
     controlGroup: string | undefined,
+    marks: Marks = {},
   ): boolean {
     const { kernel } = this.#host(host);
     if (!kernel.isOpen(gate)) return false;
+    this.claim(host, instance, marks.handle);
     if (kernel.things.has(instance)) return true;
     kernel.things.set(instance, {
+      ...marks,
       instance,
       gate,
       controlGroup,
@@ -272,21 +328,19 @@ export class World implements WorldView {
     return true;
   }
 
-  /** `keeps`: it stays when the lease ends. */
   setAddress(
     host: number,
-    {
-      instance,
-      keeps = false,
-    }: { readonly instance: InstanceId; readonly keeps?: boolean | undefined },
+    { instance, address, keeps = false }: Held,
     done: (error: string | undefined) => void,
   ): void {
     this.#command(host, () => {
       const { kernel } = this.#host(host);
+      const marks = this.#addressMarks(address);
+      this.claim(host, instance, marks.handle);
       const fresh = !kernel.holds(instance, this.#queue.now);
       const expiresAtMs = this.#queue.now + addressLifetimeMs();
       if (kernel.isOutside(instance)) this.#watchExpiry(host, instance, expiresAtMs);
-      kernel.addresses.set(instance, { instance, expiresAtMs, keeps });
+      kernel.addresses.set(instance, { ...marks, instance, expiresAtMs, keeps });
       if (fresh) {
         this.#note(host, instance, true, 'address set');
         this.judge.activated(host, instance, this.#queue.now);
@@ -316,15 +370,35 @@ export class World implements WorldView {
     });
   }
 
+  startByHand(
+    host: number,
+    instance: InstanceId,
+    definition: Definition,
+    byHand: Marks['byHand'],
+  ): void {
+    const marks = {
+      service: serviceOf(definition),
+      handle: handleOf(instance, definition),
+      byHand,
+    };
+    this.claim(host, instance, marks.handle);
+    this.startOutside(host, instance, definition.agent, marks);
+  }
+
+  endByHand(host: number, instance: InstanceId): void {
+    if (!this.deleteAddress(host, instance)) this.kill(host, instance, true);
+  }
+
   /** A person or another manager starts something. */
-  startOutside(host: number, instance: InstanceId, agent: AgentSpec): void {
+  startOutside(host: number, instance: InstanceId, agent: AgentSpec, marks: Marks = {}): void {
     const { kernel } = this.#host(host);
     if (agent.kind !== 'address') {
-      this.start(host, instance, undefined, controlGroupOf(agent));
+      this.start(host, instance, undefined, controlGroupOf(agent), marks);
       kernel.move(instance, 'outside');
       return;
     }
     kernel.addresses.set(instance, {
+      ...marks,
       instance,
       keeps: false,
       expiresAtMs: Number.POSITIVE_INFINITY,

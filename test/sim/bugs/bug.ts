@@ -7,6 +7,7 @@ import type { Profile } from '../fault-plan.ts';
 import type { Machines } from '../machines.ts';
 import { realMachines } from '../real-machines.ts';
 import type { Protection } from '../simulation.ts';
+import type { Feature } from '../users/features.ts';
 
 /** A deliberate bug in the machines that the simulator must find. */
 export interface Bug {
@@ -30,8 +31,8 @@ export interface Bug {
   readonly protection?: Protection;
   /** The cluster has tasks; undefined: it has none. */
   readonly hasTasks?: boolean;
-  /** Users change and restart clones. */
-  readonly hasUpdates?: boolean;
+  /** The features of the users; undefined: none, so that its seeds do not depend on their commands. */
+  readonly features?: readonly Feature[];
   /** The last of three nodes is a witness; undefined: in every other seed. */
   readonly witness?: boolean;
   /** Clients follow the list of services; undefined: in some seeds. */

@@ -101,7 +101,7 @@ function runWith(bug: Bug | undefined, seed: number, like = bug): RunResult {
       damagesLogs: false,
       drawsLasting: false,
       hasTasks: like?.hasTasks ?? false,
-      hasUpdates: like?.hasUpdates,
+      features: like?.features,
       machines: installed?.machines ?? realMachines,
       trace: undefined,
       freeze: false,

@@ -9,7 +9,7 @@ export const updateBugs: readonly Bug[] = [
     what: 'copies that need a restart do not wait for their turn',
     seedsMax: 20,
     nodes: 3,
-    hasUpdates: true,
+    features: ['updates'],
     methods: () => [
       replaceMethod(ClusterState, 'changes', (changes) => {
         const { changed, revisions = [], ...rest } = changes();

@@ -1,5 +1,6 @@
 import type { StatusReport } from '../../../src/api/requests.ts';
 import { canonicalJson } from '../../../src/base/canonical-json.ts';
+import { isSameData } from '../../../src/base/same-data.ts';
 import type { ResourceConfig } from '../../../src/model/config.ts';
 import { type InstanceId, instanceId, primitiveOf } from '../../../src/model/ids.ts';
 import { primitivesOf } from '../../../src/model/resources.ts';
@@ -18,9 +19,31 @@ export function missing(
   simulation: Simulation,
   reports: readonly (StatusReport | undefined)[],
 ): string | undefined {
+  return (
+    unsettled(simulation, reports) ??
+    missingService(simulation, reports[0]) ??
+    unknownToAll(simulation, reports[0])
+  );
+}
+
+/** The status of each member; undefined for one that does not answer. */
+export function reportsOf(simulation: Simulation): (StatusReport | undefined)[] {
+  return simulation.members.map(({ index }) => {
+    let report: StatusReport | undefined;
+    simulation.request(index, { kind: 'status' }, (response) => {
+      if (response.kind === 'status') report = response.status;
+    });
+    return report;
+  });
+}
+
+/** Why the members do not yet agree that nothing is left to do; undefined: they do. */
+export function unsettled(
+  simulation: Simulation,
+  reports: readonly (StatusReport | undefined)[],
+): string | undefined {
   const leaders = new Set<string>();
-  for (let host = 0; host < simulation.hosts.length; host += 1) {
-    const name = simulation.names[host];
+  for (const [host, { id: name }] of simulation.members.entries()) {
     const report = reports[host];
     if (report === undefined) return `${name} does not answer`;
     const problem = problemOf(report);
@@ -31,7 +54,7 @@ export function missing(
   const indexes = reports.map((report) => report?.raft.appliedIndex ?? 0);
   if (Math.max(...indexes) - Math.min(...indexes) > 0) return `applied: ${indexes.join(', ')}`;
   checkSameStates(simulation, reports);
-  return missingService(simulation, reports[0]) ?? unknownToAll(simulation, reports[0]);
+  return undefined;
 }
 
 /** The running resources are those that the cluster knows of, and no node has too many copies of a clone. */
@@ -64,16 +87,19 @@ function checkSameStates(
   simulation: Simulation,
   reports: readonly (StatusReport | undefined)[],
 ): void {
-  const texts = reports.map((report, host) => {
+  const states = simulation.members.map(({ index: host }, at) => {
+    const report = reports[at];
     let events: unknown;
     simulation.request(host, { kind: 'events', after: 0, limit: 1_000_000 }, (response) => {
       if (response.kind === 'events') events = response.events.slice(-200);
     });
-    return canonicalJson([report?.facts, report?.configVersion, events]);
+    return [report?.facts, report?.configVersion, events];
   });
-  const odd = texts.findIndex((text) => text !== texts[0]);
+  const odd = states.findIndex(
+    (it) => !isSameData(it, states[0]) && canonicalJson(it) !== canonicalJson(states[0]),
+  );
   if (odd < 0) return;
-  const names = `${simulation.names[0]} and ${simulation.names[odd]}`;
+  const names = `${simulation.members[0]?.id} and ${simulation.members[odd]?.id}`;
   throw new Violation('safety', 'states-agree', `${names} made different states of the same log`);
 }
 

@@ -1,7 +1,7 @@
 import { FIRST_OUTSIDE } from '../../../src/core/node/alone/interim-state.ts';
 import type { Entry } from '../../../src/core/raft/entry.ts';
 import type { Command } from '../../../src/model/command.ts';
-import type { ClusterConfig, PrimitiveConfig } from '../../../src/model/config.ts';
+import type { ClusterConfig } from '../../../src/model/config.ts';
 import { gateNumber } from '../../../src/model/gate-number.ts';
 import {
   type InstanceId,
@@ -12,8 +12,9 @@ import {
 } from '../../../src/model/ids.ts';
 import { settingsOf } from '../../../src/model/resource-settings.ts';
 import { allPrimitives } from '../../../src/model/resources.ts';
-import { Observer, Violation } from '../observer.ts';
+import { Observer } from '../observer.ts';
 import { type Protection, type Simulation, waitsForProof } from '../simulation.ts';
+import { newestState } from '../updates/update-checker.ts';
 
 /** R16, and the grain of a timer: a gate may shut so much after the promises were counted. */
 const TOLERANCE_MS = 25;
@@ -32,7 +33,8 @@ export class TakeoverChecker extends Observer {
   takeovers = 0;
   fencings = 0;
   readonly #protection: Protection;
-  readonly #overlapping: ReadonlySet<ResourceId>;
+  /** The resources that any configuration of the run has allowed to overlap. */
+  readonly #overlapping = new Set<ResourceId>();
   /** Nodes whose incarnation is lost in the log. */
   readonly #lostNodes = new Set<NodeId>();
   readonly #offAt = new Map<number, number>();
@@ -44,13 +46,13 @@ export class TakeoverChecker extends Observer {
   constructor(protection: Protection, config: ClusterConfig) {
     super();
     this.#protection = protection;
-    const mayOverlap = ({ id }: PrimitiveConfig): boolean =>
-      settingsOf(config, id).overlap === 'allowed';
-    this.#overlapping = new Set(
-      allPrimitives(config)
-        .filter(mayOverlap)
-        .map(({ id }) => id),
-    );
+    this.#configured(config);
+  }
+
+  #configured(config: ClusterConfig): void {
+    for (const { id } of allPrimitives(config)) {
+      if (settingsOf(config, id).overlap === 'allowed') this.#overlapping.add(id);
+    }
   }
 
   get #keeps(): boolean {
@@ -62,7 +64,7 @@ export class TakeoverChecker extends Observer {
     simulation.world.overlaps = (host, instance) => {
       const node = simulation.names[host];
       // Of two nodes, one may continue alone before the other one has declared it lost.
-      const isPair = simulation.names.length === 2;
+      const isPair = (newestState(simulation)?.memberCount ?? simulation.names.length) === 2;
       const isLost = node !== undefined && this.#lostNodes.has(node);
       return (isLost || isPair) && this.#overlapping.has(primitiveOf(instance));
     };
@@ -72,6 +74,7 @@ export class TakeoverChecker extends Observer {
     const simulation = this.#simulation;
     if (simulation === undefined || entry.kind !== 'command') return;
     const command = entry.command as Command;
+    if (command.kind === 'configure') this.#configured(command.config);
     if (command.kind === 'lost') this.#lost(simulation, command.node, command.incarnation);
     if (
       command.kind === 'join' &&
@@ -107,7 +110,7 @@ export class TakeoverChecker extends Observer {
     const isAlone = [...kernel.gates].some(([gate, isOpen]) => isOpen && -gate > FIRST_OUTSIDE);
     const left = gates.flatMap((gate) => (isAlone && gate < 0 ? [] : kernel.left(gate, now)));
     if (left.length === 0 && !gates.some((gate) => kernel.gates.get(gate) === true)) return;
-    throw new Violation(
+    this.#simulation?.found(
       'safety',
       'joined-too-early',
       `${node} joins, and of its incarnation ${previous} still has: ${left.join(', ') || 'an open gate'}`,
@@ -153,7 +156,7 @@ export class TakeoverChecker extends Observer {
     const isOff = offAt >= (this.#joinedAt.get(node) ?? 0);
     if (proof === 'fencing' && !isOff && !devices.wasLiedAbout(host)) {
       const text = `${node} counts as fenced and has had power ever since it joined`;
-      throw new Violation('safety', 'not-fenced', text);
+      this.#simulation?.found('safety', 'not-fenced', text);
     }
     if (proof === 'fencing') this.fencings += 1;
     // For a frozen host the time alone is no proof, unless a watchdog has reset it. Nor is a device that reports a
@@ -165,7 +168,7 @@ export class TakeoverChecker extends Observer {
     const kernel = world.kernel(host);
     const left = kernel.left(incarnation, simulation.now);
     if (left.length === 0 && kernel.gates.get(incarnation) !== true) return;
-    throw new Violation(
+    this.#simulation?.found(
       'safety',
       'down-too-early',
       `incarnation ${incarnation} of ${node} is down in the log, and still has: ${left.join(', ') || 'an open gate'}`,
@@ -184,7 +187,7 @@ export class TakeoverChecker extends Observer {
     for (const [node, held] of this.#heldAtLoss) {
       if (node === to || this.#endedBy.get(node) !== 'lease' || !held.has(instance)) continue;
       const text = `${instance} is given to ${to} and needs a proof that ${node} is off`;
-      throw new Violation('safety', 'not-fenced', text);
+      this.#simulation?.found('safety', 'not-fenced', text);
     }
   }
 
@@ -195,7 +198,7 @@ export class TakeoverChecker extends Observer {
       const name = simulation.names[host];
       if (name === to || world.isExcused(host, instance)) continue;
       if (world.mayOverlap(host, instance)) continue;
-      throw new Violation(
+      this.#simulation?.found(
         'safety',
         'given-while-active',
         `${instance} is given to ${to} while it is active on ${name}`,

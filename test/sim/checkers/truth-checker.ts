@@ -246,10 +246,15 @@ export class TruthChecker extends Observer {
       if (status === undefined) continue;
       const statements = [
         ...statementsOf(host, status, this.#prng),
-        ...serviceStatements(status, this.#config),
+        ...serviceStatements(status, host.agent?.state?.config ?? this.#config),
         ...farmStatements(status, names),
       ];
-      this.#compare(host, status, statements, isQuiet);
+      this.#compare(
+        host,
+        status,
+        statements.filter((it) => !mayLackTicket(host, it)),
+        isQuiet,
+      );
       // This read goes through the leader, so it changes the run: only nights have it.
       if (this.#config.farms !== undefined) this.#askAboutTasks(host);
     }
@@ -321,6 +326,15 @@ export class TruthChecker extends Observer {
     }
     return late;
   }
+}
+
+/** For `check` it is in order that a resource does not run without its ticket. */
+function mayLackTicket({ agent }: Host, { said, claim }: Statement): boolean {
+  if (claim.kind !== 'somewhere' || !said.startsWith('check')) return false;
+  return (agent?.state?.config?.rules ?? []).some(
+    (rule) =>
+      rule.kind === 'ticket' && rule.resources.some(({ resource }) => resource === claim.resource),
+  );
 }
 
 function statusOf({ agent }: Host): StatusReport | undefined {

@@ -12,6 +12,7 @@ import type { Happening } from '../../../src/model/event.ts';
 import { type HealthConfig, healthChecks } from '../../../src/model/health/health-checks.ts';
 import type { FailureCause } from '../../../src/model/health/question.ts';
 import { instanceId, primitiveOf } from '../../../src/model/ids.ts';
+import { familyOf } from '../definitions.ts';
 import type { Surroundings } from '../host.ts';
 import type { RunningThing } from '../kernel.ts';
 import { between, forkPrng } from '../random-streams.ts';
@@ -66,6 +67,11 @@ type Result = Omit<HealthAnswer, 'id'>;
 
 const hostsOf = new WeakMap<World, HealthHost[]>();
 const vip = instanceId('vip');
+
+function holderOfAddress(world: World): number | undefined {
+  const hosts = Array.from({ length: world.hosts }, (_, host) => host);
+  return hosts.findLast((host) => world.running(host).some((it) => familyOf(it) === vip));
+}
 
 /** Asks the server `web` of this host, or of the one with the address `vip`. */
 export class HealthHost implements SimulatedPort<HealthCall> {
@@ -126,7 +132,7 @@ export class HealthHost implements SimulatedPort<HealthCall> {
       agoMs: cause.startsWith('no-') ? timeoutMs : between(this.#prng, 1, 5),
       isSaturated: isSaturated === true && cause === 'no-answer',
     });
-    const at = peer === undefined ? index : world.activeOn(vip).at(-1);
+    const at = peer === undefined ? index : holderOfAddress(world);
     const target = hostsOf.get(world)?.[at ?? -1];
     if (sight === 'blind')
       return { finding: { kind: 'unasked', cause: 'no-route', text: 'blind' }, agoMs: timeoutMs };
@@ -163,7 +169,7 @@ export class HealthHost implements SimulatedPort<HealthCall> {
   /** The same object until the server is restarted. */
   #server(): RunningThing | undefined {
     const { things } = this.#around.world.kernel(this.#host.index);
-    return [...things.values()].find(({ instance }) => primitiveOf(instance) === 'web');
+    return [...things.values()].find(({ instance }) => familyOf(instance) === 'web');
   }
 }
 

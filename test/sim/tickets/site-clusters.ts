@@ -1,20 +1,18 @@
 import { expect } from 'vitest';
 import type { ApiResponse } from '../../../src/api/requests.ts';
-import { instant } from '../../../src/base/instant.ts';
-import type { Ballot, BallotAnswer } from '../../../src/features/sites/model/messages.ts';
+
 import { hashOf } from '../../../src/features/sites/model/trust.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { EventQueue } from '../event-queue.ts';
-import { SiteHost } from '../features/sites.ts';
+
 import type { Machines } from '../machines.ts';
 import { realMachines } from '../real-machines.ts';
 import { Cluster } from '../support/cluster.ts';
-import { SimArbiter } from './sim-arbiter.ts';
+import { ONE_WAY_MS, SiteNetwork } from './site-network.ts';
 
 export type SiteName = 'paris' | 'oslo';
 
-const ONE_WAY_MS = 40;
 const sitesText = `sites:
   paris: { at: [192.0.2.1] }
   oslo: { at: [192.0.2.2] }
@@ -31,10 +29,9 @@ function configOf(site: SiteName, text: string): ClusterConfig {
 export class SiteClusters {
   readonly paris: Cluster;
   readonly oslo: Cluster;
-  /** Sites that reach no other one. */
-  readonly cutOff: Set<string> = new Set();
   readonly #lines = new EventQueue();
-  readonly #arbiter = new SimArbiter('third', () => instant(this.#lines.now));
+  readonly #network = new SiteNetwork(this.#lines);
+  readonly cutOff: Set<string> = this.#network.cutOff;
   readonly #isUsing: (cluster: Cluster) => boolean;
 
   /** `isUsing`: whether a cluster does what needs the ticket. That must never hold for both. */
@@ -108,33 +105,8 @@ export class SiteClusters {
 
   #cluster(site: SiteName, nodes: number, text: string, machines: Machines): Cluster {
     const cluster = new Cluster({ nodes, machines, change: () => configOf(site, text) });
-    const { hosts, queue } = cluster.simulation;
-    for (const host of hosts) {
-      host.ports.of(SiteHost).lines = {
-        toLeader(leader, arrive) {
-          const port = hosts.find(({ id }) => id === leader)?.ports.of(SiteHost);
-          if (port !== undefined) queue.after(1, () => arrive(port));
-        },
-        sendBallot: ({ id, site: to, ballot }, from) =>
-          this.#carry(site, to, () =>
-            this.#receive(site, to, ballot, (answer) =>
-              this.#carry(to, site, () => from.feed({ kind: 'ballot', id, answer })),
-            ),
-          ),
-      };
-    }
+    this.#network.connect(site, cluster.simulation);
     cluster.simulation.powerOnAll();
     return cluster;
-  }
-
-  #carry(from: string, to: string, arrive: () => void): void {
-    if (!this.cutOff.has(from) && !this.cutOff.has(to)) this.#lines.after(ONE_WAY_MS, arrive);
-  }
-
-  #receive(from: string, to: string, ballot: Ballot, reply: (answer: BallotAnswer) => void): void {
-    if (to !== 'paris' && to !== 'oslo') return this.#arbiter.receive(from, ballot, reply);
-    const host = this[to].simulation.hosts.find(({ powered }) => powered);
-    const question = { kind: 'ballot', from, ballot } as const;
-    host?.ports.of(SiteHost).askLeader(question, (answer) => reply(answer as BallotAnswer));
   }
 }

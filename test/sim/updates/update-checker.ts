@@ -3,9 +3,9 @@ import type { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import { type InstanceId, primitiveOf } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import { type UpdateRule, updateRules } from '../../../src/model/updates/update-rules.ts';
-import { Observer, Violation } from '../observer.ts';
+import { Observer } from '../observer.ts';
 import type { Simulation } from '../simulation.ts';
-import { flawOf } from './versions.ts';
+import { flawOf, versionOf } from './versions.ts';
 
 /** An instance that would work without the change. */
 interface Taken {
@@ -25,6 +25,8 @@ export class UpdateChecker extends Observer {
   readonly #taken = new Map<string, Taken>();
   /** The starts of good versions that are in progress, by host and operation. */
   readonly #starts = new Map<string, InstanceId>();
+  /** A user has asked for a restart of all copies together. */
+  #isWaived = false;
   /** Copies that changes have taken so far. */
   count = 0;
 
@@ -37,14 +39,16 @@ export class UpdateChecker extends Observer {
     if (effect.kind !== 'operate') return;
     const { operation } = effect;
     const { action, instance, parameters, id } = operation;
-    if (action === 'start' && flawOf(parameters.version) === undefined)
+    if (action === 'start' && flawOf(versionOf(parameters)) === undefined)
       this.#starts.set(`${host} ${id}`, instance);
-    else if (action === 'start') this.#take(host, operation, `starts as ${parameters.version}`);
+    else if (action === 'start') this.#take(host, operation, `starts as ${versionOf(parameters)}`);
     else if (action === 'stop' && this.#isForChange(host, instance))
       this.#take(host, operation, 'is stopped');
   }
 
   override onNodeInput(host: number, input: NodeInput): void {
+    if (input.kind === 'request' && input.request.kind === 'restart' && input.request.together)
+      this.#isWaived = true;
     if (input.kind !== 'operation-done') return;
     const key = `${host} ${input.operation}`;
     const instance = this.#starts.get(key);
@@ -70,10 +74,10 @@ export class UpdateChecker extends Observer {
       if (!this.#counts(state, taken)) this.#taken.delete(key);
     }
     const own = [...this.#taken.values()].filter((it) => ruleOf(state, it.instance) === rule);
-    if (new Set(own.map((it) => it.host)).size <= rule.copiesMax) return;
+    if (new Set(own.map((it) => it.host)).size <= rule.copiesMax || this.#isWaived) return;
     const list = own.map((it) => `${it.instance} on ${simulation.names[it.host]} ${it.why}`);
     const text = `${rule.resource} may lack ${rule.copiesMax} for a change: ${list.join(', ')}`;
-    throw new Violation('safety', 'update-limit', text);
+    simulation.found('safety', 'update-limit', text);
   }
 
   /** Not so if a fault, or a user, has taken the copy as well. */

@@ -10,6 +10,11 @@ export function flawOf(version: string | undefined): Flaw | undefined {
   return (['fails', 'dies', 'mute'] as const).find((flaw) => version?.startsWith(flaw));
 }
 
+/** A `process` has its version as the argument of its command. */
+export function versionOf(parameters: Readonly<Record<string, string>>): string | undefined {
+  return parameters.version ?? parameters.command?.split(' ')[1];
+}
+
 /** A version that `dies` does so after this time. */
 export const DIES_AFTER_MS = 400;
 
