@@ -18,8 +18,8 @@ export interface Marks {
   /** The parameters, and the value of the secret, with which the cluster has started it. */
   parameters?: Readonly<Record<string, string>> | undefined;
   secret?: { readonly name: string; readonly id: string | undefined } | undefined;
-  /** A person has started it beside a cluster in this state, which has not taken it over yet. */
-  byHand?: 'armed' | 'disarmed' | undefined;
+  /** A person has started it, and the cluster has not taken it over yet. `unprotected`: the manual allows a second copy. */
+  byHand?: 'added' | 'moved' | 'unprotected' | undefined;
 }
 
 /** Something that runs on a host, other than an address: a daemon with its processes. */

@@ -51,6 +51,21 @@ describe('run of a seed', () => {
     expect(results.reduce((sum, result) => sum + result.acknowledged, 0)).toBeGreaterThan(20);
   });
 
+  it('has users whose commands are carried out, the same every time', { timeout: 60_000 }, () => {
+    const wishes = {
+      profile: 'storm',
+      nodes: 3,
+      kinds: [],
+      features: ['disarm', 'resources'],
+      checksRest: true,
+    } as const;
+    const first = run(3, wishes);
+    expect(first.findings).toEqual([]);
+    expect(first.accepted).toEqual(expect.arrayContaining(['disarm', 'arm']));
+    expect(first.acknowledged).toBeGreaterThan(2);
+    expect(run(3, { ...wishes, hasStory: true })).toEqual(first);
+  });
+
   it('finds nothing in calm runs', { timeout: 60_000 }, () => {
     for (const seed of [1, 2, 3, 4]) expect(run(seed, { profile: 'calm' }).failure).toBeUndefined();
   });

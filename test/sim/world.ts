@@ -98,8 +98,9 @@ export class World implements WorldView {
   }
 
   isExcused(host: number, instance: InstanceId): boolean {
-    // The lease protects a service that was started beside an armed cluster only after it was taken over.
-    return this.kernel(host).item(instance)?.byHand === 'armed' || this.excuse(host, instance);
+    return (
+      this.kernel(host).item(instance)?.byHand === 'unprotected' || this.excuse(host, instance)
+    );
   }
 
   twinOn(other: number, host: number, instance: InstanceId): InstanceId | undefined {

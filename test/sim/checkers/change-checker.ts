@@ -54,6 +54,7 @@ export function differences(simulation: Simulation, state: ClusterState): readon
       const { id } = primitive;
       const wanted = copiesOf(top, id, simulation.members.length);
       const same = [...left].filter(({ marks }) => marks.service === serviceOf(primitive));
+      same.sort((a, b) => Number(Boolean(a.marks.byHand)) - Number(Boolean(b.marks.byHand)));
       const own = [...new Map(same.map((it) => [it.host, it])).values()].slice(0, wanted);
       for (const running of own) {
         left.delete(running);

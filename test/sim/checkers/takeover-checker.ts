@@ -107,7 +107,11 @@ export class TakeoverChecker extends Observer {
     const kernel = world.kernel(names.indexOf(node));
     const gates = [false, true].map((keeps) => gateNumber(previous, keeps));
     // The commit shows late if the voter fails right after it. The node may continue alone by then, with addresses.
-    const isAlone = [...kernel.gates].some(([gate, isOpen]) => isOpen && -gate > FIRST_OUTSIDE);
+    // It may also be removing these at this moment.
+    const newest = [...kernel.gates.keys()].at(-1);
+    const isAlone = [...kernel.gates].some(
+      ([gate, isOpen]) => (isOpen || gate === newest) && -gate > FIRST_OUTSIDE,
+    );
     const left = gates.flatMap((gate) => (isAlone && gate < 0 ? [] : kernel.left(gate, now)));
     if (left.length === 0 && !gates.some((gate) => kernel.gates.get(gate) === true)) return;
     this.#simulation?.found(
@@ -197,7 +201,7 @@ export class TakeoverChecker extends Observer {
     for (const host of world.activeOn(instance)) {
       const name = simulation.names[host];
       if (name === to || world.isExcused(host, instance)) continue;
-      if (world.mayOverlap(host, instance)) continue;
+      if (world.mayOverlap(host, instance) || world.kernel(host).item(instance)?.byHand) continue;
       this.#simulation?.found(
         'safety',
         'given-while-active',

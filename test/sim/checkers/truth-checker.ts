@@ -11,6 +11,7 @@ import type { Operation } from '../../../src/model/operation.ts';
 import { primitivesOf } from '../../../src/model/resources.ts';
 import { knownEvents } from '../../../src/timeline/timeline.ts';
 import { promotable } from '../all-features.ts';
+import { familyOf } from '../definitions.ts';
 import { isTaskRun } from '../features/tasks.ts';
 import type { Host } from '../host.ts';
 import { Observer, Violation } from '../observer.ts';
@@ -71,6 +72,7 @@ export class TruthChecker extends Observer {
   readonly #stints: Stints;
   readonly #members = new Map<number, Membership>();
   readonly #unsaved: readonly UnsavedEvents[];
+  readonly #ambiguous = new Set<string>();
   readonly #withoutLease = new Set<number>();
   #disturbedUntilMs = 0;
   /** Grows with each change of the pace, so that the rounds of the former one end. */
@@ -146,6 +148,8 @@ export class TruthChecker extends Observer {
     const simulation = this.#simulation();
     const { id: node } = simulation.host(host);
     if (isTaskRun(instance)) return this.#reality.resource(node, instance, active, atMs);
+    if (simulation.world.kernel(host).item(instance)?.byHand)
+      this.#ambiguous.add(familyOf(instance));
     const isUnnoticed = why === 'died unnoticed';
     this.#disturbed(isUnnoticed ? atMs + MONITOR_MS : atMs);
     const resource = primitiveOf(instance);
@@ -191,6 +195,9 @@ export class TruthChecker extends Observer {
   }
 
   #operated({ id, quality }: Host, { action, instance, meta }: Operation): void {
+    const isRenamed =
+      this.#simulation().world.findsByDefinition && familyOf(instance) !== primitiveOf(instance);
+    if (isRenamed) this.#ambiguous.add(familyOf(instance));
     if (action === 'start' && quality.lie > 0)
       this.#past.mayBeFaked(instance, id, MONITOR_EVERY_MS);
     // A probe follows a new membership, and cannot tell when the resource has ended in the former one.
@@ -252,12 +259,20 @@ export class TruthChecker extends Observer {
       this.#compare(
         host,
         status,
-        statements.filter((it) => !mayLackTicket(host, it)),
+        statements.filter((it) => this.#hasOneName(it) && !mayLackTicket(host, it)),
         isQuiet,
       );
       // This read goes through the leader, so it changes the run: only nights have it.
       if (this.#config.farms !== undefined) this.#askAboutTasks(host);
     }
+  }
+
+  /** The reality knows a service by one name, so a resource that was renamed, or started by hand, is not judged. */
+  #hasOneName({ claim }: Statement): boolean {
+    return (
+      !('resource' in claim) ||
+      !claim.resource.split(' ').some((it) => this.#ambiguous.has(familyOf(it)))
+    );
   }
 
   #askAboutTasks(host: Host): void {

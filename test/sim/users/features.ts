@@ -39,14 +39,22 @@ export interface FeatureWishes {
 }
 
 /** These features change how the cluster treats all others, so they are drawn more often. */
-const modes: readonly Feature[] = ['disarm', 'maintenance', 'updates', 'tickets', 'resources'];
+const weights: Partial<Record<Feature, number>> = {
+  disarm: 3,
+  resources: 2,
+  maintenance: 1.5,
+  updates: 1.5,
+  tickets: 2,
+  removal: 2,
+  'by-hand': 1.5,
+};
 
 /** Most seeds have few features, so that these meet often. A fifth have none, and end with the drills. */
 export function drawFeatures(seed: number, wishes: FeatureWishes): readonly Feature[] {
   const { features = [], forced = [], without = [] } = wishes;
   const prng = forkPrng(seed, 'features');
-  const share = prng.pick([0, 0.1, 0.15, 0.2, 0.35]);
-  const drawn = featureNames.filter((it) => prng.chance(modes.includes(it) ? 2 * share : share));
+  const share = prng.pick([0, 0.1, 0.15, 0.2, 0.3]);
+  const drawn = featureNames.filter((it) => prng.chance(share * (weights[it] ?? 1)));
   const wanted = [...(features === 'drawn' ? drawn : features), ...forced];
   return featureNames.filter((it) => wanted.includes(it) && !without.includes(it));
 }

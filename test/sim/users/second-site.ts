@@ -68,9 +68,9 @@ export class SecondSite extends Observer {
 
   get faults(): readonly FaultKind[] {
     const { cutOff } = this.#network;
-    return Object.keys(sitesBody).map((site) => ({
+    return ['paris', ...Object.keys(sitesBody)].map((site) => ({
       name: `${site} is cut off`,
-      minMs: 8000,
+      minMs: 15_000,
       maxMs: 60_000,
       strike: () => {
         cutOff.add(site);

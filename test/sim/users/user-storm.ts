@@ -1,11 +1,15 @@
+import type { NodeEffect } from '../../../src/core/node/node-io.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { type Difference, differences, excuseSecrets } from '../checkers/change-checker.ts';
 import { reportsOf, unsettled } from '../checkers/recovery-checker.ts';
 import { lossKinds } from '../fault-kinds.ts';
 import { type FaultPlan, Storm } from '../fault-plan.ts';
+import { grayKinds } from '../gray-kinds.ts';
+import { Observer } from '../observer.ts';
 import { between, forkPrng } from '../random-streams.ts';
 import type { Simulation } from '../simulation.ts';
 import { newestState } from '../updates/update-checker.ts';
+import { excuseByHand } from './by-hand.ts';
 import { Draft } from './draft.ts';
 import { endModes, removeMany } from './edits.ts';
 import type { Feature } from './features.ts';
@@ -22,21 +26,38 @@ const IDLE_MS = 25_000;
 /** After this time no confirmation is on its way any more, and the site that has taken a ticket answers. */
 const KEPT_OFF_MS = 15_000;
 
+/** A node that loses its lease and returns is the fault that most features have to handle. */
+const shortLosses = [...lossKinds, ...lossKinds.filter(({ name }) => name === 'isolated')].map(
+  (kind) => ({ ...kind, minMs: 1500, maxMs: 10_000 }),
+);
+
 /** A storm in which users work on the cluster, and the checks that none of their changes is lost. */
-export class UserStorm {
+export class UserStorm extends Observer {
   readonly users: Users;
   readonly second: SecondSite | undefined;
   readonly #all: readonly Users[];
   readonly #features: readonly Feature[];
+  #seen = 0;
 
   constructor(simulation: Simulation, config: ClusterConfig, features: readonly Feature[]) {
+    super();
     this.#features = features;
     this.users = new Users(simulation, config, features);
     this.second = features.includes('tickets')
       ? new SecondSite(this.users, config, features)
       : undefined;
     this.#all = this.second === undefined ? [this.users] : [this.users, this.second.users];
-    if (features.includes('secrets')) this.#followSecrets();
+    if (features.includes('secrets') || features.includes('by-hand')) simulation.observe(this);
+  }
+
+  /** Each change of the state may bring a service within a limit of the manual. */
+  override onNodeEffect(host: number, { kind }: NodeEffect): void {
+    const { simulation } = this.users;
+    const state = kind === 'changed' ? simulation.host(host).agent?.state : undefined;
+    if (state?.config === undefined || state.index <= this.#seen) return;
+    this.#seen = state.index;
+    excuseSecrets(simulation, state.config);
+    excuseByHand(simulation, state);
   }
 
   /** Starts the clusters. Returns whether the run can continue, as the other steps do. */
@@ -63,17 +84,24 @@ export class UserStorm {
     const { simulation } = this.users;
     const prng = forkPrng(simulation.seed, 'user storm');
     const rare = { ...plan, everyMs: 12_000, oneAtATime: true };
-    const hasLosses = this.#features.includes('removal') || prng.chance(0.4);
+    const isGray = prng.chance(this.#features.includes('by-hand') ? 0.7 : 0.1);
+    const hasLosses = this.#features.includes('removal') || prng.chance(0.7);
+    const kinds = [...(hasLosses ? shortLosses : []), ...(isGray ? grayKinds : [])];
     const storms = [
       new Storm(simulation, { ...plan, everyMs: plan.everyMs * prng.pick([1, 2, 4, 10]) }),
       new Storm(simulation, { ...rare, kinds: this.second?.faults ?? [] }, 'lines'),
-      new Storm(simulation, { ...rare, kinds: hasLosses ? lossKinds : [] }, 'losses'),
+      new Storm(simulation, { ...rare, everyMs: 3000, kinds }, 'losses'),
     ];
+    // Slow agents lengthen the times in which the cluster does not know what runs.
+    if (prng.chance(0.3))
+      for (const host of simulation.hosts) host.quality = { ...host.quality, slowness: 20 };
     for (const storm of storms) storm.begin();
     this.users.begin(between(prng, 700, 3000));
     this.second?.users.begin(between(prng, 4000, 15_000));
-    simulation.runFor(between(prng, 15_000, 50_000) + (this.second === undefined ? 0 : 30_000));
+    simulation.runFor(between(prng, 15_000, 50_000));
     for (const users of this.#all) users.end();
+    // The last mode lasts for as long as another site needs to take over.
+    if (this.second !== undefined) simulation.runFor(45_000);
     for (const storm of storms) storm.heal();
     for (const { ports } of simulation.hosts) ports.settle();
     const off = this.#all.flatMap((it) => it.simulation.hosts).filter((it) => it.isKeptOff);
@@ -88,13 +116,6 @@ export class UserStorm {
     if (!this.#all.every(arrive)) return false;
     for (const { client } of this.#all) client.edit(removeMany);
     return this.users.simulation.runFor(LOOK_MS) && this.#all.every(arrive);
-  }
-
-  #followSecrets(): void {
-    const { simulation } = this.users;
-    const config = newestState(simulation)?.config;
-    if (config !== undefined) excuseSecrets(simulation, config);
-    simulation.queue.after(LOOK_MS / 5, () => this.#followSecrets());
   }
 }
 

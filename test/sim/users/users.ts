@@ -31,6 +31,8 @@ export class Users {
   /** The users of the other site. */
   other: Users | undefined;
   readonly #features: readonly Feature[];
+  /** The actions of each feature. */
+  readonly #actions: readonly (readonly (() => void)[])[];
   #isOn = false;
 
   constructor(simulation: Simulation, config: ClusterConfig, features: readonly Feature[]) {
@@ -38,6 +40,7 @@ export class Users {
     this.site = config.name;
     this.client = new Client(simulation, config);
     this.#features = features;
+    this.#actions = features.map((feature) => this.#someOf(this.#actionsOf(feature)));
     for (const host of simulation.hosts)
       this.programs.push(new HostPrograms(host, this.client, this.programs));
   }
@@ -48,7 +51,7 @@ export class Users {
     this.#isOn = true;
     this.simulation.queue.after(exponential(prng, prng.chance(0.25) ? 50 : everyMs), () => {
       if (!this.#isOn) return;
-      prng.pick(this.#actionsOf(prng.pick(this.#features)))();
+      prng.pick(prng.pick(this.#actions))();
       this.begin(everyMs);
     });
   }
@@ -77,6 +80,12 @@ export class Users {
         continue;
       this.#setSecret({ name, id: `w${this.client.nextNumber()}` }, this.client.anyHost());
     }
+  }
+
+  /** Each seed lacks some actions. Without `arm`, for example, a disarmed time is long. */
+  #someOf(actions: readonly (() => void)[]): readonly (() => void)[] {
+    const kept = [...new Set(actions)].filter((_, at) => at === 0 || this.client.prng.chance(0.65));
+    return actions.filter((it) => kept.includes(it));
   }
 
   #actionsOf(feature: Feature): readonly (() => void)[] {
