@@ -118,7 +118,8 @@ export class Host {
   /** What its next agent finds out about the host. */
   examined: Pick<NodeStart, 'formerBoots' | 'weaknesses'> = {};
   #note: VoterNote | undefined;
-  /** The agent has left because the whole cluster is stopped. Unless the host shuts down, the agent keeps running then. */
+  /** False: its user switches it off when the whole cluster has stopped. */
+  staysOnInHalt = false;
   #sawHalt = false;
   #isShuttingDown = false;
   #heartRun = 0;
@@ -584,7 +585,8 @@ export class Host {
         this.#traceItem('agent <', input);
       },
       onEffect: (effect) => {
-        if (effect.kind === 'note' && effect.note.kind === 'halted') this.#sawHalt = true;
+        if (effect.kind === 'note' && effect.note.kind === 'halted')
+          this.#sawHalt = this.staysOnInHalt;
         if (effect.kind === 'note' && effect.note.kind === 'member') this.#sawHalt = false;
         for (const observer of this.#world.observers) observer.onNodeEffect(this.index, effect);
         this.#traceItem('agent >', effect);

@@ -39,11 +39,3 @@ export const knownCases: readonly KnownCase[] = [
     cause: 'not known',
   },
 ];
-
-/** Remains of removed things that are not repaired yet, by their place, each with its cause. They are counted as known cases too. */
-export const knownLeftovers: Readonly<Record<string, string>> = {
-  'host.heart.guards': 'a heart keeps the stop plan of a former agent until the incarnation ends',
-  'state.failures.node': 'the failures on a node outlast its removal, until they expire',
-  'state.fencing.checks.runner':
-    'the last check of a device by a node outlasts the removal of that node',
-};

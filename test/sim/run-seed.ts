@@ -294,7 +294,7 @@ class Run {
       findings: failures.map(classified),
       ...(this.#story && failures.length > 0 && { story: this.#story.lines }),
       accepted: [...(this.#users?.users.client.accepted ?? [])],
-      knownCases: this.#screens.known + Number(this.#rest.hasKnownCase),
+      knownCases: this.#screens.known,
       virtualMs: simulation.now,
       hash: simulation.queue.hash,
       events: simulation.queue.fired,

@@ -3,6 +3,7 @@ import { realMachines } from '../real-machines.ts';
 import { exitCodes } from '../report.ts';
 import { type RunResult, runSeed } from '../run-seed.ts';
 import { type Bug, installBug } from './bug.ts';
+import { changeBugs } from './change-bugs.ts';
 import { fenceBugs } from './fence-bugs.ts';
 import { fitBugs } from './fit-bugs.ts';
 import { grayBugs } from './gray-bugs.ts';
@@ -37,6 +38,7 @@ export const allBugs: readonly Bug[] = [
   ...healthBugs,
   ...updateBugs,
   ...screenBugs,
+  ...changeBugs,
 ];
 
 export interface Catch {
@@ -102,6 +104,7 @@ function runWith(bug: Bug | undefined, seed: number, like = bug): RunResult {
       drawsLasting: false,
       hasTasks: like?.hasTasks ?? false,
       features: like?.features,
+      checksRest: like?.features !== undefined,
       machines: installed?.machines ?? realMachines,
       trace: undefined,
       freeze: false,

@@ -5,7 +5,7 @@ import type { Command } from '../../../src/model/command.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { primitiveOf } from '../../../src/model/ids.ts';
 import { isTaskRun } from '../features/tasks.ts';
-import { knownLeftovers } from '../known-cases.ts';
+
 import { Observer } from '../observer.ts';
 import { forkPrng } from '../random-streams.ts';
 import type { Simulation } from '../simulation.ts';
@@ -41,7 +41,6 @@ const idleEffects: readonly string[] = [
 
 /** A healthy cluster comes to rest: log, disks, timers and gates stand still, and nothing is left of a removed thing. */
 export class RestChecker extends Observer {
-  hasKnownCase = false;
   readonly #everNamed = new Set<string>();
   #simulation: Simulation | undefined;
   #config: ClusterConfig;
@@ -121,9 +120,7 @@ export class RestChecker extends Observer {
         `an idle agent wakes ${Math.round(wakes)} times a second`,
       );
     }
-    const all = [...new Set(this.#leftovers(simulation))];
-    const left = all.filter((text) => !Object.keys(knownLeftovers).some((it) => text.includes(it)));
-    this.hasKnownCase = left.length < all.length;
+    const left = [...new Set(this.#leftovers(simulation))];
     if (left.length > 0) simulation.found('liveness', 'leftover', left.join('; '));
   }
 

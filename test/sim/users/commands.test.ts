@@ -30,7 +30,8 @@ it.each(chaosRequests)('%s is a POST whose drawn arguments can be valid', (name)
 
 it.each(Object.entries(edits))('each edit of %s can give another valid file', (_, list) => {
   const prng = new Prng(1);
-  let config = firstConfig(sampleConfig(drawResources(prng, false)), nodes, featureNames, 2);
+  const sample = { ...sampleConfig(drawResources(prng, false)), name: 'paris' };
+  let config = firstConfig(sample, nodes, featureNames, 2);
   const history = [new Draft(sampleConfig([])).text(nodes), new Draft(config).text(nodes)];
   const unproven = new Set(list);
   for (let number = 20; number < 200 && unproven.size > 0; number += 2) {

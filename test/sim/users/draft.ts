@@ -2,23 +2,37 @@ import type { ClusterConfig } from '../../../src/model/config.ts';
 import { configSections } from '../../../src/model/config-file/write-config.ts';
 import { familyOf } from '../definitions.ts';
 
-// biome-ignore lint/suspicious/noExplicitAny: the product's reader checks each draft, as it checks the file of a user.
-export type Body = Record<string, any>;
+/** The settings of one thing. The product's reader checks each draft, as it checks the file of a user. */
+export interface Body {
+  [key: string]: unknown;
+  agent?: string;
+  with?: Record<string, string> | undefined;
+  members?: string[];
+  of?: string | undefined;
+  attributes?: Record<string, string>;
+  ticket?: { name: string; resource: string };
+}
+
+interface File {
+  [section: string]: unknown;
+  rules?: Body[];
+  parts?: Record<string, Record<string, string[]>>;
+}
 
 const resourceSections = ['resources', 'groups', 'clones'];
 const namedSections = [...resourceSections, 'tasks', 'services', 'alerts'];
 
 /** A configuration file that a user edits. Its methods keep the references between its things intact. */
 export class Draft {
-  file: Body;
+  file: File;
 
   constructor(config: ClusterConfig) {
     this.file = JSON.parse(JSON.stringify({ cluster: config.name, ...configSections(config) }));
   }
 
-  section(name: string): Body {
+  section(name: string): Record<string, Body> {
     this.file[name] ??= {};
-    return this.file[name];
+    return this.file[name] as Record<string, Body>;
   }
 
   get rules(): Body[] {
@@ -36,7 +50,7 @@ export class Draft {
   }
 
   body(name: string): Body {
-    return namedSections.map((it) => this.file[it]?.[name]).find(Boolean) ?? {};
+    return namedSections.map((it) => this.section(it)[name]).find(Boolean) ?? {};
   }
 
   node(name: string): Body {
@@ -47,7 +61,7 @@ export class Draft {
 
   childrenOf(name: string): string[] {
     const { members, of } = this.body(name);
-    return members ?? (name in (this.file.clones ?? {}) ? [of] : []);
+    return members ?? (of !== undefined && name in this.section('clones') ? [of] : []);
   }
 
   parentOf(name: string): string | undefined {
@@ -63,10 +77,10 @@ export class Draft {
   /** Removes a thing and the references to it. The things that it contains remain. */
   dissolve(name: string): void {
     this.takeOut(name);
-    for (const section of namedSections) delete this.file[section]?.[name];
+    for (const section of namedSections) delete this.section(section)[name];
     this.file.rules = this.rules.filter((rule) => !mention(name).test(JSON.stringify(rule)));
-    for (const [service, { of }] of Object.entries<Body>(this.file.services ?? {})) {
-      if (of === name) delete this.file.services[service];
+    for (const [service, { of }] of Object.entries(this.section('services'))) {
+      if (of === name) delete this.section('services')[service];
     }
   }
 
@@ -85,19 +99,20 @@ export class Draft {
 
   /** The text of the file, with what a simulated host needs beside it. */
   text(nodes: readonly string[]): string {
-    for (const group of Object.values<Body>(this.file.groups ?? {})) {
+    for (const group of Object.values(this.section('groups'))) {
       // Only this server answers checks, and only at this address.
-      if (String(group.members.map(familyOf)) !== 'vip,web') delete group.health;
+      if (String(group.members?.map(familyOf)) !== 'vip,web') delete group.health;
     }
-    const promotable = Object.values<Body>(this.file.clones ?? {}).filter((it) => it.promotable);
+    const promotable = Object.values(this.section('clones')).filter((it) => it.promotable);
     for (const node of nodes.map((name) => this.node(name))) {
       // A real agent sets its promotion scores itself.
       for (const { of } of promotable)
         node.attributes = { ...node.attributes, [`promotion-${of}`]: '10' };
     }
-    for (const lists of Object.values<Body>(this.file.parts ?? {})) {
-      for (const list in lists)
-        lists[list] = lists[list].filter((it: string) => this.file[list]?.[it]);
+    for (const lists of Object.values(this.file.parts ?? {})) {
+      for (const [list, names] of Object.entries(lists)) {
+        lists[list] = names.filter((it) => it in this.section(list));
+      }
     }
     const filled = Object.entries(this.file).filter(([, it]) => Object.keys(it ?? {}).length > 0);
     return JSON.stringify(Object.fromEntries(filled));

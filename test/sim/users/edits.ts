@@ -141,8 +141,11 @@ const shapes: readonly Edit[] = [
   onOne(singles, (name, { draft, prng, number }) => {
     const groups = draft.section('groups');
     const group = prng.pick([`group${number}`, ...draft.tops.filter((it) => it in groups)]);
-    groups[group] ??= { members: [] };
-    groups[group].members.splice(prng.integer(0, groups[group].members.length), 0, name);
+    const members = draft.childrenOf(group);
+    groups[group] = {
+      ...groups[group],
+      members: members.toSpliced(prng.integer(0, members.length), 0, name),
+    };
     return `put ${name} into ${group}`;
   }),
   onOne(singles, (name, { draft, number }) => {
@@ -190,7 +193,7 @@ const applyPart: Edit = ({ draft, prng, number }) => {
     own.filter(() => prng.chance(0.5)).map((it) => [it, draft.body(it)]),
   );
   resources[`new${number}`] = resourceBody(prng.pick(agentKinds), number);
-  const yaml = (file: Body): string => stringify(file, { aliasDuplicateObjects: false });
+  const yaml = (file: object): string => stringify(file, { aliasDuplicateObjects: false });
   draft.file = parse(withPart(yaml(draft.file), { part, text: yaml({ part, resources }) }));
   return `apply the part ${part} with ${Object.keys(resources)}`;
 };
@@ -248,7 +251,12 @@ export const edits: Partial<Record<Feature, readonly Edit[]>> = {
   updates: Array(8).fill(anyVersion),
   secrets: [
     onOne(ofKind('ocf'), (name, { draft, prng }) =>
-      alter(name, draft.body(name).with, { key: secretNames.map((it) => `secret://${it}`) }, prng),
+      alter(
+        name,
+        draft.body(name).with ?? {},
+        { key: secretNames.map((it) => `secret://${it}`) },
+        prng,
+      ),
     ),
   ],
   files: [set(ofKind('ocf', 'systemd'), { files: [{ paths: ['/etc/a'] }, { paths: ['/etc/b'] }] })],
@@ -286,9 +294,10 @@ export const edits: Partial<Record<Feature, readonly Edit[]>> = {
 export const endModes = ({ draft }: Pick<Editing, 'draft'>): string | undefined => {
   const nodes = Object.values<Body>(draft.section('nodes'));
   const things = draft.names().map((name) => draft.body(name));
-  const bodies = [draft.section('options'), ...nodes, ...things];
+  const bodies: Body[] = [draft.section('options'), ...nodes, ...things];
   const { rules } = draft;
-  const before = JSON.stringify(draft.file);
+  const text = (): string => JSON.stringify([bodies, draft.rules]);
+  const before = text();
   for (const body of bodies) {
     for (const key of ['maintenance', 'managed', 'standby', 'soft-standby', 'stop-all'])
       delete body[key];
@@ -297,7 +306,7 @@ export const endModes = ({ draft }: Pick<Editing, 'draft'>): string | undefined 
   for (const node of nodes) if (node.role === 'witness') delete node.role;
   for (const name of draft.names()) if (draft.parentOf(name)) delete draft.body(name).stopped;
   draft.file.rules = rules.filter((it) => it.prefer ?? it.ticket?.name === TICKET);
-  return JSON.stringify(draft.file) === before ? undefined : 'end all modes and broken versions';
+  return text() === before ? undefined : 'end all modes and broken versions';
 };
 
 /** Removes all tasks, and about half of the other things. */

@@ -39,7 +39,7 @@ export interface FeatureWishes {
 }
 
 /** These features change how the cluster treats all others, so they are drawn more often. */
-const weights: Partial<Record<Feature, number>> = {
+const factors: Partial<Record<Feature, number>> = {
   disarm: 3,
   resources: 2,
   maintenance: 1.5,
@@ -54,7 +54,7 @@ export function drawFeatures(seed: number, wishes: FeatureWishes): readonly Feat
   const { features = [], forced = [], without = [] } = wishes;
   const prng = forkPrng(seed, 'features');
   const share = prng.pick([0, 0.1, 0.15, 0.2, 0.3]);
-  const drawn = featureNames.filter((it) => prng.chance(share * (weights[it] ?? 1)));
+  const drawn = featureNames.filter((it) => prng.chance(share * (factors[it] ?? 1)));
   const wanted = [...(features === 'drawn' ? drawn : features), ...forced];
   return featureNames.filter((it) => wanted.includes(it) && !without.includes(it));
 }

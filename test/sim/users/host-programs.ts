@@ -31,6 +31,7 @@ export class HostPrograms {
     this.#client = client;
     this.#all = all;
     host.secret = (name) => this.#secret(name);
+    host.staysOnInHalt = true;
     this.#look();
   }
 

@@ -31,11 +31,12 @@ export function resourceBody(kind: string, number: number): Body {
   return { ...serviceBody(kind, number), start: timeout, stop: timeout, monitor };
 }
 
-export function kindOfBody({ agent }: Body): string {
-  return agent.split(':')[0];
+export function kindOfBody({ agent = '' }: Body): string {
+  return agent.replace(/:.*/, '');
 }
 
 export function setVersion(body: Body, version: string): void {
+  body.with ??= {};
   const { command } = body.with;
   if (command === undefined) body.with.version = version;
   else body.with.command = `${command.split(' ')[0]} ${version}`;
@@ -72,7 +73,8 @@ export function firstConfig(
     Object.assign(resources, { app: resourceBody('ocf', 10), side: resourceBody('process', 11) });
     draft.section('groups').pod = { members: ['app', 'side'] };
     draft.section('clones').apps = { of: 'pod', update: quickUpdate };
-    if (features.includes('secrets')) resources.app.with.key = `secret://${secretNames[0]}`;
+    if (features.includes('secrets'))
+      Object.assign(draft.body('app').with ?? {}, { key: `secret://${secretNames[0]}` });
     if (seed % 2 === 0) addPromotable(draft, 'store', 12);
     if (draft.body('front')['warm-standby']) draft.body('front').update = quickUpdate;
   }
