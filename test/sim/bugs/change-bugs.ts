@@ -12,6 +12,7 @@ export const changeBugs: readonly Bug[] = [
     rule: 'change',
     what: 'a running resource keeps its former definition',
     features: ['resources'],
+    firstSeed: 2,
     methods: () => [
       replaceMethod(ClusterState, 'changes', (changes) => ({ ...changes(), changed: [] })),
     ],

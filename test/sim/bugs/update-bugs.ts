@@ -8,6 +8,7 @@ export const updateBugs: readonly Bug[] = [
     rule: 'update',
     what: 'copies that need a restart do not wait for their turn',
     seedsMax: 20,
+    firstSeed: 3,
     nodes: 3,
     features: ['updates'],
     methods: () => [

@@ -1,4 +1,3 @@
-import { FIRST_OUTSIDE } from '../../../src/core/node/alone/interim-state.ts';
 import type { Entry } from '../../../src/core/raft/entry.ts';
 import type { Command } from '../../../src/model/command.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
@@ -107,11 +106,7 @@ export class TakeoverChecker extends Observer {
     const kernel = world.kernel(names.indexOf(node));
     const gates = [false, true].map((keeps) => gateNumber(previous, keeps));
     // The commit shows late if the voter fails right after it. The node may continue alone by then, with addresses.
-    // It may also be removing these at this moment.
-    const newest = [...kernel.gates.keys()].at(-1);
-    const isAlone = [...kernel.gates].some(
-      ([gate, isOpen]) => (isOpen || gate === newest) && -gate > FIRST_OUTSIDE,
-    );
+    const isAlone = [...kernel.gates].some(([gate, isOpen]) => isOpen && -gate > previous);
     const left = gates.flatMap((gate) => (isAlone && gate < 0 ? [] : kernel.left(gate, now)));
     if (left.length === 0 && !gates.some((gate) => kernel.gates.get(gate) === true)) return;
     this.#simulation?.found(
