@@ -13,7 +13,7 @@ import { readmeSection } from './readme-section.ts';
 export const readmeSystem: ImageOptions = { release: 'bookworm', packages: ['keepalived'] };
 
 const serverNames: readonly string[] = ['alpha', 'bravo'];
-const commandTimeoutMs = 240_000;
+const commandTimeoutMs = 400_000;
 /** A slow answer on a busy machine is no failure. A lost SYN is one, because it is sent again only after a second. */
 const patience = { intervalMs: 25, connectTimeoutMs: 900, answerTimeoutMs: 5000 } as const;
 

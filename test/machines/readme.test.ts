@@ -94,12 +94,16 @@ describe(headings.adoption, () => {
   });
 
   test('finish takes over addresses and processes as they are, and then holdfast acts', async () => {
+    await reader.type('holdfast adopt finish --dry-run');
+    expect(await keepalivedRuns()).toEqual(['runs', 'runs']);
     await expectUnnoticed(() => reader.next('holdfast adopt finish'));
     expect(await keepalivedRuns()).toEqual(['', '']);
     await expectFailoverAndFailback();
   });
 
   test('undo gives them back with unchanged files, and then keepalived acts', async () => {
+    await reader.type('holdfast adopt undo --dry-run');
+    expect(await keepalivedRuns()).toEqual(['', '']);
     await expectUnnoticed(() => reader.next('holdfast adopt undo'));
     expect(await keepalivedRuns()).toEqual(['runs', 'runs']);
     expect(await readFiles()).toEqual(files);
