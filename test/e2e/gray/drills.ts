@@ -50,7 +50,7 @@ export class GrayDrills {
   onIdleNode(fault: GrayFault): Promise<IdleResult> {
     return this.#drill({ site: 'gamma', leader: 'alpha' }, async (cluster, observer, strike) => {
       await strike(fault, cluster.host('beta'));
-      const named = fault.effect === 'disables' ? await untilNamed(cluster) : undefined;
+      const named = fault.effect === 'disables' ? await untilNamed(cluster, fault) : undefined;
       await observer.mark('failure');
       await cluster.lab.partition([['gamma'], ['client', 'alpha', 'beta', 'delta', 'epsilon']]);
       const answer = await observer.waitForAnswer({ notFrom: 'gamma', timeoutMs: patienceMs });
@@ -64,7 +64,7 @@ export class GrayDrills {
       const host = cluster.host('beta');
       await strike(fault, host);
       // Small messages still pass until the first large one.
-      if (fault.effect === 'disables' && leader !== 'beta') await untilNamed(cluster);
+      if (fault.effect === 'disables' && leader !== 'beta') await untilNamed(cluster, fault);
       await observer.mark('failure');
       await killServer(host);
       await observer.waitForAnswer({ timeoutMs: patienceMs });
@@ -173,10 +173,14 @@ function namesBeta(status: StatusReport): boolean {
   return problemsOf(status).some(({ text }) => text.startsWith('beta is behind'));
 }
 
-async function untilNamed(cluster: TestCluster): Promise<IdleResult['named']> {
+async function untilNamed(cluster: TestCluster, fault: GrayFault): Promise<IdleResult['named']> {
   const host = cluster.host('alpha');
   const began = performance.now();
-  await cluster.until('beta is named', namesBeta, { host, timeoutMs: patienceMs });
+  // A fault between two nodes is named only until another node leads, which can happen between two questions.
+  const isNoticed = (status: StatusReport): boolean =>
+    namesBeta(status) ||
+    (fault.name.endsWith('to one peer') && (status.raft.leader ?? 'alpha') !== 'alpha');
+  await cluster.until('beta is named', isNoticed, { host, timeoutMs: patienceMs });
   const afterMs = performance.now() - began;
   const screen = async (command: string): Promise<string> =>
     (await host.exec([`${projectRoot}/bin/holdfast`, command])).stdout;
