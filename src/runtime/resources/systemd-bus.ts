@@ -76,7 +76,8 @@ const rememberedMax = 64;
 export class SystemdBus {
   readonly #events: SystemdBusEvents;
   readonly #connection: SystemdConnection;
-  readonly #jobs = new Map<string, (result: JobResult) => void>();
+  /** The callers that wait, each with its job. systemd merges equal jobs of one unit, so several may have the same. */
+  readonly #jobs = new Map<(result: JobResult) => void, string>();
   /**
    * Jobs that ended before their caller waited for them, because a signal can arrive before the answer of the call.
    */
@@ -92,7 +93,7 @@ export class SystemdBus {
         onSignal: (signal) => this.#read(signal),
         onConnected: () => {
           this.#kept.clear();
-          for (const job of this.#jobs.keys()) void this.#lookForJob(job);
+          for (const job of this.#jobs.values()) void this.#lookForJob(job);
           events.onConnected();
         },
       },
@@ -167,14 +168,13 @@ export class SystemdBus {
     );
     signal?.addEventListener('abort', cancel);
     if (signal?.aborted) cancel();
-    this.#jobs.set(job, resolve);
+    this.#jobs.set(resolve, job);
     const ended = this.#ended.get(job);
     if (ended !== undefined) resolve(ended);
     const result = await promise;
     clearTimeout(timer);
     signal?.removeEventListener('abort', cancel);
-    this.#jobs.delete(job);
-    this.#ended.delete(job);
+    this.#jobs.delete(resolve);
     return result;
   }
 
@@ -290,23 +290,22 @@ export class SystemdBus {
   async #lookForJob(path: string): Promise<void> {
     const patience = patienceOf(jobLookMs);
     const job = await this.#propertiesIfAny(path, jobInterface, patience).catch(() => 'unknown');
-    if (job === undefined) this.#jobs.get(path)?.('unseen');
+    if (job === undefined) this.#finish(path, 'unseen');
   }
 
   #read({ member, path, body }: BusSignal): void {
     if (member === 'JobRemoved' && path === managerPath) {
       const [, job, unit, result] = body;
       if (result === 'assert') this.#events.onAssertion?.(String(unit));
-      const waiting = this.#jobs.get(String(job));
-      if (waiting !== undefined) waiting(String(result));
-      else this.#remember(String(job), String(result));
+      this.#finish(String(job), String(result));
     } else if (member === 'PropertiesChanged' && this.#followed.has(path)) {
       // Each change is signalled twice: for the type of the unit, then for the unit.
       if (body[0] === unitInterface) this.#events.onUnit(path);
     }
   }
 
-  #remember(job: string, result: JobResult): void {
+  #finish(job: string, result: JobResult): void {
+    for (const [resolve, awaited] of this.#jobs) if (awaited === job) resolve(result);
     this.#ended.set(job, result);
     const [oldest] = this.#ended.keys();
     if (this.#ended.size > rememberedMax && oldest !== undefined) this.#ended.delete(oldest);
