@@ -24,7 +24,7 @@ const WAKES_PER_SECOND = 40;
 /** The keys below which the name of a removed thing may remain. */
 const lasting: readonly string[] = [
   // The history, also that of fencing and of each instance.
-  ...['events', 'revisions', 'requests', 'lastStop'],
+  ...['events', 'earlierEvents', 'revisions', 'requests', 'lastStop'],
   // Only the user removes these.
   ...['config', 'configSource', 'positions'],
   // A member may not have learned of the removal, so this lasts until it joins again.
