@@ -202,6 +202,20 @@ describe('a take-over', () => {
     expect(changes.inWorld).toEqual([]);
   });
 
+  it('still waits when that node is lost, until it is confirmed to be off', async () => {
+    await begin(resources(db));
+    startLedger(BRAVO);
+    block(BRAVO);
+    until(() => member(BRAVO)?.behind);
+    await type(apply(resources(db, ledger)));
+    cut(BRAVO);
+    cluster.run(15_000);
+    expect(cluster.ownersOf('ledger')).toEqual([BRAVO]);
+    cluster.host(BRAVO).powerOff();
+    await type('fence confirm bravo --typed bravo');
+    until(() => things().includes('ledger'), 3000);
+  });
+
   it('does not give a rejected version to the copies of another resource', async () => {
     await begin(resources(web('v1')) + webs);
     await type(apply(resources(web('fails')) + webs, '--wait'), UNSATISFIED);

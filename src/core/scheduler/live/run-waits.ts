@@ -85,19 +85,22 @@ class RunWaits {
     );
   }
 
-  /** Something else may have started a new resource on a node that is behind. */
+  /** Something else may have started a new resource on a node that is behind. The end of its lease does not stop that. */
   #waitForFirstProbes(instance: Instance, start: Draft): void {
-    const { newcomers, nodes, config, facts } = this.#situation;
+    const { newcomers, config, facts } = this.#situation;
     const { primitive, instances } = partOf(this.#situation, instance);
     const { id: resource } = primitive;
     if (!newcomers.has(resource)) return;
     const isUnknown = (node: NodeView): boolean =>
-      instances.some(
-        (it) => isHere(it, node) && localAt(it.locals, node.index).state === 'unknown',
+      instances.every(
+        (it) => localAt(it.locals, node.index).state === 'unknown' || !isHere(it, node),
       );
-    const mark = nodes.find((node) => node.behind && node.worker && isUnknown(node))?.behind;
-    if (mark === undefined || mayRunTwice(config, resource, facts.level)) return;
-    this.#hold(start, { ...mark, rule: 'waits-for-behind-node', resource });
+    for (const { node, behind, presence, proof = 'lease' } of facts.members) {
+      if (behind === undefined || presence === 'left' || proof !== 'lease') continue;
+      if (config.nodes[node]?.role === 'witness' || !isUnknown(this.#nodeOf({ node }))) continue;
+      if (mayRunTwice(config, resource, facts.level)) return;
+      this.#hold(start, { rule: 'waits-for-behind-node', resource, node, cause: behind.cause });
+    }
   }
 
   #hold(draft: Draft, reason: Reason): void {
