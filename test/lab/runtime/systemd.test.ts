@@ -117,6 +117,17 @@ describe('units of a booted systemd', () => {
     expect(events).toEqual([]);
   });
 
+  test('two stops of one unit both end, although systemd makes one job of them', async () => {
+    writeUnit('renamed', 'ExecStart=/bin/sleep 1000\nExecStop=/bin/sleep 1');
+    machine.run('systemctl', 'daemon-reload');
+    await perform('start', 'renamed');
+    const ends = await Promise.all([perform('stop', 'renamed'), perform('stop', 'renamed')]);
+    expect(ends.map(({ status, exitCode }) => `${status} ${exitCode}`)).toEqual([
+      'done 0',
+      'done 0',
+    ]);
+  });
+
   test('the death of a unit is told immediately, and its next start works', async () => {
     await perform('start', 'web');
     killMain('web');
