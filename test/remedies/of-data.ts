@@ -30,6 +30,7 @@ export const ofData: readonly RemedyCase[] = [
     ...upgraded,
     cause: withData,
     proposes: 'holdfast cluster upgrade --finish',
+    answer: 'simulated',
   },
   {
     status: 'data-left-behind',
