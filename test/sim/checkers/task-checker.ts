@@ -57,7 +57,7 @@ export class TaskChecker extends Observer {
     const everyMs = (next ?? dueMs) - last;
     const isBeyondLimit = atMs - dueMs > (MISSED_MAX - 2) * everyMs - LATE_MS;
     if (next === dueMs || isBeyondLimit) return;
-    const text = `${id} was due at ${next}, and the log goes on with ${dueMs}`;
+    const text = `${id} was due at ${next}, and at ${atMs} the log goes on with ${dueMs}`;
     throw new Violation('safety', 'due-forgotten', text);
   }
 

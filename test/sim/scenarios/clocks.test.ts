@@ -47,3 +47,17 @@ it('hosts that boot into the past and then get the time count how long they were
   cluster.run(1000);
   expect(Math.abs((createdMs() ?? 0) - beforeMs)).toBeLessThan(60_000);
 });
+
+it('the restarted agent of a leader does not spread its wrong clock', () => {
+  const cluster = new Cluster({ nodes: 3, hasNtp: true }).start();
+  const leader = cluster.leader();
+  const other = cluster.otherThan(leader);
+  const createdMs = (): number | undefined => other.agent?.state?.revisions[0]?.atMs;
+  const beforeMs = createdMs();
+  setAhead([leader], 5 * YEAR_MS);
+  cluster.run(1000);
+  leader.killAgent();
+  const isAhead = (): boolean => statusOf(cluster, other).wallMs - (beforeMs ?? 0) > YEAR_MS;
+  expect(cluster.simulation.waitFor(3000, isAhead, 20)).toBe(false);
+  expect(createdMs()).toBe(beforeMs);
+});

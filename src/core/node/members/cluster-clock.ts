@@ -19,7 +19,9 @@ export interface ClockMessage {
   readonly wallMs: number;
   /** The clock of the times in its state. */
   readonly stateMs: number;
-  /** Index of the entry that it had applied last. */
+  /** False: it has not heard that clock since its start, and assumes its own. Older versions do not say. */
+  readonly isKnown?: boolean;
+  /** That clock has all steps up to this entry. */
   readonly index: number;
   readonly sent?: Sent;
 }
@@ -36,8 +38,10 @@ export class ClusterClock implements NodePart {
   #ownMs: number;
   /** The clock of the times in the state. */
   #stateMs: number;
-  /** Steps up to this entry are in `#stateMs`. Undefined: not known before this node leads or hears the leader. */
+  /** Steps up to this entry are in `#stateMs`. Undefined: not known before this node leads or hears it from a peer. */
   #asOf: number | undefined;
+  /** The last entry about a step that this process has applied. */
+  #lastStep = 0;
   /** The entry about a step that is not applied yet. */
   #underWay: { readonly index: number; readonly byMs: number } | undefined;
   /** The step back after a restart of all nodes. It is a guess: the new clock may be the wrong one. */
@@ -81,9 +85,12 @@ export class ClusterClock implements NodePart {
     return offsetMs === undefined ? undefined : Math.round(offsetMs - this.#ownMs);
   }
 
-  receive(from: NodeId, { wallMs, stateMs, index }: ClockMessage, context: NodeContext): void {
+  receive(from: NodeId, message: ClockMessage, context: NodeContext): void {
+    const { wallMs, stateMs, isKnown, index } = message;
     this.#peers.set(from, wallMs - context.now);
-    if (from !== context.raft.leader) return;
+    // An agent that has restarted may still be taken for the leader, or become it before it hears one.
+    const isFirstWord = isKnown && this.#asOf === undefined && index >= this.#lastStep;
+    if (!isFirstWord && (from !== context.raft.leader || isKnown === false)) return;
     this.#stateMs = stateMs - context.now;
     this.#asOf = index;
   }
@@ -113,6 +120,7 @@ export class ClusterClock implements NodePart {
       this.#underWay = undefined;
     }
     if (done?.command.kind !== 'clock-set' || done.outcome.kind !== 'applied') return;
+    this.#lastStep = entry.index;
     if (this.#asOf !== undefined && entry.index > this.#asOf) this.#stateMs += done.command.byMs;
   }
 
@@ -171,10 +179,12 @@ export class ClusterClock implements NodePart {
     const { self, state, now } = context;
     const wallMs = Math.round(now + this.#ownMs);
     const stateMs = Math.round(now + this.#stateMs);
+    const isKnown = this.#asOf !== undefined;
+    const index = Math.max(state.index, this.#asOf ?? 0);
     for (const node of nodes) {
       const { presence, level = 1 } = state.member(node) ?? {};
       if (node === self || presence !== 'joined' || level < CLOCK_SET_LEVEL) continue;
-      context.send(node, { kind: 'clock', wallMs, stateMs, index: state.index });
+      context.send(node, { kind: 'clock', wallMs, stateMs, isKnown, index });
     }
   }
 }
