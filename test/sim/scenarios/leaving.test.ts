@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { defaultNode } from '../../../src/model/config.ts';
 import type { Host } from '../host.ts';
 import { Cluster, services } from '../support/cluster.ts';
 
@@ -54,6 +55,28 @@ describe('leaving', () => {
     expect(voters).toHaveLength(3);
     expect(learners).toEqual([leaver.id]);
   });
+
+  it.each([2, 3])(
+    'the only voter of %i nodes lends its vote to a node with the role learner',
+    (nodes) => {
+      const cluster = new Cluster({ seed: 34, nodes }).start();
+      const voter = cluster.host(nodes - 1);
+      const learners = cluster.simulation.hosts.filter((host) => host !== voter);
+      const role = { ...defaultNode, role: 'learner' } as const;
+      cluster.configure(() => ({
+        nodes: Object.fromEntries(learners.map(({ id }) => [id, role])),
+      }));
+      const votesAlone = (): boolean => cluster.status(0)?.raft.voters.join() === voter.id;
+      expect(cluster.simulation.waitFor(20_000, votesAlone, 200)).toBe(true);
+      cluster.run(2000);
+      leave(cluster, voter);
+      cluster.run(3000);
+      cluster.untilActive(services, 0);
+      voter.powerOn();
+      expect(cluster.simulation.waitFor(30_000, votesAlone, 200)).toBe(true);
+      expect(mishaps(cluster, voter)).toEqual([]);
+    },
+  );
 
   it('does not wait for what the cluster leaves alone: it is stopped in order, and starts nowhere else', () => {
     const cluster = new Cluster({ seed: 35, nodes: 3 }).start();

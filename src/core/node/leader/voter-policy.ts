@@ -53,7 +53,8 @@ function changedVoters(
   const { voters } = present;
   const candidates = candidatesFor(present, facts);
   const [next] = candidates;
-  if (!hasNode(present, facts)) {
+  const allGo = (set: RaftConfiguration): boolean => set.voters.every((it) => going.includes(it));
+  if (!hasNode(present, facts) || (next === undefined && allGo(present))) {
     // If only nodes with the role `learner` are there, one of them votes until another node is back.
     const scheduler = next ?? present.learners.find((node) => isStayingNode(node, facts));
     if (scheduler !== undefined) return withVote(present, scheduler);
@@ -62,17 +63,16 @@ function changedVoters(
   const away = awayMembers(facts).filter(({ node }) => voters.includes(node));
   const fewer = withoutAway(present, away, hasSuccessor, facts);
   if (fewer !== undefined) return fewer;
+  // While others are silent a voter keeps its vote: without it the change itself would find no majority.
+  const isDispensable = (node: NodeId): boolean => {
+    const others = withoutVote(present, node);
+    return !allGo(others) && isQuorate(others, isHeard) && hasNode(others, facts);
+  };
   const demoted = voters.find((node) => roleOf(node, facts) === 'learner');
-  if (demoted !== undefined && voters.length > 1) {
-    // While others are silent it keeps its vote: without it the change itself would find no majority.
-    const others = withoutVote(present, demoted);
-    if (isQuorate(others, isHeard) && hasNode(others, facts)) return others;
-  }
-  const leaver = voters.find((node) => going.includes(node) || node === demoted);
-  if (leaver !== undefined && voters.length % 2 === 0) {
-    const others = withoutVote(present, leaver);
-    const keepsVoters = others.voters.some((node) => !going.includes(node));
-    if (keepsVoters && isQuorate(others, isHeard) && hasNode(others, facts)) return others;
+  if (demoted !== undefined && isDispensable(demoted)) return withoutVote(present, demoted);
+  const leaver = voters.find((node) => going.includes(node)) ?? demoted;
+  if (leaver !== undefined && voters.length % 2 === 0 && isDispensable(leaver)) {
+    return withoutVote(present, leaver);
   }
   const reachable = Math.min(voters.length + candidates.length, VOTERS_MAX);
   const isPair = isTwoNode(facts);
