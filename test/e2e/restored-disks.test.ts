@@ -174,7 +174,10 @@ describe('two nodes', { timeout: 240_000 }, () => {
     for (const host of both) takeSnapshot(host, state);
     await Promise.all(both.map((host) => host.powerOn()));
     await Promise.all(both.map(untilMember));
-    await holdfast(alpha, ['resource', 'stop', 'job', '--wait']);
+    // A snapshot of the leader would replace a log that is shorter than its own.
+    for (const verb of ['stop', 'start', 'stop', 'start', 'stop']) {
+      await holdfast(alpha, ['resource', verb, 'job', '--wait']);
+    }
     await witness.stopUnit('holdfast-witness');
     await Promise.all(both.map((host) => host.powerOff()));
     for (const host of both) restore(host, state);

@@ -4,7 +4,7 @@ import { redundancyOf } from '../../../src/api/redundancy.ts';
 import { emptyImage } from '../disk-image.ts';
 import type { Host } from '../host.ts';
 import { falsified, imageOf } from '../log-drill.ts';
-import { Cluster, services, statusOf } from '../support/cluster.ts';
+import { Cluster, type ClusterShape, services, statusOf } from '../support/cluster.ts';
 import { SealingMachines } from '../support/sealing-machines.ts';
 
 function damage(host: Host): void {
@@ -142,13 +142,13 @@ describe('a node with another history', () => {
 });
 
 describe('a shared witness', () => {
-  function withWitness(): {
+  function withWitness(shape: ClusterShape = {}): {
     readonly cluster: Cluster;
     readonly witness: Host;
     readonly machines: SealingMachines;
   } {
     const machines = new SealingMachines('charlie');
-    const cluster = new Cluster({ nodes: 3, witness: true, machines });
+    const cluster = new Cluster({ nodes: 3, witness: true, machines, ...shape });
     cluster.simulation.powerOnAll();
     cluster.untilActive(services, 10_000);
     cluster.run(6000);
@@ -181,6 +181,29 @@ describe('a shared witness', () => {
     witness.powerOn();
     until(cluster, witness, 'damaged', 5000);
     until(cluster, witness, 'whole', 10_000);
+  });
+
+  it.each([3, 4])('keeps no restored node from its lease (seed %i)', (seed) => {
+    const { cluster, witness } = withWitness({ seed, twoHistories: true });
+    const both = [cluster.host(0), cluster.host(1)];
+    const boot = (): void => {
+      for (const host of both) host.powerOn();
+      cluster.untilActive(services, 20_000);
+      cluster.run(2000);
+    };
+    for (const host of both) host.powerOff();
+    const images = new Map(both.map((host) => [host, imageOf(host)]));
+    boot();
+    for (const host of [witness, ...both]) host.powerOff();
+    for (const [host, image] of images) host.disk.image = image;
+    boot();
+    const leader = cluster.leader();
+    const incarnation = () => statusOf(cluster, leader).facts.members[leader.index]?.incarnation;
+    const refused = incarnation() ?? 0;
+    witness.powerOn();
+    cluster.run(10_000);
+    cluster.untilActive(services, 0);
+    expect(incarnation()).toBeGreaterThan(refused);
   });
 
   it('stops if it has another history', () => {

@@ -451,13 +451,14 @@ export class OwnMembership {
 }
 
 /**
- * Whether this node has to join again. After an eviction it does not wait for its loss, which needs a majority without it. The
- * only voter is never declared lost (R21).
+ * Whether this node has to join again. After an eviction it does not wait for its loss, which needs a majority without it. No node
+ * declares the loss of the only voter (R21), or of a leader that a voter with another history has refused (R19).
  */
 function isOver(member: MemberStatus, context: NodeContext): boolean {
   if (member.presence !== 'joined' || member.evicted !== undefined) return true;
   const { voters } = context.raft.configurationStatus().configuration;
-  return isLost(context) && voters.length === 1 && voters[0] === context.self;
+  const isOnlyVoter = voters.length === 1 && voters[0] === context.self;
+  return isLost(context) && (isOnlyVoter || context.isLeading);
 }
 
 /** What this node reports to the cluster about its disk. */
