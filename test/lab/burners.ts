@@ -10,14 +10,15 @@ export interface Burners {
 
 /**
  * Saturates the machine with `count` processes (default: one per core), outside all hosts and at normal priority.
- * They end by themselves after `seconds`, even if this process dies before.
+ * They end by themselves after `seconds`, or with this process.
  */
 export function startBurners(options: {
   readonly seconds: number;
   readonly count?: number;
 }): Burners {
   const { seconds, count = availableParallelism() } = options;
-  const burn = ['--kill-after=1', String(seconds), '/bin/sh', '-c', 'while :; do :; done'];
+  const loop = `while kill -0 ${process.pid}; do :; done`;
+  const burn = ['--kill-after=1', String(seconds), '/bin/sh', '-c', loop];
   // Each is the leader of a process group of its own: `timeout` ends the whole group.
   const burners = Array.from({ length: count }, () =>
     spawn('timeout', burn, { stdio: 'ignore', detached: true }),
