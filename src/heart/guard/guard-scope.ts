@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
+import { inNewScope } from '../../runtime/gate/new-scope.ts';
 import { runProgram } from '../../runtime/run-program.ts';
 
 /**
@@ -14,18 +15,7 @@ export async function enterScope(scope: string, pid: number): Promise<string | u
     return undefined;
   } catch {
     const { exitCode, stderr } = await runProgram(
-      [
-        'systemd-run',
-        '--scope',
-        '--quiet',
-        '--collect',
-        `--unit=${basename(scope)}`,
-        `--slice=${basename(dirname(scope))}`,
-        '--description=holdfast, guard of the lease',
-        '--property=DefaultDependencies=no',
-        '--property=Delegate=yes',
-        ...['tee', processes],
-      ],
+      [...inNewScope(scope, 'guard of the lease', ['DefaultDependencies=no']), 'tee', processes],
       { input: `${pid}`, timeoutMs: 3000 },
     );
     return exitCode === 0 ? undefined : stderr.trim() || 'systemd does not answer';

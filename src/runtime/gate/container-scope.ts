@@ -14,6 +14,7 @@ import {
   writeControl,
 } from './control-group.ts';
 import type { Cell, Gate } from './gate.ts';
+import { inNewScope } from './new-scope.ts';
 
 /** Below this feature level a downgrade could bring a heart that does not kill the cells in the scope. */
 const SCOPE_LEVEL = 15;
@@ -80,7 +81,7 @@ async function startHolder(scope: string): Promise<ChildProcess | undefined> {
 async function tryHolder(scope: string, until: number): Promise<ChildProcess | string> {
   // After a restart of the agent the containers have kept the scope.
   const isNew = !isPopulated(scope);
-  const [program = '', ...args] = [...(isNew ? inNewScope(scope) : []), 'cat'];
+  const [program = '', ...args] = [...(isNew ? inContainerScope(scope) : []), 'cat'];
   const env = { PATH: programPath };
   const child = spawn(program, args, { env, cwd: '/', stdio: ['pipe', 'ignore', 'pipe'] });
   let trouble = '';
@@ -103,20 +104,10 @@ async function tryHolder(scope: string, until: number): Promise<ChildProcess | s
   return trouble.trim() || 'systemd does not answer';
 }
 
-function inNewScope(scope: string): readonly string[] {
-  return [
-    'systemd-run',
-    '--scope',
-    '--quiet',
-    '--collect',
-    `--unit=${basename(scope)}`,
-    `--slice=${basename(dirname(scope))}`,
-    '--description=holdfast, containers of this node',
-    '--property=Delegate=yes',
-    '--property=TasksMax=infinity',
-    // At a shutdown the node moves its containers away before systemd ends the scope.
-    `--property=Before=${basename(scope).replace(/-containers\.scope$/, '.service')}`,
-  ];
+function inContainerScope(scope: string): readonly string[] {
+  // At a shutdown the node moves its containers away before systemd ends the scope.
+  const order = `Before=${basename(scope).replace(/-containers\.scope$/, '.service')}`;
+  return inNewScope(scope, 'containers of this node', ['TasksMax=infinity', order]);
 }
 
 function isRunning(child: ChildProcess | undefined): boolean {
