@@ -49,28 +49,33 @@ export class RemnantSweeper {
 
 type Around = Pick<PortAround, 'self' | 'state' | 'gate' | 'directories'>;
 
-/** The control groups and output logs of instances that the configuration does not have. */
+/** The control groups, output logs and records of processes of instances that the configuration does not have. */
 export async function resourceRemnants(around: Around): Promise<readonly Remnant[]> {
   const { state, gate, directories } = around;
-  const directory = join(directories.run, 'output');
-  const logs = Map.groupBy(
-    await readdir(directory),
-    (file) => /^(.+)\.(?:container-)?log$/.exec(file)?.[1],
+  const paths = await Promise.all(
+    ['output', 'resources'].map((name) => pathsIn(join(directories.run, name))),
+  );
+  const files = Map.groupBy(
+    paths.flat(),
+    (path) => /([^/]+)\.(?:log|container-log|process)$/.exec(path)?.[1],
   );
   const { config } = state();
   if (config === undefined) return [];
   const known = new Set(allPrimitives(config).map(({ id }) => id));
-  return [...new Set([...gate.instances(), ...logs.keys()])]
+  return [...new Set([...gate.instances(), ...files.keys()])]
     .flatMap((name) => (name === undefined || name.startsWith('.') ? [] : instanceId(name)))
     .filter((instance) => !known.has(primitiveOf(instance)))
     .map((instance) => ({
       name: instance,
       remove: async () => {
         if (state().config !== config || mayRun(instance, around) || !gate.forget(instance)) return;
-        for (const file of logs.get(instance) ?? [])
-          await rm(join(directory, file), { force: true });
+        for (const path of files.get(instance) ?? []) await rm(path, { force: true });
       },
     }));
+}
+
+async function pathsIn(directory: string): Promise<readonly string[]> {
+  return (await readdir(directory)).map((name) => join(directory, name));
 }
 
 function mayRun(instance: InstanceId, { self, state }: Around): boolean {

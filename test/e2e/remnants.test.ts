@@ -3,7 +3,7 @@ import type { Host } from '../lab/host.ts';
 import { agentUnit, TestCluster } from './cluster.ts';
 
 const configOf = (...names: readonly string[]): string => `cluster: lab
-resources: { ${names.map((name) => `${name}: { agent: process, with: { command: sleep 1000 } }`)} }
+resources: { ${names.map((name) => `${name}: { agent: process, with: { command: sleep 1000 }, files: [/etc/${name === 'goes' ? 'issue' : 'issue.net'}] }`)} }
 clones: { ${names.map((name) => `${name}-copies: { of: ${name} }`)} }
 tasks: { ${names.map((name) => `${name}-job: { run: date, schedule: 10s }`)} }
 `;
@@ -21,6 +21,7 @@ it('a removed resource or task leaves nothing, also on a node that was away', as
   const { hosts } = cluster;
   await expect.poll(() => traces(hosts, 'goes')).toContain('/var/lib/holdfast/tasks/goes-job');
   await expect.poll(() => traces(hosts, 'stays')).toContain('/var/lib/holdfast/tasks/stays-job');
+  await expect.poll(() => traces(hosts, 'goes')).toContain('/var/lib/holdfast/files/goes');
   expect(await traces(hosts, 'goes')).toContain('/.task-goes-job');
   const outputs = await Promise.all(hosts.map((host) => traces([host], 'goes-job')));
   const away = hosts[outputs.findIndex((text) => text.includes('/var/lib'))] as Host;
@@ -33,6 +34,7 @@ it('a removed resource or task leaves nothing, also on a node that was away', as
   await cluster.configure(configOf('stays'), other);
   await away.startUnit(await agentUnit());
   await expect.poll(() => traces(hosts, 'goes'), { interval: 1000 }).toBe('');
+  expect(await traces(hosts, 'stays')).toContain('/var/lib/holdfast/files/stays');
   expect(await traces(hosts, 'stays')).toMatch(/output\/stays:\d\.log/);
   expect(await traces(hosts, 'stays')).toContain('/var/lib/holdfast/tasks/stays-job');
 });

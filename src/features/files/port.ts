@@ -1,11 +1,12 @@
 import type { Topic } from '../../api/declared/declaration.ts';
 import type { ApiResponse } from '../../api/requests.ts';
 import type { NodeQuestion } from '../../daemon/peer-questions.ts';
-import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
+import type { FeaturePort, Port, PortAround, Remnant } from '../../daemon/port.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation } from '../../model/operation.ts';
 import { fileResources } from '../../model/readiness/file-readiness.ts';
+import { removeBase, resourcesWithBase } from './host/bases.ts';
 import { filesDirectory, hasJournal } from './host/journal-place.ts';
 import type { FileKeeper } from './port/keeper.ts';
 import type { FileQuestion } from './requests.ts';
@@ -55,6 +56,14 @@ class FilePort implements Port {
     if (request.kind !== 'ask-host' || !request.question.kind.startsWith('files-'))
       return undefined;
     return this.#load().then((keeper) => keeper.answer(request.question as FileQuestion));
+  }
+
+  async remnants(): Promise<readonly Remnant[]> {
+    const { directories, state } = this.#around;
+    const directory = filesDirectory(directories.state);
+    return resourcesWithBase(directory)
+      .filter((id) => !fileResources(state().config).has(id))
+      .map((id) => ({ name: `files of ${id}`, remove: async () => removeBase(directory, id) }));
   }
 
   #load(): Promise<FileKeeper> {

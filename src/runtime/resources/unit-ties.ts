@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import type { GateNumber } from '../../model/gate-number.ts';
 import type { Gate } from '../gate/gate.ts';
 import { timerSlackNs } from '../gate/timer-slack.ts';
+import { removeIfEmpty } from '../remove-if-empty.ts';
 
 /** The file in `UNIT.d` with which a unit is tied to the cluster. */
 export const dropInName = '50-holdfast.conf';
@@ -93,6 +94,7 @@ export class UnitTies {
   untie(unit: string): void {
     rmSync(join(this.#directory(unit), dropInName), { force: true });
     this.revoke(unit);
+    removeIfEmpty(this.#directory(unit));
   }
 
   tied(): readonly string[] {

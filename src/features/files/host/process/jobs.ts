@@ -17,6 +17,7 @@ import {
   type Tree,
 } from '../../model/tree.ts';
 import type { Certificate } from '../../model.ts';
+import { basePath } from '../bases.ts';
 import { maskedLine } from '../masked-line.ts';
 import { firstCertificate } from './certificates.ts';
 import { FileTrouble, inDirectory, unlessMissing, WORK_NAME } from './directories.ts';
@@ -108,7 +109,7 @@ export class Jobs {
   remember(subject: Subject & { readonly base: Base }): boolean {
     const { digest, entries } = scan(subject);
     if (digest !== subject.base.digest) return false;
-    const path = this.#basePath(subject);
+    const path = basePath(this.#directory, subject.resource);
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     writeAtomically(path, JSON.stringify({ ...subject.base, entries }), 0o600);
     return true;
@@ -179,13 +180,9 @@ export class Jobs {
     return join(this.#directory, resource, kind, time);
   }
 
-  #basePath({ resource }: Subject): string {
-    return join(this.#directory, resource, 'base.json');
-  }
-
   #base(subject: Subject): BaseFile | undefined {
     try {
-      return JSON.parse(readFileSync(this.#basePath(subject), 'utf8'));
+      return JSON.parse(readFileSync(basePath(this.#directory, subject.resource), 'utf8'));
     } catch {
       return undefined; // Without a base, every difference counts as a change of this node.
     }
