@@ -123,7 +123,7 @@ class RunWaits {
     if (reason !== undefined) for (const end of ends) this.#waits.blocked.set(end, reason);
   }
 
-  /** A run ends in the order of the configuration that had it, and after the probes that would see it end under another name. */
+  /** A run ends in the order of the configuration that had it. No probe may see it end under another name. */
   #orderEnd(run: RunRecord): void {
     const { instance, node, former, successors = [] } = run;
     const all = this.#draftsOf(primitiveOf(instance));
@@ -136,10 +136,15 @@ class RunWaits {
       .filter((it) => it.action === 'probe' && it.node === node);
     const demotions = all.filter(({ action }) => action === 'demote' && former !== undefined);
     for (const end of all.filter((it) => isAt(it, run) && isEnd(it))) {
-      const earlier = [...probes, ...endsOf(former?.dependents)];
+      const earlier = [...endsOf(former?.dependents)];
       if (end.action === 'stop') earlier.push(...demotions);
       for (const draft of earlier) this.#prefer(end, draft);
       for (const draft of endsOf(former?.prerequisites)) this.#prefer(draft, end);
+      for (const probe of probes) {
+        // An earlier probe takes the service for one that a person has started.
+        if (former !== undefined) this.#prefer(probe, end);
+        this.#prefer(end, probe);
+      }
     }
   }
 
