@@ -5,7 +5,7 @@ import { kindOf } from '../model/kinds/kinds.ts';
 import { mayRunTwice } from '../model/outlasting.ts';
 import { listText } from '../model/reason-text.ts';
 import { primitivesOf } from '../model/resources.ts';
-import { isOutside } from '../model/runs/run-record.ts';
+import { unreportedRuns } from '../model/runs/run-record.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
@@ -65,11 +65,9 @@ function armingProblems({ facts }: StatusReport, { unarmed }: Disarmed): readonl
 
 /** Nodes that have gone away from an armed cluster before they had taken over what they run. */
 export function outsideProblems(status: StatusReport): readonly StatusProblem[] {
-  const { members, runs = [], level } = status.facts;
-  const away = new Set(members.filter((it) => it.presence !== 'joined').map(({ node }) => node));
-  const left = runs
-    .filter((run) => isOutside(run) && away.has(run.node))
-    .filter(({ instance }) => !mayRunTwice(status, primitiveOf(instance), level));
+  const left = unreportedRuns(status.facts).filter(
+    ({ instance }) => !mayRunTwice(status, primitiveOf(instance), status.facts.level),
+  );
   return [...Map.groupBy(left, ({ node }) => node)].map(([node, own]) => {
     const names = listText(own.map(({ instance }) => instance));
     const text = `${node} is away, and may run ${names} outside the lease: no other node takes over until it is back, or known to be off`;

@@ -13,7 +13,7 @@ import type { Reason, ReasonOf } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
 import { chainTo, settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf } from '../model/resources.ts';
-import { isOutside } from '../model/runs/run-record.ts';
+import { isOutside, unreportedRuns } from '../model/runs/run-record.ts';
 import { sharedUnits } from '../model/shared-units.ts';
 import {
   type InstanceStatus,
@@ -268,7 +268,10 @@ function runningInstances({ facts }: StatusReport): ReadonlySet<string> {
     facts.members.some(({ node, presence }) => node === order.node && presence === 'lost'),
   );
   const outside = facts.runs?.filter(isOutside) ?? [];
-  return new Set([...running, ...unanswered, ...outside].map(({ instance }) => instance));
+  return new Set([
+    ...[...running, ...unanswered, ...outside].map(({ instance }) => instance),
+    ...unreportedRuns(facts).flatMap(({ successors = [] }) => successors),
+  ]);
 }
 
 /** The failures of an independent member are a problem beside those of the other members. */

@@ -8,7 +8,8 @@ import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model
 import { AGE_LIMIT_MS } from '../model/progress.ts';
 import { settingsOf } from '../model/resource-settings.ts';
 import { primitiveById } from '../model/resources.ts';
-import { isOutside } from '../model/runs/run-record.ts';
+import { concernedBy } from '../model/runs/rivals.ts';
+import { isOutside, unreportedRuns } from '../model/runs/run-record.ts';
 import { type InstanceStatus, type MemberStatus, type Order, openStarts } from '../model/status.ts';
 import { mayOverlap, mayStillRun } from '../model/takeover-needs.ts';
 import { isCurrent } from './progress-report.ts';
@@ -105,7 +106,9 @@ export function unseenPlaces(status: StatusReport, id: ResourceId): readonly Nod
   const settings = settingsOf(status, id);
   const mayBeAlone =
     members.length === 2 && mayOverlap(settings, level) && settings.targetRole !== 'stopped';
+  const unreported = unreportedRuns(status.facts).filter((run) => concernedBy(run).has(id));
   const ranOn = (node: NodeId): boolean =>
+    unreported.some((run) => run.node === node) ||
     instances.some(
       (item) => item.node === node && primitiveOf(item.instance) === id && item.role !== 'stopped',
     ) ||

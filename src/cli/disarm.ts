@@ -43,7 +43,7 @@ export async function endMaintenance(
   end: (options: ChangeOptions) => Promise<ChangeResult>,
   options: ChangeOptions,
 ): Promise<ChangeResult> {
-  const { disarmed, instances } = (await client.status()).facts;
+  const { disarmed, instances, members } = (await client.status()).facts;
   const hasOutside = instances.some(({ outside }) => outside !== undefined);
   if (options.dryRun && (disarmed !== undefined || hasOutside)) return previewArming(client);
   if (disarmed === undefined) return end(options);
@@ -51,6 +51,10 @@ export async function endMaintenance(
   const ended = await end({ dryRun: false, waitMs: undefined });
   const { waitMs } = options;
   const index = Math.max(armed.index, ended.index);
+  for (const { node, presence } of members) {
+    if (presence === 'joined' || !disarmed.unarmed.includes(node)) continue;
+    process.stderr.write(`waiting until ${node} is back, or known to be off\n`);
+  }
   await untilArmed(client, waitMs ?? WAIT_MS);
   const status = waitMs === undefined ? undefined : await waitUntilSettled(client, index, waitMs);
   return { ...ended, changed: armed.changed || ended.changed, index, status };

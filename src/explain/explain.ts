@@ -6,13 +6,7 @@ import type {
 } from '../model/config.ts';
 import type { ClusterEvent } from '../model/event.ts';
 import { unfitCopies } from '../model/fitness.ts';
-import {
-  type InstanceId,
-  isExclusive,
-  type NodeId,
-  primitiveOf,
-  type ResourceId,
-} from '../model/ids.ts';
+import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { nextStep } from '../model/next-step.ts';
 import { nextTryText } from '../model/next-try.ts';
 import type { Assignment, Placement, PlannedAction } from '../model/plan.ts';
@@ -385,12 +379,9 @@ function explainStart(
   const first = before[0];
   const then = first === undefined ? '' : ` after "${first.id}"`;
   const text = `${reasonText(reason)}, so ${instance} will start on ${node}${then}`;
-  return explained('changing', reason, text, first && `holdfast why ${resourceOf(input, first)}`);
-}
-
-function resourceOf(input: ExplainInput, action: PlannedAction): ResourceId | InstanceId {
-  const found = input.assignments.find((item) => item.instance === action.instance);
-  return found?.resource ?? action.instance;
+  // A resource that has left the configuration has no assignment, and `why` does not know it.
+  const awaited = input.assignments.find((item) => item.instance === first?.instance);
+  return explained('changing', reason, text, awaited && `holdfast why ${awaited.resource}`);
 }
 
 /** It runs on its assigned node; a cause with another node explains why it is not there. */

@@ -107,6 +107,7 @@ export function forecast(saved: SavedState, question: Question): Forecast {
   const state = ClusterState.fromImage(saved.image);
   const dryRun = new DryRun(state, question.atMs ?? saved.wallMs);
   const before = placesOf(state);
+  const foreign = state.runs.filter(({ custody }) => custody === 'foreign');
   askAll(question, dryRun);
   const { wallMs } = dryRun;
   const base = { format: FORECAST_FORMAT, cluster: saved.cluster, wallMs, before } as const;
@@ -128,7 +129,11 @@ export function forecast(saved: SavedState, question: Question): Forecast {
   const { plan, end } = carryOut(dryRun, log);
   const after = placesOf(state);
   const steps = log.steps();
-  const planned = changesBetween(before, after, steps);
+  // The cluster forgets a removed service that it has only seen, and does not stop it.
+  const planned = changesBetween(before, after, steps).filter(
+    ({ instance, reason }) =>
+      reason !== undefined || foreign.every((it) => it.instance !== instance),
+  );
   const changes = lasting === undefined ? planned : withRestarts(planned, after, lasting);
   const unfulfilled = unfulfilledOf(plan, after);
   const troubles = { ...lacksFor(steps, state), ...withoutDataIn(changes, dryRun) };

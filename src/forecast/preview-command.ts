@@ -61,8 +61,9 @@ export function harmOf(saved: SavedState, change: Partial<Question>): readonly H
 export function endedBy(saved: SavedState, change: Partial<Question>): readonly ResourceId[] {
   const now = rolesIn(placesOf(ClusterState.fromImage(saved.image)));
   if (now.size === 0) return [];
-  const left = rolesIn(forecast(saved, { ...noQuestion, ...change }).after);
-  return [...now.keys()].filter((resource) => !left.has(resource));
+  const { after, changes } = forecast(saved, { ...noQuestion, ...change });
+  const [left, changed] = [rolesIn(after), new Set(changes.map(({ resource }) => resource))];
+  return [...now.keys()].filter((resource) => changed.has(resource) && !left.has(resource));
 }
 
 /** What runs at all, and whether some copy of it is promoted. */

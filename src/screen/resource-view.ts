@@ -6,6 +6,8 @@ import { agentName } from '../model/agent-spec.ts';
 import type { PrimitiveConfig, ResourceConfig } from '../model/config.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
 import { chainSettings, partsOf as partsOfResource } from '../model/resource-settings.ts';
+import { concernedBy } from '../model/runs/rivals.ts';
+import { unreportedRuns } from '../model/runs/run-record.ts';
 import { type InstanceStatus, type MemberStatus, type Order, works } from '../model/status.ts';
 import { addressesOf, isWarm, type WarmGroup } from '../model/warm-standby.ts';
 
@@ -51,6 +53,8 @@ export interface ResourceView {
 interface Seen extends StatusReport {
   readonly sights: ReadonlyMap<NodeId, Sight>;
   readonly isOld: boolean;
+  /** The primitives that may run outside the lease on a node that is away, also under a former name. */
+  readonly unreported: ReadonlySet<string>;
   readonly members: ReadonlyMap<NodeId, MemberStatus>;
   readonly instancesOf: ReadonlyMap<string, readonly InstanceStatus[]>;
 }
@@ -62,6 +66,7 @@ export function resourceViews(report: StatusReport): readonly ResourceView[] {
     ...seen,
     sights: sightsOf(report),
     isOld: isOutdated(report),
+    unreported: new Set(unreportedRuns(seen.facts).flatMap((run) => [...concernedBy(run)])),
     members: new Map(seen.facts.members.map((member) => [member.node, member])),
     instancesOf: Map.groupBy(seen.facts.instances, ({ instance }) => primitiveOf(instance)),
   };
@@ -115,6 +120,7 @@ function primitiveView(
     (status.sights.get(node) === 'gone' && members.get(node)?.outlasting?.includes(id) === true);
   const orders = all.filter(isKnown);
   const mayRunElsewhere =
+    status.unreported.has(id) ||
     (status.isOld && members.size > 1 && !held.stoppedByWish && status.facts.halt === undefined) ||
     facts.some(({ role, node }) => role !== 'stopped' && isUnknown(node)) ||
     (status.facts.members.length === 2 && unseenPlaces(status, id).length > 0) ||

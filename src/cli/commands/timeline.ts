@@ -51,7 +51,11 @@ export default class Timeline extends ClusterCommand {
     const unanswered = measuredOutages(recent, status.facts).filter(({ resource }) =>
       [resource, ...partsOf(status, resource)].some((id) => parts.has(id)),
     );
-    const all = [...downtimesOf(events, isAsked), ...unanswered];
+    // The time since the removal of a resource is no downtime.
+    const isRemoved = !resourceNames(status.resources).includes(args.resource);
+    const all = [...downtimesOf(events, isAsked), ...unanswered].filter(
+      ({ untilMs }) => !isRemoved || untilMs !== undefined,
+    );
     const downtimes = downtimesIn(all.map((downtime) => ({ ...downtime, node: undefined })));
     const { wallMs } = status;
     const tables = [

@@ -1,5 +1,6 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
+import { endOfMaintenance } from '../../api/disarm-problems.ts';
 import { lacksThatMatter, repairOf } from '../../api/readiness-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import type { WhyAnswer } from '../../client/control-client.ts';
@@ -107,8 +108,10 @@ function resourceOfUnit(status: StatusReport, name: string): string | undefined 
 
 function withRepair(answer: WhyAnswer, status: StatusReport): WhyAnswer {
   if (answer.explanation === undefined) return answer;
-  const { state, reason, statement, causes } = answer.explanation;
-  const repair = repairOf(causes, status);
+  const { state, reason, statement, causes, command } = answer.explanation;
+  // A plan knows a disarmed cluster only as one in maintenance.
+  const isMaintenance = command === 'holdfast maintenance off';
+  const repair = repairOf(causes, status) ?? (isMaintenance ? endOfMaintenance(status) : undefined);
   if (repair === undefined) return answer;
   return { ...answer, explanation: { ...explained(state, reason, statement, repair), causes } };
 }

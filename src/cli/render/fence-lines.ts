@@ -1,5 +1,6 @@
 import { provenText } from '../../api/fencing-problems.ts';
 import type { FencingReport } from '../../api/fencing-report.ts';
+import { problemsOf } from '../../api/problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { durationText, spanText } from '../../model/duration.ts';
 import { causeText } from '../../model/event-text.ts';
@@ -17,6 +18,7 @@ export function fenceLines(status: StatusReport, screen: Screen): readonly strin
     return [
       'no fence device is configured: see "holdfast help protection"',
       ...watchdogLines(status, screen),
+      ...awaitedLines(status, screen),
     ];
   }
   const needs = { lease: 'the end of its lease', fencing: 'a confirmed fencing' }[options.takeover];
@@ -29,7 +31,17 @@ export function fenceLines(status: StatusReport, screen: Screen): readonly strin
       : ['', `no device can fence: ${fencing.unfenceable.join(', ')}`]),
     ...watchdogLines(status, screen),
     ...openLines(fencing, status.wallMs, screen),
+    ...awaitedLines(status, screen),
   ];
+}
+
+/** The nodes that no device is fencing, and for which the cluster needs the word of a person. */
+function awaitedLines(status: StatusReport, { width }: Screen): readonly string[] {
+  const fenced = status.fencing?.status.requests.filter(isPending) ?? [];
+  return problemsOf(status)
+    .filter(({ next }) => next?.includes('fence confirm'))
+    .filter(({ about }) => fenced.every(({ node }) => node !== about))
+    .flatMap(({ text, next = '' }) => ['', ...wrap(safeText(text), width), `  ${safeText(next)}`]);
 }
 
 function watchdogLines({ facts }: StatusReport, { width, paint }: Screen): readonly string[] {

@@ -282,7 +282,8 @@ function obstacleOf(state: State, status: InstanceStatus): string | undefined {
     ),
     ...orders.filter((order) => order.action === 'promote' && primitiveOf(order.instance) === id),
   ]);
-  const isTooMany = holders.length > promotedMaxOf(state.config, id);
+  const isRemoved = state.runs.get(instanceKey(instance, node))?.former !== undefined;
+  const isTooMany = holders.length > (isRemoved ? 1 : promotedMaxOf(state.config, id));
   return isTooMany ? `it is promoted on ${listText(holders)}` : undefined;
 }
 

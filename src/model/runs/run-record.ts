@@ -59,3 +59,13 @@ export function instancesAt(
   const all = runs ?? instances.filter(({ assignment }) => assignment !== undefined);
   return all.filter((item) => item.node === node).map(({ instance }) => instance);
 }
+
+/** The runs outside the lease about which their nodes cannot report at present. */
+export function unreportedRuns({
+  runs = [],
+  members,
+}: Pick<ClusterStatus, 'runs' | 'members'>): readonly RunRecord[] {
+  const isAway = (node: NodeId): boolean =>
+    members.some((member) => member.node === node && member.presence !== 'joined');
+  return runs.filter((run) => isOutside(run) && isAway(run.node));
+}

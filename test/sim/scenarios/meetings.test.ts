@@ -11,7 +11,7 @@ import type { Cluster } from '../support/cluster.ts';
 import { Changes } from '../support/disarmed.ts';
 import { SiteClusters } from '../tickets/site-clusters.ts';
 
-const [UNSAFE, UNSATISFIED] = [107, 113];
+const [TIMEOUT, UNSAFE, UNSATISFIED] = [124, 107, 113];
 const [ALPHA, BRAVO, CHARLIE] = [0, 1, 2];
 const options = 'options: { loss-limit: 0, detect: { min: 1s } }\n';
 const db = 'db: { agent: "systemd:db" }';
@@ -135,6 +135,30 @@ describe('a disarmed time', () => {
     },
   );
 
+  it('does not call a service stopped that may run under its former name', async () => {
+    await begin(resources(db), 'db');
+    await type('maintenance on --disarm');
+    cut(BRAVO);
+    await type(apply(resources(db.replace('db:', 'database:'))));
+    await type('maintenance off --wait=2s', TIMEOUT);
+    expect(process.stderr.write).toHaveBeenCalledWith(expect.stringMatching(/^waiting.*bravo/));
+    expect(problems()).not.toContain('database does not run');
+    expect(await type('resource list')).toMatch(/database +unknown/);
+    expect(await type('why database')).toMatch(/bravo may be running it.*holdfast status bravo/);
+    expect(await type('fence status')).toContain('holdfast fence confirm bravo');
+  });
+
+  it('does not announce the stop of a service that the cluster has only seen', async () => {
+    await begin(resources(db));
+    await type('maintenance on --disarm');
+    startLedger(BRAVO);
+    await type(apply(resources(db, ledger)));
+    until(() => status().facts.runs?.some(({ custody }) => custody === 'foreign'));
+    expect(await type(apply(resources(db)))).not.toContain('stops');
+    await type('maintenance off --wait');
+    expect(things()).toEqual(['db', 'ledger']);
+  });
+
   it('restarts all copies for a secret that was set meanwhile, also one whose node was away', async () => {
     await begin(resources(web('secret://key')) + webs);
     const tell = (request: string, body: Record<string, unknown>) =>
@@ -184,6 +208,20 @@ describe('a disarmed time', () => {
     cluster.run(15_000);
     expect(changes.inWorld).toEqual([]);
     expect(problems()).toMatch(/bravo is behind, and may run .*fence confirm bravo/);
+  });
+});
+
+describe('a rename', () => {
+  it('stops the former name before it probes the new one', async () => {
+    await begin(resources(db), 'db');
+    await type(apply(resources(db.replace('db:', 'database:')), '--wait'));
+    const steps = (cluster.host(ALPHA).agent?.state?.eventsAfter(0, 1000) ?? []).flatMap(
+      ({ what }) =>
+        'action' in what && what.node === 'bravo' ? `${what.kind} ${what.action}` : [],
+    );
+    expect(steps.join(', ')).toContain('ordered stop, done stop, ordered probe');
+    const { out } = JSON.parse(await type('timeline db --json'));
+    expect(JSON.parse(out).downtimes.at(-1).untilMs).toBeDefined();
   });
 });
 
