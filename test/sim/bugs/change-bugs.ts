@@ -25,4 +25,13 @@ export const changeBugs: readonly Bug[] = [
     features: ['files'],
     methods: () => [replaceMethod(SectionStates, 'configured', () => {})],
   },
+  {
+    ...quiet,
+    name: 'disarmed-with-automatic-ticket',
+    rule: 'U5',
+    what: 'a site is disarmed although another one takes its ticket after a time',
+    features: ['tickets', 'disarm'],
+    firstSeed: 5,
+    methods: () => [replaceMethod(SectionStates, 'needLease', () => undefined)],
+  },
 ];

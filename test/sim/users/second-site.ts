@@ -14,6 +14,9 @@ import type { Feature } from './features.ts';
 import { firstConfig, sitesBody, TICKET, TICKETED } from './things.ts';
 import { Users } from './users.ts';
 
+/** The hold time of the ticket, with the start on the other site. */
+const TAKEOVER_MS = 35_000;
+
 /** The features that the users of the second site share with those of the first. */
 const shared: readonly Feature[] = ['tickets', 'disarm', 'maintenance', 'halt', 'rollback'];
 
@@ -77,6 +80,17 @@ export class SecondSite extends Observer {
         return () => void cutOff.delete(site);
       },
     }));
+  }
+
+  /** Leaves only the site with the resource without lines, for as long as the other one needs to take over. */
+  cutOffOwner(): void {
+    const { cutOff } = this.#network;
+    const owner = this.#both.find(({ simulation }) => using(simulation).length > 0);
+    if (owner === undefined) return;
+    owner.simulation.tell(`${owner.site} is cut off until the end of the storm`);
+    cutOff.add(owner.site);
+    owner.simulation.runFor(TAKEOVER_MS);
+    cutOff.delete(owner.site);
   }
 
   override onActivation({ instance, active }: Activation): void {

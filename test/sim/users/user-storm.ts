@@ -87,9 +87,10 @@ export class UserStorm extends Observer {
     const isGray = prng.chance(this.#features.includes('by-hand') ? 0.7 : 0.1);
     const hasLosses = this.#features.includes('removal') || prng.chance(0.7);
     const kinds = [...(hasLosses ? shortLosses : []), ...(isGray ? grayKinds : [])];
+    const lines = new Storm(simulation, { ...rare, kinds: this.second?.faults ?? [] }, 'lines');
     const storms = [
       new Storm(simulation, { ...plan, everyMs: plan.everyMs * prng.pick([1, 2, 4, 10]) }),
-      new Storm(simulation, { ...rare, kinds: this.second?.faults ?? [] }, 'lines'),
+      lines,
       new Storm(simulation, { ...rare, everyMs: 3000, kinds }, 'losses'),
     ];
     // Slow agents lengthen the times in which the cluster does not know what runs.
@@ -100,8 +101,12 @@ export class UserStorm extends Observer {
     this.second?.users.begin(between(prng, 4000, 15_000));
     simulation.runFor(between(prng, 15_000, 50_000));
     for (const users of this.#all) users.end();
-    // The last mode lasts for as long as another site needs to take over.
-    if (this.second !== undefined) simulation.runFor(45_000);
+    // The last mode of the users meets the faults of nodes, and then the loss of a whole site.
+    if (this.second !== undefined) {
+      simulation.runFor(10_000);
+      lines.heal();
+      this.second.cutOffOwner();
+    }
     for (const storm of storms) storm.heal();
     for (const { ports } of simulation.hosts) ports.settle();
     const off = this.#all.flatMap((it) => it.simulation.hosts).filter((it) => it.isKeptOff);
