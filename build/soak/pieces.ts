@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { basename, join } from 'node:path';
 import { projectRoot } from '../../test/lab/project.ts';
-import { leftToSoak, readmeTest, sapHanaTest } from '../host-tests.ts';
+import { aloneInSoak, leftToSoak, readmeTest, sapHanaTest } from '../host-tests.ts';
 import { countBugs, countByLastLine, countSeeds } from '../outcomes.ts';
 import { fileNameOf, type Part } from '../parts.ts';
 import * as debian from '../prepare.ts';
@@ -88,6 +88,7 @@ function testFiles(
   common: Omit<Piece, 'name' | 'files' | 'command'>,
 ): readonly Piece[] {
   return names.map((name) => ({
+    isAlone: aloneInSoak.includes(name),
     ...common,
     name,
     files: [name],

@@ -237,9 +237,11 @@ export async function until(
 ): Promise<void> {
   const end = performance.now() + timeoutMs;
   for (;;) {
+    const begun = performance.now();
     if (await holds().catch(() => false)) return;
     if (performance.now() > end) throw new Error(`not within ${timeoutMs} ms: ${what}`);
-    await pause(pollMs);
+    // Most questions start a command, which takes the processor from the hosts that are waited for.
+    await pause(Math.min(pollMs + performance.now() - begun, 2000));
   }
 }
 
