@@ -3,7 +3,7 @@ import type { Host } from '../lab/host.ts';
 import { agentUnit, TestCluster } from './cluster.ts';
 
 const configOf = (...names: readonly string[]): string => `cluster: lab
-resources: { ${names.map((name) => `${name}: { agent: process, with: { command: sleep 1000 }, files: [/etc/${name === 'goes' ? 'issue' : 'issue.net'}] }`)} }
+resources: { ${names.map((name) => `${name}: { agent: process, with: { command: sleep 1000 }, files: { paths: [/etc/${name === 'goes' ? 'issue' : 'issue.net'}] } }`)} }
 clones: { ${names.map((name) => `${name}-copies: { of: ${name} }`)} }
 tasks: { ${names.map((name) => `${name}-job: { run: date, schedule: 10s }`)} }
 `;

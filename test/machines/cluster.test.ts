@@ -3,6 +3,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import type { Host } from '../lab/host.ts';
 import type { ObserverReport } from '../lab/observation.ts';
 import {
+  config,
   holdfast,
   install,
   MachineCluster,
@@ -111,6 +112,25 @@ describe('a cluster of three machines, set up from the package by the documented
     await holdfast(host, ...argv, '--yes', '--wait');
     await cluster.settled();
     expect(await holdfast(host, ...argv, '--yes')).toMatch(/^unchanged/);
+    expect(await losses(before)).toEqual([]);
+  });
+
+  test('a new name for the resources of a unit and an address is one restart, and no failure', async () => {
+    const host = cluster.running;
+    const before = await cluster.lastEvent();
+    const renamed = config.replaceAll('web', 'server').replace(/\bip(?=: \{|,)/g, 'entry');
+    for (const text of [renamed, config]) {
+      await host.writeFile('/srv/renamed.yaml', text);
+      const { report } = await cluster.observed(async () => {
+        await holdfast(host, 'apply', '-f', '/srv/renamed.yaml', '--yes', '--wait');
+      });
+      expect(report.overlaps).toEqual([]);
+      expect(report.longestGapMs).toBeLessThan(cleanGapMaxMs);
+    }
+    const stops = (await cluster.events(before)).flatMap(({ what }) =>
+      what.kind === 'ordered' && what.action === 'stop' ? what.instance : [],
+    );
+    expect(stops).toEqual(['web', 'ip', 'server', 'entry']);
     expect(await losses(before)).toEqual([]);
   });
 
