@@ -120,7 +120,8 @@ export class InstanceQueue {
   readonly #checks = new RecurringChecks();
   /** The assignment whose failure was reported. */
   #reported: number | undefined;
-  #watched = false;
+  /** `by-start`: the host watches what it has started, without waiting for the log. */
+  #watched: boolean | 'by-start' = false;
   /** The runtime reported an end while an order was in progress: caused by the order, or not. */
   #endedMeanwhile = false;
   /** A monitor is due, and the node has no room for it. */
@@ -220,7 +221,8 @@ export class InstanceQueue {
     }
     this.#expect(waiting !== undefined && !this.knows(waiting.order) ? waiting : undefined, now);
     const watch = owned !== undefined && !owned.failed;
-    if (watch !== this.#watched) {
+    const isUndecided = this.#watched === 'by-start' && isPending && !watch;
+    if (watch !== this.#watched && !isUndecided) {
       this.#watched = watch;
       const primitive = owned?.work.primitive;
       effects.push({ kind: 'watch', instance: this.#instance, primitive, on: watch });
@@ -470,6 +472,7 @@ export class InstanceQueue {
   #finishTask(task: Task, result: OperationResult): ExecutorEffect[] {
     const { order, step } = task;
     if (order.action === 'start') this.#isUnbegun = lacksTools(result);
+    if (order.action === 'start' && isActive(result)) this.#watched ||= 'by-start';
     const answer = (last: OperationResult): ExecutorEffect[] =>
       task.isAbandoned ? [] : this.#answer(order, last);
     if (order.action !== 'stop') return answer(result);

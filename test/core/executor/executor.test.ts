@@ -614,6 +614,13 @@ describe('what this node owns', () => {
     expect(executor.deadline()).toBe(2 * monitorMs);
   });
 
+  it('is no longer watched if its start never reaches the log', () => {
+    const orders = [order(1, 'start')];
+    done(begun(give({ orders })), result(0));
+    expect(give({ orders })).toEqual([]);
+    expect(give({})).toMatchObject([{ kind: 'watch', on: false }]);
+  });
+
   it('is asked immediately by an agent that found it running', () => {
     expect(operations(give({ owned: [[web, 1]] }))).toMatchObject([{ action: 'monitor' }]);
   });
