@@ -4,7 +4,7 @@ import { application, sql } from '../e2e/services/database-cluster.ts';
 import type { Host } from '../lab/host.ts';
 import { Adoption, type Done } from './adoption.ts';
 import { FormerCluster, replicating } from './former-managers.ts';
-import { TestPackages, until } from './machine-cluster.ts';
+import { holdfast, TestPackages, until } from './machine-cluster.ts';
 
 const nothing = { alpha: '', bravo: '', charlie: '' };
 const faults = [
@@ -132,6 +132,8 @@ describe("the steps of docs/coming-from-pacemaker.md, with Debian's Pacemaker", 
     await host.powerOn();
     await adoption.repeated(verb);
     expect(await adoption.acting()).toEqual([manager]);
+    // After its third loss a node gets no copy of the database.
+    if (manager === 'holdfast') await holdfast(primary, 'resource', 'cleanup', '--node', host.name);
     await untilStatusShows(await cluster.answering());
     await replicating(primary);
     await expectNoLostCommit();
