@@ -90,7 +90,7 @@ export class FileKeeper {
     const isMember = state.member(this.#around.self)?.presence === 'joined';
     const around = { members: state.members(), wallMs: Date.now() };
     for (const [id, watch] of this.#watches) {
-      const hold = holdOf(state.actingConfig ?? config, id, this.#around.self);
+      const hold = this.#holdOf(id);
       if (this.#guard.undone.delete(id) && hold === undefined) void reload(watch.parts);
       watch.look(config, around, isMember);
       if (isMember) this.#beginTurn(watch, hold, around);
@@ -175,32 +175,44 @@ export class FileKeeper {
   }
 
   #beginTurn(watch: Watch, hold: string | undefined, around: PushAround): void {
-    const { self, state } = this.#around;
+    const { self } = this.#around;
     const { set } = watch;
     const { push, resource } = set;
     if (push === undefined || this.#isInTurn || this.#guard.isOpen) return;
     if (!mayBegin(set, self, around)) return;
     if (performance.now() < (this.#retries.get(push.id)?.atMs ?? 0)) return;
-    // Until then it is not certain whether the service runs.
-    if (
-      [...state().orders()].some((it) => it.node === self && primitiveOf(it.instance) === resource)
-    )
-      return;
+    if (this.#hasOrder(resource)) return;
     const known = resultOf(push, self);
     if (hold !== undefined && known?.kind === 'waits' && known.text === hold) return;
     this.#isInTurn = true;
-    void this.#turn(watch, push, hold).finally(() => {
+    void this.#turn(watch, push).finally(() => {
       this.#isInTurn = false;
     });
   }
 
-  async #turn(watch: Watch, push: Push, hold: string | undefined): Promise<void> {
+  #holdOf(resource: ResourceId): string | undefined {
+    const config = this.#around.state().actingConfig;
+    return config && holdOf(config, resource, this.#around.self);
+  }
+
+  /** During an order it is not certain whether the service runs. */
+  #hasOrder(resource: ResourceId): boolean {
+    const { self, state } = this.#around;
+    return [...state().orders()].some(
+      ({ node, instance }) => node === self && primitiveOf(instance) === resource,
+    );
+  }
+
+  async #turn(watch: Watch, push: Push): Promise<void> {
     const { resource } = watch.set;
     const { id } = push;
     if ((await this.#reporter.write('begin', { resource, id })) !== 'done') {
       await after(REPEAT_MS);
       return;
     }
+    // After a boot the node has asked for its turn by an old state. The next look continues a turn that is left open.
+    if (this.#hasOrder(resource)) return;
+    const hold = this.#holdOf(resource);
     const end: TurnEnd =
       hold === undefined
         ? await new Turn(watch.parts, watch.set, push).take()

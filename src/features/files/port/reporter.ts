@@ -1,3 +1,4 @@
+import { setTimeout as after } from 'node:timers/promises';
 import type { PortAround } from '../../../daemon/port.ts';
 import type { ResourceId } from '../../../model/ids.ts';
 import { filesAttribute } from '../../../model/readiness/file-readiness.ts';
@@ -6,6 +7,7 @@ import { files } from '../state.ts';
 
 /** After a refusal, or while the log has not applied a change, it is not repeated sooner. */
 const REPEAT_MS = 1000;
+const LOOK_MS = 20;
 
 /** Writes to the log for this node. Callers repeat a statement until the applied state has it. */
 export class Reporter {
@@ -41,9 +43,9 @@ export class Reporter {
     });
   }
 
-  /** `unknown`: the log may have it, or get it later. */
+  /** `done`: this node has applied it. `unknown`: the log may have it, or get it later. */
   async write(request: string, fields: object): Promise<'done' | 'refused' | 'unknown'> {
-    const { self: node, ask } = this.#around;
+    const { self: node, state, ask } = this.#around;
     const body = { ...fields, node };
     const what = `the files of ${node}`;
     const answer = await ask({
@@ -54,6 +56,7 @@ export class Reporter {
       what,
       by: node,
     });
+    while (answer.kind === 'done' && state().index < answer.index) await after(LOOK_MS);
     if (answer.kind !== 'error') return 'done';
     return answer.code === 'conflict' || answer.code === 'not-found' ? 'refused' : 'unknown';
   }
