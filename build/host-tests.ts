@@ -21,6 +21,7 @@ export const aloneInSoak: readonly string[] = [
   'test/machines/adopt-keepalived.test.ts',
   'test/machines/adopt-pacemaker.test.ts',
   'test/machines/former-releases.test.ts',
+  'test/machines/patch.test.ts',
   'test/machines/restart.test.ts',
 ];
 
