@@ -159,6 +159,16 @@ describe('a disarmed time', () => {
     expect(things()).toEqual(['db', 'ledger']);
   });
 
+  it('lets a node leave only when it has released its services', async () => {
+    await begin(resources(db, web('v1')), 'db', 'web');
+    cluster.host(BRAVO).quality = { ...goodAgents, slowness: 100 };
+    cluster.askAndWait(ALPHA, { kind: 'disarm', by: '' } as never, 2000);
+    for (const host of cluster.simulation.hosts) host.staysOnInHalt = true;
+    cluster.askAndWait(ALPHA, { kind: 'halt', on: true, until: 'start', by: '' } as never, 2000);
+    until(() => member(BRAVO)?.presence === 'left');
+    expect(changes.inWorld).toEqual([]);
+  });
+
   it('restarts all copies for a secret that was set meanwhile, also one whose node was away', async () => {
     await begin(resources(web('secret://key')) + webs);
     const tell = (request: string, body: Record<string, unknown>) =>

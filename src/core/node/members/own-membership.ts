@@ -373,7 +373,10 @@ export class OwnMembership {
     const { instances, orders, disarmed } = context.state.facts();
     const isArmed = disarmed === undefined;
     const isOurs = (node: NodeId): boolean => node === context.self;
+    // A release waits for all probes. One that is not ordered must not keep the node from leaving.
+    const isReleasing = disarmed?.holding.some(isOurs) && !context.state.lacksProbes(context.self);
     return (
+      isReleasing ||
       featureNodes.some((feature) => feature.hasWork?.(context.state, context.self)) ||
       instances.some(
         ({ node, assignment, outside, blocked }) =>
