@@ -4,6 +4,7 @@ import type { ClusterConfig } from '../../../src/model/config.ts';
 import { gateNumber } from '../../../src/model/gate-number.ts';
 import {
   type InstanceId,
+  instanceId,
   isExclusive,
   type NodeId,
   primitiveOf,
@@ -101,13 +102,20 @@ export class TakeoverChecker extends Observer {
   }
 
   /** R12: a node that requests to join has stopped all of its former incarnation, also what continued without a lease. */
-  #joined({ names, world, now }: Simulation, node: NodeId, previous: number): void {
+  #joined(simulation: Simulation, node: NodeId, previous: number): void {
+    const { names, world, now } = simulation;
     if (previous === 0) return;
     const kernel = world.kernel(names.indexOf(node));
     const gates = [false, true].map((keeps) => gateNumber(previous, keeps));
     // The commit shows late if the voter fails right after it. The node may continue alone by then, with addresses.
     const isAlone = [...kernel.gates].some(([gate, isOpen]) => isOpen && -gate > previous);
-    const left = gates.flatMap((gate) => (isAlone && gate < 0 ? [] : kernel.left(gate, now)));
+    // A1: a disarmed heart stops no unit, also before its release, and the log does not rely on that stop.
+    const isUnarmed = newestState(simulation)?.disarmed?.unarmed.includes(node);
+    const isSpared = (name: string): boolean =>
+      isUnarmed === true && kernel.things.get(instanceId(name))?.controlGroup !== undefined;
+    const left = gates
+      .flatMap((gate) => (isAlone && gate < 0 ? [] : kernel.left(gate, now)))
+      .filter((name) => !isSpared(name));
     if (left.length === 0 && !gates.some((gate) => kernel.gates.get(gate) === true)) return;
     this.#simulation?.found(
       'safety',
