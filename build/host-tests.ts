@@ -14,12 +14,10 @@ export const measuring: readonly string[] = [
   'test/e2e/service-catalog.test.ts',
 ];
 
-/** Tests of the soak that measure gaps of milliseconds, load the machine, or run releases that lose their leases on a busy one. */
+/** Tests of the soak that limit times, load the machine, or run releases that lose their leases on a busy one. */
 export const aloneInSoak: readonly string[] = [
   'test/e2e/gray/service-node.test.ts',
   'test/e2e/many-nodes.test.ts',
-  'test/machines/adopt-keepalived.test.ts',
-  'test/machines/adopt-pacemaker.test.ts',
   'test/machines/former-releases.test.ts',
   'test/machines/patch.test.ts',
   'test/machines/restart.test.ts',

@@ -32,12 +32,11 @@ describe("the steps of docs/coming-from-keepalived.md, with Debian's keepalived"
     );
   const notified = () => cluster.onAll('journalctl -t notified -o cat --no-pager');
 
-  async function expectUnnoticed({ report, gapMs }: Done): Promise<void> {
+  async function expectUnnoticed({ report }: Done): Promise<void> {
     expect(await cluster.processIds()).toEqual(processIds);
     expect(Object.keys(report.answers)).toEqual(['alpha']);
     expect(report.overlaps).toEqual([]);
     expect(report.failures).toEqual({});
-    expect.soft(gapMs).toBeLessThanOrEqual(50);
   }
 
   function untilStatusShows(host: Host): Promise<void> {

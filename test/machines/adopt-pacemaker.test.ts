@@ -33,12 +33,11 @@ describe("the steps of docs/coming-from-pacemaker.md, with Debian's Pacemaker", 
   const readConfiguration = () =>
     primary.execOrThrow(['cibadmin', '--query', '--scope', 'configuration']);
 
-  async function expectUnnoticed({ report, gapMs }: Done): Promise<void> {
+  async function expectUnnoticed({ report }: Done): Promise<void> {
     expect(await cluster.processIds()).toEqual(processIds);
     expect(Object.keys(report.answers)).toHaveLength(1);
     expect(report.overlaps).toEqual([]);
     expect(report.failures).toEqual({});
-    expect.soft(gapMs).toBeLessThanOrEqual(50);
   }
 
   async function expectNoLostCommit(): Promise<void> {

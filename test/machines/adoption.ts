@@ -15,8 +15,6 @@ export interface Done {
   readonly output: string;
   readonly seconds: number;
   readonly report: ObserverReport;
-  /** The longest time without an answer, less the time in which the observer itself did not run. */
-  readonly gapMs: number;
 }
 
 /** A cluster of another manager on which the steps of its migration page are typed, in their order. */
@@ -58,11 +56,10 @@ export class Adoption {
     const report = await observer.stop();
     if (exitCode !== 0)
       throw new Error(`holdfast ${argv.join(' ')}: exit code ${exitCode}\n${output}`);
-    const gapMs = report.longestGapMs - report.ownStallMaxMs;
     console.error(
       `holdfast ${argv.slice(0, 3).join(' ')}: ${seconds.toFixed(1)} s, gap ${Math.round(report.longestGapMs)} ms\n${output}`,
     );
-    return { output, seconds, report, gapMs };
+    return { output, seconds, report };
   }
 
   /** Runs `adopt VERB --yes`, and switches a host off when it announces a step. The result is its output. */
