@@ -13,7 +13,7 @@ import { projectRoot } from '../lab/project.ts';
 
 export const firstRelease = 'cb7a3c4';
 /** `.ci/run` upgrades a cluster of this one. */
-export const lastRelease = 'f8e31fba';
+export const lastRelease = '46364c98';
 
 /** The first release, and at least one of each feature level that was released, with the last one. */
 const releases: readonly string[] = [
@@ -29,6 +29,7 @@ const releases: readonly string[] = [
   '816e21c3',
   '5ab42cbb',
   '7db2c0f2',
+  'f8e31fba',
   lastRelease,
 ];
 
