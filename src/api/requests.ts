@@ -7,6 +7,7 @@ import type { ConfigRevision } from '../model/config-revision.ts';
 import type { ClusterEvent } from '../model/event.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from '../model/ids.ts';
 import type { OperationResult } from '../model/operation.ts';
+import type { Patience } from '../model/patience/patience.ts';
 import type { Assignment, FailureBan, Placement, PlannedAction } from '../model/plan.ts';
 import type { DecisionSummary, SavedState } from '../model/saved-state.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
@@ -322,6 +323,8 @@ export interface StatusReport {
   readonly interim?: InterimReport | undefined;
   /** From the effective times: silence until a node is lost, until its resources may start elsewhere. */
   readonly failover: { readonly detectMs: number; readonly takeoverMs: number };
+  /** The members for which the cluster waits longer, because they have a costly resource; absent: none. */
+  readonly patience?: readonly (Patience & { readonly node: NodeId })[];
   readonly links: readonly LinkReport[];
   readonly peers: readonly PeerReport[];
   /** How far the members are, including the asked one. Those of an older version are missing. */

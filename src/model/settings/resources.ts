@@ -65,6 +65,14 @@ export const resourceSettings = {
     pacemaker: 'failure-timeout',
     means: 'older failures do not count; `forever`: they count until a clean-up',
   },
+  patienceMs: {
+    key: 'patience',
+    duration: ['0s', '2min'],
+    otherwise: 'follows the cost of a restart',
+    since: 18,
+    means:
+      'how long the cluster waits for its silent node, for a lost carrier or for an answer to `health` before it restarts or moves it; `0s`: no extra wait',
+  },
   critical: {
     type: 'flag',
     default: true,

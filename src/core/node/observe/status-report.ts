@@ -24,6 +24,7 @@ import { mayStop } from '../leader/leave-check.ts';
 import { planNow } from '../leader/planning.ts';
 import { lastVoters } from '../log/voters-reached.ts';
 import { isWitness } from '../witness-role.ts';
+import { patientNodes } from '../work/own-patience.ts';
 
 /** Even slow heartbeats name a new incarnation within this time. */
 const JOIN_HEARD_MS = 4000;
@@ -62,6 +63,7 @@ export function statusReport(
   const { state, view } = context;
   const planned = planNow(context);
   const options = state.actingConfig?.options ?? defaultOptions;
+  const patience = patientNodes(state);
   const metrics = [...state.sections.all].flatMap(
     ({ section, state: own }) => section.metrics?.(own) ?? [],
   );
@@ -81,6 +83,7 @@ export function statusReport(
       leftMs: view?.leaseMs,
     },
     failover: failoverTimes(context),
+    ...(patience.length > 0 && { patience }),
     links: linkReports(context),
     peers: peerReports(context, hearsForMs),
     ...(peersLateMs === undefined ? {} : { peersLateMs }),
