@@ -63,6 +63,7 @@ import { ownPathTrouble } from './own-addresses.ts';
 import { OwnFile } from './own-file.ts';
 import { PeerGate } from './peer-gate.ts';
 import { PeerRequests } from './peer-requests.ts';
+import { raiseLevel } from './raise-level.ts';
 import { ReadinessWatch } from './readiness-watch.ts';
 import { Refusals } from './refusals.ts';
 import { RemnantSweeper, resourceRemnants } from './remnants.ts';
@@ -268,7 +269,7 @@ export class Agent {
       group: groupOf('admin'),
       sockets: lesserSockets(options.socket),
       self: node.node,
-      handle: (request, respond) => this.#request(request, respond),
+      handle: (request, respond) => this.#clientRequest(request, respond),
       present: () => {
         const { state } = this.#machine;
         const { configVersion: version, config, configSource: source, level } = state;
@@ -595,6 +596,12 @@ export class Agent {
 
   #ask(request: ApiRequest): Promise<ApiResponse> {
     return new Promise((resolve) => this.#request(request, resolve));
+  }
+
+  #clientRequest(request: ApiRequest, respond: (response: ApiResponse) => void): void {
+    const ask = (asked: ApiRequest) => this.#ask(asked);
+    if (request.kind !== 'raise-level') this.#request(request, respond);
+    else void raiseLevel(request, this.#machine.state, ask).then(respond);
   }
 
   #request(request: ApiRequest, respond: (response: ApiResponse) => void): void {

@@ -39,7 +39,12 @@ export interface ClusterConfig {
 /** What belongs to a part: the names in each section of the file, the ids of `rules`, and whole `sections`. */
 export type PartConfig = Readonly<Record<string, readonly string[]>>;
 
-export type ClusterOptions = Omit<Complete<typeof clusterSettings>, 'profile'>;
+export interface WrittenDefaults {
+  /** The fields beside it that the file has with their default value, where that matters (`written.ts`). */
+  readonly writtenDefaults?: readonly string[];
+}
+
+export type ClusterOptions = Omit<Complete<typeof clusterSettings>, 'profile'> & WrittenDefaults;
 export type PlacementStrategy = ClusterOptions['placement'];
 /** How attributes whose name begins with `#health` push resources away. */
 export type HealthOptions = ClusterOptions['health'];
@@ -129,7 +134,7 @@ export interface BundleConfig extends Complete<typeof bundleSettings> {
 export type BundleNetwork = BundleConfig['network'];
 export type BundleMount = BundleConfig['storage'][number];
 
-export interface OperationsConfig {
+export interface OperationsConfig extends WrittenDefaults {
   readonly startTimeoutMs: number;
   readonly stopTimeoutMs: number;
   /** Recurring checks; the first one's timeout bounds probes too. */

@@ -70,7 +70,7 @@ export function shownConfig(
   const { detectMinMs, detectMaxMs, selfStopMs, agentGraceMs, onLeaseLost } = config.options;
   const timing = { detectMinMs, detectMaxMs, selfStopMs, agentGraceMs, onLeaseLost };
   // A witness that leads must know whether the end of a lease proves that a node is down.
-  const { takeover } = config.options;
+  const { takeover, writtenDefaults } = config.options;
   const nodes = Object.entries(config.nodes);
   // The store may add a node that has nothing but a role, so roles and such nodes are not in the digest.
   const hidden = nodes
@@ -79,7 +79,12 @@ export function shownConfig(
   return {
     config: {
       name: config.name,
-      options: { ...defaultOptions, ...timing, takeover },
+      options: {
+        ...defaultOptions,
+        ...timing,
+        takeover,
+        ...(writtenDefaults && { writtenDefaults }),
+      },
       nodes: Object.fromEntries(nodes.map(([name, node]) => [name, shownNode(node)])),
       resources: [],
       rules: [],

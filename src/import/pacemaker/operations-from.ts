@@ -1,7 +1,10 @@
 import { isFalse } from '../../core/scheduler/policy/texts.ts';
+import type { AgentSpec } from '../../model/agent-spec.ts';
 import type { MonitorConfig, OnFail, OperationsConfig, OperationWord } from '../../model/config.ts';
 import { operationDefaults } from '../../model/config-file/read-primitives.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import { monitorSettings, operationSettings } from '../../model/settings/operations.ts';
+import { unwrittenTimeouts, writtenDefaultsOf } from '../../model/written.ts';
 import type { Place } from '../notes.ts';
 import { childrenNamed, dereference, type Element } from './element.ts';
 import { readPairSets } from './pairs.ts';
@@ -68,6 +71,7 @@ export function timeoutFrom(
 /** The operations of a primitive (with those of its template). */
 export function operationsFrom(
   primitive: Element,
+  agent: AgentSpec,
   index: Index,
   timeoutOf: TimeoutOf,
   place: Place,
@@ -103,7 +107,9 @@ export function operationsFrom(
     return ms === undefined ? {} : { [`${word}TimeoutMs`]: ms };
   };
   const notifyTimeoutMs = times.get('notify') ?? timeoutOf('notify', 0);
+  const own = { startTimeoutMs: times.get('start'), stopTimeoutMs: times.get('stop') };
   return {
+    ...(kindOf(agent).unit && writtenDefaultsOf(unwrittenTimeouts, own)),
     startTimeoutMs: times.get('start') ?? timeoutOf('start', 0),
     stopTimeoutMs: times.get('stop') ?? timeoutOf('stop', 0),
     monitors,

@@ -103,7 +103,7 @@ export function baseFrom(
   return {
     agent,
     parameters: isWritten ? parametersFrom(agent, sets.always, sets, place) : sets.always,
-    operations: operationsFrom(whole, index, operationTimes(defaults, agent), place),
+    operations: operationsFrom(whole, agent, index, operationTimes(defaults, agent), place),
     meta: metaFrom(metas.always, place, metas.lines),
     ...(Object.keys(uses).length === 0 ? {} : { uses }),
   };

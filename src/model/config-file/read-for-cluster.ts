@@ -1,6 +1,7 @@
 import type { ClusterConfig } from '../config.ts';
 import type { NodeId } from '../ids.ts';
 import { withoutWitnessRole, withWitnessRole } from '../shared-witness.ts';
+import { WRITTEN_LEVEL, withWrittenDefaults } from '../written.ts';
 import { setNode } from './edit-config.ts';
 import { newerSettings } from './newer-settings.ts';
 import { problemsAt } from './problem-at.ts';
@@ -54,9 +55,13 @@ export function readForCluster(text: string, present: PresentCluster): ReadConfi
   const tooNew = read.kind === 'valid' ? newerSettings(text, present) : [];
   if (tooNew.length > 0) return { kind: 'invalid', problems: problemsAt(text, tooNew) };
   const isAffected = read.kind === 'valid' && read.config.options.twoNode;
-  return isAffected && hasFormerDefaults(present)
-    ? readConfig(text, undefined, 'cluster', 'former')
-    : read;
+  const meant =
+    isAffected && hasFormerDefaults(present)
+      ? readConfig(text, undefined, 'cluster', 'former')
+      : read;
+  if (meant.kind === 'invalid' || (present.level ?? 1) >= WRITTEN_LEVEL) return meant;
+  // Nodes of older releases must get the same configuration from this text.
+  return { ...meant, config: withWrittenDefaults(meant.config, present.config) };
 }
 
 function hasFormerDefaults({ config, source, level = 1, size = 1 }: PresentCluster): boolean {

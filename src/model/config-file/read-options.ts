@@ -6,6 +6,7 @@ import { readReachTargets } from '../reach-targets.ts';
 import { clusterSettings } from '../settings/cluster.ts';
 import type { ValueOf } from '../settings/setting.ts';
 import { hasShortTimes } from '../short-times.ts';
+import { unwrittenOptions, writtenDefaultsOf } from '../written.ts';
 import { readSettings, shapeOf } from './declared-settings.ts';
 import { readFields } from './fields.ts';
 import type { Place } from './findings.ts';
@@ -46,6 +47,7 @@ export function readOptions(
     ...(defaults === 'present' ? twoNodeDefaults(written, config) : {}),
     ...profiles[profile],
     ...written,
+    ...writtenDefaultsOf(unwrittenOptions, written),
   };
   checkReach(options, place);
   const names = readHttpNames(options.httpNames);

@@ -14,10 +14,11 @@ import {
   type VariantConfig,
 } from '../config.ts';
 import { isName, nodeId, resourceId } from '../ids.ts';
-import { featureKindsText, nativeAgents } from '../kinds/kinds.ts';
+import { featureKindsText, kindOf, nativeAgents } from '../kinds/kinds.ts';
 import { operationTimeoutMs } from '../resource-settings.ts';
 import { guestSettings, monitorSettings, operationSettings } from '../settings/operations.ts';
 import { complete } from '../settings/setting.ts';
+import { unwrittenTimeouts, writtenDefaultsOf } from '../written.ts';
 import { refuseFiles } from './check-files.ts';
 import { refuseHealth } from './check-health.ts';
 import { readSettings } from './declared-settings.ts';
@@ -39,8 +40,6 @@ import { shown } from './shown.ts';
 import { readNamed, readTexts } from './texts.ts';
 
 export const operationDefaults = {
-  startTimeoutMs: 60_000,
-  stopTimeoutMs: 60_000,
   notifyTimeoutMs: NOTIFY_TIMEOUT_MS as typeof NOTIFY_TIMEOUT_MS,
   monitor: complete(monitorSettings, {}) as MonitorConfig,
 } as const;
@@ -60,7 +59,7 @@ export function operationTimes(
 
 function normalTimeoutMs(name: string): number {
   if (name === 'monitor') return operationDefaults.monitor.timeoutMs;
-  return name === 'notify' ? operationDefaults.notifyTimeoutMs : operationDefaults.startTimeoutMs;
+  return name === 'notify' ? operationDefaults.notifyTimeoutMs : unwrittenTimeouts.startTimeoutMs;
 }
 
 type Templates = Readonly<Record<string, TemplateConfig>>;
@@ -147,7 +146,7 @@ function readBase(
   const own = readTexts(fields.with, place.in('with'));
   const agent = readAgent(fields.agent, place.in('agent')) ?? template?.agent;
   const times = operationTimes(defaults, agent);
-  const operations = readOperations(fields, place, template?.operations, times);
+  const operations = readOperations(fields, place, template?.operations, times, agent);
   if (agent === undefined) return undefined;
   const uses = { ...template?.uses, ...fields.uses };
   return {
@@ -175,6 +174,7 @@ function readOperations(
   place: Place,
   template: OperationsConfig | undefined,
   times: OperationTimes,
+  agent: AgentSpec | undefined,
 ): OperationsConfig {
   const written = new Map(
     operationWords.map((word) => [
@@ -192,7 +192,9 @@ function readOperations(
     operationDefaults.notifyTimeoutMs;
   const onFail: Record<string, OnFail> = { ...template?.onFail };
   for (const [word, operation] of written) if (operation.onFail) onFail[word] = operation.onFail;
+  const own = { startTimeoutMs: timeout('start'), stopTimeoutMs: timeout('stop') };
   return {
+    ...(agent && kindOf(agent).unit && writtenDefaultsOf(unwrittenTimeouts, own, template)),
     startTimeoutMs: timeout('start') ?? template?.startTimeoutMs ?? times('start', 0),
     stopTimeoutMs: timeout('stop') ?? template?.stopTimeoutMs ?? times('stop', 0),
     monitors:

@@ -9,6 +9,7 @@ import { fenceDeviceSettings, fencingSettings } from '../settings/fencing.ts';
 import { nodeSettings } from '../settings/nodes.ts';
 import { operationSettings } from '../settings/operations.ts';
 import { usualValues } from '../settings/setting.ts';
+import { omissible } from '../written.ts';
 import { settingsBody } from './declared-settings.ts';
 import { tightLists } from './edit-text.ts';
 import { featureConfigs, madeNames, type ServiceKey, serviceKeys } from './feature-config.ts';
@@ -92,14 +93,15 @@ export function configSections(config: ClusterConfig): Plain {
 }
 
 /** What each option is if the file does not have it. */
-function usualOptions(config: ClusterConfig): ClusterConfig['options'] {
+function usualOptions(config: ClusterConfig): Partial<ClusterConfig['options']> {
   const { twoNode } = config.options;
-  return {
+  const usual = {
     ...defaultOptions,
     placement: usualPlacement(config),
     ...twoNodeDefaults({ twoNode }, config),
     twoNode: twoNodeDefaults({}, config).twoNode,
   };
+  return omissible(usual, config.options);
 }
 
 /** An option of the cluster as it is written. */
@@ -122,7 +124,7 @@ export function optionValues(config: ClusterConfig): readonly OptionValue[] {
 }
 
 function textsOf(
-  options: ClusterConfig['options'],
+  options: Partial<ClusterConfig['options']>,
   fencing: ClusterConfig['fencing'],
   valuesOf: (service: ServiceKey) => unknown,
 ): readonly (readonly [key: string, value: string])[] {

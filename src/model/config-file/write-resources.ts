@@ -20,6 +20,7 @@ import { bundleSettings, cloneSettings, groupSettings } from '../settings/copies
 import { guestSettings, monitorSettings, operationSettings } from '../settings/operations.ts';
 import { resourceSettings } from '../settings/resources.ts';
 import { usualValues } from '../settings/setting.ts';
+import { omissible } from '../written.ts';
 import { settingsBody } from './declared-settings.ts';
 import { type Plain, some, unless } from './plain.ts';
 import { type OperationTimes, operationDefaults, operationTimes } from './read-primitives.ts';
@@ -141,11 +142,13 @@ function wholeBody(of: TemplateConfig, times: OperationTimes): Plain {
 function operationsBody(operations: OperationsConfig, times: OperationTimes): Plain {
   const { startTimeoutMs, stopTimeoutMs, promoteTimeoutMs, demoteTimeoutMs, onFail } = operations;
   const { notifyTimeoutMs = operationDefaults.notifyTimeoutMs } = operations;
+  const unwritten = { startTimeoutMs: times('start', 0), stopTimeoutMs: times('stop', 0) };
+  const usual = omissible(unwritten, operations);
   const one = (timeoutMs: number | undefined, usualMs?: number, reaction?: OnFail): Plain =>
     settingsBody(operationSettings, { timeoutMs, onFail: reaction }, { timeoutMs: usualMs });
   return {
-    ...some('start', one(startTimeoutMs, times('start', 0), onFail?.start)),
-    ...some('stop', one(stopTimeoutMs, times('stop', 0), onFail?.stop)),
+    ...some('start', one(startTimeoutMs, usual.startTimeoutMs, onFail?.start)),
+    ...some('stop', one(stopTimeoutMs, usual.stopTimeoutMs, onFail?.stop)),
     ...some('promote', one(promoteTimeoutMs, undefined, onFail?.promote)),
     ...some('demote', one(demoteTimeoutMs, undefined, onFail?.demote)),
     ...some('probe', one(undefined, undefined, onFail?.probe)),
