@@ -35,6 +35,8 @@ export interface Operation {
   /** Meta attributes, as OCF_RESKEY_CRM_meta_NAME. `takeover: yes` marks a start after a node's loss. */
   readonly meta: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
+  /** systemd ends it by the limits of the unit. `timeoutMs` is then only the time for an answer of systemd. */
+  readonly isUnitLimited?: true;
   /** The incarnation in whose gate it runs (R11). */
   readonly incarnation: number;
   /** Whether the resource may run once only: it then runs inside a gate (`gateOf`). */

@@ -5,6 +5,8 @@ import {
   type TemplateConfig,
   type WrittenDefaults,
 } from './config.ts';
+import { unitOf } from './kinds/kinds.ts';
+import { operationTimeoutMs } from './resource-settings.ts';
 import { primitiveById } from './resources.ts';
 
 /*
@@ -30,6 +32,20 @@ export function isOptionWritten(
   name: keyof typeof unwrittenOptions,
 ): boolean {
   return options[name] !== unwrittenOptions[name] || isListed(options, name);
+}
+
+/** The actions of a systemd unit for which neither the resource nor the defaults have a timeout. */
+export function unitLimitedActions(
+  { defaults }: Pick<ClusterConfig, 'defaults'>,
+  primitive: TemplateConfig,
+): readonly ('start' | 'stop')[] {
+  const { agent, operations } = primitive;
+  if (unitOf(agent) === undefined) return [];
+  return (['start', 'stop'] as const).filter((action) => {
+    const name = `${action}TimeoutMs` as const;
+    const isWritten = operations[name] !== unwrittenTimeouts[name] || isListed(operations, name);
+    return !isWritten && operationTimeoutMs(defaults, primitive, action, 0) === undefined;
+  });
 }
 
 function isListed({ writtenDefaults = [] }: WrittenDefaults, name: string): boolean {

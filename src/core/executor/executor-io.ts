@@ -19,6 +19,8 @@ export interface Work {
   readonly mayOverlap?: boolean;
   /** For a start of an address: another member has just removed it. */
   readonly isHandedOver?: boolean;
+  /** The actions that have the time limits of the instance's systemd unit. */
+  readonly unitLimited?: readonly string[];
   /** The instance hangs: the first step of its stop gets at most this time. */
   readonly stopWithinMs?: number | undefined;
   /** The instance's processes must end with the lease. */

@@ -42,6 +42,8 @@ import { checkReason, complaintOf, isActive, isHealthy } from './role-check.ts';
 
 /** Time after its own timeout at which an operation without a result is given up. */
 const ANSWER_GRACE_MS = 10_000;
+/** The time for a unit whose own limit is `infinity`: a week. */
+const UNIT_LIMIT_MS = 7 * 86_400_000;
 /** OCF exit codes of a demotion, and of the monitor after it, that prove that a copy is no longer promoted. */
 const DEMOTED: readonly number[] = [0, 7, 190];
 /** Actions that need an open gate if the instance is exclusive. */
@@ -420,7 +422,8 @@ export class InstanceQueue {
     now: Instant,
   ): ExecutorEffect {
     assert(this.#running === undefined, 'executor: a second operation of one instance');
-    const answerBy = addMs(now, operation.timeoutMs + ANSWER_GRACE_MS);
+    const limitMs = operation.isUnitLimited ? UNIT_LIMIT_MS : operation.timeoutMs;
+    const answerBy = addMs(now, limitMs + ANSWER_GRACE_MS);
     this.#running = { operation, ...cause, answerBy, cancelled: false };
     return { kind: 'operate', operation };
   }

@@ -29,7 +29,8 @@ export function orderedOperation(id: number, order: Order, work: Work): Operatio
         operations.stopTimeoutMs,
         work.stopWithinMs ?? Number.POSITIVE_INFINITY,
       );
-      return operation(id, order, work, 'stop', { timeoutMs, meta: {} });
+      const limited = work.stopWithinMs === undefined ? work : { ...work, unitLimited: [] };
+      return operation(id, order, limited, 'stop', { timeoutMs, meta: {} });
     }
     case 'promote': {
       const timeoutMs = operations.promoteTimeoutMs ?? startTimeoutMs;
@@ -107,7 +108,7 @@ export function stopStepOperation(id: number, order: Order, work: Work, step: St
       return probeOperation(id, order, work);
     case 'stop':
     case 'stop-again':
-      return orderedOperation(id, order, { ...work, stopWithinMs: undefined });
+      return orderedOperation(id, order, { ...work, stopWithinMs: undefined, unitLimited: [] });
   }
 }
 
@@ -153,7 +154,7 @@ const changes: readonly AgentAction[] = ['start', 'stop', 'promote', 'demote'];
 function operation(
   id: number,
   { instance, incarnation }: Pick<Order, 'instance' | 'incarnation'>,
-  { primitive, shape, copies, isOnlyDemoted, isKept, mayOverlap, isHandedOver }: Work,
+  { primitive, shape, copies, isOnlyDemoted, isKept, mayOverlap, isHandedOver, unitLimited }: Work,
   action: AgentAction,
   how: { readonly timeoutMs: number; readonly meta: Meta },
 ): Operation {
@@ -172,6 +173,7 @@ function operation(
       ...{ ...cloneMeta(instance, shape), ...lists, ...how.meta },
     },
     timeoutMs,
+    ...(unitLimited?.includes(action) ? { isUnitLimited: true } : {}),
     incarnation,
     // A promotion that comes late must find the gate shut (R11).
     exclusive: isBound(instance, shape) && (!isOnlyDemoted || action === 'promote'),

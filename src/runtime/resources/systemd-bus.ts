@@ -149,16 +149,34 @@ export class SystemdBus {
     return [...found.values()];
   }
 
-  /** Begins a job and waits for its end. The job goes on in systemd if the wait is given up. */
+  /**
+   * Begins a job and waits for its end. The job goes on in systemd if the wait is given up.
+   * @param renew gives new patience while systemd has the job, so that the limits of the unit end it. No property shows
+   *   that moment: each step of a service has the whole time, and `EXTEND_TIMEOUT_USEC` only moves a timer (service.c).
+   */
   async runJob(
     method: 'StartUnit' | 'StopUnit',
     unit: string,
     patience: Patience,
+    renew?: () => Patience,
   ): Promise<JobResult | 'timed-out' | 'cancelled'> {
     const isHeldBack = method === 'StopUnit' && (await this.#isHeldBack(unit, patience));
     const mode = isHeldBack ? 'ignore-dependencies' : 'replace';
     await this.#connection.listen(jobRule);
     const job = String(await this.#call(method, [unit, mode], patience));
+    let end = await this.#endOf(job, patience);
+    while (end === 'timed-out' && renew !== undefined) {
+      const found = await this.#propertiesIfAny(job, jobInterface, renew());
+      if (found === undefined) return this.#ended.get(job) ?? 'unseen';
+      // A node that shuts down waits for no start, and a job that has not begun may be waiting for this node.
+      const isInTheWay = method === 'StartUnit' || found.State === 'waiting';
+      if (isInTheWay && (await this.#isHeldBack(ownUnit, renew()))) break;
+      end = await this.#endOf(job, renew());
+    }
+    return end;
+  }
+
+  async #endOf(job: string, patience: Patience): Promise<JobResult> {
     const { promise, resolve } = Promise.withResolvers<JobResult>();
     const { signal } = patience;
     const cancel = (): void => resolve('cancelled');

@@ -10,7 +10,7 @@ import type { Gate } from '../gate/gate.ts';
 import { type AgentPlaces, agentPlaces, findUnits } from './find-agents.ts';
 import { causeInJournal, causeOfDeath, sinceArgument } from './last-words.ts';
 import { leaseEnded, ocf, result } from './result.ts';
-import { isDown, SystemdBus, type UnitState } from './systemd-bus.ts';
+import { isDown, type JobResult, SystemdBus, type UnitState } from './systemd-bus.ts';
 import { NoAnswer, type Patience, patienceOf } from './systemd-connection.ts';
 import { UnitGroups } from './unit-groups.ts';
 import { UnitProtection } from './unit-protection.ts';
@@ -229,7 +229,7 @@ export class SystemdUnits {
     const startedMs = Date.now();
     this.#starting.add(path);
     const end = await this.#bus
-      .runJob('StartUnit', unit, patience)
+      .runJob('StartUnit', unit, patience, renewal(operation, patience))
       .finally(() => this.#starting.delete(path));
     if (end === 'cancelled') return [ocf.error, 'cancelled', 'cancelled'];
     const state = await this.#bus.unitState(path, patienceOf(lastLookMs));
@@ -286,7 +286,7 @@ export class SystemdUnits {
     if (before.loadState === 'not-found') return [ocf.ok, `there is no unit ${unit}`];
     // A unit that has died is started faster without a stop job that does nothing.
     const isOver = isDown(before) && before.job === undefined;
-    const end = isOver ? 'done' : await this.#bus.runJob('StopUnit', unit, patience);
+    const end = isOver ? 'done' : await this.#stopJobs(operation, unit, before, patience);
     if (end === 'cancelled') return [ocf.error, 'cancelled', 'cancelled'];
     const last = patienceOf(lastLookMs);
     const state = isOver ? before : await this.#bus.unitState(path, last);
@@ -298,6 +298,24 @@ export class SystemdUnits {
     const down = isDown(state);
     if (down) await this.#protection.stopped(unit, parts, last);
     return down ? [ocf.ok, `${unit} is stopped`] : [ocf.error, failureOf(unit, end, state)];
+  }
+
+  /** The job of a unit does not wait for those of its parts, which need their own time to stop. */
+  async #stopJobs(
+    operation: Operation,
+    unit: string,
+    state: UnitState,
+    patience: Patience,
+  ): Promise<JobResult> {
+    const renew = renewal(operation, patience);
+    const parts = (await this.#bus.partsOf(state, patience)).filter((part) => !isDown(part));
+    let end = await this.#bus.runJob('StopUnit', unit, patience, renew);
+    for (const { id } of parts) {
+      if (end !== 'done') break;
+      // systemd refuses it for a part with `RefuseManualStop=`, which is killed then.
+      end = await this.#bus.runJob('StopUnit', id, renew?.() ?? patience, renew).catch(() => end);
+    }
+    return end;
   }
 
   async #monitor(
@@ -428,6 +446,10 @@ export class SystemdUnits {
   #isRestarted(path: string, state: UnitState): boolean {
     return this.#followed.has(path) && isOnItsWayUp(state);
   }
+}
+
+function renewal(operation: Operation, { signal }: Patience): (() => Patience) | undefined {
+  return operation.isUnitLimited && (() => patienceOf(operation.timeoutMs, signal));
 }
 
 function isOnItsWayUp({ activeState, job }: UnitState): boolean {

@@ -10,6 +10,7 @@ import { primitivesOf } from '../../../model/resources.ts';
 import { isOutside } from '../../../model/runs/run-record.ts';
 import type { InstanceRole, InstanceStatus, Order } from '../../../model/status.ts';
 import { endsWithLease, mayOverlap } from '../../../model/takeover-needs.ts';
+import { unitLimitedActions, WRITTEN_LEVEL } from '../../../model/written.ts';
 import type {
   AbsentInstance,
   CloneView,
@@ -112,6 +113,7 @@ export function workOf(state: ClusterState, instance: InstanceId, self: NodeId):
     ...{ primitive, shape },
     isOnlyDemoted: isOnlyDemoted(state.config, primitive, shape),
     isKept: mayContinue,
+    unitLimited: state.level < WRITTEN_LEVEL ? [] : unitLimitedActions(state.config, primitive),
     stopWithinMs: state.instance(instance, self)?.failed?.stopWithinMs,
     endsWithLease:
       isBound(instance, shape) && !mayContinue && endsWithLease(state.config, primitive),
