@@ -7,7 +7,7 @@ import { acceptedKinds } from '../../src/model/legacy-http.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import type { Host } from '../lab/host.ts';
 import { FormerClients } from './former-clients.ts';
-import { formerReleases, levelOf } from './former-release.ts';
+import { formerReleases, lastRelease, levelOf } from './former-release.ts';
 import {
   config,
   floatingIp,
@@ -141,7 +141,7 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
 });
 
 test('a pair with a shared witness of the last release is upgraded, and still fails over', async () => {
-  const deb = await packages.former(formerReleases().at(-1));
+  const deb = await packages.former(lastRelease);
   const text = `${config}nodes: { gamma: { role: witness } }\n`;
   const old = await MachineCluster.up('test-former', deb, {}, text, 'gamma');
   cluster = old;
